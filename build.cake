@@ -71,8 +71,8 @@ Task("Libraries")
     .IsDependentOn("Build")
     .Does(() =>
 {
-    RunEndToEnd("LibrariesAtWork", ("LIBRARIES_AT_WORK", "1"));
-    RunEndToEnd("LibrariesOfShards", ("LIBRARIES_AT_WORK", "1"));
+    RunEndToEnd("ClientLibraryFailover", ("LIBRARIES_AT_WORK", "1"));
+    RunEndToEnd("ShardedClientLibrary", ("LIBRARIES_AT_WORK", "1"));
 });
 
 Task("Upgrade")

@@ -5,11 +5,11 @@ namespace AkkaKv.Backup;
 /// <summary>
 /// Runs the asynchronous methods of a backup, restore or copy one step at a time, so that they need no locks and the simulator decides their order.
 /// </summary>
-internal sealed class JobEventLoop(Machine machine, ILog log) : SynchronizationContext
+internal sealed class JobEventLoop(MachineServices machine, ILog log) : SynchronizationContext
 {
     private readonly SerialQueue _steps = new(machine.Workers, defect => log.Error(defect, "A step has failed"));
 
-    public Machine Machine => machine;
+    public MachineServices Machine => machine;
 
     public ILog Log => log;
 
@@ -51,7 +51,7 @@ internal sealed class JobEventLoop(Machine machine, ILog log) : SynchronizationC
 
     public override void Post(SendOrPostCallback d, object? state) => Post(() => d(state));
 
-    public Task DelayAsync(long delayMs, CancellationToken stop) => new EventLoopSignal(this).WaitAsync(delayMs, stop);
+    public Task DelayAsync(long delayMs, CancellationToken stop) => new EventLoopConditionVariable(this).WaitAsync(delayMs, stop);
 
     /// <summary>Runs disk I/O or a long computation on a worker thread, outside the loop.</summary>
     public Task<T> OffloadAsync<T>(Func<T> work)

@@ -18,12 +18,12 @@ namespace AkkaKv.Commands;
 /// </summary>
 public sealed class CommandContext
 {
-    private Arguments _args;
+    private RequestArguments _args;
 
     internal CommandContext(CommandEngine engine)
     {
         Engine = engine;
-        ChangedFields = new ChangedFields(this);
+        ChangedFields = new ChangedHashFieldTracker(this);
 
         // Use a placeholder session until the first command, so that command handlers never need to check it for null.
         Session = new ClientSession(0, new NullSessionHost(), "", "", 0);
@@ -35,7 +35,7 @@ public sealed class CommandContext
     public CommandEngine Engine { get; }
 
     /// <summary>The store that holds all databases.</summary>
-    public Store Store => Engine.Store;
+    public KeyValueStore Store => Engine.Store;
 
     /// <summary>The server's current settings.</summary>
     public ServerSettings Settings => Engine.Settings;
@@ -47,7 +47,7 @@ public sealed class CommandContext
     public CommandRow Row { get; internal set; }
 
     /// <summary>The request. <c>Args[0]</c> is the command name; for a subcommand, <c>Args[1]</c> is the subcommand name.</summary>
-    public Arguments Args { get => _args; internal set => _args = value; }
+    public RequestArguments Args { get => _args; internal set => _args = value; }
 
     /// <summary>The writer for the command's reply.</summary>
     public ReplyWriter Reply => Session.Reply;
@@ -62,7 +62,7 @@ public sealed class CommandContext
     public long Changes { get; internal set; }
 
     /// <summary>The hash fields that the running command changes, if it operates on a hash.</summary>
-    internal ChangedFields ChangedFields { get; }
+    internal ChangedHashFieldTracker ChangedFields { get; }
 
     /// <summary>
     /// Whether a hash lookup may still remove expired fields. Allowed once per command, because the command may hold spans into the hash afterwards.
@@ -99,7 +99,7 @@ public sealed class CommandContext
     /// the garbage collector's write barrier.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal void Begin(ClientSession session, in Arguments request, Database database)
+    internal void Begin(ClientSession session, in RequestArguments request, Database database)
     {
         if (Session != session)
         {
@@ -118,9 +118,9 @@ public sealed class CommandContext
     /// The entry at <paramref name="key"/> for a command that only reads: counts a keyspace hit or miss and updates the access clock. An expired key counts as
     /// missing; a master also removes it and propagates that.
     /// </summary>
-    public Entry LookupRead(ReadOnlySpan<byte> key)
+    public KeyValueEntry LookupRead(ReadOnlySpan<byte> key)
     {
-        Entry entry = LookupCounted(key);
+        KeyValueEntry entry = LookupCounted(key);
         if (entry.Exists)
         {
             CountUse(entry);
@@ -130,12 +130,12 @@ public sealed class CommandContext
     }
 
     /// <summary>Looks up a key for EXISTS, TYPE and TTL, without touching the access clock. At redis-version 8.8 the lookup counts a hit or a miss.</summary>
-    public Entry LookupMetadata(ReadOnlySpan<byte> key) => Settings.RepliesAsRedis8 ? LookupCounted(key) : Lookup(key);
+    public KeyValueEntry LookupMetadata(ReadOnlySpan<byte> key) => Settings.RepliesAsRedis8 ? LookupCounted(key) : Lookup(key);
 
     /// <summary>Looks up <paramref name="key"/> for a write: as <see cref="LookupRead"/>, but counts no hit or miss.</summary>
-    public Entry LookupWrite(ReadOnlySpan<byte> key)
+    public KeyValueEntry LookupWrite(ReadOnlySpan<byte> key)
     {
-        Entry entry = Lookup(key);
+        KeyValueEntry entry = Lookup(key);
         if (entry.Exists)
         {
             CountUse(entry);
@@ -145,15 +145,15 @@ public sealed class CommandContext
     }
 
     /// <summary>Looks up a key like <see cref="LookupRead"/>, but counts no hit or miss and does not touch the access clock.</summary>
-    public Entry LookupQuiet(ReadOnlySpan<byte> key) => Lookup(key);
+    public KeyValueEntry LookupQuiet(ReadOnlySpan<byte> key) => Lookup(key);
 
     /// <summary>Looks up a key in a database other than the selected one (COPY, MOVE).</summary>
-    public Entry LookupIn(Database database, ReadOnlySpan<byte> key) => Lookup(database, key);
+    public KeyValueEntry LookupIn(Database database, ReadOnlySpan<byte> key) => Lookup(database, key);
 
     /// <summary>
     /// Looks up a key of the given type for a read; the key may be missing. If the key holds another type, writes the error and returns false.
     /// </summary>
-    public bool TryRead(ReadOnlySpan<byte> key, DataType type, out Entry entry)
+    public bool TryRead(ReadOnlySpan<byte> key, DataType type, out KeyValueEntry entry)
     {
         entry = LookupRead(key);
         return IsOrMissing(entry, type);
@@ -162,7 +162,7 @@ public sealed class CommandContext
     /// <summary>
     /// Looks up a key of the given type for a write; the key may be missing. If the key holds another type, writes the error and returns false.
     /// </summary>
-    public bool TryWrite(ReadOnlySpan<byte> key, DataType type, out Entry entry)
+    public bool TryWrite(ReadOnlySpan<byte> key, DataType type, out KeyValueEntry entry)
     {
         entry = LookupWrite(key);
         return IsOrMissing(entry, type);
@@ -298,7 +298,7 @@ public sealed class CommandContext
             return true;
         }
 
-        Reply.Error(ErrorText.NotAnInteger);
+        Reply.Error(CommonErrorReplies.NotAnInteger);
         return false;
     }
 
@@ -324,24 +324,25 @@ public sealed class CommandContext
 
     /// <summary>Replies that the subcommand or its argument count is invalid, quoting the command and subcommand.</summary>
     public void WrongSubcommand() =>
-        Reply.Error($"ERR unknown subcommand or wrong number of arguments for '{ErrorText.Shown(Args[1])}'. Try {ErrorText.Container(Args)} HELP.");
+        Reply.Error(
+            $"ERR unknown subcommand or wrong number of arguments for '{CommonErrorReplies.Shown(Args[1])}'. Try {CommonErrorReplies.Container(Args)} HELP.");
 
     /// <summary>
     /// Updates the LRU time of a written <paramref name="entry"/>. Does nothing under an LFU policy: a new entry already has its initial counter, and the
     /// lookup has already counted the access to an existing entry.
     /// </summary>
-    public void Touch(Entry entry)
+    public void Touch(KeyValueEntry entry)
     {
         if (!Session.IsNoTouch && !Settings.MaxMemoryPolicy.CountsUses)
         {
-            entry.AccessClock = AccessClock.At(NowMs);
+            entry.AccessClock = KeyLastAccessClock.At(NowMs);
         }
     }
 
     /// <summary>
     /// Records an access to <paramref name="entry"/> that no lookup has counted: its time (LRU) or frequency (LFU), depending on maxmemory-policy.
     /// </summary>
-    public void CountUse(Entry entry)
+    public void CountUse(KeyValueEntry entry)
     {
         if (Session.IsNoTouch || Settings.MaxMemoryPolicy.IgnoresReads)
         {
@@ -351,7 +352,7 @@ public sealed class CommandContext
         ServerSettings settings = Settings;
         entry.AccessClock = settings.MaxMemoryPolicy.CountsUses
             ? LfuCounter.Used(entry.AccessClock, NowMs, settings.LfuDecayMinutes, settings.LfuLogFactor, Engine.Random.Next())
-            : AccessClock.At(NowMs);
+            : KeyLastAccessClock.At(NowMs);
     }
 
     /// <summary>
@@ -367,20 +368,20 @@ public sealed class CommandContext
     /// </summary>
     private bool ReadsCopy() => Settings.ImportMode && ReadOnlyCommandForms.OnlyReads(Row, Args);
 
-    private bool IsOrMissing(Entry entry, DataType type)
+    private bool IsOrMissing(KeyValueEntry entry, DataType type)
     {
         if (!entry.Exists || entry.Type == type)
         {
             return true;
         }
 
-        Reply.Error(ErrorText.WrongType);
+        Reply.Error(CommonErrorReplies.WrongType);
         return false;
     }
 
-    private Entry LookupCounted(ReadOnlySpan<byte> key)
+    private KeyValueEntry LookupCounted(ReadOnlySpan<byte> key)
     {
-        Entry entry = Lookup(key);
+        KeyValueEntry entry = Lookup(key);
         if (entry.Exists)
         {
             Engine.Statistics.KeyspaceHits++;
@@ -394,11 +395,11 @@ public sealed class CommandContext
         return entry;
     }
 
-    private Entry Lookup(ReadOnlySpan<byte> key) => Lookup(Database, key);
+    private KeyValueEntry Lookup(ReadOnlySpan<byte> key) => Lookup(Database, key);
 
-    private Entry Lookup(Database database, ReadOnlySpan<byte> key)
+    private KeyValueEntry Lookup(Database database, ReadOnlySpan<byte> key)
     {
-        Entry entry = database.Find(key);
+        KeyValueEntry entry = database.Find(key);
         if (!entry.Exists || !entry.IsExpired(NowMs))
         {
             return entry.Exists && entry.HasExpiringFields ? WithoutExpiredFields(database, entry) : entry;
@@ -422,7 +423,7 @@ public sealed class CommandContext
     /// <summary>
     /// On a master, removes some of a hash's expired fields and returns the hash. <see cref="HashLookup.ReadHash"/> hides any expired fields that remain.
     /// </summary>
-    private Entry WithoutExpiredFields(Database database, Entry entry)
+    private KeyValueEntry WithoutExpiredFields(Database database, KeyValueEntry entry)
     {
         if (!MayDropFields || IgnoresExpiry || NowMs <= database.NextFieldExpiryMs || !MayExpire(entry.Key))
         {

@@ -34,18 +34,18 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>Creates a command engine that works on <paramref name="store"/>.</summary>
     public CommandEngine(
-        Store store, ServerSettings settings, IServerControl server, IReplicationControl replication, IReplicationStream stream, ulong randomSeed)
+        KeyValueStore store, ServerSettings settings, IServerControl server, IReplicationControl replication, IReplicationStream stream, ulong randomSeed)
     {
         Store = store;
         Settings = settings;
         PubSub = new PubSubHub(IsForeign);
         Random = new RandomSequence(randomSeed);
-        Closing = new SessionClosing(this);
-        Housekeeping = new Housekeeping(this);
+        Closing = new ClientSessionCloser(this);
+        Housekeeping = new EngineBackgroundTasks(this);
         KeyChanges = new KeyChangeNotifier(this);
         Indexes = new IndexCatalog(this, randomSeed);
         Queries = new QueryScheduler(this);
-        Events = new HostEvents(this);
+        Events = new EngineHostEventHandler(this);
         Definitions = new NonKeyStateTransfer(this);
         store.Limits.CopyFrom(settings.Encodings);
         settings.Encodings = store.Limits;
@@ -58,10 +58,10 @@ public sealed class CommandEngine : IDisposable
         Statistics = new ServerStatistics(Table.IdCount);
         SlowLog = new CommandLog(settings, Setting.SlowLogMaxLength);
         Calls = new CommandCallRecorder(this);
-        Propagation = new Propagation(stream, replication, areRenamed: settings.Commands != Table);
+        Propagation = new WriteCommandPropagator(stream, replication, areRenamed: settings.Commands != Table);
         StartupMemory = store.UsedMemory;
         WatchedKeys = new WatchedKeys(store.DatabaseCount);
-        AwaitedKeys = new AwaitedKeys(store.DatabaseCount);
+        AwaitedKeys = new BlockingKeyWaitQueues(store.DatabaseCount);
         MigratingKeys = new MigratingKeys(this);
         Tracking = new TrackingTable(Sessions);
         LazyFree = new LazyFree(server, store);
@@ -78,7 +78,7 @@ public sealed class CommandEngine : IDisposable
         Waiting = new BlockedSessions(this);
         DemotedMasterClients = new DemotedMasterClients(this);
         SuccessorForwarder = new NewMasterForwarder(this);
-        ShardSettings = new ShardSettings(this);
+        ShardSettings = new ShardWideUsersAndConfig(this);
         ForeignKeys = new ForeignSlotKeys(this);
         MoveMarks = new SlotMoveWriteTagger(this);
         Slots = new SlotOwnership(this);
@@ -89,7 +89,7 @@ public sealed class CommandEngine : IDisposable
     public CommandTable Table { get; } = CommandTable.Default;
 
     /// <summary>The store that holds all databases.</summary>
-    public Store Store { get; }
+    public KeyValueStore Store { get; }
 
     /// <summary>The store's memory usage when the engine was created, in bytes.</summary>
     internal long StartupMemory { get; }
@@ -131,16 +131,16 @@ public sealed class CommandEngine : IDisposable
     public WatchedKeys WatchedKeys { get; }
 
     /// <summary>The keys that sessions are blocked on.</summary>
-    internal AwaitedKeys AwaitedKeys { get; }
+    internal BlockingKeyWaitQueues AwaitedKeys { get; }
 
     /// <summary>Keys that MIGRATE is sending to other servers.</summary>
     internal MigratingKeys MigratingKeys { get; }
 
     /// <summary>The clients in MONITOR mode.</summary>
-    public MonitorSessions Monitors { get; } = new();
+    public MonitorModeSessions Monitors { get; } = new();
 
     /// <summary>Which commands are paused by CLIENT PAUSE, a failover or a missing lease.</summary>
-    public PauseState Pause { get; } = new();
+    public CommandPauseState Pause { get; } = new();
 
     /// <summary>Whether clients may read and write, if this node is the master of a shard that uses a quorum.</summary>
     public QuorumAccessState Shard { get; } = new();
@@ -174,7 +174,7 @@ public sealed class CommandEngine : IDisposable
     internal ClusterState? VisibleCluster(ClientSession? session) => session is { IsRouted: true } ? null : Cluster;
 
     /// <summary>Writes executed commands to the replication stream.</summary>
-    public Propagation Propagation { get; }
+    public WriteCommandPropagator Propagation { get; }
 
     /// <summary>Frees large values and whole databases, at once or in the background.</summary>
     internal LazyFree LazyFree { get; }
@@ -198,13 +198,13 @@ public sealed class CommandEngine : IDisposable
     internal ScriptEngine Scripts { get; }
 
     /// <summary>Closes client connections.</summary>
-    public SessionClosing Closing { get; }
+    public ClientSessionCloser Closing { get; }
 
     /// <summary>The changes to client sessions that routers must be told about when they reconnect.</summary>
     public RouterReconnectHistory Routers { get; }
 
     /// <summary>The engine's periodic and background work between requests.</summary>
-    public Housekeeping Housekeeping { get; }
+    public EngineBackgroundTasks Housekeeping { get; }
 
     /// <summary>Reports changed keys to WATCH, blocked clients, client-side caches and indexes.</summary>
     public KeyChangeNotifier KeyChanges { get; }
@@ -216,7 +216,7 @@ public sealed class CommandEngine : IDisposable
     internal QueryScheduler Queries { get; }
 
     /// <summary>Receives the host's events about replication, the disk and other servers.</summary>
-    public HostEvents Events { get; }
+    public EngineHostEventHandler Events { get; }
 
     /// <summary>Exports and imports users, functions, scripts and settings, for files and other nodes.</summary>
     public NonKeyStateTransfer Definitions { get; }
@@ -228,7 +228,7 @@ public sealed class CommandEngine : IDisposable
     internal BlockedSessions Waiting { get; }
 
     /// <summary>Users and parameters that operators have set for the whole shard.</summary>
-    internal ShardSettings ShardSettings { get; }
+    internal ShardWideUsersAndConfig ShardSettings { get; }
 
     /// <summary>The clients that are disconnected when the server stops being a master.</summary>
     internal DemotedMasterClients DemotedMasterClients { get; }
@@ -307,12 +307,13 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>
     /// Prefetches the keys of requests from several connections, which all use the database of <paramref name="session"/>. Takes at most as many requests as
-    /// <see cref="UpcomingRequests"/> holds.
+    /// <see cref="RequestPrefetchBuffer"/> holds.
     /// </summary>
-    public void LookAhead(ClientSession session, ReadOnlySpan<Arguments> requests) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, requests);
+    public void LookAhead(ClientSession session, ReadOnlySpan<RequestArguments> requests) =>
+        _lookAhead.At(Store[session.DatabaseIndex], session.Commands, requests);
 
     /// <inheritdoc cref="Execution.RequestPrefetcher.AtKeys"/>
-    internal int LookAhead(Database database, in Arguments request, int first, int step) => _lookAhead.AtKeys(database, request, first, step);
+    internal int LookAhead(Database database, in RequestArguments request, int first, int step) => _lookAhead.AtKeys(database, request, first, step);
 
     /// <summary>Executes one request of <paramref name="session"/>; the reply goes to its output.</summary>
     /// <param name="session">The session that sent the request.</param>
@@ -322,7 +323,7 @@ public sealed class CommandEngine : IDisposable
     /// Whether this request directly follows another executed request. Its timing then starts where the previous request ended, which saves one of two clock
     /// reads.
     /// </param>
-    public ExecutionResult Execute(ClientSession session, in Arguments request, long nowMs, bool follows = false)
+    public ExecutionResult Execute(ClientSession session, in RequestArguments request, long nowMs, bool follows = false)
     {
         if (session.IsClosing)
         {
@@ -373,7 +374,7 @@ public sealed class CommandEngine : IDisposable
     /// Executes a request while a long-running script makes the server answer BUSY. Call it only from <see cref="IServerControl.ServeWhileBusy"/>. Few commands
     /// are allowed: killing the script, transaction control and logging in.
     /// </summary>
-    public ExecutionResult ExecuteWhileBusy(ClientSession session, in Arguments request, long nowMs)
+    public ExecutionResult ExecuteWhileBusy(ClientSession session, in RequestArguments request, long nowMs)
     {
         if (session.IsClosing)
         {
@@ -458,7 +459,7 @@ public sealed class CommandEngine : IDisposable
     internal bool IsForeign(ReadOnlySpan<byte> key) => MoveMarks.IsMarked || ForeignKeys.Hides(key);
 
     /// <summary>The access clock (the LRU time or LFU counter used for eviction) that a new key gets under the current maxmemory-policy.</summary>
-    private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.CountsUses ? LfuCounter.New(nowMs) : AccessClock.At(nowMs);
+    private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.CountsUses ? LfuCounter.New(nowMs) : KeyLastAccessClock.At(nowMs);
 
     /// <summary>Converts access clocks to and from the idle times and frequencies in an RDB file.</summary>
     public AccessClockConverter KeyUseAt(long nowMs) => new(Settings.MaxMemoryPolicy, Settings.LfuDecayMinutes, nowMs);

@@ -24,7 +24,7 @@ internal static class ConfigRewriteLayer
         var file = new RewrittenSettings(disk, directory);
         try
         {
-            foreach (RewrittenSetting setting in file.Read())
+            foreach (ConfigRewriteEntry setting in file.Read())
             {
                 string? declared = effective.Settings.TryGetValue(setting.Path, out (SettingEntry Entry, SettingSource Source) now) ? now.Entry.Text : null;
                 if (RewrittenSettings.FingerprintOf(declared) != setting.InsteadOf || ComesFromFile(setting.Path, effective))
@@ -36,7 +36,7 @@ internal static class ConfigRewriteLayer
                 standing.Add(setting.Path);
                 if (setting.Text is { } text)
                 {
-                    effective.Set(setting.Path, PlainSettingText.Entry(text, declared is null ? null : now.Entry) with { IsRewritten = true },
+                    effective.Set(setting.Path, LiteralSettingParser.Entry(text, declared is null ? null : now.Entry) with { IsRewritten = true },
                         new SettingSource(file.FilePath));
                 }
                 else

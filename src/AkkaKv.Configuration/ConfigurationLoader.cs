@@ -56,7 +56,7 @@ internal static partial class ConfigurationLoader
             cut.AddRange(read.Places.CutByComment);
             akka = read.Document.OverFallback(akka);
         }
-        SettingsLayer fromEnvironment = EnvironmentLayer.Read(environment, effective, problems);
+        SettingsLayer fromEnvironment = EnvironmentVariableSettings.Read(environment, effective, problems);
         SettingsLayer fromCommandLine = ReadSets(sets, effective, problems);
         effective.Override(fromEnvironment);
         effective.Override(fromCommandLine);
@@ -88,7 +88,7 @@ internal static partial class ConfigurationLoader
         var problems = new List<string>();
         SettingsLayer effective = Reference();
         effective.Override(defaults);
-        effective.Override(EnvironmentLayer.Read(environment, effective, problems));
+        effective.Override(EnvironmentVariableSettings.Read(environment, effective, problems));
         effective.Override(given);
         return Complete(disk, effective, new HoconObject(), problems);
     }
@@ -281,7 +281,7 @@ internal static partial class ConfigurationLoader
             }
             else
             {
-                layer.Set(path, PlainSettingText.Entry(text, EnvironmentLayer.DefaultOf(path, known)), new SettingSource(where));
+                layer.Set(path, LiteralSettingParser.Entry(text, EnvironmentVariableSettings.DefaultOf(path, known)), new SettingSource(where));
             }
         }
         return layer;

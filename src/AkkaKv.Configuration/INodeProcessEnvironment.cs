@@ -15,7 +15,7 @@ internal interface INodeProcessEnvironment
     ILoggerFactory OpenLog(NodeSettings settings);
 
     /// <summary>Creates the provider of actor systems for one run of the node.</summary>
-    IActorSystems CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers);
+    IActorSystemFactory CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers);
 
     /// <summary>
     /// Opens the HTTP port for one run of the node. This happens before the node starts, so that liveness probes succeed during a long load. Returns null if
@@ -34,5 +34,5 @@ internal interface INodeProcessEnvironment
     void ReportError(string message);
 
     /// <summary>Called last, when the node's process is about to exit.</summary>
-    void OnExited(ProcessExit exit);
+    void OnExited(NodeExitKind exit);
 }

@@ -12,19 +12,19 @@ namespace AkkaKv.Configuration;
 /// The process of <c>akkakv node</c>: runs a node, and starts it again with new settings whenever it gets another shard or is put into a cluster.
 /// The methods return at once and are safe from any thread.
 /// </summary>
-internal sealed class NodeProcess : INodeListener
+internal sealed class NodeProcess : INodeLifeCycleListener
 {
     /// <summary>The category of the process's own log lines.</summary>
     public const string LogCategory = "AkkaKv";
 
-    private readonly Machine _machine;
+    private readonly MachineServices _machine;
     private readonly INodeProcessEnvironment _shell;
     private readonly SerialQueue _queue;
-    private RunningNodeHandles? _run;
+    private NodeRunResources? _run;
     private bool _wasAskedToStop;
 
     /// <summary>Creates a process that has not started yet.</summary>
-    public NodeProcess(Machine machine, INodeProcessEnvironment shell)
+    public NodeProcess(MachineServices machine, INodeProcessEnvironment shell)
     {
         (_machine, _shell) = (machine, shell);
         _queue = new SerialQueue(machine.Workers, Fail);
@@ -39,17 +39,17 @@ internal sealed class NodeProcess : INodeListener
     /// <summary>Ends the process, even if data cannot be saved.</summary>
     public void Stop() => AskToStop(node => node.Stop());
 
-    void INodeListener.OnStarted() => _queue.Post(_shell.OnServing);
+    void INodeLifeCycleListener.OnStarted() => _queue.Post(_shell.OnServing);
 
-    void INodeListener.OnStopRefused(string reason) => Post(life =>
+    void INodeLifeCycleListener.OnStopRefused(string reason) => Post(life =>
     {
         _shell.OnStopRefused();
         NodeLog.GoesOn(life.Log, life.Settings.Name, reason);
     });
 
-    void INodeListener.OnStopped(NodeStopResult outcome) => Post(life => OnStopped(life, outcome));
+    void INodeLifeCycleListener.OnStopped(NodeStopResult outcome) => Post(life => OnStopped(life, outcome));
 
-    private void Post(Action<RunningNodeHandles> step) => _queue.Post(() =>
+    private void Post(Action<NodeRunResources> step) => _queue.Post(() =>
     {
         if (_run is { } life)
         {
@@ -71,7 +71,7 @@ internal sealed class NodeProcess : INodeListener
     {
         while (_shell.LoadConfiguration() is { Settings: { } settings } configuration)
         {
-            _run = new RunningNodeHandles(settings, _shell.OpenLog(settings));
+            _run = new NodeRunResources(settings, _shell.OpenLog(settings));
             if (TryStart(_run, configuration))
             {
                 return;
@@ -80,13 +80,13 @@ internal sealed class NodeProcess : INodeListener
             EndRun();
         }
 
-        _shell.OnExited(ProcessExit.WrongConfiguration);
+        _shell.OnExited(NodeExitKind.WrongConfiguration);
     }
 
     /// <summary>
     /// Starts the node. Returns false if files that the configuration depends on have changed, so that the caller must reload it and try again.
     /// </summary>
-    private bool TryStart(RunningNodeHandles life, LoadedConfiguration configuration)
+    private bool TryStart(NodeRunResources life, LoadedConfiguration configuration)
     {
         NodeSettings settings = life.Settings;
         StartupWarnings.Write(configuration, life.Log);
@@ -114,7 +114,7 @@ internal sealed class NodeProcess : INodeListener
         return true;
     }
 
-    private void OnStopped(RunningNodeHandles life, NodeStopResult outcome)
+    private void OnStopped(NodeRunResources life, NodeStopResult outcome)
     {
         if (outcome.Failure is { } failure)
         {
@@ -129,7 +129,7 @@ internal sealed class NodeProcess : INodeListener
         else
         {
             NodeLog.Stopped(life.Log, life.Settings.Name);
-            Exit(outcome.Unsaved is null ? ProcessExit.Stopped : ProcessExit.DataLost);
+            Exit(outcome.Unsaved is null ? NodeExitKind.Stopped : NodeExitKind.DataLost);
         }
     }
 
@@ -148,10 +148,10 @@ internal sealed class NodeProcess : INodeListener
             _shell.ReportError(error.ToString());
         }
 
-        Exit(ProcessExit.Failed);
+        Exit(NodeExitKind.Failed);
     }
 
-    private void Exit(ProcessExit exit)
+    private void Exit(NodeExitKind exit)
     {
         EndRun();
         _shell.OnExited(exit);
@@ -159,13 +159,13 @@ internal sealed class NodeProcess : INodeListener
 
     private void EndRun()
     {
-        RunningNodeHandles? life = _run;
+        NodeRunResources? life = _run;
         _run = null;
         life?.Dispose();
     }
 
     /// <summary>The resources that the node holds from one start to the next stop, listed in the order in which they are acquired.</summary>
-    private sealed class RunningNodeHandles(NodeSettings settings, ILoggerFactory loggers) : IDisposable
+    private sealed class NodeRunResources(NodeSettings settings, ILoggerFactory loggers) : IDisposable
     {
         public NodeSettings Settings => settings;
 

@@ -12,12 +12,12 @@ namespace AkkaKv.Hosting;
 internal sealed class EmbeddedNode
 {
     private readonly NodeHost _host;
-    private readonly NodeFiles _files;
+    private readonly EmbeddedNodeDirectory _files;
     private readonly NodeMeter _meter;
     private readonly ILogger _log;
     private readonly Task _ended;
 
-    private EmbeddedNode(NodeHost host, NodeFiles files, ILogger log)
+    private EmbeddedNode(NodeHost host, EmbeddedNodeDirectory files, ILogger log)
     {
         _host = host;
         _files = files;
@@ -48,10 +48,10 @@ internal sealed class EmbeddedNode
     private static async Task<EmbeddedNode> StartAsync(AkkaKvOptions options, int port, ILoggerFactory loggers, CancellationToken cancellationToken)
     {
         ILogger log = loggers.CreateLogger(NodeLoggers.Category);
-        NodeFiles? files = null;
+        EmbeddedNodeDirectory? files = null;
         try
         {
-            files = NodeFiles.Open(options, port, log);
+            files = EmbeddedNodeDirectory.Open(options, port, log);
             var host = new NodeHost(files.Configuration.Settings!, loggers, files.Configuration.Akka);
             Task start = host.StartAsync();
             // Allow cancellation, because loading the data may take a long time.

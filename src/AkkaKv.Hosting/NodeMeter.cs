@@ -13,13 +13,13 @@ internal sealed class NodeMeter : IDisposable
 
     private readonly Meter _meter = new("AkkaKv");
     private readonly Lock _gate = new();
-    private readonly NodeQueries _node;
+    private readonly NodeStatusQueries _node;
     private readonly KeyValuePair<string, object?>[] _tags;
-    private InfoLines? _info;
+    private ParsedInfoReply? _info;
     private long _readAt;
 
     /// <summary>Publishes the metrics of a node, tagged with its address to distinguish it from other nodes in the process.</summary>
-    public NodeMeter(NodeQueries node, IPEndPoint endPoint)
+    public NodeMeter(NodeStatusQueries node, IPEndPoint endPoint)
     {
         _node = node;
         _tags = [new("server.address", endPoint.Address.ToString()), new("server.port", endPoint.Port)];
@@ -39,13 +39,13 @@ internal sealed class NodeMeter : IDisposable
     private Measurement<long>[] Read(string field) => ReadInfo() is { } info ? [new Measurement<long>((long)info.Number(field), _tags)] : [];
 
     /// <summary>Blocks for the node's INFO. Metric collectors have a thread of their own, and need the value synchronously.</summary>
-    private InfoLines? ReadInfo()
+    private ParsedInfoReply? ReadInfo()
     {
         lock (_gate)
         {
             if (_readAt == 0 || Stopwatch.GetElapsedTime(_readAt) > InfoAgeMax)
             {
-                _info = _node.InspectAsync().GetAwaiter().GetResult().Data is { } data ? new InfoLines(data.Info) : null;
+                _info = _node.InspectAsync().GetAwaiter().GetResult().Data is { } data ? new ParsedInfoReply(data.Info) : null;
                 _readAt = Stopwatch.GetTimestamp();
             }
 

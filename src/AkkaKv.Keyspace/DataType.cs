@@ -1,7 +1,7 @@
 namespace AkkaKv.Keyspace;
 
 /// <summary>
-/// The type of a key's value, as TYPE names it. Up to 16 types fit an entry's header. Each has a row in <see cref="Values.Types.ValueTypes"/>.
+/// The type of a key's value, as TYPE names it. Up to 16 types fit an entry's header. Each has a row in <see cref="Values.Types.ValueTypeRegistry"/>.
 /// </summary>
 public enum DataType : byte
 {

@@ -12,7 +12,7 @@ namespace AkkaKv.Keyspace;
 /// </summary>
 /// <remarks>
 /// Every method that changes the database invalidates the entries and spans returned earlier. Spans of its own entries may be passed to it as arguments.
-/// <see cref="KeyTransfers"/> renames, moves and copies keys.
+/// <see cref="KeyMoveAndCopy"/> renames, moves and copies keys.
 /// </remarks>
 public sealed class Database
 {
@@ -44,7 +44,7 @@ public sealed class Database
     /// <summary>The number of keys, including expired keys that have not been removed yet.</summary>
     public long Count => Table.Count;
 
-    /// <summary>The number of keys in one group (hash slot) of the store's <see cref="Store.Grouping"/>; 0 if the store has no grouping.</summary>
+    /// <summary>The number of keys in one group (hash slot) of the store's <see cref="KeyValueStore.Grouping"/>; 0 if the store has no grouping.</summary>
     public long CountOfGroup(int group) => Contents.Groups?[group] ?? 0;
 
     /// <summary>Number of keys that have an expiry.</summary>
@@ -101,18 +101,18 @@ public sealed class Database
 
     private NativeHeap Heap => Contents.Heap;
 
-    /// <summary>Finds a key, expired or not. If there is none, the result's <see cref="Entry.Exists"/> is false.</summary>
-    public Entry Find(ReadOnlySpan<byte> key)
+    /// <summary>Finds a key, expired or not. If there is none, the result's <see cref="KeyValueEntry.Exists"/> is false.</summary>
+    public KeyValueEntry Find(ReadOnlySpan<byte> key)
     {
         var table = Table;
-        return new Entry(table.Find(key, table.Hash(key)));
+        return new KeyValueEntry(table.Find(key, table.Hash(key)));
     }
 
     /// <summary>
     /// Sets a key to a string value, replacing any value, with an expiry or <see cref="NoExpiry"/>. An existing key keeps its LRU or LFU eviction data.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">Key or value is longer than <see cref="MaxLength"/>.</exception>
-    public Entry SetString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
+    public KeyValueEntry SetString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
         CheckLength(key.Length);
         CheckLength(value.Length);
@@ -139,7 +139,7 @@ public sealed class Database
             old.SetValueLength(value.Length);
             old.Form = StringEncodingHint.Plain;
             Contents.SetExpiry(old, expireAtMs);
-            return new Entry(slot);
+            return new KeyValueEntry(slot);
         }
 
         EntryBlock entry;
@@ -167,7 +167,7 @@ public sealed class Database
         }
 
         Contents.SetExpiry(entry, expireAtMs);
-        return new Entry(slot);
+        return new KeyValueEntry(slot);
     }
 
     /// <summary>
@@ -175,7 +175,7 @@ public sealed class Database
     /// changes nothing unless the old string is stored inside the key's memory block and the new one has a suitable size for that block. Entries returned
     /// earlier stay valid.
     /// </summary>
-    public bool TryOverwriteString(Entry entry, ReadOnlySpan<byte> value)
+    public bool TryOverwriteString(KeyValueEntry entry, ReadOnlySpan<byte> value)
     {
         var block = entry.Block;
         if (block.IsNull || block.Type != DataType.String || block.IsOutlined || !ValueLocation.IsWorthKeeping(block, value.Length))
@@ -194,11 +194,11 @@ public sealed class Database
     /// Shares the bytes of a large string value so that they stay readable after the key changes; null if the value is too small. The caller disposes the
     /// result.
     /// </summary>
-    public unsafe SharedValue? Share(Entry entry)
+    public unsafe CopyOnWriteStringReference? Share(KeyValueEntry entry)
     {
         var block = entry.Block;
         return block.ValueLength >= LargeValueReceiveBuffer.LengthMin && block.IsOutlined
-            ? new SharedValue(LargeBlock.Of(block.ValueAddress), block.ValueLength, Heap.Context.Source)
+            ? new CopyOnWriteStringReference(LargeBlock.Of(block.ValueAddress), block.ValueLength, Heap.Context.Source)
             : null;
     }
 
@@ -269,7 +269,7 @@ public sealed class Database
     /// <summary>Removes a key like <see cref="Remove"/>, but leaves freeing a large value to the caller (UNLINK).</summary>
     /// <param name="key">The key to remove.</param>
     /// <param name="remains">Receives the removed value's memory if the caller must free it; null if there is nothing to free.</param>
-    public unsafe bool Unlink(ReadOnlySpan<byte> key, out DetachedMemory? remains)
+    public unsafe bool Unlink(ReadOnlySpan<byte> key, out MemoryPendingFree? remains)
     {
         remains = null;
         var hash = Table.Hash(key);
@@ -285,7 +285,7 @@ public sealed class Database
         Contents.TakeOut(hash, slot);
         if (entry.IsOutlined && entry.ValueCapacity >= DetachFrom)
         {
-            remains = new DetachedMemory(Heap.DetachLarge(entry.ValueAddress), Heap.Context.Source, keys: 1);
+            remains = new MemoryPendingFree(Heap.DetachLarge(entry.ValueAddress), Heap.Context.Source, keys: 1);
             entry.FreeHead(Heap);
         }
         else
@@ -330,17 +330,17 @@ public sealed class Database
 
     /// <summary>Picks a random key, each about equally likely; the entry is absent if the database is empty.</summary>
     /// <param name="random">64 random bits that select the key.</param>
-    public Entry RandomEntry(ulong random) => Count == 0 ? default : new Entry(TableIteration.Random(Table, random));
+    public KeyValueEntry RandomEntry(ulong random) => Count == 0 ? default : new KeyValueEntry(TableIteration.Random(Table, random));
 
     /// <summary>The key that expires next; absent if none has an expiry.</summary>
-    public Entry NextExpiringEntry => ExpiringCount == 0 ? default : new Entry(Contents.Expiry.ElementAt(0));
+    public KeyValueEntry NextExpiringEntry => ExpiringCount == 0 ? default : new KeyValueEntry(Contents.Expiry.ElementAt(0));
 
     /// <summary>Picks a random key that has an expiry, each equally likely; the entry is absent if there is none.</summary>
     /// <param name="random">64 random bits that select the key.</param>
-    public Entry RandomExpiringEntry(ulong random)
+    public KeyValueEntry RandomExpiringEntry(ulong random)
     {
         var number = (long)Math.BigMul(random, (ulong)ExpiringCount, out _);
-        return ExpiringCount == 0 ? default : new Entry(Contents.Expiry.ElementAt(number));
+        return ExpiringCount == 0 ? default : new KeyValueEntry(Contents.Expiry.ElementAt(number));
     }
 
     /// <summary>
@@ -372,7 +372,7 @@ public sealed class Database
         var found = Contents.Expiry.CollectExpired(nowMs, _expired.AsSpan(0, limit));
         for (var i = 0; i < found; i++)
         {
-            expired(ref state, new Entry(_expired[i]));
+            expired(ref state, new KeyValueEntry(_expired[i]));
         }
 
         return found;
@@ -382,7 +382,7 @@ public sealed class Database
     /// Moves a key to the end of the expiry order, so that <see cref="ExpireSome"/> skips it until its expiry changes or <see cref="ResumeExpiry"/> reaches it.
     /// The key keeps its expiry, and entries stay valid.
     /// </summary>
-    public void DeferExpiry(Entry entry) => Contents.Expiry.Defer(entry.Block);
+    public void DeferExpiry(KeyValueEntry entry) => Contents.Expiry.Defer(entry.Block);
 
     /// <summary>
     /// Postpones the expiry of a hash's fields by moving the hash to the end of the queue that <see cref="NextExpiringHash"/> reads. <see cref="DeferExpiry"/>
@@ -435,7 +435,7 @@ public sealed class Database
     public void Clear() => ExchangeForEmpty().Dispose();
 
     /// <summary>Removes all keys at once, whatever their number; the caller frees the memory (FLUSHDB ASYNC).</summary>
-    public DetachedMemory ClearDetached() => new(ExchangeForEmpty());
+    public MemoryPendingFree ClearDetached() => new(ExchangeForEmpty());
 
     /// <summary>Adds a new key with a non-string value and returns the value's location.</summary>
     /// <param name="key">The key to add.</param>
@@ -454,7 +454,7 @@ public sealed class Database
 
     /// <summary>The location of an entry's value, for modifying it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal unsafe ValueLocation LocationOf(Entry entry)
+    internal unsafe ValueLocation LocationOf(KeyValueEntry entry)
     {
         Debug.Assert(entry.Exists);
         var slot = entry.Slot.Exists ? entry.Slot : SlotOf(entry.Block);
@@ -470,7 +470,7 @@ public sealed class Database
         Contents = contents;
 
         // From here on the database's old keys and values no longer belong to the store, and another thread may free them.
-        old.Heap.Context = new HeapContext(old.Heap.Context.Source);
+        old.Heap.Context = new SharedHeapState(old.Heap.Context.Source);
         return old;
     }
 
@@ -483,7 +483,7 @@ public sealed class Database
     }
 
     /// <summary>Inserts a new entry into the table, replacing any entry with the same key.</summary>
-    internal Slot PutEntry(EntryBlock entry, long expireAtMs)
+    internal HashTablePosition PutEntry(EntryBlock entry, long expireAtMs)
     {
         var hash = Table.Hash(entry.Key);
         Table.Step();
@@ -521,7 +521,7 @@ public sealed class Database
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private Slot SlotOf(EntryBlock entry) => Table.Find(entry, Table.Hash(entry.Key));
+    private HashTablePosition SlotOf(EntryBlock entry) => Table.Find(entry, Table.Hash(entry.Key));
 
-    private void Replace(Slot slot, EntryBlock successor) => new ValueLocation(Contents, slot).Replace(successor);
+    private void Replace(HashTablePosition slot, EntryBlock successor) => new ValueLocation(Contents, slot).Replace(successor);
 }

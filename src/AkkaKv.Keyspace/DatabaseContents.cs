@@ -15,16 +15,16 @@ namespace AkkaKv.Keyspace;
 /// </summary>
 internal sealed unsafe class DatabaseContents : IDisposable
 {
-    private readonly TableRoot* _root;
+    private readonly HashTableHeader* _root;
     private int _owners = 1;
 
-    public DatabaseContents(KeyHasher hasher, EncodingLimits limits, HeapContext heaps, bool guarded)
+    public DatabaseContents(KeyHasher hasher, EncodingLimits limits, SharedHeapState heaps, bool guarded)
     {
         IsGuarded = guarded;
         Hasher = hasher;
         Limits = limits;
         Heap = new NativeHeap(heaps, guarded);
-        _root = (TableRoot*)NativeMemory.AllocZeroed((nuint)sizeof(TableRoot));
+        _root = (HashTableHeader*)NativeMemory.AllocZeroed((nuint)sizeof(HashTableHeader));
         Table = new HashTable(_root, Heap, hasher);
         Expiry = new ExpiryIndex(Heap);
         ExpiringHashes = new ExpiringHashes(Heap, hasher);
@@ -43,7 +43,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     public NativeHeap Heap { get; }
 
     /// <summary>The number of keys in each key group (hash slot); null if the store has no grouping.</summary>
-    public KeyGroupCounts? Groups { get; private set; }
+    public SlotKeyCounts? Groups { get; private set; }
 
     public HashTable Table { get; }
 
@@ -78,7 +78,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
             return;
         }
 
-        Groups = grouping is null ? null : new KeyGroupCounts(grouping);
+        Groups = grouping is null ? null : new SlotKeyCounts(grouping);
         for (var entries = Entries; Groups is not null && entries.MoveNext();)
         {
             Groups.Add(entries.Current.Key);
@@ -86,7 +86,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     }
 
     /// <summary>Inserts an entry whose key is not yet in the table.</summary>
-    public Slot Insert(ulong hash, EntryBlock entry)
+    public HashTablePosition Insert(ulong hash, EntryBlock entry)
     {
         var slot = Table.Insert(hash, entry);
         Groups?.Add(entry.Key);
@@ -117,7 +117,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     }
 
     /// <summary>Removes a key's entry from the database's hash table and expiry index, without freeing its memory.</summary>
-    public void TakeOut(ulong hash, Slot slot)
+    public void TakeOut(ulong hash, HashTablePosition slot)
     {
         var entry = slot.Entry;
         if (entry.ExpireAtMs != Database.NoExpiry)
@@ -137,9 +137,9 @@ internal sealed unsafe class DatabaseContents : IDisposable
         {
             ExpiringHashes.Set(entry.Key, new HashView(entry, Hasher).NextFieldExpiryMs);
         }
-        else if (IdempotentProducersRoot.HasProducers(entry))
+        else if (IdempotentProducersHeader.HasProducers(entry))
         {
-            ExpiringProducers.Set(entry.Key, IdempotentProducersRoot.NextExpiryMs(entry));
+            ExpiringProducers.Set(entry.Key, IdempotentProducersHeader.NextExpiryMs(entry));
         }
     }
 
@@ -152,7 +152,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
         {
             ExpiringHashes.Remove(entry.Key);
         }
-        else if (IdempotentProducersRoot.HasProducers(entry))
+        else if (IdempotentProducersHeader.HasProducers(entry))
         {
             ExpiringProducers.Remove(entry.Key);
         }

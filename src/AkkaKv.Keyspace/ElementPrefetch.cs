@@ -20,14 +20,14 @@ public sealed unsafe class ElementPrefetch
     private int _count;
 
     /// <summary>Whether a key's value is large enough for prefetching to pay off.</summary>
-    public static bool IsWorthwhile(Entry entry)
+    public static bool IsWorthwhile(KeyValueEntry entry)
     {
         if (!entry.Exists || !entry.Block.IsStructured)
         {
             return false;
         }
 
-        var table = ValueTypes.StructureOf(entry.Block).TableOf(entry.Block);
+        var table = ValueTypeRegistry.StructureOf(entry.Block).TableOf(entry.Block);
         return table != null && table->Count >= ElementsWorthLoading;
     }
 
@@ -35,7 +35,7 @@ public sealed unsafe class ElementPrefetch
     /// Adds a collection element, which need not exist, to the prefetch batch and prefetches its hash bucket. Returns false and does nothing if the batch
     /// already has <see cref="ElementsMax"/> elements.
     /// </summary>
-    public bool TryAdd(Database database, Entry entry, ReadOnlySpan<byte> element)
+    public bool TryAdd(Database database, KeyValueEntry entry, ReadOnlySpan<byte> element)
     {
         if (_count == _hashes.Length)
         {
@@ -50,7 +50,7 @@ public sealed unsafe class ElementPrefetch
     }
 
     /// <summary>Prefetches the collection elements that were added to this prefetch batch into the CPU cache, and empties the batch.</summary>
-    public void Load(Database database, Entry entry)
+    public void Load(Database database, KeyValueEntry entry)
     {
         TableOf(database, entry).PrefetchElements(_hashes.AsSpan(0, _count));
         _count = 0;
@@ -60,7 +60,7 @@ public sealed unsafe class ElementPrefetch
     /// Prefetches into the CPU cache the elements that a command such as SRANDMEMBER would pick from the collection, given these random numbers and the
     /// collection's current content.
     /// </summary>
-    public static void LoadRandom(Database database, Entry entry, ReadOnlySpan<ulong> draws)
+    public static void LoadRandom(Database database, KeyValueEntry entry, ReadOnlySpan<ulong> draws)
     {
         var table = TableOf(database, entry);
         foreach (var random in draws)
@@ -75,7 +75,7 @@ public sealed unsafe class ElementPrefetch
     }
 
     /// <summary>Prefetches the lowest or highest elements of a sorted set, and what will be touched when they are removed.</summary>
-    public static void LoadEnd(Database database, Entry entry, int count, bool highest)
+    public static void LoadEnd(Database database, KeyValueEntry entry, int count, bool highest)
     {
         if (entry.Type != DataType.ZSet)
         {
@@ -83,7 +83,7 @@ public sealed unsafe class ElementPrefetch
         }
 
         var table = TableOf(database, entry);
-        var first = new OrderStatisticTree(&((SortedSetRoot*)entry.Block.ValueAddress)->Tree, database.Contents.Heap).At(highest ? table.Count - 1 : 0);
+        var first = new OrderStatisticTree(&((LargeSortedSetHeader*)entry.Block.ValueAddress)->Tree, database.Contents.Heap).At(highest ? table.Count - 1 : 0);
         var cursor = first;
         for (var left = count; left > 0 && cursor.Exists; left--)
         {
@@ -99,7 +99,7 @@ public sealed unsafe class ElementPrefetch
         }
     }
 
-    private static void Move(ref TreeCursor cursor, bool downwards)
+    private static void Move(ref SortedSetTreeCursor cursor, bool downwards)
     {
         if (downwards)
         {
@@ -111,6 +111,6 @@ public sealed unsafe class ElementPrefetch
         }
     }
 
-    private static HashTable TableOf(Database database, Entry entry) =>
-        new(ValueTypes.StructureOf(entry.Block).TableOf(entry.Block), database.Contents.Heap, database.Contents.Hasher);
+    private static HashTable TableOf(Database database, KeyValueEntry entry) =>
+        new(ValueTypeRegistry.StructureOf(entry.Block).TableOf(entry.Block), database.Contents.Heap, database.Contents.Hasher);
 }

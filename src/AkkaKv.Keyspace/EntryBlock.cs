@@ -303,7 +303,9 @@ internal readonly unsafe struct EntryBlock
     /// <summary>Changes the capacity of an out-of-line value.</summary>
     public void ResizeOutlined(NativeHeap heap, long capacity) => SetOutlinedAddress(heap.ResizeLarge(ValueAddress, capacity));
 
-    /// <summary>Whether the value's buffer is shared with a reader, so that it must not be modified in place; see <see cref="SharedValue"/>.</summary>
+    /// <summary>
+    /// Whether the value's buffer is shared with a reader, so that it must not be modified in place; see <see cref="CopyOnWriteStringReference"/>.
+    /// </summary>
     public bool IsShared => IsOutlined && LargeBlock.IsShared(LargeBlock.Of(ValueAddress));
 
     /// <summary>Copy on write: call before changing the value's bytes. Readers keep the old bytes, and the entry gets a copy.</summary>

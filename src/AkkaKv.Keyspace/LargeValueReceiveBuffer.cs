@@ -7,8 +7,8 @@ using AkkaKv.Keyspace.Memory;
 namespace AkkaKv.Keyspace;
 
 /// <summary>
-/// A receive buffer for a large value and its trailing CRLF, which then becomes the stored value without a copy; see <see cref="Store.Offered"/>. It is freed
-/// when its last reference is released, unless a store has taken it.
+/// A receive buffer for a large value and its trailing CRLF, which then becomes the stored value without a copy; see <see cref="KeyValueStore.Offered"/>. It is
+/// freed when its last reference is released, unless a store has taken it.
 /// </summary>
 /// <remarks>
 /// The owner holds the first reference. Any other thread must hold its own reference while it accesses the memory, because the owner may release at any moment.
@@ -23,12 +23,12 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     /// <summary>The most bytes that a caller writes into the buffer after one call to <see cref="Pin"/>.</summary>
     private const int PopulatedAtOnce = 256 * 1024;
 
-    private readonly MemorySource _source;
+    private readonly NativeMemorySource _source;
     private readonly bool _isFresh;
     private LargeBlock* _block;
     private int _users = 1;
 
-    internal LargeValueReceiveBuffer(int length, MemorySource source)
+    internal LargeValueReceiveBuffer(int length, NativeMemorySource source)
     {
         Debug.Assert(length > 0);
         _source = source;

@@ -41,7 +41,7 @@ public abstract class ConnectedSocket : IDisposable
     internal virtual bool HasUndeliveredOutput => false;
 
     /// <summary>The workers on which a busy connection continues after it has yielded its thread.</summary>
-    internal abstract IWorkers Workers { get; }
+    internal abstract IBackgroundWorkRunner Workers { get; }
 
     /// <summary>Enables TCP keepalive probes after this many seconds of silence from the peer; 0: never.</summary>
     public abstract void SetKeepalive(int seconds);

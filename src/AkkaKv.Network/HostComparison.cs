@@ -16,7 +16,7 @@ public static class HostComparison
     /// How long to retry a name that does not resolve, after which the result is false. Name servers fail briefly, especially while containers start.
     /// </param>
     public static Task<bool> AreSameHost(string a, string b, TimeSpan patience) =>
-        AreSameHost(a, b, patience, SystemResolver.AskAsync);
+        AreSameHost(a, b, patience, SystemDnsResolver.AskAsync);
 
     /// <inheritdoc cref="AreSameHost(string, string, TimeSpan)"/>
     internal static async Task<bool> AreSameHost(string a, string b, TimeSpan patience, Func<string, Task<IPAddress[]>> resolve)

@@ -30,7 +30,7 @@ public interface INetwork
     /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="tls">The certificates of the TLS port.</param>
     /// <param name="accepted">Receives each accepted socket, after <see cref="IListener.Start"/>.</param>
-    /// <exception cref="PortException">A port cannot be opened; all ports then stay closed.</exception>
+    /// <exception cref="PortOpenFailedException">A port cannot be opened; all ports then stay closed.</exception>
     IListener Listen(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<ConnectedSocket> accepted);
 
     /// <summary>Opens a Unix socket.</summary>

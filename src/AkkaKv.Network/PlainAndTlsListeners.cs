@@ -23,7 +23,7 @@ internal sealed class PlainAndTlsListeners : IListener
     /// <param name="backlog">How many connections may wait to be accepted.</param>
     /// <param name="tls">The certificates of the TLS port.</param>
     /// <param name="accepted">Gets each accepted socket, with the certificates if it is the TLS port's. Runs on the accepting thread.</param>
-    /// <exception cref="PortException">A port cannot be opened; all ports then stay closed.</exception>
+    /// <exception cref="PortOpenFailedException">A port cannot be opened; all ports then stay closed.</exception>
     public static PlainAndTlsListeners Open(string hosts, int port, int tlsPort, int backlog, TlsContext tls, Action<Socket, TlsContext?> accepted)
     {
         var listeners = new PlainAndTlsListeners();
@@ -75,7 +75,7 @@ internal sealed class PlainAndTlsListeners : IListener
         }
         catch (ListenException e)
         {
-            throw new PortException(setting, port, e);
+            throw new PortOpenFailedException(setting, port, e);
         }
     }
 }
@@ -84,7 +84,7 @@ internal sealed class PlainAndTlsListeners : IListener
 /// <param name="setting">The last part of the setting's path: <c>port</c> or <c>tls-port</c>.</param>
 /// <param name="port">The port that cannot be opened.</param>
 /// <param name="inner">The error from listening on the port.</param>
-public sealed class PortException(string setting, int port, ListenException inner) : Exception(inner.Message, inner)
+public sealed class PortOpenFailedException(string setting, int port, ListenException inner) : Exception(inner.Message, inner)
 {
     /// <summary>The last part of the port setting's path: <c>port</c> or <c>tls-port</c>.</summary>
     public string Setting => setting;

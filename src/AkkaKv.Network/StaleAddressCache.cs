@@ -9,7 +9,7 @@ namespace AkkaKv.Network;
 /// </summary>
 /// <param name="lookups">Resolves host names through the name server.</param>
 /// <param name="patience">How long to wait for a fresh answer when an earlier one is known.</param>
-internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
+internal sealed class StaleAddressCache(CachingDnsResolver lookups, TimeSpan patience)
 {
     /// <summary>
     /// The most host names that are cached, limited because clients can name hosts, as in MIGRATE. Beyond the limit all names are dropped, and those in use are
@@ -20,9 +20,10 @@ internal sealed class StaleAddressCache(HostLookups lookups, TimeSpan patience)
     private readonly ConcurrentDictionary<string, IPAddress[]> _known = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The address cache that the whole process shares.</summary>
-    public static StaleAddressCache Shared { get; } = new(new HostLookups(SystemResolver.AskAsync, TimeProvider.System), TimeSpan.FromMilliseconds(200));
+    public static StaleAddressCache Shared { get; } = new(
+        new CachingDnsResolver(SystemDnsResolver.AskAsync, TimeProvider.System), TimeSpan.FromMilliseconds(200));
 
-    /// <inheritdoc cref="HostLookups.FindAsync"/>
+    /// <inheritdoc cref="CachingDnsResolver.FindAsync"/>
     public async Task<IPAddress[]> FindAsync(string host, CancellationToken cancel)
     {
         if (IPAddress.TryParse(host, out var literal))

@@ -115,7 +115,7 @@ public sealed class SystemNetwork : INetwork
         {
             var own = NetworkInterface.GetAllNetworkInterfaces().SelectMany(card => card.GetIPProperties().UnicastAddresses)
                 .Select(address => address.Address).ToHashSet();
-            var found = await SystemResolver.AskAsync(host).ConfigureAwait(false);
+            var found = await SystemDnsResolver.AskAsync(host).ConfigureAwait(false);
             return found.Length > 0 && found.All(own.Contains);
         }
         catch (Exception e) when (e is SocketException or NetworkInformationException or ArgumentException)

@@ -81,7 +81,7 @@ public sealed class SystemSocket : ConnectedSocket
     }
 
     /// <inheritdoc/>
-    internal override IWorkers Workers => SystemWorkers.Instance;
+    internal override IBackgroundWorkRunner Workers => SystemWorkers.Instance;
 
     /// <summary>Takes over an accepted socket. With certificates, the handshake follows when the client begins it.</summary>
     public static SystemSocket Accepted(Socket socket, TlsContext? tls) => new(socket, null, tls, isWatched: false);

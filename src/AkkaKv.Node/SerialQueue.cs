@@ -7,7 +7,7 @@ namespace AkkaKv.Node;
 /// </summary>
 /// <param name="workers">The worker threads that run the queued actions, so that an action never runs inside <see cref="Post"/>.</param>
 /// <param name="failed">Receives the exception that a queued action throws, before the next action runs.</param>
-public sealed class SerialQueue(IWorkers workers, Action<Exception> failed)
+public sealed class SerialQueue(IBackgroundWorkRunner workers, Action<Exception> failed)
 {
     private readonly Queue<Action> _steps = new();
     private readonly Lock _gate = new();

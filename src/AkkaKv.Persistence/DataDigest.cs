@@ -18,7 +18,7 @@ public struct DataDigest
     /// Computes the DEBUG DIGEST of all databases; forty zeros if they are empty. With <paramref name="shortestScores"/>, sorted set scores are formatted so
     /// that the digest matches Redis 7.2 and later.
     /// </summary>
-    public static string Of(Store store, bool shortestScores = false)
+    public static string Of(KeyValueStore store, bool shortestScores = false)
     {
         var all = default(DataDigest);
         Span<byte> number = stackalloc byte[sizeof(uint)];
@@ -33,7 +33,7 @@ public struct DataDigest
             all._digest.Mix(number);
             for (var keys = store[index].Contents.Entries; keys.MoveNext();)
             {
-                all.AddKey(new Entry(keys.Current), shortestScores);
+                all.AddKey(new KeyValueEntry(keys.Current), shortestScores);
             }
         }
 
@@ -41,7 +41,7 @@ public struct DataDigest
     }
 
     /// <summary>The digest of one value with its expiry (DEBUG DIGEST-VALUE); forty zeros for a key that is not there.</summary>
-    public static string OfValue(Entry entry, bool shortestScores = false)
+    public static string OfValue(KeyValueEntry entry, bool shortestScores = false)
     {
         var value = default(DataDigest);
         if (entry.Exists)
@@ -55,7 +55,7 @@ public struct DataDigest
     /// <inheritdoc/>
     public override readonly string ToString() => Convert.ToHexStringLower(_digest);
 
-    private void AddKey(Entry entry, bool shortestScores)
+    private void AddKey(KeyValueEntry entry, bool shortestScores)
     {
         var key = default(DataDigest);
         key._digest.Mix(entry.Key);
@@ -63,15 +63,15 @@ public struct DataDigest
         _digest.Xor(key._digest);
     }
 
-    private void AddValue(Entry entry, bool shortestScores)
+    private void AddValue(KeyValueEntry entry, bool shortestScores)
     {
-        var type = ValueTypes.Of(entry.Type);
+        var type = ValueTypeRegistry.Of(entry.Type);
         Span<byte> number = stackalloc byte[sizeof(uint)];
         BinaryPrimitives.WriteUInt32BigEndian(number, type.RedisNumber);
         _digest.Mix(number);
         if (shortestScores && entry.Type == DataType.ZSet)
         {
-            SortedSetOperations.Digest(entry, ref _digest, ShortestDouble.FormatDigits);
+            SortedSetTypeOperations.Digest(entry, ref _digest, ShortestDouble.FormatDigits);
         }
         else
         {

@@ -1,32 +1,32 @@
 namespace AkkaKv.Platform;
 
 /// <summary>A secret that can change while the process runs. Safe from any thread.</summary>
-public sealed class RotatingSecret(SecretPair initial)
+public sealed class RotatingSecret(CurrentAndPreviousSecret initial)
 {
     private readonly Lock _changing = new();
     private readonly Lock _subscribing = new();
-    private volatile SecretPair _value = initial;
-    private volatile Subscription[] _subscriptions = [];
+    private volatile CurrentAndPreviousSecret _value = initial;
+    private volatile SecretChangeSubscription[] _subscriptions = [];
 
     /// <summary>A secret without a previous value.</summary>
     public RotatingSecret(string current)
-        : this(new SecretPair(current))
+        : this(new CurrentAndPreviousSecret(current))
     {
     }
 
     /// <summary>The current and the previous secret, read in one step.</summary>
-    public SecretPair Value => _value;
+    public CurrentAndPreviousSecret Value => _value;
 
-    /// <inheritdoc cref="SecretPair.Current"/>
+    /// <inheritdoc cref="CurrentAndPreviousSecret.Current"/>
     public string Current => _value.Current;
 
     /// <summary>
     /// Reports later changes of the secret in their order, on the thread that makes them. Subscribe before reading <see cref="Value"/>, so that no change is
     /// missed.
     /// </summary>
-    public IDisposable Subscribe(Action<SecretPair> changed)
+    public IDisposable Subscribe(Action<CurrentAndPreviousSecret> changed)
     {
-        var subscription = new Subscription(this, changed);
+        var subscription = new SecretChangeSubscription(this, changed);
         lock (_subscribing)
         {
             _subscriptions = [.. _subscriptions, subscription];
@@ -36,7 +36,7 @@ public sealed class RotatingSecret(SecretPair initial)
     }
 
     /// <summary>Replaces the secret and notifies the subscribers. Returns false if the secret is unchanged.</summary>
-    public bool Change(SecretPair value)
+    public bool Change(CurrentAndPreviousSecret value)
     {
         lock (_changing)
         {
@@ -57,9 +57,9 @@ public sealed class RotatingSecret(SecretPair initial)
     /// <summary>Returns a placeholder text that never shows the secret.</summary>
     public override string ToString() => _value.ToString();
 
-    private sealed class Subscription(RotatingSecret secret, Action<SecretPair> changed) : IDisposable
+    private sealed class SecretChangeSubscription(RotatingSecret secret, Action<CurrentAndPreviousSecret> changed) : IDisposable
     {
-        public void Tell(SecretPair value) => changed(value);
+        public void Tell(CurrentAndPreviousSecret value) => changed(value);
 
         public void Dispose()
         {

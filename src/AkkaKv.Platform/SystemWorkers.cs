@@ -5,7 +5,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace AkkaKv.Platform;
 
 /// <summary>The threads and timers of .NET.</summary>
-public sealed class SystemWorkers : IWorkers
+public sealed class SystemWorkers : IBackgroundWorkRunner
 {
     /// <summary>Keeps pending timers alive, because the garbage collector stops an unreferenced timer.</summary>
     private static readonly ConcurrentDictionary<DelayedWork, bool> Pending = new();
@@ -40,9 +40,9 @@ public sealed class SystemWorkers : IWorkers
     }
 
     /// <inheritdoc/>
-    public IWorker StartWorker(string name, Func<WorkerNextStep> step)
+    public IBackgroundJobThread StartWorker(string name, Func<WorkerNextStep> step)
     {
-        var worker = new Worker(step);
+        var worker = new BackgroundWorkerThread(step);
         RunLong(name, worker.Run);
         return worker;
     }
@@ -65,7 +65,7 @@ public sealed class SystemWorkers : IWorkers
     }
 
     [SuppressMessage("Design", "CA1001", Justification = "Wake may be called after the job has ended, so the event is left to its finalizer.")]
-    private sealed class Worker(Func<WorkerNextStep> step) : IWorker
+    private sealed class BackgroundWorkerThread(Func<WorkerNextStep> step) : IBackgroundJobThread
     {
         private readonly AutoResetEvent _woken = new(initialState: false);
 

@@ -1,7 +1,7 @@
 namespace AkkaKv.Platform;
 
-/// <summary>When an <see cref="IWorker"/> runs the next step of its job.</summary>
-/// <param name="WaitMs">The longest wait for <see cref="IWorker.Wake"/>: 0 for none, or <see cref="Timeout.Infinite"/>.</param>
+/// <summary>When an <see cref="IBackgroundJobThread"/> runs the next step of its job.</summary>
+/// <param name="WaitMs">The longest wait for <see cref="IBackgroundJobThread.Wake"/>: 0 for none, or <see cref="Timeout.Infinite"/>.</param>
 /// <param name="HasEnded">Whether the worker's job is over.</param>
 public readonly record struct WorkerNextStep(int WaitMs, bool HasEnded = false)
 {

@@ -50,7 +50,7 @@ internal static class DecommittedArrayPool
         var handle = GCHandle.Alloc(array, GCHandleType.Pinned);
         try
         {
-            MemoryPages.Release(handle.AddrOfPinnedObject(), array.Length);
+            UnusedPageReleaser.Release(handle.AddrOfPinnedObject(), array.Length);
         }
         finally
         {

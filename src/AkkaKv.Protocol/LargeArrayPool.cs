@@ -21,7 +21,7 @@ public static class LargeArrayPool
     private const int StepsPerPower = 4;
 
     private static readonly Lock Gate = new();
-    private static readonly Dictionary<int, LengthBucket> Shelves = [];
+    private static readonly Dictionary<int, ArrayPoolSizeClass> Shelves = [];
     private static readonly Timer Tidying = new(static _ => ReleaseUnused());
     private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(1);
     private static long _kept;
@@ -46,7 +46,7 @@ public static class LargeArrayPool
     {
         lock (Gate)
         {
-            if (Shelves.TryGetValue(length, out LengthBucket? shelf) && shelf.Arrays.TryPop(out byte[]? kept))
+            if (Shelves.TryGetValue(length, out ArrayPoolSizeClass? shelf) && shelf.Arrays.TryPop(out byte[]? kept))
             {
                 shelf.Least = Math.Min(shelf.Least, shelf.Arrays.Count);
                 _kept -= length;
@@ -85,9 +85,9 @@ public static class LargeArrayPool
 
     private static void Keep(byte[] array)
     {
-        if (!Shelves.TryGetValue(array.Length, out LengthBucket? shelf))
+        if (!Shelves.TryGetValue(array.Length, out ArrayPoolSizeClass? shelf))
         {
-            Shelves.Add(array.Length, shelf = new LengthBucket());
+            Shelves.Add(array.Length, shelf = new ArrayPoolSizeClass());
         }
 
         shelf.Arrays.Push(array);
@@ -105,7 +105,7 @@ public static class LargeArrayPool
         var surplus = new List<byte[]>();
         lock (Gate)
         {
-            foreach (LengthBucket shelf in Shelves.Values)
+            foreach (ArrayPoolSizeClass shelf in Shelves.Values)
             {
                 for (; shelf.Least > 0; shelf.Least--)
                 {
@@ -130,7 +130,7 @@ public static class LargeArrayPool
     }
 
     /// <summary>The pooled arrays of one length.</summary>
-    private sealed class LengthBucket
+    private sealed class ArrayPoolSizeClass
     {
         public readonly Stack<byte[]> Arrays = new();
 

@@ -100,7 +100,7 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
         _start = null;
 
         // Return the pages to the operating system explicitly, because malloc keeps freed memory resident unless it lies at the end of the heap.
-        MemoryPages.Release((nint)start, Size);
+        UnusedPageReleaser.Release((nint)start, Size);
         NativeMemory.Free(start);
     }
 

@@ -247,7 +247,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
     }
 
     /// <summary>Enumerates the bytes of the buffer's segments in order, without copying or allocating.</summary>
-    public SegmentEnumerator GetEnumerator() => new(_head);
+    public OutputSegmentEnumerator GetEnumerator() => new(_head);
 
     /// <summary>Copies all buffered bytes into a new array.</summary>
     public byte[] ToArray()
@@ -327,11 +327,11 @@ public sealed class OutputBuffer : IBufferWriter<byte>
     }
 
     /// <summary>Enumerates the bytes of an <see cref="OutputBuffer"/>, one segment at a time.</summary>
-    public struct SegmentEnumerator
+    public struct OutputSegmentEnumerator
     {
         private OutputSegment? _next;
 
-        internal SegmentEnumerator(OutputSegment? first)
+        internal OutputSegmentEnumerator(OutputSegment? first)
         {
             _next = first;
             Current = default;

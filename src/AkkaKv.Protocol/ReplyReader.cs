@@ -10,7 +10,7 @@ public sealed class ReplyReader
     /// <summary>The deepest nesting that is accepted. It is above that of any reply of a node: a script's has up to 2,000 levels, and EXEC adds one.</summary>
     public const int DepthMax = 2048;
 
-    private readonly Stack<PartialAggregate> _open = new();
+    private readonly Stack<PartiallyReadAggregateReply> _open = new();
 
     /// <summary>The longest string that is accepted, in bytes.</summary>
     public long BulkLengthMax { get; set; } = RequestLimits.BulkLengthDefaultMax;
@@ -48,7 +48,7 @@ public sealed class ReplyReader
                     return ParseStatus.Ok;
                 }
 
-                PartialAggregate frame = _open.Peek();
+                PartiallyReadAggregateReply frame = _open.Peek();
                 frame.Items.Add(current);
                 current = frame.Items.Count == frame.ItemCount ? Close(_open.Pop()) : null;
             }
@@ -73,7 +73,7 @@ public sealed class ReplyReader
                 return Fail("the reply is nested too deep");
             }
 
-            _open.Push(new PartialAggregate(header.Type, header.ItemCount));
+            _open.Push(new PartiallyReadAggregateReply(header.Type, header.ItemCount));
             position = next;
             return ParseStatus.Ok;
         }
@@ -172,7 +172,7 @@ public sealed class ReplyReader
     /// <summary>
     /// Converts a fully read RESP aggregate into a value. Returns null for a RESP3 attribute, which is skipped in favour of the reply that follows it.
     /// </summary>
-    private static RespValue? Close(PartialAggregate frame) => frame.Type switch
+    private static RespValue? Close(PartiallyReadAggregateReply frame) => frame.Type switch
     {
         (byte)'|' => null,
         (byte)'%' => RespValue.OfItems(RespKind.Map, [.. frame.Items]),
@@ -187,7 +187,7 @@ public sealed class ReplyReader
         return ParseStatus.Error;
     }
 
-    private sealed record PartialAggregate(byte Type, long ItemCount)
+    private sealed record PartiallyReadAggregateReply(byte Type, long ItemCount)
     {
         public List<RespValue> Items { get; } = [];
     }

@@ -14,21 +14,21 @@ public sealed class RequestBatch
 
     private byte[] _buffer = [];
     private ArgumentRange[] _ranges = new ArgumentRange[16];
-    private RequestLocation[] _requests = new RequestLocation[4];
+    private RequestBufferRange[] _requests = new RequestBufferRange[4];
     private int _rangeCount;
 
     /// <summary>The number of complete requests in the batch.</summary>
     public int Count { get; private set; }
 
     /// <summary>The request at <paramref name="index"/>, in the order of arrival.</summary>
-    public Arguments this[int index]
+    public RequestArguments this[int index]
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
         get
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)index, (uint)Count, nameof(index));
-            ref readonly RequestLocation request = ref _requests[index];
-            return new Arguments(_buffer, _ranges, request.FirstRange, request.RangeCount, request.Start, request.RawLength);
+            ref readonly RequestBufferRange request = ref _requests[index];
+            return new RequestArguments(_buffer, _ranges, request.FirstRange, request.RangeCount, request.Start, request.RawLength);
         }
     }
 
@@ -45,7 +45,7 @@ public sealed class RequestBatch
 
         if (_requests.Length > RangesKept)
         {
-            _requests = new RequestLocation[4];
+            _requests = new RequestBufferRange[4];
         }
     }
 
@@ -115,7 +115,7 @@ public sealed class RequestBatch
             Array.Resize(ref _requests, _requests.Length * 2);
         }
 
-        _requests[Count++] = new RequestLocation(firstRange, _rangeCount - firstRange, start, rawLength);
+        _requests[Count++] = new RequestBufferRange(firstRange, _rangeCount - firstRange, start, rawLength);
     }
 
     /// <summary>
@@ -128,5 +128,5 @@ public sealed class RequestBatch
         AddRange(range.Offset, range.Length);
     }
 
-    private readonly record struct RequestLocation(int FirstRange, int RangeCount, int Start, int RawLength);
+    private readonly record struct RequestBufferRange(int FirstRange, int RangeCount, int Start, int RawLength);
 }

@@ -44,5 +44,5 @@ public sealed class RequestBuilder
     }
 
     /// <summary>Returns the assembled request, which is valid until <see cref="Clear"/>.</summary>
-    public Arguments Build() => new(_bytes, _ranges, 0, _count, 0, 0);
+    public RequestArguments Build() => new(_bytes, _ranges, 0, _count, 0, 0);
 }

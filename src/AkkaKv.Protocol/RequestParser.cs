@@ -143,12 +143,12 @@ public sealed class RequestParser
             position = start;
             switch (ReadLength(bytes, ref position, out long count))
             {
-                case LineStatus.NeedMore:
+                case LineParseStatus.NeedMore:
                     BytesNeeded = bytes.Length - start + 1;
                     return ParseStatus.NeedMore;
-                case LineStatus.TooLong:
+                case LineParseStatus.TooLong:
                     return Fail("too big mbulk count string");
-                case LineStatus.NotANumber:
+                case LineParseStatus.NotANumber:
                     return Fail("invalid multibulk length");
             }
 
@@ -192,11 +192,11 @@ public sealed class RequestParser
 
             switch (ReadLength(bytes, ref position, out long length))
             {
-                case LineStatus.NeedMore:
+                case LineParseStatus.NeedMore:
                     return Suspend(batch, firstRange, itemStart - start, bytes.Length - itemStart + 1);
-                case LineStatus.TooLong:
+                case LineParseStatus.TooLong:
                     return Fail("too big bulk count string");
-                case LineStatus.NotANumber:
+                case LineParseStatus.NotANumber:
                     return Fail("invalid bulk length");
             }
 
@@ -288,7 +288,7 @@ public sealed class RequestParser
             line = line[..^1];
         }
 
-        if (!InlineSplitter.Split(line, batch))
+        if (!InlineCommandSplitter.Split(line, batch))
         {
             batch.DropRangesFrom(firstRange);
             return Fail("unbalanced quotes in request");
@@ -342,7 +342,7 @@ public sealed class RequestParser
     }
 
     /// <summary>Reads the number after the type byte at <paramref name="position"/> and advances past its line end.</summary>
-    private static LineStatus ReadLength(ReadOnlySpan<byte> bytes, ref int position, out long value)
+    private static LineParseStatus ReadLength(ReadOnlySpan<byte> bytes, ref int position, out long value)
     {
         // Fast path for short numbers, since nearly every RESP length has one to three digits: parse the digits and the line end in a single pass.
         value = 0;
@@ -358,33 +358,33 @@ public sealed class RequestParser
         if (digits > 0 && digit < bytes.Length - 1 && bytes[digit] == '\r' && (digits == 1 || bytes[position + 1] != '0'))
         {
             position = digit + 2;
-            return LineStatus.Number;
+            return LineParseStatus.Number;
         }
 
         int length = bytes[position..].IndexOf((byte)'\r');
         if (length < 0)
         {
-            return bytes.Length - position > RequestLimits.LineMax ? LineStatus.TooLong : LineStatus.NeedMore;
+            return bytes.Length - position > RequestLimits.LineMax ? LineParseStatus.TooLong : LineParseStatus.NeedMore;
         }
 
         if (position + length + 2 > bytes.Length)
         {
-            return LineStatus.NeedMore;
+            return LineParseStatus.NeedMore;
         }
 
         if (!DecimalNumber.TryParse(bytes.Slice(position + 1, length - 1), out value))
         {
-            return LineStatus.NotANumber;
+            return LineParseStatus.NotANumber;
         }
 
         position += length + 2;
-        return LineStatus.Number;
+        return LineParseStatus.Number;
     }
 
     // Redis's error replies never contain line ends: it writes blanks instead.
     private static char Printable(byte value) => value is (byte)'\r' or (byte)'\n' ? ' ' : (char)value;
 
-    private enum LineStatus
+    private enum LineParseStatus
     {
         Number,
         NeedMore,

@@ -54,7 +54,7 @@ public static class RequestWriter
     }
 
     /// <summary>Writes a parsed request: its original bytes if available, otherwise encoded again.</summary>
-    public static void Write(IBufferWriter<byte> output, in Arguments request)
+    public static void Write(IBufferWriter<byte> output, in RequestArguments request)
     {
         if (!request.Raw.IsEmpty)
         {

@@ -37,7 +37,7 @@ public static class ShortestDouble
         }
 
         Span<byte> digits = stackalloc byte[DecimalNumber.MaxLength];
-        ulong significand = Grisu.ToDecimal(Math.Abs(value), out int exponent);
+        ulong significand = Grisu2DoubleFormatter.ToDecimal(Math.Abs(value), out int exponent);
         Utf8Formatter.TryFormat(significand, digits, out int count);
         return sign + Arrange(digits[..count], exponent, destination[sign..]);
     }

@@ -24,7 +24,7 @@ public sealed class FailoverCoordinator
     public bool IsUnderWay => State != PlannedFailoverState.None;
 
     /// <summary>Starts a planned failover for the FAILOVER command. Returns the error text, or null if the failover has begun.</summary>
-    public string? Request(long now, FailoverRequest request, bool isReplica, ReplicaRoster roster, List<FailoverEffect> outbox)
+    public string? Request(long now, FailoverRequest request, bool isReplica, AttachedReplicaList roster, List<FailoverEffect> outbox)
     {
         if (Refusal(request, isReplica, roster) is { } error)
         {
@@ -61,7 +61,7 @@ public sealed class FailoverCoordinator
     /// Whether replies to client writes are still being held back. The failover waits for them, because this node could not send them once it is a replica.
     /// </param>
     /// <param name="outbox">Receives the actions that the caller must perform for the failover.</param>
-    public void Watch(long now, long offset, ReplicaRoster roster, bool owesAnswers, List<FailoverEffect> outbox)
+    public void Watch(long now, long offset, AttachedReplicaList roster, bool owesAnswers, List<FailoverEffect> outbox)
     {
         if (State != PlannedFailoverState.WaitsForSync)
         {
@@ -124,7 +124,7 @@ public sealed class FailoverCoordinator
 
     private string Target => _host is null ? "any replica" : $"{_host}:{_port}";
 
-    private string? Refusal(FailoverRequest request, bool isReplica, ReplicaRoster roster)
+    private string? Refusal(FailoverRequest request, bool isReplica, AttachedReplicaList roster)
     {
         if (IsUnderWay)
         {

@@ -122,8 +122,8 @@ public sealed class ReplicaHandshake
     /// Returns the kind of resynchronisation chosen from the replica's offset (<paramref name="byHistory"/>), or a full resynchronisation if the replica's hash
     /// seed differs from the master's.
     /// </summary>
-    public SyncDecision Decide(SyncDecision byHistory, string ownHashSeedMark) =>
-        byHistory.IsContinue && HashSeedMark.Length > 0 && HashSeedMark != ownHashSeedMark ? SyncDecision.Full(FullSyncReason.OtherHashSeed) : byHistory;
+    public PsyncDecision Decide(PsyncDecision byHistory, string ownHashSeedMark) =>
+        byHistory.IsContinue && HashSeedMark.Length > 0 && HashSeedMark != ownHashSeedMark ? PsyncDecision.Full(FullSyncReason.OtherHashSeed) : byHistory;
 
     /// <summary>Applies one REPLCONF option and its value (ack and getack are not handshake options). Returns Redis's error text, or null for OK.</summary>
     public string? Apply(ReadOnlySpan<byte> option, ReadOnlySpan<byte> value)

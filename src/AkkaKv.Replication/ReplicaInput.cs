@@ -16,7 +16,7 @@ public abstract record ReplicaInput
     /// <summary>
     /// The decision on the replica's PSYNC, with the master's replication id and offset at that moment (for a full resynchronisation, those of the snapshot).
     /// </summary>
-    public sealed record PsyncDecided(SyncDecision Decision, ReplicationId Id, long Offset) : ReplicaInput;
+    public sealed record PsyncDecided(PsyncDecision Decision, ReplicationId Id, long Offset) : ReplicaInput;
 
     /// <summary>The replica's PSYNC is refused with this error.</summary>
     public sealed record PsyncRefused(string Error) : ReplicaInput;

@@ -17,7 +17,7 @@ public enum ReplicaState
 }
 
 /// <summary>The names of the replica states in INFO and ROLE.</summary>
-public static class ReplicaStates
+public static class ReplicaStateNames
 {
     /// <summary>The name in INFO's slave lines: wait_bgsave, send_bulk, online.</summary>
     public static string InfoName(this ReplicaState state) => state switch

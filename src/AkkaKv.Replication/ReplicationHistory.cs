@@ -36,25 +36,25 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     /// Decides between partial and full resynchronisation for a replica that has <paramref name="offset"/> bytes of <paramref name="history"/> (its PSYNC has
     /// that id and offset + 1).
     /// </summary>
-    public SyncDecision Decide(ReplicationId history, long offset)
+    public PsyncDecision Decide(ReplicationId history, long offset)
     {
         if (history.IsNone)
         {
-            return SyncDecision.Full(FullSyncReason.NothingInCommon);
+            return PsyncDecision.Full(FullSyncReason.NothingInCommon);
         }
 
         var isCurrent = history == Id;
         if (!isCurrent && history != SecondId)
         {
-            return SyncDecision.Full(FullSyncReason.OtherHistory);
+            return PsyncDecision.Full(FullSyncReason.OtherHistory);
         }
 
         if (!isCurrent && offset + 1 > SecondOffset)
         {
-            return SyncDecision.Full(FullSyncReason.BeyondSecondOffset);
+            return PsyncDecision.Full(FullSyncReason.BeyondSecondOffset);
         }
 
-        return Buffer.Covers(offset) ? SyncDecision.Continue(offset) : SyncDecision.Full(FullSyncReason.OutsideBacklog);
+        return Buffer.Covers(offset) ? PsyncDecision.Continue(offset) : PsyncDecision.Full(FullSyncReason.OutsideBacklog);
     }
 
     /// <summary>Records that another node has received this node's replication id and now replicates under it.</summary>

@@ -40,7 +40,9 @@ public abstract record UpstreamEffect
     /// <summary>The next bytes of the snapshot. Valid until the buffer given to <see cref="UpstreamLink.Receive"/> is reused.</summary>
     public sealed record LoadSnapshotBytes(ReadOnlyMemory<byte> Bytes) : UpstreamEffect;
 
-    /// <summary>The snapshot is complete: adopt it and report <see cref="UpstreamInput.LoadCompleted"/> or <see cref="UpstreamInput.LoadFailed"/>.</summary>
+    /// <summary>
+    /// The snapshot is complete: adopt it and report <see cref="UpstreamInput.SnapshotLoadCompleted"/> or <see cref="UpstreamInput.SnapshotLoadFailed"/>.
+    /// </summary>
     public sealed record FinishSnapshotLoad : UpstreamEffect
     {
         public static readonly FinishSnapshotLoad Instance = new();
@@ -56,7 +58,7 @@ public abstract record UpstreamEffect
     public sealed record ResumePartialResync(ReplicationId Id) : UpstreamEffect;
 
     /// <summary>The target of a planned failover has accepted or refused to become master. The request is not sent again.</summary>
-    public sealed record FailoverAnswered(bool Accepted) : UpstreamEffect;
+    public sealed record HandoverAnswered(bool Accepted) : UpstreamEffect;
 
     /// <summary>The replication stream has begun: bytes that <see cref="UpstreamLink.Receive"/> does not consume are commands.</summary>
     public sealed record LinkUp : UpstreamEffect

@@ -36,7 +36,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     {
         var output = new ArrayBufferWriter<byte>();
         _awaited.Clear();
-        var logins = new Credentials(settings.User, new SecretPair(settings.Password, settings.PreviousPassword)).ToCommands();
+        var logins = new Credentials(settings.User, new CurrentAndPreviousSecret(settings.Password, settings.PreviousPassword)).ToCommands();
         _loginsNotRefused = logins.Length;
         foreach (var login in logins)
         {

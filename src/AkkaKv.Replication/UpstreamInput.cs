@@ -39,9 +39,9 @@ public abstract record UpstreamInput
     public sealed record DisconnectedFromMaster(string Reason) : UpstreamInput;
 
     /// <summary>The snapshot was loaded: this node now has the master's data and replication history.</summary>
-    public sealed record LoadCompleted : UpstreamInput
+    public sealed record SnapshotLoadCompleted : UpstreamInput
     {
-        public static readonly LoadCompleted Instance = new();
+        public static readonly SnapshotLoadCompleted Instance = new();
     }
 
     /// <summary>The snapshot cannot be loaded. This node's data are unchanged.</summary>
@@ -49,15 +49,15 @@ public abstract record UpstreamInput
     /// <param name="IsUnsupported">
     /// Whether the snapshot holds a data type that this server does not support, so that the next snapshot will fail as well.
     /// </param>
-    public sealed record LoadFailed(string Reason, bool IsUnsupported = false) : UpstreamInput;
+    public sealed record SnapshotLoadFailed(string Reason, bool IsUnsupported = false) : UpstreamInput;
 
     /// <summary>
     /// Ends the replica's long wait before it reconnects, which follows a snapshot with an unsupported data type. Sent when REPLICAOF names the current master
     /// again; it has no other effect.
     /// </summary>
-    public sealed record EndBackOff : UpstreamInput
+    public sealed record CancelReconnectBackoff : UpstreamInput
     {
-        public static readonly EndBackOff Instance = new();
+        public static readonly CancelReconnectBackoff Instance = new();
     }
 
     /// <summary>The replica has applied the replication stream up to this offset.</summary>

@@ -92,14 +92,14 @@ public sealed class UpstreamLink(UpstreamSettings settings)
             case UpstreamInput.DisconnectedFromMaster lost when IsConnected:
                 Fail(now, lost.Reason, outbox);
                 break;
-            case UpstreamInput.LoadCompleted when State == UpstreamState.Loading:
+            case UpstreamInput.SnapshotLoadCompleted when State == UpstreamState.Loading:
                 outbox.Add(new UpstreamEffect.LogUpstreamMessage("MASTER <-> REPLICA sync: Finished with success"));
                 Stream(now, outbox);
                 break;
-            case UpstreamInput.LoadFailed { IsUnsupported: true } failed when State is UpstreamState.Loading or UpstreamState.ReceivesSnapshot:
+            case UpstreamInput.SnapshotLoadFailed { IsUnsupported: true } failed when State is UpstreamState.Loading or UpstreamState.ReceivesSnapshot:
                 BackOff(now, failed.Reason, outbox);
                 break;
-            case UpstreamInput.LoadFailed failed when State is UpstreamState.Loading or UpstreamState.ReceivesSnapshot:
+            case UpstreamInput.SnapshotLoadFailed failed when State is UpstreamState.Loading or UpstreamState.ReceivesSnapshot:
                 Fail(now, failed.Reason, outbox);
                 break;
             case UpstreamInput.OffsetApplied applied:
@@ -121,7 +121,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 Wait(outbox);
                 break;
             case UpstreamInput.ReconnectNow when State == UpstreamState.Waiting:
-            case UpstreamInput.EndBackOff when State == UpstreamState.Waiting && _hasMetUnsupported:
+            case UpstreamInput.CancelReconnectBackoff when State == UpstreamState.Waiting && _hasMetUnsupported:
                 _attemptAt = now;
                 Connect(now, outbox);
                 break;
@@ -248,7 +248,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
             && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset))
         {
             _pauses.BeginFullSync();
-            if (FullSyncOverwriteRules.Refusal(_position!.Member, new DataPosition(_handshake.MasterEpoch, offset)) is { } refusal)
+            if (FullSyncOverwriteRules.Refusal(_position!.Member, new EpochAndOffset(_handshake.MasterEpoch, offset)) is { } refusal)
             {
                 outbox.Add(new UpstreamEffect.LogUpstreamMessage(refusal, IsWarning: true));
                 Fail(now, "The link to the master is closed, and this node keeps its data", outbox);
@@ -285,7 +285,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         var accepted = line.StartsWith("+FULLRESYNC", StringComparison.Ordinal) || line.StartsWith("+CONTINUE", StringComparison.Ordinal)
             || (_failoverOutcomeUnknown && line.StartsWith("-ERR PSYNC FAILOVER can't be sent to a master", StringComparison.Ordinal));
         _asksFailover = false;
-        outbox.Add(new UpstreamEffect.FailoverAnswered(accepted));
+        outbox.Add(new UpstreamEffect.HandoverAnswered(accepted));
     }
 
     private void Continue(long now, ReplicationId id, List<UpstreamEffect> outbox)

@@ -35,7 +35,7 @@ public enum UpstreamState
 }
 
 /// <summary>How INFO and ROLE show the state of a replica's link to its master.</summary>
-public static class UpstreamStates
+public static class UpstreamStateNames
 {
     /// <summary>Whether INFO shows master_link_status:up in this state.</summary>
     public static bool IsUp(this UpstreamState state) => state == UpstreamState.Streaming;

@@ -33,7 +33,7 @@ public sealed class RouterLoop
     public RouterLoop(IRouterHost host, RouterSharedState common, IClock clock, bool hasShards)
     {
         (Host, Common, _clock) = (host, common, clock);
-        Shards = new ShardTable(this, hasShards);
+        Shards = new ShardRoutingTable(this, hasShards);
     }
 
     /// <summary>Whether the loop takes clients and has a connection to a master with slots.</summary>
@@ -54,13 +54,13 @@ public sealed class RouterLoop
 
     internal RouterLimits Limits => Common.Limits;
 
-    internal ShardTable Shards { get; }
+    internal ShardRoutingTable Shards { get; }
 
     internal RequestPool Requests { get; } = new();
 
     internal RouterStatistics Statistics { get; } = new();
 
-    internal MasterSettings Settings { get; set; } = MasterSettings.Default;
+    internal MasterReportedSettings Settings { get; set; } = MasterReportedSettings.Default;
 
     internal IReadOnlyCollection<RoutedClient> Clients => _clients;
 

@@ -21,7 +21,7 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
 
     internal RouterLimits Limits => limits;
 
-    internal SecretPair Secret => secret.Value;
+    internal CurrentAndPreviousSecret Secret => secret.Value;
 
     internal RouterScriptCache Scripts { get; } = new();
 

@@ -25,14 +25,14 @@ public sealed class MasterMonitor
     private const long BusyAfterDeathMs = 10_000;
 
     private readonly PauseExcludingClock _clock;
-    private readonly TiltGuard _tilt;
+    private readonly TiltModeDetector _tilt;
     private readonly SubjectiveDownDetector _subjective;
     private readonly ObjectiveDownDetector _objective;
     private readonly VoterState _votes;
     private readonly VoteRequestHandler _desk;
     private readonly ElectionSchedule _schedule;
     private readonly LeaseGrantor _leases;
-    private readonly ConfigurationSwitch _configuration;
+    private readonly MasterAddressSwitcher _configuration;
     private readonly InstanceReportHandler _reports;
     private readonly RoleCorrection _correction;
     private readonly PeerTracker _peers;
@@ -58,7 +58,7 @@ public sealed class MasterMonitor
         long now,
         ulong seed)
     {
-        State = new MonitorState(identity, restored?.RunTimeSettings ?? settings, timings, voters, now, seed);
+        State = new MasterMonitorState(identity, restored?.RunTimeSettings ?? settings, timings, voters, now, seed);
         State.MayHaveForgotten = restored?.MayHaveForgotten ?? true;
         if (restored is not null)
         {
@@ -66,12 +66,12 @@ public sealed class MasterMonitor
         }
 
         _clock = new PauseExcludingClock(now);
-        _tilt = new TiltGuard(State);
+        _tilt = new TiltModeDetector(State);
         _objective = new ObjectiveDownDetector(State);
         _votes = new VoterState(State);
         _schedule = new ElectionSchedule(State, _votes);
         _subjective = new SubjectiveDownDetector(State, _schedule);
-        _configuration = new ConfigurationSwitch(State);
+        _configuration = new MasterAddressSwitcher(State);
         Failover = new FailoverStateMachine(State, _votes, _schedule, _configuration);
         _leases = new LeaseGrantor(State, _votes, Failover, _schedule, restored);
         _desk = new VoteRequestHandler(State, _votes, Failover, _schedule, _leases);
@@ -113,7 +113,7 @@ public sealed class MasterMonitor
     /// <summary>When <see cref="Step"/> must be called again at the latest. A much later call triggers TILT.</summary>
     public long NextDeadline { get; private set; }
 
-    internal MonitorState State { get; }
+    internal MasterMonitorState State { get; }
 
     internal FailoverStateMachine Failover { get; }
 
@@ -136,7 +136,7 @@ public sealed class MasterMonitor
         if (!_isStarted)
         {
             _isStarted = true;
-            State.Event(EventLevel.Warning, "+monitor", $"{State.Master.Details} quorum {State.Settings.Quorum}");
+            State.Event(SentinelEventSeverity.Warning, "+monitor", $"{State.Master.Details} quorum {State.Settings.Quorum}");
             State.Announce(State.Master.Address);
         }
         _tilt.Observe(_clock);
@@ -260,14 +260,14 @@ public sealed class MasterMonitor
 
                 if (!Failover.IsRunning && _leases.IsHolder(handover) && MayVote && (handover.LacksData || ReplicaSelection.IsAnyEligible(State)))
                 {
-                    State.Outbox.Add(new WriteLog(EventLevel.Warning, handover.LacksData
+                    State.Outbox.Add(new WriteLog(SentinelEventSeverity.Warning, handover.LacksData
                         ? $"The master '{Name}' steps down: it has less data than another data node, or cannot write quorum.json"
                         : $"The master '{Name}' is shutting down and hands over to a replica"));
                     Failover.Start(manual: true, coordinated: !handover.LacksData, askedByMaster: true);
                 }
                 break;
             case FailoverRequested requested when !Failover.IsRunning && MayVote:
-                State.Outbox.Add(new WriteLog(EventLevel.Warning, $"Executing user requested FAILOVER of '{Name}'"));
+                State.Outbox.Add(new WriteLog(SentinelEventSeverity.Warning, $"Executing user requested FAILOVER of '{Name}'"));
                 // In a shard with a write quorum, a lagging replica could not serve as master. So use a coordinated handover, in which the master waits for the
                 // replica to catch up.
                 Failover.Start(manual: true, requested.IsCoordinated || (QuorumReplicaSelection.IsNeeded(State) && !State.Master.IsDown));
@@ -298,29 +298,30 @@ public sealed class MasterMonitor
 
                 break;
             case DataLossAccepted:
-                foreach (var line in DataLossPlan.Describe(State))
+                foreach (var line in AcceptDataLossPlan.Describe(State))
                 {
-                    State.Outbox.Add(new WriteLog(EventLevel.Warning, $"ACCEPT-DATA-LOSS {Name}: {line}"));
+                    State.Outbox.Add(new WriteLog(SentinelEventSeverity.Warning, $"ACCEPT-DATA-LOSS {Name}: {line}"));
                 }
 
-                State.MasterEpoch = DataLossPlan.Accept(State);
+                State.MasterEpoch = AcceptDataLossPlan.Accept(State);
                 State.Outbox.Add(
-                    new WriteLog(EventLevel.Warning, $"A user accepts that '{Name}' may lose acknowledged writes: the next master need not have them all"));
+                    new WriteLog(
+                        SentinelEventSeverity.Warning, $"A user accepts that '{Name}' may lose acknowledged writes: the next master need not have them all"));
                 State.Persist();
                 break;
             case SettingsChanged changed:
                 State.Settings = changed.Settings;
                 State.SettingsAreRunTime = true;
-                State.Event(EventLevel.Warning, "+set", $"{State.Master.Details} {changed.Option} {changed.Value}");
+                State.Event(SentinelEventSeverity.Warning, "+set", $"{State.Master.Details} {changed.Option} {changed.Value}");
                 State.Persist();
                 break;
-            case ConfiguredLogin login:
+            case ConfiguredMasterCredentials login:
                 State.Settings = login.ApplyTo(State.Settings);
                 break;
             case TimingsChanged changed:
                 State.Timings = changed.Timings;
                 break;
-            case IdentityChanged changed:
+            case SentinelIdentityChanged changed:
                 State.Identity = changed.Identity;
                 break;
             case SimulateFailureRequested simulated:
@@ -405,13 +406,13 @@ public sealed class MasterMonitor
 
         switch (reply.Tag)
         {
-            case SentCommandPurpose.Info when reply.Kind == ReplyKind.Text:
+            case SentCommandPurpose.Info when reply.Kind == InstanceReplyKind.Text:
                 _reports.OnInfo(instance, reply.Text);
                 break;
-            case SentCommandPurpose.Handover when reply.Kind == ReplyKind.Error:
+            case SentCommandPurpose.Handover when reply.Kind == InstanceReplyKind.Error:
                 Failover.OnHandoverRefused(reply.Text);
                 break;
-            case SentCommandPurpose.Ping when reply.Kind == ReplyKind.Error:
+            case SentCommandPurpose.Ping when reply.Kind == InstanceReplyKind.Error:
                 instance.KillBusyScript();
                 break;
         }
@@ -475,7 +476,7 @@ public sealed class MasterMonitor
         }
 
         _lastSummary = summary;
-        State.Outbox.Add(new SummaryChanged(summary));
+        State.Outbox.Add(new MasterSummaryChanged(summary));
     }
 
     /// <summary>
@@ -531,7 +532,7 @@ public sealed class MasterMonitor
         State.Replicas.Clear();
         State.Peers.Clear();
         State.Master = new WatchedMaster(State, State.Master.Address);
-        State.Event(EventLevel.Warning, "+reset-master", State.Master.Details);
+        State.Event(SentinelEventSeverity.Warning, "+reset-master", State.Master.Details);
         State.Persist();
     }
 
@@ -547,7 +548,7 @@ public sealed class MasterMonitor
 
         replica.Link.Close();
         State.Replicas.Remove(replica);
-        State.Event(EventLevel.Notice, "-slave", replica.Details);
+        State.Event(SentinelEventSeverity.Notice, "-slave", replica.Details);
         State.Persist();
     }
 
@@ -561,7 +562,7 @@ public sealed class MasterMonitor
         _redisSentinels.Close();
         if (isRemoved)
         {
-            State.Event(EventLevel.Warning, "-monitor", State.Master.Details);
+            State.Event(SentinelEventSeverity.Warning, "-monitor", State.Master.Details);
         }
 
         _isEnded = true;

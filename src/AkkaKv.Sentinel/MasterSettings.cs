@@ -42,11 +42,13 @@ public sealed record MasterSettings
     /// <summary>Whether <see cref="AuthPassword"/> comes from a file, and so is not persisted.</summary>
     public bool IsPasswordFromFile { get; init; }
 
-    /// <summary>A fingerprint of the password that was configured when these settings were made; null: unknown. See <see cref="ConfiguredLogin"/>.</summary>
+    /// <summary>
+    /// A fingerprint of the password that was configured when these settings were made; null: unknown. See <see cref="ConfiguredMasterCredentials"/>.
+    /// </summary>
     public string? ConfiguredPasswordMark { get; init; }
 
     /// <summary>The user and passwords with which the sentinel logs in at the instances.</summary>
-    public Credentials Credentials => new(AuthUser ?? "", new SecretPair(AuthPassword ?? "", FallbackPassword));
+    public Credentials Credentials => new(AuthUser ?? "", new CurrentAndPreviousSecret(AuthPassword ?? "", FallbackPassword));
 
     /// <summary>The script to run for warning events; null for none.</summary>
     public string? NotificationScript { get; init; }

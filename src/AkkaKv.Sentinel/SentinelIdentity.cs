@@ -11,7 +11,7 @@ public sealed record SentinelIdentity(string Id, HostPort Address)
     public bool TellsAddresses { get; init; }
 
     /// <summary>The login for Redis Sentinels that require one.</summary>
-    public Credentials Credentials { get; init; } = new("", SecretPair.None);
+    public Credentials Credentials { get; init; } = new("", CurrentAndPreviousSecret.None);
 
     /// <summary>The CLIENT LIST name of one of this sentinel's connections, as in Redis: the first eight digits of the id, then the purpose.</summary>
     public string ConnectionName(string purpose) => $"sentinel-{Id[..Math.Min(8, Id.Length)]}-{purpose}";

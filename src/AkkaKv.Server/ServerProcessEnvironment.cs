@@ -33,10 +33,11 @@ internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, 
     }
 
     /// <inheritdoc/>
-    public IActorSystems CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers) => new AkkaSystems(configuration.Akka, loggers);
+    public IActorSystemFactory CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers) =>
+        new AkkaActorSystemFactory(configuration.Akka, loggers);
 
     /// <inheritdoc/>
-    public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node) => OperationsPort.Open(settings, new NodeQueries(node));
+    public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node) => OperationsPort.Open(settings, new NodeStatusQueries(node));
 
     /// <inheritdoc/>
     public void OnServing()
@@ -53,18 +54,18 @@ internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, 
     public void ReportError(string message) => Console.Error.WriteLine(message);
 
     /// <inheritdoc/>
-    public void OnExited(ProcessExit exit)
+    public void OnExited(NodeExitKind exit)
     {
         // Notify systemd of the stop only at the final exit: systemd kills a service that announces its stop and then starts its node again.
-        if (exit is ProcessExit.Stopped or ProcessExit.DataLost)
+        if (exit is NodeExitKind.Stopped or NodeExitKind.DataLost)
         {
             SystemdNotifier.Notify(SystemdNotifier.Stopping);
         }
 
         _exitCode.TrySetResult(exit switch
         {
-            ProcessExit.Stopped => ExitCodes.Ok,
-            ProcessExit.WrongConfiguration => ExitCodes.WrongConfiguration,
+            NodeExitKind.Stopped => ExitCodes.Ok,
+            NodeExitKind.WrongConfiguration => ExitCodes.WrongConfiguration,
             _ => ExitCodes.Failed,
         });
     }

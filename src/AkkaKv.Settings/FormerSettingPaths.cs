@@ -15,8 +15,8 @@ public static class FormerSettingPaths
     /// Moves a setting saved by CONFIG REWRITE from its former path to its current one. If the setting was saved while the configuration had no value for it,
     /// its fingerprint is changed to that of an empty string, the new path's default in reference.conf.
     /// </summary>
-    internal static RewrittenSetting Resolve(RewrittenSetting setting) => Moved.TryGetValue(setting.Path, out var path)
-        ? new RewrittenSetting(
+    internal static ConfigRewriteEntry Resolve(ConfigRewriteEntry setting) => Moved.TryGetValue(setting.Path, out var path)
+        ? new ConfigRewriteEntry(
             path, setting.Text, setting.InsteadOf == RewrittenSettings.FingerprintOf(null) ? RewrittenSettings.FingerprintOf("") : setting.InsteadOf)
         : setting;
 }

@@ -208,7 +208,7 @@ public sealed record NodeSettings
             Values = reader.ReadAllRows(),
             Parameters = RedisParameters.Read(reader),
             SecretFiles = reader.Secrets.Files,
-            IsMaxMemoryRelative = SettingText.TryPercentage(reader.ListText(Setting.MaxMemory.Path!), out _),
+            IsMaxMemoryRelative = SettingValueSyntax.TryPercentage(reader.ListText(Setting.MaxMemory.Path!), out _),
         };
         settings = settings with
         {

@@ -19,7 +19,7 @@ public static class PasswordWarnings
                 + "Set your own";
         }
 
-        var needsPassword = settings.Gateway.Password.Value.IsSet && settings.Tls.AuthClientsUser == TlsUserField.Off;
+        var needsPassword = settings.Gateway.Password.Value.IsSet && settings.Tls.AuthClientsUser == CertificateUserNameField.Off;
         if (needsPassword && MayReplicate(settings) && !settings.Replication.MasterPassword.Value.IsSet)
         {
             yield return "akkakv.gateway.password (requirepass) is set, and akkakv.replication.master-password (masterauth) is not: "

@@ -12,7 +12,7 @@ namespace AkkaKv.Settings;
 /// <param name="InsteadOf">
 /// A fingerprint (<see cref="RewrittenSettings.FingerprintOf"/>) of the value that the configuration had for this setting when CONFIG REWRITE ran.
 /// </param>
-public sealed record RewrittenSetting(string Path, string? Text, string InsteadOf);
+public sealed record ConfigRewriteEntry(string Path, string? Text, string InsteadOf);
 
 /// <summary>
 /// The settings saved by CONFIG REWRITE, in a file in the node's own directory, because the configuration itself is never written. At a start each overrides
@@ -33,7 +33,7 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
     /// <exception cref="FormatException">The file is damaged.</exception>
     /// <exception cref="IOException">The file cannot be read.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not read the file of saved settings.</exception>
-    public IReadOnlyList<RewrittenSetting> Read()
+    public IReadOnlyList<ConfigRewriteEntry> Read()
     {
         if (_file.Read() is not { } bytes)
         {
@@ -45,7 +45,7 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
             using var document = JsonDocument.Parse(bytes);
             return
             [
-                .. document.RootElement.EnumerateObject().Select(setting => FormerSettingPaths.Resolve(new RewrittenSetting(
+                .. document.RootElement.EnumerateObject().Select(setting => FormerSettingPaths.Resolve(new ConfigRewriteEntry(
                     setting.Name, setting.Value.GetProperty("value").GetString(), setting.Value.GetProperty("instead-of").GetString() ?? ""))),
             ];
         }
@@ -58,7 +58,7 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
     /// <summary>Durably replaces the file of settings saved by CONFIG REWRITE. Writes nothing if the content is unchanged.</summary>
     /// <exception cref="IOException">The file of saved settings could not be written; the old file is still there.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not write the file of saved settings.</exception>
-    public void Write(IReadOnlyList<RewrittenSetting> settings)
+    public void Write(IReadOnlyList<ConfigRewriteEntry> settings)
     {
         var bytes = Encode(settings);
         if (settings.Count == 0 ? !_file.Exists : _file.Read() is { } stored && stored.AsSpan().SequenceEqual(bytes))
@@ -69,7 +69,7 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
         _file.Write(bytes);
     }
 
-    private static byte[] Encode(IReadOnlyList<RewrittenSetting> settings)
+    private static byte[] Encode(IReadOnlyList<ConfigRewriteEntry> settings)
     {
         using var stream = new MemoryStream();
         using (var json = new Utf8JsonWriter(stream, new JsonWriterOptions { Indented = true }))

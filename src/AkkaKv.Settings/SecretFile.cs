@@ -8,7 +8,7 @@ namespace AkkaKv.Settings;
 public sealed record SecretFile(string Setting, string Path)
 {
     /// <summary>The secret's current value.</summary>
-    public RotatingSecret Secret { get; } = new(SecretPair.None);
+    public RotatingSecret Secret { get; } = new(CurrentAndPreviousSecret.None);
 
     /// <summary>
     /// The paths of the secret's file and of its <c>.previous</c> file, in the order in which they must be read. A rotation writes the <c>.previous</c> file
@@ -33,9 +33,9 @@ public sealed record SecretFile(string Setting, string Path)
     /// <summary>
     /// Extracts the secret from file contents that were read from <see cref="Paths"/>. Returns an error message if the secret is unusable, otherwise null.
     /// </summary>
-    public string? TryRead(FileContents contents, out SecretPair secret)
+    public string? TryRead(FileGroupReadResult contents, out CurrentAndPreviousSecret secret)
     {
-        secret = SecretPair.None;
+        secret = CurrentAndPreviousSecret.None;
         try
         {
             var current = Decode(contents, Path);
@@ -45,7 +45,7 @@ public sealed record SecretFile(string Setting, string Path)
             }
 
             var previous = contents.Exists(PreviousPath) ? Decode(contents, PreviousPath) : "";
-            secret = new SecretPair(current, previous.Length > 0 ? previous : DeclaredPrevious);
+            secret = new CurrentAndPreviousSecret(current, previous.Length > 0 ? previous : DeclaredPrevious);
             return null;
         }
         catch (Exception e) when (e is IOException or FormatException)
@@ -57,7 +57,7 @@ public sealed record SecretFile(string Setting, string Path)
     /// <summary>Reads the secret for the first time. Returns why it cannot be used, or null.</summary>
     internal string? Load(IDisk disk)
     {
-        if (TryRead(FileContents.Read(disk, Paths), out var secret) is { } problem)
+        if (TryRead(FileGroupReadResult.Read(disk, Paths), out var secret) is { } problem)
         {
             return problem;
         }
@@ -75,7 +75,7 @@ public sealed record SecretFile(string Setting, string Path)
         }
     }
 
-    private string Decode(FileContents contents, string path)
+    private string Decode(FileGroupReadResult contents, string path)
     {
         var text = contents.GetText(path).TrimEnd('\r', '\n');
         if (string.IsNullOrWhiteSpace(text))

@@ -24,7 +24,7 @@ internal sealed class SecretReader(SettingsReader reader)
             return known;
         }
 
-        var given = new SecretPair(reader.Text(path), previous);
+        var given = new CurrentAndPreviousSecret(reader.Text(path), previous);
         return _secrets[path] = Choose(path, given, reader.Text(SecretSettings.FileSettingOf(path)), fileLengthMin);
     }
 
@@ -32,14 +32,14 @@ internal sealed class SecretReader(SettingsReader reader)
     public RotatingSecret? ReadOptional(string path)
     {
         var (given, file) = (reader.OptionalText(path), reader.OptionalText(SecretSettings.FileSettingOf(path)) ?? "");
-        return given is null && file.Length == 0 ? null : Choose(path, new SecretPair(given ?? ""), file);
+        return given is null && file.Length == 0 ? null : Choose(path, new CurrentAndPreviousSecret(given ?? ""), file);
     }
 
     /// <summary>A secret that can only come from a file; null if none is named.</summary>
     public RotatingSecret? ReadOptionalFile(string path) =>
-        reader.OptionalText(SecretSettings.FileSettingOf(path)) is { Length: > 0 } file ? Choose(path, SecretPair.None, file) : null;
+        reader.OptionalText(SecretSettings.FileSettingOf(path)) is { Length: > 0 } file ? Choose(path, CurrentAndPreviousSecret.None, file) : null;
 
-    private RotatingSecret Choose(string path, SecretPair given, string fileName, int fileLengthMin = 0)
+    private RotatingSecret Choose(string path, CurrentAndPreviousSecret given, string fileName, int fileLengthMin = 0)
     {
         if (fileName.Length == 0)
         {

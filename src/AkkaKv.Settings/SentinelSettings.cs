@@ -240,7 +240,7 @@ public sealed record WatchedMasterSettings
     private static string Script(SettingsReader reader, string path, string? orElse)
     {
         var script = reader.Text(path, orElse);
-        if (script.Length > 0 && !ExecutableFiles.Has(reader.Disk, script))
+        if (script.Length > 0 && !ExecutePermissionCheck.Has(reader.Disk, script))
         {
             reader.Report(path, $"expected a program that exists and is executable, found '{script}'");
         }

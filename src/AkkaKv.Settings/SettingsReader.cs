@@ -155,7 +155,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
 
     /// <summary>Reads a boolean setting: on/off, yes/no or true/false.</summary>
     public bool Switch(string path, string? orElse = null) =>
-        Read(path, orElse, "on or off", static (string text, out bool value) => SettingText.TrySwitch(text, out value));
+        Read(path, orElse, "on or off", static (string text, out bool value) => SettingValueSyntax.TrySwitch(text, out value));
 
     /// <summary>Reads an integer setting between inclusive limits.</summary>
     public int Whole(string path, int min, int max, string? orElse = null) =>
@@ -169,21 +169,21 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
 
     /// <summary>Reads a duration setting between inclusive limits.</summary>
     public TimeSpan Duration(string path, TimeSpan min, TimeSpan max, string? orElse = null) =>
-        Read(path, orElse, $"{SettingText.DurationForms}, from {Show(min)} to {Show(max)}", (string text, out TimeSpan value) =>
-            SettingText.TryDuration(text, out value) && value >= min && value <= max);
+        Read(path, orElse, $"{SettingValueSyntax.DurationForms}, from {Show(min)} to {Show(max)}", (string text, out TimeSpan value) =>
+            SettingValueSyntax.TryDuration(text, out value) && value >= min && value <= max);
 
     /// <summary>Reads a size setting in bytes, between inclusive limits.</summary>
     public long Bytes(string path, long min, long max, string? orElse = null) =>
-        Read(path, orElse, $"{SettingText.BytesForms}, from {min} to {max} bytes", (string text, out long value) =>
-            SettingText.TryBytes(text, out value) && value >= min && value <= max);
+        Read(path, orElse, $"{SettingValueSyntax.BytesForms}, from {min} to {max} bytes", (string text, out long value) =>
+            SettingValueSyntax.TryBytes(text, out value) && value >= min && value <= max);
 
     /// <inheritdoc/>
     public long MemoryLimit(string path) =>
-        Read(path, null, $"{SettingText.BytesForms}, or a percentage from 1% to 100%", (string text, out long value) =>
+        Read(path, null, $"{SettingValueSyntax.BytesForms}, or a percentage from 1% to 100%", (string text, out long value) =>
         {
-            if (!SettingText.TryPercentage(text, out decimal percent))
+            if (!SettingValueSyntax.TryPercentage(text, out decimal percent))
             {
-                return SettingText.TryBytes(text, out value);
+                return SettingValueSyntax.TryBytes(text, out value);
             }
 
             value = (long)(ContainerMemory.ReadLimitBytes(disk) * percent / 100);
@@ -223,14 +223,14 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
 
     /// <summary>Reads the memory limit for all clients together, given in bytes or as a percentage of maxmemory.</summary>
     public ClientMemoryLimit ClientMemory(string path) =>
-        Read(path, null, $"{SettingText.BytesForms}, or a share such as 5%", static (string text, out ClientMemoryLimit value) =>
+        Read(path, null, $"{SettingValueSyntax.BytesForms}, or a share such as 5%", static (string text, out ClientMemoryLimit value) =>
         {
             if (text.EndsWith('%'))
             {
                 return ClientMemoryLimit.Parse(text, out value) is null;
             }
 
-            var isSize = SettingText.TryBytes(text, out var bytes);
+            var isSize = SettingValueSyntax.TryBytes(text, out var bytes);
             value = new ClientMemoryLimit(bytes, 0);
             return isSize;
         });

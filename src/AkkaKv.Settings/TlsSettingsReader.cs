@@ -26,7 +26,7 @@ internal static class TlsSettingsReader
         CaFile = values.Get(Setting.TlsCaFile),
         CaDir = values.Get(Setting.TlsCaDir),
         AuthClients = Enum.Parse<TlsClientAuth>(values.Get(Setting.TlsAuthClients), ignoreCase: true),
-        AuthClientsUser = Enum.Parse<TlsUserField>(values.Get(Setting.TlsAuthClientsUser), ignoreCase: true),
+        AuthClientsUser = Enum.Parse<CertificateUserNameField>(values.Get(Setting.TlsAuthClientsUser), ignoreCase: true),
         Protocols = values.Get(Setting.TlsProtocols),
         Ciphers = values.Get(Setting.TlsCiphers),
         CipherSuites = values.Get(Setting.TlsCipherSuites),

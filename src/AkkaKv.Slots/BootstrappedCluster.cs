@@ -12,7 +12,7 @@ public sealed record BootstrappedShard(string Name, IReadOnlyList<SlotRange> Slo
 /// <summary>A data node that also runs a voting sentinel in the same process.</summary>
 /// <param name="Node">The data node that also runs a sentinel.</param>
 /// <param name="BusPort">The cluster port, on which the processes talk to each other.</param>
-public sealed record BootstrappedVoter(ShardNode Node, int BusPort)
+public sealed record BootstrappedSentinelNode(ShardNode Node, int BusPort)
 {
     /// <summary>The process name of this voting sentinel, built from its host and port.</summary>
     public string Name => $"{Node.Host.Replace(':', '_')}-{Node.Port}";
@@ -23,7 +23,8 @@ public sealed record BootstrappedVoter(ShardNode Node, int BusPort)
 /// <param name="NodesPerShard">The number of nodes per shard.</param>
 /// <param name="Voters">The nodes that elect the masters.</param>
 /// <param name="Shards">The initial shards.</param>
-public sealed record BootstrappedCluster(string Secret, int NodesPerShard, IReadOnlyList<BootstrappedVoter> Voters, IReadOnlyList<BootstrappedShard> Shards)
+public sealed record BootstrappedCluster(
+    string Secret, int NodesPerShard, IReadOnlyList<BootstrappedSentinelNode> Voters, IReadOnlyList<BootstrappedShard> Shards)
 {
     /// <summary>
     /// The maximum number of voters. Masters vote, as in Redis Cluster, and replicas too if there are few masters. More voters would only add traffic.
@@ -42,7 +43,7 @@ public sealed record BootstrappedCluster(string Secret, int NodesPerShard, IRead
         return new BootstrappedCluster(
             secret,
             shards.Max(shard => 1 + shard.Replicas.Count),
-            [.. nodes.Take(voters).Select(node => new BootstrappedVoter(node.Node, node.BusPort))],
+            [.. nodes.Take(voters).Select(node => new BootstrappedSentinelNode(node.Node, node.BusPort))],
             [.. shards.Select((shard, index) =>
                 new BootstrappedShard($"shard{index + 1}", shard.Master.Slots, [shard.Master.Node, .. shard.Replicas.Select(replica => replica.Node)]))]);
     }
@@ -57,7 +58,7 @@ public sealed record BootstrappedCluster(string Secret, int NodesPerShard, IRead
                 json.GetProperty("secret").GetString()!,
                 json.GetProperty("nodes-per-shard").GetInt32(),
                 [.. json.GetProperty("voters").EnumerateArray()
-                    .Select(voter => new BootstrappedVoter(ParseNode(voter), voter.GetProperty("bus-port").GetInt32()))],
+                    .Select(voter => new BootstrappedSentinelNode(ParseNode(voter), voter.GetProperty("bus-port").GetInt32()))],
                 [.. json.GetProperty("shards").EnumerateArray().Select(shard => new BootstrappedShard(
                     shard.GetProperty("name").GetString()!,
                     [.. (shard.GetProperty("slots").GetString() ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(SlotRange.Parse)],

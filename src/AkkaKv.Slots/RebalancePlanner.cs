@@ -9,7 +9,7 @@ public sealed record RebalanceMove(string From, string To, double Fraction)
     /// <summary>
     /// How slot count, memory and command rate are weighted in the load of which a fraction is to move; null if the fraction is of the number of slots.
     /// </summary>
-    public LoadWeights? Weights { get; init; }
+    public ShardLoadWeights? Weights { get; init; }
 }
 
 /// <summary>
@@ -74,7 +74,7 @@ public static class RebalancePlanner
             leaving.ShardName, least.ShardName, Math.Min(1, (double)room / SlotsOf(map, leaving)) is var part and > 0.05 and < 0.8 ? part : 1);
     }
 
-    private static RebalanceMove? PlanEven(List<(ShardLoad Load, double Share, LoadWeights? Weights)> shards, IReadOnlySet<string> newcomers)
+    private static RebalanceMove? PlanEven(List<(ShardLoad Load, double Share, ShardLoadWeights? Weights)> shards, IReadOnlySet<string> newcomers)
     {
         if (shards.Count < 2)
         {
@@ -99,7 +99,7 @@ public static class RebalancePlanner
     /// <summary>
     /// Returns a shard's fraction of the cluster's total load, from 0 to 1, and how much slot count, memory and command rate each contribute to that fraction.
     /// </summary>
-    private static (ShardLoad Load, double Share, LoadWeights? Weights) ShareOf(ShardLoad load, SlotMap map, ShardLoad all, bool withSlots)
+    private static (ShardLoad Load, double Share, ShardLoadWeights? Weights) ShareOf(ShardLoad load, SlotMap map, ShardLoad all, bool withSlots)
     {
         var (withBytes, withCommands) = (all.Bytes >= BytesMin, all.CommandsPerSecond >= CommandsPerSecondMin);
         var slots = withSlots ? (double)SlotsOf(map, load) / KeySlot.Count : 0;
@@ -107,6 +107,6 @@ public static class RebalancePlanner
         var commands = withCommands ? (double)load.CommandsPerSecond / all.CommandsPerSecond : 0;
         var sum = slots + bytes + commands;
         var kinds = (withSlots ? 1 : 0) + (withBytes ? 1 : 0) + (withCommands ? 1 : 0);
-        return (load, sum / kinds, bytes + commands > 0 ? new LoadWeights(slots / sum, bytes / sum, commands / sum) : null);
+        return (load, sum / kinds, bytes + commands > 0 ? new ShardLoadWeights(slots / sum, bytes / sum, commands / sum) : null);
     }
 }

@@ -15,7 +15,7 @@ internal static partial class ChildProcesses
     /// </summary>
     public static TimeSpan ProcessorTime(Process process)
     {
-        if (OperatingSystem.IsLinux() && GetClock(process.Id, out var clock) == 0 && ThreadTime.ReadClock(clock) is { } nanoseconds)
+        if (OperatingSystem.IsLinux() && GetClock(process.Id, out var clock) == 0 && ThreadCpuClock.ReadClock(clock) is { } nanoseconds)
         {
             return TimeSpan.FromTicks(nanoseconds / TimeSpan.NanosecondsPerTick);
         }

@@ -7,8 +7,8 @@ namespace AkkaKv.Benchmarks;
 [MemoryDiagnoser]
 public class EngineBenchmarks
 {
-    private readonly Dataset _text = new(1_000_000);
-    private readonly Dataset _numbers = new(1_000_000);
+    private readonly PrefilledBenchmarkStore _text = new(1_000_000);
+    private readonly PrefilledBenchmarkStore _numbers = new(1_000_000);
     private PipelinedRequests _get = null!;
     private PipelinedRequests _set = null!;
     private PipelinedRequests _increment = null!;

@@ -19,28 +19,28 @@ using BenchmarkDotNet.Running;
 
 const string usage =
     $"""
-    {ReportOptions.Usage}
+    {BenchmarkReportOptions.Usage}
     --quick            time and allocated bytes of each operation in seconds; fails if one allocates that must not
     growth [KEYS]      the slowest single change while ten million keys are added and removed; fails if one took longer than a millisecond
     attach [KEYS]      the largest gap between answers of a master while a replica attaches to its million keys
     floor PORT         a server that only answers OK, until it is killed; the redis mode starts it
-    {SideBySideOptions.Usage}
-    {LatencyOptions.Usage}
-    {MemoryOptions.Usage}
-    {DocumentOptions.Usage}
-    {VectorOptions.Usage}
-    {SearchOptions.Usage}
-    {FootprintOptions.Usage}
+    {SideBySideBenchmarkOptions.Usage}
+    {LatencyBenchmarkOptions.Usage}
+    {MemoryBenchmarkOptions.Usage}
+    {DocumentBenchmarkOptions.Usage}
+    {VectorBenchmarkOptions.Usage}
+    {SearchBenchmarkOptions.Usage}
+    {FootprintBenchmarkOptions.Usage}
     {StartupBenchmarkOptions.Usage}
-    {CacheOptions.Usage}
-    {RdbOptions.Usage}
-    {ReplicationOptions.Usage}
-    {FailoverOptions.Usage}
-    {QuorumOptions.Usage}
-    {RouterOptions.Usage}
-    {SlotsOptions.Usage}
-    {ShardsOptions.Usage}
-    {BackupOptions.Usage}
+    {CacheBenchmarkOptions.Usage}
+    {RdbBenchmarkOptions.Usage}
+    {ReplicationBenchmarkOptions.Usage}
+    {FailoverBenchmarkOptions.Usage}
+    {QuorumBenchmarkOptions.Usage}
+    {RouterBenchmarkOptions.Usage}
+    {SlotMoveBenchmarkOptions.Usage}
+    {ShardingBenchmarkOptions.Usage}
+    {BackupBenchmarkOptions.Usage}
     anything else      BenchmarkDotNet's own arguments, e.g. --filter '*'
     """;
 
@@ -50,32 +50,32 @@ try
     {
         ["--help" or "-h"] => Help(),
         ["--quick"] => QuickEngineBenchmark.Execute(),
-        ["growth"] => TableResizeLatencyProbe.Execute(10_000_000),
-        ["growth", "--quick"] => TableResizeLatencyProbe.Execute(1_000_000),
-        ["growth", var keys] => TableResizeLatencyProbe.Execute(int.Parse(keys)),
-        ["attach"] => ReplicaAttachLatencyProbe.Execute(1_000_000),
-        ["attach", var keys] => ReplicaAttachLatencyProbe.Execute(int.Parse(keys)),
-        ["redis", .. var rest] => RateComparison.Execute(SideBySideOptions.Parse(rest)),
+        ["growth"] => TableResizeLatencyBenchmark.Execute(10_000_000),
+        ["growth", "--quick"] => TableResizeLatencyBenchmark.Execute(1_000_000),
+        ["growth", var keys] => TableResizeLatencyBenchmark.Execute(int.Parse(keys)),
+        ["attach"] => ReplicaAttachLatencyBenchmark.Execute(1_000_000),
+        ["attach", var keys] => ReplicaAttachLatencyBenchmark.Execute(int.Parse(keys)),
+        ["redis", .. var rest] => ThroughputComparisonBenchmark.Execute(SideBySideBenchmarkOptions.Parse(rest)),
         ["floor", var port] => NoOpServer.Execute(int.Parse(port)),
-        ["latency", .. var rest] => LatencyComparison.Execute(LatencyOptions.Parse(rest)),
-        ["memory", .. var rest] => MemoryComparison.Execute(MemoryOptions.Parse(rest)),
-        ["documents", .. var rest] => DocumentComparison.Execute(DocumentOptions.Parse(rest)),
-        ["vectors", .. var rest] => VectorComparison.Execute(VectorOptions.Parse(rest)),
-        ["search", .. var rest] => SearchProbe.Execute(SearchOptions.Parse(rest)),
-        ["rest", .. var rest] => IdleCostProbe.Execute(FootprintOptions.Parse(rest)),
-        ["pauses", .. var rest] => GcPauseProbe.Execute(FootprintOptions.Parse(rest)),
-        ["report", .. var rest] => ReportRun.Execute(ReportOptions.Parse(rest)),
-        ["start", .. var rest] => StartupTimeComparison.Execute(StartupBenchmarkOptions.Parse(rest)),
-        ["cache", .. var rest] => CacheComparison.Execute(CacheOptions.Parse(rest)),
-        ["rdb", .. var rest] => RdbComparison.Execute(RdbOptions.Parse(rest)),
-        ["replication", .. var rest] => ReplicationComparison.Execute(ReplicationOptions.Parse(rest)),
-        ["failover", .. var rest] => FailoverTrials.Execute(FailoverOptions.Parse(rest)),
-        ["quorum", .. var rest] => QuorumComparison.Execute(QuorumOptions.Parse(rest)),
-        ["router", .. var rest] => RouterComparison.Execute(RouterOptions.Parse(rest)),
-        ["slots", .. var rest] => SlotMoveComparison.Execute(SlotsOptions.Parse(rest)),
-        ["shards", .. var rest] => ShardsComparison.Execute(ShardsOptions.Parse(rest)),
-        ["fleet", .. var rest] => ManyShardsProbe.Execute(ShardsOptions.Parse(rest)),
-        ["backup", .. var rest] => BackupOptions.Parse(rest).Execute(),
+        ["latency", .. var rest] => LatencyComparisonBenchmark.Execute(LatencyBenchmarkOptions.Parse(rest)),
+        ["memory", .. var rest] => MemoryUsageBenchmark.Execute(MemoryBenchmarkOptions.Parse(rest)),
+        ["documents", .. var rest] => JsonAndBloomBenchmark.Execute(DocumentBenchmarkOptions.Parse(rest)),
+        ["vectors", .. var rest] => VectorSearchBenchmark.Execute(VectorBenchmarkOptions.Parse(rest)),
+        ["search", .. var rest] => SearchBenchmark.Execute(SearchBenchmarkOptions.Parse(rest)),
+        ["rest", .. var rest] => IdleCostBenchmark.Execute(FootprintBenchmarkOptions.Parse(rest)),
+        ["pauses", .. var rest] => GcPauseBenchmark.Execute(FootprintBenchmarkOptions.Parse(rest)),
+        ["report", .. var rest] => BenchmarkReportRunner.Execute(BenchmarkReportOptions.Parse(rest)),
+        ["start", .. var rest] => StartupTimeBenchmark.Execute(StartupBenchmarkOptions.Parse(rest)),
+        ["cache", .. var rest] => CacheEvictionBenchmark.Execute(CacheBenchmarkOptions.Parse(rest)),
+        ["rdb", .. var rest] => RdbSaveLoadBenchmark.Execute(RdbBenchmarkOptions.Parse(rest)),
+        ["replication", .. var rest] => ReplicationComparisonBenchmark.Execute(ReplicationBenchmarkOptions.Parse(rest)),
+        ["failover", .. var rest] => FailoverTrials.Execute(FailoverBenchmarkOptions.Parse(rest)),
+        ["quorum", .. var rest] => QuorumWriteCostBenchmark.Execute(QuorumBenchmarkOptions.Parse(rest)),
+        ["router", .. var rest] => RouterOverheadBenchmark.Execute(RouterBenchmarkOptions.Parse(rest)),
+        ["slots", .. var rest] => SlotMoveBenchmark.Execute(SlotMoveBenchmarkOptions.Parse(rest)),
+        ["shards", .. var rest] => ShardingOverheadBenchmark.Execute(ShardingBenchmarkOptions.Parse(rest)),
+        ["fleet", .. var rest] => ManyShardsBenchmark.Execute(ShardingBenchmarkOptions.Parse(rest)),
+        ["backup", .. var rest] => BackupBenchmarkOptions.Parse(rest).Execute(),
         _ => RunBenchmarks(args),
     };
 }
@@ -94,6 +94,6 @@ static int Help()
 
 static int RunBenchmarks(string[] args)
 {
-    var summaries = BenchmarkSwitcher.FromAssembly(typeof(Dataset).Assembly).Run(args);
+    var summaries = BenchmarkSwitcher.FromAssembly(typeof(PrefilledBenchmarkStore).Assembly).Run(args);
     return summaries.Any(summary => summary.HasCriticalValidationErrors) ? 1 : 0;
 }

@@ -16,40 +16,40 @@ internal static class QuickEngineBenchmark
     /// <summary>Runs all operations and prints a table. Returns 1 if an operation allocated that must not, and otherwise 0.</summary>
     public static int Execute()
     {
-        using var text = new Dataset(KeyCount);
-        using var numbers = new Dataset(KeyCount);
+        using var text = new PrefilledBenchmarkStore(KeyCount);
+        using var numbers = new PrefilledBenchmarkStore(KeyCount);
         text.Fill(text.Value);
         numbers.Fill("1"u8);
-        Console.WriteLine($"{KeyCount:N0} keys of {Dataset.KeyLength} bytes with {Dataset.ValueLength}-byte values: "
+        Console.WriteLine($"{KeyCount:N0} keys of {PrefilledBenchmarkStore.KeyLength} bytes with {PrefilledBenchmarkStore.ValueLength}-byte values: "
             + $"{text.Store.UsedMemory / (double)KeyCount:F1} bytes per key");
         Console.WriteLine();
         Console.WriteLine("| operation | processor ns/op | bytes allocated per op |");
         Console.WriteLine("|---|---|---|");
 
         var clean = true;
-        clean &= Measure("store: GET", text, StoreOperations.Get);
-        clean &= Measure("store: GET of an absent key", text, StoreOperations.GetAbsent);
-        clean &= Measure("store: overwrite SET", text, StoreOperations.OverwriteSet);
-        clean &= Measure("store: INCR", numbers, StoreOperations.Increment);
-        foreach (var workload in Workload.Strings)
+        clean &= Measure("store: GET", text, BenchmarkedStoreOperations.Get);
+        clean &= Measure("store: GET of an absent key", text, BenchmarkedStoreOperations.GetAbsent);
+        clean &= Measure("store: overwrite SET", text, BenchmarkedStoreOperations.OverwriteSet);
+        clean &= Measure("store: INCR", numbers, BenchmarkedStoreOperations.Increment);
+        foreach (var workload in EngineBenchmarkWorkload.Strings)
         {
             clean &= Measure(text, workload);
         }
 
-        clean &= Measure(numbers, new Workload("INCR of many keys", [], [$"INCR {PipelinedRequests.RandomKey}"]));
-        clean &= Measure("store: DEL and SET", text, StoreOperations.RemoveAndSet);
-        clean &= Measure("store: SET of another length", text, StoreOperations.ResizingSet);
-        clean &= Measure("store: SET with expiry", text, StoreOperations.OverwriteSetWithExpiry);
-        foreach (var workload in Workload.Collections)
+        clean &= Measure(numbers, new EngineBenchmarkWorkload("INCR of many keys", [], [$"INCR {PipelinedRequests.RandomKey}"]));
+        clean &= Measure("store: DEL and SET", text, BenchmarkedStoreOperations.RemoveAndSet);
+        clean &= Measure("store: SET of another length", text, BenchmarkedStoreOperations.ResizingSet);
+        clean &= Measure("store: SET with expiry", text, BenchmarkedStoreOperations.OverwriteSetWithExpiry);
+        foreach (var workload in EngineBenchmarkWorkload.Collections)
         {
-            using var collection = new Dataset(Members);
+            using var collection = new PrefilledBenchmarkStore(Members);
             clean &= Measure(collection, workload);
         }
 
         return clean ? 0 : 1;
     }
 
-    private static bool Measure(Dataset data, Workload workload)
+    private static bool Measure(PrefilledBenchmarkStore data, EngineBenchmarkWorkload workload)
     {
         var name = $"parser, engine, reply: {workload.Name}";
         PipelinedRequests requests;
@@ -81,7 +81,7 @@ internal static class QuickEngineBenchmark
         });
     }
 
-    private static bool Measure(string name, Dataset data, Func<Dataset, int> operation) => Measure(name, () =>
+    private static bool Measure(string name, PrefilledBenchmarkStore data, Func<PrefilledBenchmarkStore, int> operation) => Measure(name, () =>
     {
         for (var i = 0; i < Operations; i++)
         {
@@ -98,9 +98,9 @@ internal static class QuickEngineBenchmark
         for (var round = 0; round < Rounds; round++)
         {
             var bytesBefore = GC.GetAllocatedBytesForCurrentThread();
-            var start = ThreadTime.Nanoseconds();
+            var start = ThreadCpuClock.Nanoseconds();
             millionOperations();
-            nanoseconds[round] = (ThreadTime.Nanoseconds() - start) / (double)Operations;
+            nanoseconds[round] = (ThreadCpuClock.Nanoseconds() - start) / (double)Operations;
             // Take the minimum: the runtime's one-off allocations for recompiling code do not recur in every round.
             bytes = Math.Min(bytes, GC.GetAllocatedBytesForCurrentThread() - bytesBefore);
         }

@@ -6,8 +6,8 @@ namespace AkkaKv.Benchmarks;
 [MemoryDiagnoser]
 public class StoreBenchmarks
 {
-    private Dataset _text = null!;
-    private Dataset _numbers = null!;
+    private PrefilledBenchmarkStore _text = null!;
+    private PrefilledBenchmarkStore _numbers = null!;
 
     /// <summary>The number of keys in the store.</summary>
     [Params(10_000, 1_000_000)]
@@ -16,9 +16,9 @@ public class StoreBenchmarks
     [GlobalSetup]
     public void Setup()
     {
-        _text = new Dataset(Keys);
+        _text = new PrefilledBenchmarkStore(Keys);
         _text.Fill(_text.Value);
-        _numbers = new Dataset(Keys);
+        _numbers = new PrefilledBenchmarkStore(Keys);
         _numbers.Fill("1"u8);
     }
 
@@ -30,14 +30,14 @@ public class StoreBenchmarks
     }
 
     [Benchmark]
-    public int Get() => StoreOperations.Get(_text);
+    public int Get() => BenchmarkedStoreOperations.Get(_text);
 
     [Benchmark]
-    public int OverwriteSet() => StoreOperations.OverwriteSet(_text);
+    public int OverwriteSet() => BenchmarkedStoreOperations.OverwriteSet(_text);
 
     [Benchmark]
-    public int Increment() => StoreOperations.Increment(_numbers);
+    public int Increment() => BenchmarkedStoreOperations.Increment(_numbers);
 
     [Benchmark]
-    public int RemoveAndSet() => StoreOperations.RemoveAndSet(_text);
+    public int RemoveAndSet() => BenchmarkedStoreOperations.RemoveAndSet(_text);
 }

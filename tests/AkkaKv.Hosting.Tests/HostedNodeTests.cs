@@ -112,13 +112,13 @@ public sealed class HostedNodeTests
     {
         public ConcurrentQueue<string> All { get; } = [];
 
-        public ILogger CreateLogger(string categoryName) => new Logger(categoryName, All);
+        public ILogger CreateLogger(string categoryName) => new LineCollectingLogger(categoryName, All);
 
         public void Dispose()
         {
         }
 
-        private sealed class Logger(string category, ConcurrentQueue<string> lines) : ILogger
+        private sealed class LineCollectingLogger(string category, ConcurrentQueue<string> lines) : ILogger
         {
             public IDisposable? BeginScope<TState>(TState state) where TState : notnull => null;
 

@@ -35,7 +35,7 @@ internal sealed class DowningActor : HandlerActor
     public DowningActor()
     {
         Receive<ReachabilityCheckTick>(_ => OnCheck());
-        Receive<MembersReached>(OnReached);
+        Receive<ReachableMembersReport>(OnReached);
     }
 
     /// <inheritdoc/>
@@ -82,7 +82,7 @@ internal sealed class DowningActor : HandlerActor
         }
     }
 
-    private void OnReached(MembersReached reached)
+    private void OnReached(ReachableMembersReport reached)
     {
         foreach (var uid in reached.Uids)
         {
@@ -106,7 +106,7 @@ internal sealed class DowningActor : HandlerActor
         {
             if (!member.Address.Equals(_cluster.SelfAddress))
             {
-                Context.ActorSelection(new RootActorPath(member.Address) / "user" / Self.Path.Name).Tell(new MembersReached(uids), Self);
+                Context.ActorSelection(new RootActorPath(member.Address) / "user" / Self.Path.Name).Tell(new ReachableMembersReport(uids), Self);
             }
 
             if (!state.Unreachable.Contains(member))
@@ -119,9 +119,9 @@ internal sealed class DowningActor : HandlerActor
     private bool HasSeenGossip(Member member, ClusterEvent.CurrentClusterState state) =>
         state.SeenBy.Contains(member.Address) || member.Address.Equals(_cluster.SelfAddress);
 
-    private List<MemberView> Describe(ClusterEvent.CurrentClusterState state) =>
+    private List<GossipMemberState> Describe(ClusterEvent.CurrentClusterState state) =>
     [
-        .. state.Members.Where(member => member.Status is not (MemberStatus.Down or MemberStatus.Exiting)).Select(member => new MemberView(
+        .. state.Members.Where(member => member.Status is not (MemberStatus.Down or MemberStatus.Exiting)).Select(member => new GossipMemberState(
             member.Address.ToString(),
             member.HasRole(RoleNames.Sentinel),
             state.Unreachable.Contains(member),

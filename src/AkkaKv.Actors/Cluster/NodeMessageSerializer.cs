@@ -56,7 +56,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     {
         NodeAnnouncement { ViewDigest: not null } => ShardAnnouncementManifest,
         NodeAnnouncement => AnnouncementManifest,
-        ShardsUpdate => ShardsManifest,
+        ShardLayoutUpdate => ShardsManifest,
         MessagePublished => PublishedManifest,
         DataNodeStatus => StatusManifest,
         KeyspaceBusyNotice => AtWorkManifest,
@@ -65,8 +65,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         SentinelView => ViewManifest,
         HandoverNotice => LeavesManifest,
         MembershipRequest => MembershipAskedManifest,
-        OtherClusterNotice => OtherClusterManifest,
-        MembersReached => MembersReachedManifest,
+        NotInThisClusterReply => OtherClusterManifest,
+        ReachableMembersReport => MembersReachedManifest,
         SlotChangeRequest => SlotChangeManifest,
         ShardLoadReport => ShardLoadManifest,
         RebalanceRequest => ShareManifest,
@@ -74,7 +74,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         QuorumNodesUpdate => QuorumNodesManifest,
         LeavePermissionRequest => LeaveAskedManifest,
         LeavePermissionResponse => LeaveAnsweredManifest,
-        SettingsUpdate => SettingsManifest,
+        ClusterSettingsReply => SettingsManifest,
         SlotMapRequest => MapAskedManifest,
         SlotMapResponse => MapRecalledManifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a node message.", nameof(o)),
@@ -105,13 +105,13 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
 
                 WriteMemory(writer, m);
                 break;
-            case SettingsUpdate m:
+            case ClusterSettingsReply m:
                 WriteRequests(writer, m.Requests);
                 break;
             case SlotMapResponse m:
                 SlotMapLayout.Write(writer, m.Map);
                 break;
-            case ShardsUpdate m:
+            case ShardLayoutUpdate m:
                 SlotMapLayout.Write(writer, m.Map);
                 writer.Write((ushort)m.Shards.Count);
                 foreach (var shard in m.Shards)
@@ -175,7 +175,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(m.Uid);
                 writer.Write(m.IsStranger);
                 break;
-            case MembersReached m:
+            case ReachableMembersReport m:
                 writer.Write(m.Uids.Count);
                 foreach (var uid in m.Uids)
                 {
@@ -183,7 +183,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 }
 
                 break;
-            case OtherClusterNotice m:
+            case NotInThisClusterReply m:
                 writer.Write(m.MemberCount);
                 if (m.Rank is not { } rank)
                 {
@@ -244,7 +244,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             default:
                 throw new ArgumentException($"{obj.GetType()} is not a node message.", nameof(obj));
         }
-        if (obj is SentinelNotice { ClusterId.Length: > 0 } news)
+        if (obj is SentinelPushMessage { ClusterId.Length: > 0 } news)
         {
             writer.Write(news.ClusterId);
         }
@@ -265,12 +265,12 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 ViewDigest = manifest == ShardAnnouncementManifest ? reader.ReadInt64() : null,
                 ClusterId = HasMore(reader) ? reader.ReadString() : "",
                 Witness = HasMore(reader) && reader.ReadBoolean()
-                    ? new ClusterHistoryEvidence(reader.ReadString(), reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64())
+                    ? new NodeBootstrapReport(reader.ReadString(), reader.ReadInt32(), reader.ReadBoolean(), reader.ReadInt64())
                     : null,
                 AsksForSettings = HasMore(reader) && reader.ReadBoolean(),
                 Zone = HasMore(reader) ? reader.ReadString() : "",
             },
-            SettingsManifest => new SettingsUpdate(ReadRequests(reader)),
+            SettingsManifest => new ClusterSettingsReply(ReadRequests(reader)),
             MapAskedManifest => new SlotMapRequest(),
             MapRecalledManifest =>
                 new SlotMapResponse(SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A data node's slot map response has no map.")),
@@ -387,7 +387,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         }
     }
 
-    private static ShardsUpdate ReadShardsTold(BinaryReader reader)
+    private static ShardLayoutUpdate ReadShardsTold(BinaryReader reader)
     {
         var (map, shards) = (SlotMapLayout.Read(reader), ReadShards(reader));
         var isWhole = HasMore(reader) && reader.ReadBoolean();
@@ -399,11 +399,11 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             }
         }
 
-        return new ShardsUpdate(map, shards) { IsWhole = isWhole, ClusterId = HasMore(reader) ? reader.ReadString() : "" };
+        return new ShardLayoutUpdate(map, shards) { IsWhole = isWhole, ClusterId = HasMore(reader) ? reader.ReadString() : "" };
     }
 
     /// <summary>The list grows as items are read, so a corrupt item count cannot cause a large allocation.</summary>
-    private static MembersReached ReadMembersReached(BinaryReader reader)
+    private static ReachableMembersReport ReadMembersReached(BinaryReader reader)
     {
         var uids = new List<int>();
         for (var left = reader.ReadInt32(); left > 0; left--)
@@ -411,14 +411,14 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             uids.Add(reader.ReadInt32());
         }
 
-        return new MembersReached(uids);
+        return new ReachableMembersReport(uids);
     }
 
-    private static OtherClusterNotice ReadOtherCluster(BinaryReader reader)
+    private static NotInThisClusterReply ReadOtherCluster(BinaryReader reader)
     {
-        var other = new OtherClusterNotice(reader.ReadInt32());
+        var other = new NotInThisClusterReply(reader.ReadInt32());
         return HasMore(reader)
-            ? other with { Rank = new ClusterRank(reader.ReadInt32(), other.MemberCount, reader.ReadString()), Uid = reader.ReadInt32() }
+            ? other with { Rank = new ClusterMergePriority(reader.ReadInt32(), other.MemberCount, reader.ReadString()), Uid = reader.ReadInt32() }
             : other;
     }
 
@@ -426,7 +426,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     {
         var (share, version) = (new RebalanceMove(reader.ReadString(), reader.ReadString(), reader.ReadDouble()), reader.ReadInt64());
         return new RebalanceRequest(
-            share with { Weights = HasMore(reader) ? new LoadWeights(reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble()) : null }, version);
+            share with { Weights = HasMore(reader) ? new ShardLoadWeights(reader.ReadDouble(), reader.ReadDouble(), reader.ReadDouble()) : null }, version);
     }
 
     /// <summary>

@@ -59,7 +59,7 @@ internal sealed class ClusterActors : IClusterActorSystem
 
     private NodeSettings Settings => _context.Settings;
 
-    private ActorRequests Requests => new(_system, _context.Queue);
+    private LifeCycleActorRequestSender Requests => new(_system, _context.Queue);
 
     /// <summary>Starts the cluster actors and keeps them running until <see cref="Stop"/>.</summary>
     /// <param name="localActors">The local actors that the cluster actors serve.</param>
@@ -170,7 +170,7 @@ internal sealed class ClusterActors : IClusterActorSystem
         _context.Systems.StartMembershipActors(system, Settings, _memory);
         if (Settings.AutoShards is { } found && Settings.Has(RoleSet.Data))
         {
-            _place = system.ActorOf(PlaceActor.Props(Settings, found, keyspace, _context.Control.Reassign), "place");
+            _place = system.ActorOf(ShardAssignmentActor.Props(Settings, found, keyspace, _context.Control.Reassign), "place");
         }
 
         _node = system.ActorOf(

@@ -40,7 +40,7 @@ internal sealed class LogForwarder : HandlerActor
 
     /// <summary>
     /// Akka.Remote logs several lines, most with a stack trace, for each attempt to reach a node that is down, several times a second.
-    /// <see cref="AssociationReports"/> logs the reason once instead. Errors about a message are kept, because nothing else reports them.
+    /// <see cref="UnreachableNodeLoggerActor"/> logs the reason once instead. Errors about a message are kept, because nothing else reports them.
     /// </summary>
     private static bool IsAboutConnections(LogEvent e) =>
         (e.LogSource.StartsWith("remoting", StringComparison.Ordinal) || e.LogSource.Contains("/system/endpointManager", StringComparison.Ordinal))

@@ -75,7 +75,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
 
     private ActorSystem Local => _system ?? throw new InvalidOperationException("The node has not been started.");
 
-    private ActorRequests Requests => new(Local, context.Queue);
+    private LifeCycleActorRequestSender Requests => new(Local, context.Queue);
 
     /// <inheritdoc/>
     public void Start(Action listening, Action<Exception> failed)
@@ -143,7 +143,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     }
 
     /// <inheritdoc/>
-    public void FindSuccessor(Action<bool> answered) => Requests.Send(Keyspace, HasSuccessorQuery.Instance, answered);
+    public void FindSuccessor(Action<bool> answered) => Requests.Send(Keyspace, CanHandOverQuery.Instance, answered);
 
     /// <inheritdoc/>
     public void HandOver(Action done) => _cluster?.HandOver(done);

@@ -14,7 +14,7 @@ namespace AkkaKv.Actors.Composition;
 /// <param name="Control">The interface through which actors stop the node.</param>
 /// <param name="Status">Collects the cluster status that the node's ports serve to operators.</param>
 internal sealed record NodeContext(
-    NodeSettings Settings, Machine Machine, IActorSystems Systems, SerialQueue Queue, INodeControl Control, StatusCollector Status)
+    NodeSettings Settings, MachineServices Machine, IActorSystemFactory Systems, SerialQueue Queue, INodeControl Control, StatusCollector Status)
 {
     /// <summary>Polls the node's secret and certificate files until its actors end.</summary>
     public FileWatcher Files { get; } = new(Machine.Disk, Machine.Workers);

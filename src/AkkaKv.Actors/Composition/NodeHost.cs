@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace AkkaKv.Actors.Composition;
 
 /// <summary>A <see cref="RunningNode"/> on the real machine, for callers that work with tasks.</summary>
-public sealed class NodeHost : INodeListener
+public sealed class NodeHost : INodeLifeCycleListener
 {
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -22,8 +22,8 @@ public sealed class NodeHost : INodeListener
     /// <param name="akka">The Akka configuration supplied by the user, which overrides AkkaKv's defaults.</param>
     public NodeHost(NodeSettings settings, ILoggerFactory loggers, Config? akka = null)
     {
-        _node = new RunningNode(settings, Machine.Real, new AkkaSystems(akka ?? Config.Empty, loggers), this);
-        Queries = new NodeQueries(_node);
+        _node = new RunningNode(settings, MachineServices.Real, new AkkaActorSystemFactory(akka ?? Config.Empty, loggers), this);
+        Queries = new NodeStatusQueries(_node);
     }
 
     /// <summary>Completes when the node has stopped for any reason. The task fails if a bug has terminated the node after its start.</summary>
@@ -33,7 +33,7 @@ public sealed class NodeHost : INodeListener
     public IPEndPoint? EndPoint => _node.EndPoint;
 
     /// <summary>Status queries about the node.</summary>
-    public NodeQueries Queries { get; }
+    public NodeStatusQueries Queries { get; }
 
     /// <summary>Starts the node. Completes when its ports are open and its data are loaded, or when it has been stopped before that.</summary>
     /// <exception cref="NodeStartException">The node cannot run as configured. Nothing is left running.</exception>
@@ -50,11 +50,11 @@ public sealed class NodeHost : INodeListener
         return _ended.Task;
     }
 
-    void INodeListener.OnStarted() => _started.SetResult();
+    void INodeLifeCycleListener.OnStarted() => _started.SetResult();
 
-    void INodeListener.OnStopRefused(string reason) => throw new InvalidOperationException("A node refused a signal that was not sent.");
+    void INodeLifeCycleListener.OnStopRefused(string reason) => throw new InvalidOperationException("A node refused a signal that was not sent.");
 
-    void INodeListener.OnStopped(NodeStopResult outcome)
+    void INodeLifeCycleListener.OnStopped(NodeStopResult outcome)
     {
         if (outcome.Failure is { } failure && !_started.TrySetException(failure))
         {

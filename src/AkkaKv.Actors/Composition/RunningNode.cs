@@ -16,7 +16,7 @@ public sealed class RunningNode : INodeControl
     private readonly NodeLifeCycle _life;
 
     /// <summary>Creates a node that has not started yet.</summary>
-    public RunningNode(NodeSettings settings, Machine machine, IActorSystems systems, INodeListener listener)
+    public RunningNode(NodeSettings settings, MachineServices machine, IActorSystemFactory systems, INodeLifeCycleListener listener)
     {
         Settings = settings;
         _queue = new SerialQueue(machine.Workers, Fail);
@@ -52,7 +52,7 @@ public sealed class RunningNode : INodeControl
     /// <inheritdoc/>
     public void Stop() => _queue.Post(_life.Stop);
 
-    void INodeControl.Reassign(AssignmentChange change) => _queue.Post(() => _life.Reassign(change));
+    void INodeControl.Reassign(ShardAssignmentChange change) => _queue.Post(() => _life.Reassign(change));
 
     void INodeControl.Join(ClusterMembership membership) => _queue.Post(() => _life.Join(membership));
 

@@ -11,13 +11,15 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Fencing;
 
-/// <summary><c>/user/lease</c>: runs the <see cref="LeaseKeeper"/> apart from the keyspace, so that a long command does not cost a master its lease.</summary>
+/// <summary>
+/// <c>/user/lease</c>: runs the <see cref="WriteLeaseRenewer"/> apart from the keyspace, so that a long command does not cost a master its lease.
+/// </summary>
 internal sealed class LeaseActor : HandlerActor, IWithTimers
 {
     private readonly IActorRef _self = Context.Self;
     private readonly WriteFence _fence;
     private readonly SentinelMailboxes _sentinels;
-    private readonly LeaseKeeper _keeper;
+    private readonly WriteLeaseRenewer _keeper;
     private IDisposable? _subscription;
 
     public LeaseActor(NodeSettings settings, WriteFence fence)
@@ -25,7 +27,7 @@ internal sealed class LeaseActor : HandlerActor, IWithTimers
         var turns = new ActorWorkScheduler(Self, Timers);
         _fence = fence;
         _sentinels = new SentinelMailboxes(new ActorClusterLinks(Context, Self));
-        _keeper = new LeaseKeeper(settings, fence, _sentinels, turns, Context.GetMachine(), Context.GetActorLog().AsLog());
+        _keeper = new WriteLeaseRenewer(settings, fence, _sentinels, turns, Context.GetMachine(), Context.GetActorLog().AsLog());
         Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
         Receive<LeaseGrant>(_keeper.OnGrant);
         Receive<ClusterMember>(OnMember);

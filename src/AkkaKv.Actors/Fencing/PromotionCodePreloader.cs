@@ -23,12 +23,12 @@ internal static class PromotionCodePreloader
     private static readonly Type[] NodeTypes =
     [
         typeof(ReplicationController), typeof(ReplicationRole), typeof(FollowedMaster), typeof(ReplicationHistory),
-        typeof(LeaseKeeper), typeof(WriteLease), typeof(LeaseMessageSerializer), typeof(WriteFence), typeof(MasterWriteGuard),
-        typeof(ShardQuorum), typeof(QuorumLeadership), typeof(QuorumMemberHello), typeof(MemberDiagnostics), typeof(MemberStateJournal),
-        typeof(ReplicaRequests), typeof(ReplicaHandshake), typeof(AttachedReplicas), typeof(AttachedReplica), typeof(ReplicationStreamSender),
+        typeof(WriteLeaseRenewer), typeof(WriteLease), typeof(LeaseMessageSerializer), typeof(WriteFence), typeof(MasterServingPermission),
+        typeof(ShardQuorum), typeof(QuorumLeadership), typeof(QuorumMemberHello), typeof(QuorumMemberDiagnostics), typeof(MemberStateJournal),
+        typeof(ReplicaCommandHandler), typeof(ReplicaHandshake), typeof(AttachedReplicas), typeof(AttachedReplica), typeof(ReplicationStreamSender),
         typeof(ReplicaSession),
-        typeof(ReplicaRoster),
-        typeof(OutgoingReplicationStream), typeof(ClientConnection), typeof(HeldReplies), typeof(RequestBatchGroup),
+        typeof(AttachedReplicaList),
+        typeof(OutgoingReplicationStream), typeof(ClientConnection), typeof(RepliesAwaitingDurability), typeof(RequestBatchGroup),
     ];
 
     /// <summary>The command types to preload, listed by name because they are internal to their assembly.</summary>
@@ -37,8 +37,9 @@ internal static class PromotionCodePreloader
         "Handlers.Transactions.TransactionCommands", "Handlers.Server.ReplicationCommands", "Handlers.Connection.ClientKillCommand",
         "Handlers.Connection.ClientFilter",
         "Handlers.Connection.RoutedClientCommand", "Handlers.Connection.TrustedRouterCommands", "Sessions.RouterReconnectHistory", "Sessions.Transaction",
-        "Execution.CommandRunner", "Execution.Propagation", "Execution.BlockedSessions", "Execution.ShardSettings", "Scripts.ReplicatedScripts",
-        "Host.HostEvents",
+        "Execution.CommandRunner", "Execution.WriteCommandPropagator", "Execution.BlockedSessions", "Execution.ShardWideUsersAndConfig",
+        "Scripts.ReplicatedScripts",
+        "Host.EngineHostEventHandler",
     ];
 
     /// <summary>Preloads the code that a new master runs first. Returns whether all listed types were found.</summary>

@@ -28,7 +28,7 @@ public sealed class GatewayActor : HandlerActor
     {
         var machine = Context.GetMachine();
         var mailbox = keyspace.AsMailbox();
-        var clients = new ClientContext(
+        var clients = new ClientConnectionServices(
             mailbox, Self.AsMailbox(), traffic, desk, machine.Clock, machine.Workers, new RequestBatchGroup(machine.Network, mailbox));
         _ports = new ClientPorts(settings, inForce, tls, machine.Network, clients, Context.GetActorLog().AsLog());
         Receive<OpenPortsRequest>(_ => OnListen());
@@ -60,7 +60,7 @@ public sealed class GatewayActor : HandlerActor
         {
             Sender.Tell(_ports.Open());
         }
-        catch (Exception e) when (e is PortException or UnixSocketException)
+        catch (Exception e) when (e is PortOpenFailedException or UnixSocketException)
         {
             Sender.Tell(new Status.Failure(e));
         }

@@ -20,9 +20,9 @@ internal sealed class BusyNoticeActor : HandlerActor
     /// <summary>Stalls shorter than this many milliseconds are not reported to the sentinels: they end before a sentinel notices them.</summary>
     private const long ReportThresholdMs = 100;
 
-    private readonly Machine _machine = Context.GetMachine();
+    private readonly MachineServices _machine = Context.GetMachine();
     private readonly SentinelMailboxes _sentinels = new(new ActorClusterLinks(Context, Context.Self));
-    private readonly KeyspaceProbe _probe;
+    private readonly KeyspaceQueueDelayMeter _probe;
     private readonly GatewaySettings _gateway;
     private readonly long _intervalMs;
     private readonly IActorRef _self = Context.Self;
@@ -33,7 +33,7 @@ internal sealed class BusyNoticeActor : HandlerActor
     public BusyNoticeActor(NodeSettings settings, IActorRef keyspace)
     {
         (_gateway, _intervalMs) = (settings.Gateway, (long)settings.Cluster.PulseInterval.TotalMilliseconds);
-        _probe = new KeyspaceProbe(keyspace.AsMailbox(), _machine.Workers);
+        _probe = new KeyspaceQueueDelayMeter(keyspace.AsMailbox(), _machine.Workers);
         Receive<ClusterMember>(member => _sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
         Receive<KeyspaceBusyNotice>(_sentinels.TellAll);
     }
@@ -77,7 +77,7 @@ internal sealed class BusyNoticeActor : HandlerActor
     private void ScheduleCheck(long periodMs)
     {
         var now = _machine.Clock.SentinelMs();
-        var delayMs = AlignedPeriod.After(now, periodMs) - now;
+        var delayMs = PeriodicWorkAligner.After(now, periodMs) - now;
         _scheduler.ScheduleOnce(TimeSpan.FromMilliseconds(delayMs), () => CheckStall(Math.Max(0, delayMs - _intervalMs)));
     }
 }

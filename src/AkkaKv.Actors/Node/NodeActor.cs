@@ -32,12 +32,12 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     private readonly IActorRef _router;
     private readonly ActorWorkScheduler _turns;
     private readonly ActorClusterLinks _links;
-    private readonly ClusterRecordKeeper? _memory;
+    private readonly PersistedClusterState? _memory;
     private readonly NodeMessenger _messenger;
     private readonly NodeAnnouncer _announcer;
-    private readonly SettingsExchange? _settings;
+    private readonly ClusterSettingsExchange? _settings;
     private readonly TopologyUpdater _topology;
-    private readonly AddressPrefetch _addresses;
+    private readonly FailoverDnsPrefetcher _addresses;
     private readonly PublishRelay _published;
     private IDisposable? _subscription;
 
@@ -55,12 +55,12 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         (_self, _keyspace, _sentinel, _router) = (self, keyspace, sentinel, router);
         _turns = new ActorWorkScheduler(Self, Timers);
         _links = new ActorClusterLinks(Context, Self);
-        _memory = ClusterRecordKeeper.IsKeptBy(settings) ? new ClusterRecordKeeper(settings, _turns, machine, _log) : null;
+        _memory = PersistedClusterState.IsKeptBy(settings) ? new PersistedClusterState(settings, _turns, machine, _log) : null;
         _messenger = new NodeMessenger(_links, _members, _memory);
         _announcer = new NodeAnnouncer(self, local, _members, _messenger, _memory, rejoin, machine.Clock);
-        _settings = local.Keyspace is null ? null : new SettingsExchange(local.Keyspace, _announcer, _members, _messenger, rejoin, _turns, machine);
+        _settings = local.Keyspace is null ? null : new ClusterSettingsExchange(local.Keyspace, _announcer, _members, _messenger, rejoin, _turns, machine);
         _topology = new TopologyUpdater(self, local, _memory, rejoin, _settings, machine.Network, new ForgottenFailoverDetector(CountSentinels, machine.Clock));
-        _addresses = new AddressPrefetch(self, local, _members, rejoin, machine);
+        _addresses = new FailoverDnsPrefetcher(self, local, _members, rejoin, machine);
 
         // Akka's Identify serves as the acknowledgement request, because every actor answers it, also on nodes of earlier versions.
         _published = new PublishRelay(_links, _members, _messenger, position => new Identify(position), WarnOfDrops);
@@ -74,17 +74,17 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         Receive<ClusterMember>(OnMember);
         Receive<NodeAnnouncement>(OnAnnouncement);
         Receive<SlotMapRequest>(_ => OnMapAsked());
-        Receive<SettingsUpdate>(told => _settings?.OnUpdate(told));
+        Receive<ClusterSettingsReply>(told => _settings?.OnUpdate(told));
         Receive<ActorIdentity>(OnProbeAnswered);
         Receive<DataNodeStatus>(OnStatus);
         Receive<MasterChanged>(OnMasterChanged);
         Receive<HandoverNotice>(OnMasterLeaves);
-        Receive<ShardsUpdate>(OnShards);
+        Receive<ShardLayoutUpdate>(OnShards);
         Receive<SlotChangeRequest>(OnSlotChangeAsked);
         Receive<ShardLoadReport>(OnLoad);
         Receive<RebalanceRequest>(OnShareAsked);
         Receive<QuorumNodesUpdate>(told => _keyspace.Tell(told, Sender));
-        Receive<ShardAssignmentNotice>(told => Context.ActorSelection($"../{ActorNames.Assignment}").Tell(new VerifiedAssignment(told), Self));
+        Receive<ShardAssignmentNotice>(told => Context.ActorSelection($"../{ActorNames.Assignment}").Tell(new VerifiedShardAssignment(told), Self));
         Receive<CollectSentinelViews>(_ => OnAskSentinels());
         Receive<SentinelViewRequest>(OnViewAsked);
     }
@@ -98,11 +98,12 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
     /// <summary>The Akka props that create a <see cref="NodeActor"/>; see its constructor.</summary>
     /// <exception cref="NodeStartException">The node's cluster record cannot be read.</exception>
-    public static Props Props(Machine machine, NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null,
+    public static Props Props(
+        MachineServices machine, NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null,
         RejoinState? rejoin = null)
     {
         // The cluster record is read here so that a damaged file fails the node's start, and not only the actor.
-        if (ClusterRecordKeeper.IsKeptBy(settings))
+        if (PersistedClusterState.IsKeptBy(settings))
         {
             _ = new ClusterRecordFile(machine.Disk, settings.StateDirectory).Read(settings.Membership);
         }
@@ -200,7 +201,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         }
     }
 
-    private void OnShards(ShardsUpdate told)
+    private void OnShards(ShardLayoutUpdate told)
     {
         _topology.OnShards(told, IsFromThisNode ? _links.Self : Sender.GetNode(), ReplyTo);
         if (!IsFromThisNode)

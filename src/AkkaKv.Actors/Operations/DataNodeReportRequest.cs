@@ -4,7 +4,7 @@ using AkkaKv.Node.Operations;
 namespace AkkaKv.Actors.Operations;
 
 /// <summary>Collects a data node's status report inside the keyspace actor. It costs as much as a client's INFO.</summary>
-internal sealed class DataNodeReportRequest : IKeyspaceWork
+internal sealed class DataNodeReportRequest : IKeyspaceWorkItem
 {
     private readonly TaskCompletionSource<DataNodeReport> _report = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -9,7 +9,7 @@ namespace AkkaKv.Actors.Operations;
 /// Serialises a sample message in the background before Hyperion is used. Hyperion generates code for its first message, which would hold up votes and leases
 /// in remoting for hundreds of milliseconds. The warm-up runs only if the status page is used.
 /// </summary>
-internal sealed class HyperionWarmUp(ActorSystem system, IWorkers workers, ILog log)
+internal sealed class HyperionWarmUp(ActorSystem system, IBackgroundWorkRunner workers, ILog log)
 {
     private bool _hasBegun;
     private volatile bool _isDone;

@@ -52,7 +52,7 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
     {
         if (await ViewAsync(sentinel, credentials).ConfigureAwait(false) is { } outlook)
         {
-            asker.Tell(byHyperion ? outlook : OutlookJson.Write(outlook), ActorRefs.NoSender);
+            asker.Tell(byHyperion ? outlook : SentinelOutlookJsonCodec.Write(outlook), ActorRefs.NoSender);
         }
     }
 

@@ -38,7 +38,7 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
         _question = question;
         _asker = asker;
         Receive<SentinelOutlook>(OnView);
-        Receive<SentinelView>(view => OnView(OutlookJson.TryRead(view)));
+        Receive<SentinelView>(view => OnView(SentinelOutlookJsonCodec.TryRead(view)));
         Receive<DeadlineReached>(_ => Finish());
     }
 

@@ -67,7 +67,7 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
 
     private async Task<CollectedStatus> CollectAsync()
     {
-        var (queries, settings) = (new NodeQueries(node), node.Settings);
+        var (queries, settings) = (new NodeStatusQueries(node), node.Settings);
         var views = await queries.GatherViewsAsync().ConfigureAwait(false);
         var own = await queries.InspectAsync().ConfigureAwait(false);
         var status = ClusterStatusBuilder.Of(new HealthCheckInput(settings.Name, clock.UnixMs(), own, views)

@@ -24,7 +24,7 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
 
     /// <summary>
     /// The frame by which a node announces that it accepts heartbeat frames. Earlier versions read it as Akka.Remote's own heartbeat; see
-    /// <see cref="LinkLiveness.Receipt"/>.
+    /// <see cref="ConnectionFailureDetector.Receipt"/>.
     /// </summary>
     public static ReadOnlySpan<byte> Offer => [0x12, 0x02, 0x08, 0x03, 0x78, 0x02];
 

@@ -43,7 +43,7 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
     /// The message validator is created on first use, but not through <see cref="Lazy{T}"/>, which would load Hyperion's assemblies at startup. Two threads may
     /// each create one, which is harmless.
     /// </remarks>
-    private HyperionGuard Guard => field ??= CreateGuard(_settings());
+    private HyperionPayloadValidator Guard => field ??= CreateGuard(_settings());
 
     private HyperionSerializer Hyperion => field ??= new HyperionSerializer(system, HyperionSerializerSettings.Create(_settings()).WithTypeFilter(Guard));
 
@@ -67,10 +67,10 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
     /// Creates the guard that validates incoming Hyperion messages, and rejects unsafe settings. An empty allowed-types list would allow every type, and
     /// preserve-object-references or version-tolerance would change the wire format to one that the guard cannot check.
     /// </summary>
-    private static HyperionGuard CreateGuard(Config settings) =>
+    private static HyperionPayloadValidator CreateGuard(Config settings) =>
         settings.GetStringList("allowed-types", []) is { Count: > 0 } names && settings.GetBoolean("disallow-unsafe-type")
         && !settings.GetBoolean("preserve-object-references", true) && !settings.GetBoolean("version-tolerance", true)
-            ? new HyperionGuard(
+            ? new HyperionPayloadValidator(
                 names.Select(name => Type.GetType(name) ?? throw new SerializationException($"{SettingsPath}.allowed-types: there is no type {name}")))
             : throw new SerializationException(
                 $"{SettingsPath} must list allowed-types, with disallow-unsafe-type on, and preserve-object-references and version-tolerance off; "

@@ -33,7 +33,7 @@ internal sealed class NodeAssociation : AssociationHandle
     private readonly HeartbeatFrames? _heartbeats;
     private readonly int _frameLengthMax;
     private readonly Lock _gate = new();
-    private readonly LinkLiveness _liveness;
+    private readonly ConnectionFailureDetector _liveness;
     private readonly Action<int> _dropped;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private byte[] _unsent = new byte[BufferLengthMin];
@@ -60,7 +60,7 @@ internal sealed class NodeAssociation : AssociationHandle
         (_link, _heartbeats) = (link, link?.OnOpened());
         _dropped = dropped;
         ReceiptTimeout = patience;
-        _liveness = new LinkLiveness(Environment.TickCount64, (long)patience.TotalMilliseconds);
+        _liveness = new ConnectionFailureDetector(Environment.TickCount64, (long)patience.TotalMilliseconds);
         _frameLengthMax = frameLengthMax;
         _ = ReceiveAsync();
     }
@@ -239,14 +239,15 @@ internal sealed class NodeAssociation : AssociationHandle
     /// </summary>
     private void Acknowledge(ReadOnlySpan<byte> unread)
     {
-        var isReceipt = unread.Length == LengthPrefixedFrames.HeaderLength + LinkLiveness.Receipt.Length && unread.EndsWith(LinkLiveness.Receipt);
+        var isReceipt = unread.Length == LengthPrefixedFrames.HeaderLength + ConnectionFailureDetector.Receipt.Length
+            && unread.EndsWith(ConnectionFailureDetector.Receipt);
         bool isDue;
         lock (_gate)
         {
             isDue = _liveness.OnReceived(isReceipt, Environment.TickCount64);
         }
 
-        if (isDue && Append(LinkLiveness.Receipt))
+        if (isDue && Append(ConnectionFailureDetector.Receipt))
         {
             Flush();
         }

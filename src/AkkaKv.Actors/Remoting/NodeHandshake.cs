@@ -22,7 +22,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     private const int NonceLength = 32;
     private const int AddressLengthMax = 512;
 
-    private readonly SecretPair _secret = new(secret, previousSecret);
+    private readonly CurrentAndPreviousSecret _secret = new(secret, previousSecret);
 
     /// <summary>The kind of a handshake frame, sent as its first byte.</summary>
     private enum HandshakeFrameKind : byte
@@ -52,7 +52,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         var welcome = await ReadAsync(stream, HandshakeFrameKind.Welcome, cancellation).ConfigureAwait(false);
         if (!CryptographicOperations.FixedTimeEquals(welcome, Prove(_secret.Current, HandshakeFrameKind.Welcome, hello, challenge)))
         {
-            throw new NodeRefusedException(RefusalReason.OtherSecret, byThisSide: true);
+            throw new NodeRefusedException(ConnectionRefusalReason.OtherSecret, byThisSide: true);
         }
     }
 
@@ -67,12 +67,13 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         var version = Decode(hello, out var caller, out var called);
         if (version != Version)
         {
-            objection ??= new NodeRefusedException(RefusalReason.OtherVersion, byThisSide: true);
+            objection ??= new NodeRefusedException(ConnectionRefusalReason.OtherVersion, byThisSide: true);
         }
         else if (called != self)
         {
             objection ??= new NodeRefusedException(
-                RefusalReason.OtherAddress, byThisSide: true, $"it was called as {called}, and is {self} (akkakv.cluster.name, announce-host, announce-port)");
+                ConnectionRefusalReason.OtherAddress, byThisSide: true,
+                $"it was called as {called}, and is {self} (akkakv.cluster.name, announce-host, announce-port)");
         }
         if (objection is null)
         {
@@ -85,7 +86,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
                 await LengthPrefixedFrames.WriteAsync(stream, Prove(shared, HandshakeFrameKind.Welcome, hello, challenge), cancellation).ConfigureAwait(false);
                 return caller;
             }
-            objection = new NodeRefusedException(RefusalReason.OtherSecret, byThisSide: true);
+            objection = new NodeRefusedException(ConnectionRefusalReason.OtherSecret, byThisSide: true);
         }
         await LengthPrefixedFrames.WriteAsync(stream, [(byte)HandshakeFrameKind.Refusal, (byte)objection.Reason], cancellation).ConfigureAwait(false);
         throw objection;
@@ -140,7 +141,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         var frame = await LengthPrefixedFrames.ReadAsync(stream, FrameLengthMax, cancellation).ConfigureAwait(false);
         if (frame is [(byte)HandshakeFrameKind.Refusal, var reason])
         {
-            throw new NodeRefusedException((RefusalReason)reason, byThisSide: false);
+            throw new NodeRefusedException((ConnectionRefusalReason)reason, byThisSide: false);
         }
 
         return frame[0] == (byte)expected ? frame : throw new InvalidDataException("it does not speak the nodes' protocol");

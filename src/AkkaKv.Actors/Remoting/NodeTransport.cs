@@ -107,7 +107,7 @@ public sealed class NodeTransport : Transport
         {
             // Wrap the error, because Akka treats only InvalidAssociationException as an expected connection failure.
             throw new InvalidAssociationException(
-                Explain(e), e is AuthenticationException ? new NodeRefusedException(RefusalReason.OtherAuthority, byThisSide: true, Explain(e)) : e);
+                Explain(e), e is AuthenticationException ? new NodeRefusedException(ConnectionRefusalReason.OtherAuthority, byThisSide: true, Explain(e)) : e);
         }
     }
 
@@ -159,7 +159,7 @@ public sealed class NodeTransport : Transport
         {
             return await CallAsync(remote, secrets[0], cancellation).ConfigureAwait(false);
         }
-        catch (NodeRefusedException refused) when (refused.Reason == RefusalReason.OtherSecret && secrets.Count > 1)
+        catch (NodeRefusedException refused) when (refused.Reason == ConnectionRefusalReason.OtherSecret && secrets.Count > 1)
         {
             return await CallAsync(remote, secrets[1], cancellation).ConfigureAwait(false);
         }
@@ -249,7 +249,8 @@ public sealed class NodeTransport : Transport
                 (stream, var refusal) = await NodeTls.AcceptAsync(stream, _tls, deadline.Token).ConfigureAwait(false);
                 if (refusal is not null)
                 {
-                    objection = new NodeRefusedException(RefusalReason.OtherAuthority, byThisSide: true, $"it is no process of this cluster: {refusal}");
+                    objection = new NodeRefusedException(
+                        ConnectionRefusalReason.OtherAuthority, byThisSide: true, $"it is no process of this cluster: {refusal}");
                 }
             }
             var (current, previous) = _secret.Value;

@@ -27,8 +27,8 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
     /// </summary>
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(1);
 
-    private readonly Machine _machine = Context.GetMachine();
-    private readonly Store _store = new(databaseCount: 1, hashSeed: 1);
+    private readonly MachineServices _machine = Context.GetMachine();
+    private readonly KeyValueStore _store = new(databaseCount: 1, hashSeed: 1);
     private readonly string _directory;
     private CommandEngine? _engine;
 
@@ -61,9 +61,9 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
 
     private void OnBegin()
     {
-        var host = new ReplayHost(_machine.Clock);
+        var host = new AofReplayEngineHost(_machine.Clock);
         var engine = _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
-        var turn = new KeyspaceWorkContext(engine, new CommitGate(_machine.Clock, quorum: null), fence: null, _machine);
+        var turn = new KeyspaceWorkContext(engine, new ReplyDurabilityGate(_machine.Clock, quorum: null), fence: null, _machine);
         turn.Begin();
         FillStore(turn);
         var context = new ReplicationContext(() => engine, new ReplicationActors(Context), _machine, NoLogger.Instance.AsLog());
@@ -75,14 +75,14 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
             new FullSyncSettings(DelayMs: 0, ReplicasMax: 0, KeptMax: long.MaxValue),
             _directory,
             streamDatabase: () => 0);
-        Receive<IKeyspaceWork>(work => OnWork(work, turn, replicas));
+        Receive<IKeyspaceWorkItem>(work => OnWork(work, turn, replicas));
         var replica = Connect(turn);
         replicas.Handshake(replica).Apply("capa"u8, "eof"u8);
         replicas.Begin(replica, ReplicationId.None, offset: -1, isOldForm: false);
     }
 
     /// <summary>Runs the work that the replica's actor has posted to run on the keyspace thread.</summary>
-    private void OnWork(IKeyspaceWork work, KeyspaceWorkContext turn, AttachedReplicas replicas)
+    private void OnWork(IKeyspaceWorkItem work, KeyspaceWorkContext turn, AttachedReplicas replicas)
     {
         turn.Begin();
         work.Execute(turn);

@@ -7,7 +7,7 @@ internal sealed class ReplicaActor : ReplicationLinkActor
 {
     private readonly ReplicationStreamSender _feeder;
 
-    public ReplicaActor(Func<ILinkActor, ReplicationStreamSender> createCore)
+    public ReplicaActor(Func<IReplicationLinkActor, ReplicationStreamSender> createCore)
     {
         _feeder = createCore(this);
         Receive<ReplicaMessage>(_feeder.Handle);

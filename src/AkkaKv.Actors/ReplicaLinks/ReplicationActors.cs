@@ -12,11 +12,11 @@ internal sealed class ReplicationActors(IActorContext parent) : IReplicationActo
     public IMailbox Keyspace { get; } = parent.Self.AsMailbox();
 
     /// <inheritdoc/>
-    public IMailbox StartUpstream(Func<ILinkActor, UpstreamClient> createCore) =>
+    public IMailbox StartUpstream(Func<IReplicationLinkActor, UpstreamClient> createCore) =>
         parent.ActorOf(Props.Create(() => new UpstreamActor(createCore)).WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "upstream").AsMailbox();
 
     /// <inheritdoc/>
-    public IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicationStreamSender> createCore) =>
+    public IReplicaMailbox StartReplica(string name, Func<IReplicationLinkActor, ReplicationStreamSender> createCore) =>
         new ReplicaActorMailbox(parent, parent.ActorOf(Props.Create(() => new ReplicaActor(createCore)), name));
 
     private sealed class ReplicaActorMailbox(IActorContext parent, IActorRef actor) : IReplicaMailbox

@@ -7,7 +7,7 @@ internal sealed class UpstreamActor : ReplicationLinkActor
 {
     private readonly UpstreamClient _client;
 
-    public UpstreamActor(Func<ILinkActor, UpstreamClient> createCore)
+    public UpstreamActor(Func<IReplicationLinkActor, UpstreamClient> createCore)
     {
         _client = createCore(this);
         Receive<UpstreamMessage>(_client.Handle);

@@ -35,7 +35,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
             settings, tls, hasShards, secret, Context.GetMachine(), Self.AsMailbox(), Context.GetActorLog().AsLog(), StatusCollector.Of(Context));
         Receive<MasterChanged>(_router.OnMasterChanged);
         Receive<ClusterView>(_router.OnShards);
-        Receive<HostNameComparison>(_router.OnHostsCompared);
+        Receive<MasterAddressComparisonResult>(_router.OnHostsCompared);
         Receive<HandoverNotice>(_router.OnMasterLeaves);
         Receive<OnDemandTimer>(OnTick);
         Receive<StartOnDemandTimer>(wanted => Timers.StartPeriodicTimer(wanted.Ticker, wanted.Ticker, wanted.Ticker.Interval));
@@ -72,7 +72,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
         {
             Sender.Tell(_router.Open());
         }
-        catch (PortException e)
+        catch (PortOpenFailedException e)
         {
             Sender.Tell(new Status.Failure(e));
         }

@@ -12,7 +12,7 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <summary><c>/user/sentinel/NAME</c>: runs the <see cref="MasterMonitor"/> of one master through a <see cref="MasterMonitorDriver"/>.</summary>
 internal sealed class MonitorActor : HandlerActor, IWithTimers
 {
-    private readonly MonitorLinks _links;
+    private readonly MasterMonitorConnections _links;
     private readonly MasterMonitorDriver _driver;
 
     public MonitorActor(Func<MasterMonitor> create, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap)
@@ -20,13 +20,13 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
         var machine = Context.GetMachine();
         var turns = new ActorWorkScheduler(Self, Timers);
         var monitor = create();
-        _links = new MonitorLinks(Self.AsMailbox(), machine.Network, tls, traffic);
+        _links = new MasterMonitorConnections(Self.AsMailbox(), machine.Network, tls, traffic);
         _driver = new MasterMonitorDriver(monitor, _links, Context.Parent.AsMailbox(Self), slotMap, turns, machine.Clock);
         Receive<LeaseMessageForwarded>(_driver.OnLeaseMessage);
         Receive<SentinelInput>(_driver.Step);
         Receive<PeerMessage>(message => _driver.Step(new PeerMessageArrived(message)));
         Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
-        Receive<MonitorLinkReply>(reply => _driver.Step(MonitorLinks.Translate(reply)));
+        Receive<MonitorLinkReply>(reply => _driver.Step(MasterMonitorConnections.Translate(reply)));
         Receive<MonitorLinkClosed>(OnLinkEnded);
         Receive<MonitorConnectResult>(ended => Array.ForEach(_links.OnConnectEnded(ended), _driver.Step));
         Receive<StatePersisted>(_driver.OnPersisted);

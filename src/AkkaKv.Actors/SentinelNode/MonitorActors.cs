@@ -14,7 +14,7 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <param name="tls">The TLS certificates for connections to the monitored data nodes; null if TLS is not used.</param>
 /// <param name="traffic">Counts the bytes on the connections to the monitored instances.</param>
 /// <param name="slotMap">The version of the slot map that the sentinel has accepted last. Called on the monitors' threads.</param>
-internal sealed class MonitorActors(IActorContext context, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap) : IMonitorHost
+internal sealed class MonitorActors(IActorContext context, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap) : IMasterMonitorHost
 {
     /// <summary>Wraps a monitor actor as a mailbox. The result compares equal to the mailbox that <see cref="Start"/> returned for the same actor.</summary>
     public static IMailbox MailboxOf(IActorRef monitor) => new MonitorActorMailbox(monitor);

@@ -30,11 +30,11 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private readonly IMembership _membership = Context.GetMembership();
     private readonly NodeSettings _settings;
     private readonly SentinelStateJournal _journal;
-    private readonly JournalWriter _writer;
-    private readonly SentinelProfile _profile;
+    private readonly SentinelJournalWriteScheduler _writer;
+    private readonly SentinelIdentityAndSettings _profile;
     private readonly SentinelPeers _peers;
     private readonly WatchedMasters _masters;
-    private readonly SentinelShards? _shards;
+    private readonly SentinelShardCoordinator? _shards;
     private readonly SentinelEvents _events;
     private readonly SentinelClients _clients;
     private readonly SentinelPort _port;
@@ -51,22 +51,23 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         var ownNode = Context.ActorSelection("/user/node").AsMailbox(Self);
         _settings = settings;
         _journal = SentinelStateJournal.Open(settings, machine, _log);
-        _profile = new SentinelProfile(settings, _journal.State);
+        _profile = new SentinelIdentityAndSettings(settings, _journal.State);
         _peers = new SentinelPeers(_profile.MyId, new ActorClusterLinks(Context, Self));
         _masters = new WatchedMasters(
             _profile, _peers, _journal, new MonitorActors(Context, settings.Sentinel.TlsLinks ? tls : null, traffic, SlotMapVersion), machine);
-        _writer = new JournalWriter(_journal, turns, problem => _masters.TellAll(new StateNotPersisted(problem)));
+        _writer = new SentinelJournalWriteScheduler(_journal, turns, problem => _masters.TellAll(new StateNotPersisted(problem)));
         if (SentinelConfiguration.Agreement(settings, _profile, _journal.State, machine) is { } agreement)
         {
-            var slots = new SentinelSlots(agreement, _journal, _writer, _peers, ownNode, machine.Clock, _log);
-            _shards = new SentinelShards(settings, _profile, _masters, slots, new ActorClusterLinks(Context, ActorRefs.NoSender), turns, machine.Clock, _log);
+            var slots = new SentinelSlotMapCoordinator(agreement, _journal, _writer, _peers, ownNode, machine.Clock, _log);
+            _shards = new SentinelShardCoordinator(
+                settings, _profile, _masters, slots, new ActorClusterLinks(Context, ActorRefs.NoSender), turns, machine.Clock, _log);
         }
 
         _events = new SentinelEvents(machine.Clock, _log);
-        var scripts = new SentinelScripts(Self, turns, OnEvent, machine.Clock);
+        var scripts = new SentinelScriptRunner(Self, turns, OnEvent, machine.Clock);
         var directory = new SentinelGlobalState(_profile, _masters, _journal, scripts, _shards, machine);
         var statistics = new SentinelStatistics(_profile, directory, scripts, _events, traffic, machine);
-        var users = new PortAccessControl(SentinelPortCommandTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines,
+        var users = new LocalCommandAccessControl(SentinelPortCommandTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines,
             machine.Random)
         { RedisVersion = _profile.RedisVersion, Zone = _profile.Zone };
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
@@ -94,7 +95,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     /// <param name="traffic">Counts the bytes on the sentinel's sockets.</param>
     /// <param name="shutdown">Shuts the process down cleanly, for a client's SHUTDOWN.</param>
     /// <exception cref="NodeStartException">The sentinel's state cannot be read or written. It must not start, because it could vote twice.</exception>
-    public static Props Props(Machine machine, NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)
+    public static Props Props(MachineServices machine, NodeSettings settings, TlsContext tls, TrafficCounters traffic, Action shutdown)
     {
         var file = new SentinelStateFile(machine.Disk, settings.StateDirectory);
         try
@@ -147,7 +148,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
             reports.OnAnnouncement(announcement, Sender.GetNode(), ReplyTo);
         });
         Receive<DataNodeStatus>(reports.OnStatus);
-        Receive<ShardsUpdate>(reports.OnShardsRecalled);
+        Receive<ShardLayoutUpdate>(reports.OnShardsRecalled);
         Receive<ShardLoadReport>(reports.OnLoad);
         Receive<KeyspaceBusyNotice>(reports.OnBusy);
         Receive<LeavePermissionRequest>(OnLeaveAsked);
@@ -161,18 +162,18 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
                 _description.Describe())));
     }
 
-    private void ReceiveFromMonitors(NodeReportRouter reports, SentinelScripts scripts)
+    private void ReceiveFromMonitors(NodeReportRouter reports, SentinelScriptRunner scripts)
     {
-        Receive<PersistState>(OnPersist);
+        Receive<PersistMonitorState>(OnPersist);
         Receive<SendToPeerSentinel>(tell => _peers.Tell(tell.PeerId, tell.Message));
         Receive<BroadcastToSentinels>(tell => _peers.TellAll(tell.Message));
         Receive<PublishEvent>(OnEvent);
         Receive<WriteLog>(line => _events.Log(line.Level, line.Line));
-        Receive<RecordTimeline>(record => _events.Log(record.Timeline));
+        Receive<RecordFailoverTimeline>(record => _events.Log(record.Timeline));
         Receive<AnnounceMaster>(reports.OnMaster);
         Receive<AnnounceHandover>(reports.OnHandover);
-        Receive<SummaryChanged>(reports.OnSummary);
-        Receive<RunScript>(scripts.Run);
+        Receive<MasterSummaryChanged>(reports.OnSummary);
+        Receive<RunUserScript>(scripts.Run);
         Receive<ScriptEnded>(scripts.OnEnded);
         Receive<CrashProcess>(_ => Context.GetMachine().Process.Exit(SimulatedCrashExitCode));
         Receive<Terminated>(terminated => _clients.OnMonitorGone(MonitorActors.MailboxOf(terminated.ActorRef)));
@@ -183,7 +184,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         Receive<ClientAccepted>(_port.OnAccepted);
         Receive<RequestsArrived>(_clients.OnRequests);
         Receive<ClientDisconnected>(gone => _clients.Remove(gone.Connection));
-        Receive<CommandAnswered>(_clients.OnAnswer);
+        Receive<MonitorCommandReply>(_clients.OnAnswer);
     }
 
     private long SlotMapVersion() => _shards?.Slots.AcceptedVersion ?? 0;
@@ -195,7 +196,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         {
             endPoint = _port.Open();
         }
-        catch (PortException problem)
+        catch (PortOpenFailedException problem)
         {
             Sender.Tell(new Status.Failure(problem));
             return;
@@ -221,7 +222,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         }
 
         _profile.ClusterId = cluster.ClusterId;
-        _masters.TellAll(new IdentityChanged(_profile.Identity));
+        _masters.TellAll(new SentinelIdentityChanged(_profile.Identity));
     }
 
     private void OnPeerMessage(PeerMessage message)
@@ -238,7 +239,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         }
     }
 
-    private void OnPersist(PersistState persist)
+    private void OnPersist(PersistMonitorState persist)
     {
         var monitor = Sender;
         if (_masters.Find(persist.State.Name) is null)

@@ -18,7 +18,7 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
 
     public IArchiveStore Store => store;
 
-    public StoreRetries Retries { get; } = new(loop, retriesForEver);
+    public ArchiveStoreRetrier Retries { get; } = new(loop, retriesForEver);
 
     public string PathOf(string name) => $"{store.Location}/{name}";
 
@@ -56,7 +56,7 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
     }
 
     /// <summary>Throws unless the archive file exists and has the expected size.</summary>
-    public async Task ProbeAsync(string folder, StoredFile file, CancellationToken stop)
+    public async Task ProbeAsync(string folder, ArchiveFileEntry file, CancellationToken stop)
     {
         var name = $"{folder}/{file.Name}";
         using var download = new ResumingDownload(this, name);
@@ -64,7 +64,7 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
     }
 
     /// <summary>Reads a small archive file and verifies its checksum. The caller may return the array to the shared pool.</summary>
-    public async Task<ArraySegment<byte>> ReadAsync(string folder, StoredFile file, CancellationToken stop)
+    public async Task<ArraySegment<byte>> ReadAsync(string folder, ArchiveFileEntry file, CancellationToken stop)
     {
         var name = $"{folder}/{file.Name}";
         using var download = new ResumingDownload(this, name);
@@ -76,7 +76,7 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
     }
 
     /// <summary>Reads a file of any size, one piece ahead of the caller. The checksum is compared before the last piece is handed out.</summary>
-    public async IAsyncEnumerable<ReadOnlyMemory<byte>> StreamAsync(string folder, StoredFile file, [EnumeratorCancellation] CancellationToken stop)
+    public async IAsyncEnumerable<ReadOnlyMemory<byte>> StreamAsync(string folder, ArchiveFileEntry file, [EnumeratorCancellation] CancellationToken stop)
     {
         var name = $"{folder}/{file.Name}";
         using var download = new ResumingDownload(this, name);
@@ -122,7 +122,7 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
         }
     }
 
-    private void CheckLength(string name, StoredFile file, long? length)
+    private void CheckLength(string name, ArchiveFileEntry file, long? length)
     {
         if (length != file.Bytes)
         {
@@ -130,7 +130,7 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
         }
     }
 
-    private void CheckHash(string name, StoredFile file, string sha256)
+    private void CheckHash(string name, ArchiveFileEntry file, string sha256)
     {
         if (sha256 != file.Sha256)
         {
@@ -141,7 +141,7 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
     /// <summary>A download that reopens the file at the same offset after a failed read.</summary>
     private sealed class ResumingDownload(ArchiveFiles files, string name) : IDisposable
     {
-        private IDownload? _download;
+        private IArchiveFileDownload? _download;
         private long _offset;
 
         /// <summary>Opens the download and returns the file's length, or null if the file is missing.</summary>

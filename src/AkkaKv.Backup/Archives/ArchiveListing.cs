@@ -13,7 +13,7 @@ internal sealed record RestorableRange(long FromMs, long ToMs, bool IsContinuous
 /// <summary>
 /// A FLUSHALL or FLUSHDB command recorded in a backup, with the time at which it reached the first shard and, for FLUSHDB, the database number.
 /// </summary>
-internal sealed record ListedFlush(long TimeMs, string Command, int? Database, string Client);
+internal sealed record RecordedFlushCommand(long TimeMs, string Command, int? Database, string Client);
 
 /// <summary>What an archive can restore, according to its manifests.</summary>
 /// <param name="Ranges">The restorable time ranges, sorted by time.</param>
@@ -21,7 +21,7 @@ internal sealed record ListedFlush(long TimeMs, string Command, int? Database, s
 /// <param name="Interrupted">The folders of backup runs that were interrupted, or are still running, and so have no restore point.</param>
 /// <param name="Problems">A sentence for each backup whose manifest is damaged or missing.</param>
 internal sealed record ArchiveListing(
-    IReadOnlyList<RestorableRange> Ranges, IReadOnlyList<ListedFlush> Flushes, IReadOnlyList<string> Interrupted, IReadOnlyList<string> Problems)
+    IReadOnlyList<RestorableRange> Ranges, IReadOnlyList<RecordedFlushCommand> Flushes, IReadOnlyList<string> Interrupted, IReadOnlyList<string> Problems)
 {
     /// <summary>Identical flush commands on different shards within this time are listed as one.</summary>
     private const long FlushSpreadMs = 2_000;
@@ -64,14 +64,14 @@ internal sealed record ArchiveListing(
         var flushes = new List<BackupChainDatabaseEvent>();
         foreach (var chain in chains)
         {
-            var events = await pages.ReadAllAsync(ArchiveNames.FolderOf(chain.Id), ManifestListTypes.Events, chain.Events, stop);
+            var events = await pages.ReadAllAsync(ArchivePathNames.FolderOf(chain.Id), ManifestListTypes.Events, chain.Events, stop);
             flushes.AddRange(events.Where(item => item.Command is "FLUSHALL" or "FLUSHDB").Select(item => new BackupChainDatabaseEvent(chain, item)));
         }
 
         return (ranges, flushes);
     }
 
-    private static IEnumerable<ListedFlush> Merge(List<BackupChainDatabaseEvent> flushes)
+    private static IEnumerable<RecordedFlushCommand> Merge(List<BackupChainDatabaseEvent> flushes)
     {
         var groups = new List<List<BackupChainDatabaseEvent>>();
         var firstRecent = 0;
@@ -96,12 +96,12 @@ internal sealed record ArchiveListing(
             }
         }
 
-        return groups.Select(group => new ListedFlush(
+        return groups.Select(group => new RecordedFlushCommand(
             group[0].Event.TimeMs, group[0].Action.Command, group[0].Action.Database,
             group.Select(flush => flush.Event.Client).FirstOrDefault(client => client != "", "")));
     }
 
-    private sealed record BackupChainDatabaseEvent(StoredChain Chain, DatabaseEvent Event)
+    private sealed record BackupChainDatabaseEvent(StoredChain Chain, FlushOrSwapEvent Event)
     {
         public (string Command, int? Database) Action => (Event.Command, Event.Databases is [var database] ? database : null);
     }

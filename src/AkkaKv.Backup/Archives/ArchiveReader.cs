@@ -11,7 +11,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
     private const int CachedEventLists = 256;
 
     private readonly ManifestPageReader _pages = new(files);
-    private readonly Dictionary<string, (ManifestPagedList<DatabaseEvent> Stored, List<DatabaseEvent> All)> _events = [];
+    private readonly Dictionary<string, (ManifestPagedList<FlushOrSwapEvent> Stored, List<FlushOrSwapEvent> All)> _events = [];
 
     /// <summary>Opens an archive. A location that holds no archive is read as an archive without restore points.</summary>
     public static async Task<ArchiveReader> OpenAsync(JobEventLoop loop, IArchiveStore store, CancellationToken stop)
@@ -60,7 +60,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
     {
         if (!_events.TryGetValue(chainId, out var events) || events.Stored != chain.Events)
         {
-            events = (chain.Events, await _pages.ReadAllAsync(ArchiveNames.FolderOf(chainId), ManifestListTypes.Events, chain.Events, stop));
+            events = (chain.Events, await _pages.ReadAllAsync(ArchivePathNames.FolderOf(chainId), ManifestListTypes.Events, chain.Events, stop));
             if (_events.Count >= CachedEventLists)
             {
                 _events.Clear();
@@ -74,12 +74,12 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
         { FirstPointMs = chain.FirstPointMs };
     });
 
-    public string NameOfBase(string chainId) => files.PathOf($"{ArchiveNames.FolderOf(chainId)}/{ArchiveNames.Base}");
+    public string NameOfBase(string chainId) => files.PathOf($"{ArchivePathNames.FolderOf(chainId)}/{ArchivePathNames.Base}");
 
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBaseAsync(string chainId, [EnumeratorCancellation] CancellationToken stop)
     {
         var chain = await ReadChainAsync(chainId, stop, Task.FromResult);
-        await using var pieces = files.StreamAsync(ArchiveNames.FolderOf(chainId), chain.Base, stop).GetAsyncEnumerator(stop);
+        await using var pieces = files.StreamAsync(ArchivePathNames.FolderOf(chainId), chain.Base, stop).GetAsyncEnumerator(stop);
         while (await MoveNextAsync())
         {
             yield return pieces.Current;
@@ -129,7 +129,7 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
     public Task<ArraySegment<byte>> ReadSegmentAsync(string chainId, long fromOffset, long toOffset, CancellationToken stop) =>
         ReadChainAsync(chainId, stop, async chain =>
     {
-        var (folder, segment) = (ArchiveNames.FolderOf(chainId), await FindSegmentAsync(chain, fromOffset, stop));
+        var (folder, segment) = (ArchivePathNames.FolderOf(chainId), await FindSegmentAsync(chain, fromOffset, stop));
         if (segment.End() < toOffset)
         {
             throw files.Damaged($"{folder}/{segment.File.Name}", $"it ends before offset {toOffset}");
@@ -143,22 +143,23 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
     /// known. When a continuous backup has lost its manifest, the fallback copy still lists every restore point up to the time when that copy was written.
     /// </summary>
     private static bool MayHideBetterPoint(BackupFolder backup, long timeMs, RestorePoint? before) =>
-        backup.Damage is not null && (ArchiveNames.StartOf(backup.Name) is { } startMs
+        backup.Damage is not null && (ArchivePathNames.StartOf(backup.Name) is { } startMs
             ? before is null || (startMs <= timeMs && before.TimeMs <= startMs)
             : backup.Manifest.NewestPoint() is not { } known || known.TimeMs < timeMs);
 
     private async Task<LogSegment> FindSegmentAsync(StoredChain chain, long offset, CancellationToken stop) =>
-        await _pages.FindFirstAsync(ArchiveNames.FolderOf(chain.Id), ManifestListTypes.Segments, chain.Log, offset, offset, stop)
-        ?? throw files.Damaged(ArchiveNames.FolderOf(chain.Id), $"its log lacks offset {offset}");
+        await _pages.FindFirstAsync(ArchivePathNames.FolderOf(chain.Id), ManifestListTypes.Segments, chain.Log, offset, offset, stop)
+        ?? throw files.Damaged(ArchivePathNames.FolderOf(chain.Id), $"its log lacks offset {offset}");
 
     private async Task<T> ReadChainAsync<T>(string chainId, CancellationToken stop, Func<StoredChain, Task<T>> read)
     {
-        var name = ArchiveNames.BackupOf(chainId);
+        var name = ArchivePathNames.BackupOf(chainId);
         var backup = backups.FirstOrDefault(backup => backup.Name == name) ?? throw Expired();
         return await backup.ReadAsync(async manifest => await read(await backup.FindChainAsync(_pages, manifest, chainId, stop) ?? throw Expired()), stop);
 
         BackupException Expired() =>
             new(BackupFailureKind.Damaged,
-                $"{files.PathOf(ArchiveNames.FolderOf(chainId))} is no longer in the archive. If its retention period has just ended, choose a later time.");
+                $"{files.PathOf(ArchivePathNames.FolderOf(chainId))} is no longer in the archive. If its retention period has just ended, "
+                    + $"choose a later time.");
     }
 }

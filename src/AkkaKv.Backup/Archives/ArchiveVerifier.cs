@@ -68,7 +68,7 @@ internal sealed class ArchiveVerifier
             var known = _problems.Count;
             await TryAsync(() => CheckBaseAsync(chain));
             await CheckLogAsync(new ArchiveReader(_files, [backup]), chain);
-            await _pages.ReadAllAsync(ArchiveNames.FolderOf(chain.Id), ManifestListTypes.Events, chain.Events, _stop);
+            await _pages.ReadAllAsync(ArchivePathNames.FolderOf(chain.Id), ManifestListTypes.Events, chain.Events, _stop);
             if (_problems.Count > known)
             {
                 await TryAsync(() => ForgetIfExpiredAsync(backup, chain, known));
@@ -85,16 +85,16 @@ internal sealed class ArchiveVerifier
         var manifest = backup.Manifest;
         if (await backup.ReadSpareAsync(_stop) is null && backup.IsContinuous && manifest.NewestPoint() is not null
             && !await backup.HasChangedAsync(manifest, _stop)
-            && backup.FindNewest(ArchiveNames.SparePrefix) is null)
+            && backup.FindNewest(ArchivePathNames.SparePrefix) is null)
         {
-            throw _files.Missing($"{ArchiveNames.Root(backup.Name, ArchiveNames.SparePrefix, manifest.Sequence)} or an earlier spare");
+            throw _files.Missing($"{ArchivePathNames.Root(backup.Name, ArchivePathNames.SparePrefix, manifest.Sequence)} or an earlier spare");
         }
     }
 
     private async Task FindLeftoversAsync(BackupFolder backup)
     {
         var found = await UnusedArchiveFiles.FindAsync(_files, backup.Name, backup.Manifest, int.MaxValue, _stop);
-        var spare = backup.FindNewest(ArchiveNames.SparePrefix);
+        var spare = backup.FindNewest(ArchivePathNames.SparePrefix);
         _leftovers.AddRange(
             [.. UnusedArchiveFiles.ListObsolete(backup.Name, backup.Entries, backup.Manifest.Sequence, spare), .. found.Files, .. found.Folders]);
     }
@@ -135,7 +135,7 @@ internal sealed class ArchiveVerifier
             {
                 if (byId.TryGetValue(shard.ChainId, out var chain) ? shard.Offset < chain.BaseOffset || shard.Offset > chain.End.Offset : hasAllChains)
                 {
-                    ReportOnce($"a point needs data that {ArchiveNames.FolderOf(shard.ChainId)} does not have");
+                    ReportOnce($"a point needs data that {ArchivePathNames.FolderOf(shard.ChainId)} does not have");
                 }
             }
 
@@ -148,15 +148,15 @@ internal sealed class ArchiveVerifier
         {
             if (reported.Add(problem))
             {
-                Report(_files.Damaged(ArchiveNames.Root(backup.Name, ArchiveNames.ManifestPrefix, manifest.Sequence), problem));
+                Report(_files.Damaged(ArchivePathNames.Root(backup.Name, ArchivePathNames.ManifestPrefix, manifest.Sequence), problem));
             }
         }
     }
 
     private async Task CheckBaseAsync(StoredChain chain)
     {
-        var folder = ArchiveNames.FolderOf(chain.Id);
-        using var rdb = new RdbLoadCheck(_files.Loop);
+        var folder = ArchivePathNames.FolderOf(chain.Id);
+        using var rdb = new SnapshotReadabilityVerifier(_files.Loop);
         try
         {
             await foreach (var piece in _files.StreamAsync(folder, chain.Base, _stop))
@@ -176,7 +176,7 @@ internal sealed class ArchiveVerifier
 
     private async Task CheckLogAsync(ArchiveReader reader, StoredChain chain)
     {
-        var (folder, known, offset) = (ArchiveNames.FolderOf(chain.Id), _problems.Count, chain.BaseOffset);
+        var (folder, known, offset) = (ArchivePathNames.FolderOf(chain.Id), _problems.Count, chain.BaseOffset);
         var commands = new ReplicationCommandAssembler();
         var ahead = new Queue<(LogSegment Segment, Task<ArraySegment<byte>> Bytes)>();
         await foreach (var segment in _pages.WalkAsync(folder, ManifestListTypes.Segments, chain.Log, _stop))
@@ -268,11 +268,11 @@ internal sealed class ArchiveVerifier
 
     private void Report(BackupException problem) => _problems.Add(problem.Message);
 
-    private void Count(StoredFile file) => (_fileCount, _bytes) = (_fileCount + 1, _bytes + file.Bytes);
+    private void Count(ArchiveFileEntry file) => (_fileCount, _bytes) = (_fileCount + 1, _bytes + file.Bytes);
 
-    private sealed class RdbLoadCheck(JobEventLoop loop) : RdbKeyReader(loop)
+    private sealed class SnapshotReadabilityVerifier(JobEventLoop loop) : RdbKeyReader(loop)
     {
-        protected override void OnValue(Entry entry)
+        protected override void OnValue(KeyValueEntry entry)
         {
             // Nothing to do: loading the value has already validated it.
         }

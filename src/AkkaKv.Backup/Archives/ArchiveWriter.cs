@@ -23,7 +23,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     private readonly ArchiveOptions _options;
     private readonly ManifestPageWriter _pages;
     private readonly BatchCommitter _committer;
-    private readonly EventLoopSignal _due;
+    private readonly EventLoopConditionVariable _due;
     private readonly CancellationTokenSource _closed = new();
     private readonly Dictionary<string, (long From, long To)> _openLogs;
     private ArchiveBatch _batch = new();
@@ -39,7 +39,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         _committer = new BatchCommitter(files, backup, _pages, options, _closed.Token);
         _openLogs = backup.Manifest.Chains.ToDictionary(chain => chain.Id, chain => (chain.BaseOffset, chain.End.Offset));
         _lastAdded = LastStored;
-        (_due, Stored) = (new EventLoopSignal(files.Loop), new EventLoopSignal(files.Loop));
+        (_due, Stored) = (new EventLoopConditionVariable(files.Loop), new EventLoopConditionVariable(files.Loop));
         Reader = new ArchiveReader(files, [backup]);
     }
 
@@ -54,7 +54,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     public RestorePoint? LastStored => _committer.LastStored;
 
     /// <summary>Signalled after each batch is stored, and after a permanent failure.</summary>
-    public EventLoopSignal Stored { get; }
+    public EventLoopConditionVariable Stored { get; }
 
     /// <summary>A Unix time in milliseconds. Backup retention must not delete anything that is needed to restore to this time or later.</summary>
     public long? KeepFromMs
@@ -74,7 +74,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     public static async Task<ArchiveWriter> OpenAsync(JobEventLoop loop, IArchiveStore store, ArchiveOptions options, CancellationToken stop)
     {
         var files = new ArchiveFiles(loop, store, retriesForEver: options.IsContinuous);
-        var backup = await ManifestCommits.BeginAsync(files, options, stop);
+        var backup = await ManifestCommitter.BeginAsync(files, options, stop);
         var writer = new ArchiveWriter(files, backup, options);
         writer.Resumable =
             [.. (await ConcurrentStoreCalls.MapAsync(backup.Manifest.Chains, chain => writer.TryResumeAsync(chain, stop))).OfType<BackupChain>()];
@@ -91,10 +91,10 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     public IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset)
     {
         _failure?.Throw();
-        var id = ArchiveNames.ChainId(_backup.Name, _pages.NextSerial(), _backup.Manifest.Writer);
+        var id = ArchivePathNames.ChainId(_backup.Name, _pages.NextSerial(), _backup.Manifest.Writer);
         return new BaseSnapshotWriter(_files, id, Add, discarding => _committer.Clean(() => discarding), _closed.Token);
 
-        void Add(StoredFile file)
+        void Add(ArchiveFileEntry file)
         {
             _batch.NewChains.Add(new StoredChain(id, shard, offset, file, new StreamPosition(replicationId, offset, 0), new([], []), new([], [])));
             _openLogs[id] = (offset, offset);
@@ -102,7 +102,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         }
     }
 
-    public void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<DatabaseEvent> events)
+    public void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<FlushOrSwapEvent> events)
     {
         _failure?.Throw();
         if (!_openLogs.TryGetValue(chainId, out var log) || log.To + commands.Length != end.Offset)
@@ -167,7 +167,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
             await Stored.WaitAsync(stop);
         }
 
-        await _committer.WaitForCleaningAsync(_options.IsContinuous ? CleaningPatienceMs : SingleBackupCleanup.AbandonedAfterMs, stop);
+        await _committer.WaitForCleaningAsync(_options.IsContinuous ? CleaningPatienceMs : OneOffBackupCleanup.AbandonedAfterMs, stop);
     }
 
     /// <summary>
@@ -182,7 +182,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         _committer.Clean(() => _running);
         if (!_options.IsContinuous && LastStored is null)
         {
-            _committer.Clean(() => SingleBackupCleanup.DeleteAsync(_files, _backup.Name, keepsFinished: true, stop));
+            _committer.Clean(() => OneOffBackupCleanup.DeleteAsync(_files, _backup.Name, keepsFinished: true, stop));
         }
 
         await _committer.WaitForCleaningAsync(CleaningPatienceMs, CancellationToken.None);
@@ -197,7 +197,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     {
         try
         {
-            await _files.ProbeAsync(ArchiveNames.FolderOf(chain.Id), chain.Base, stop);
+            await _files.ProbeAsync(ArchivePathNames.FolderOf(chain.Id), chain.Base, stop);
             return await Reader.FindChainAsync(chain.Id, stop);
         }
         catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)

@@ -12,7 +12,7 @@ namespace AkkaKv.Backup.Archives;
 /// </param>
 /// <param name="Events">The FLUSHALL, FLUSHDB and SWAPDB commands in the chain's log, sorted by offset.</param>
 internal sealed record BackupChain(
-    string Id, string Shard, long BaseOffset, long BaseBytes, StreamPosition End, string? Replaces, IReadOnlyList<DatabaseEvent> Events)
+    string Id, string Shard, long BaseOffset, long BaseBytes, StreamPosition End, string? Replaces, IReadOnlyList<FlushOrSwapEvent> Events)
 {
     /// <summary>The time of the first restore point that uses this backup chain (a snapshot and its log), if there is one.</summary>
     public long? FirstPointMs { get; init; }
@@ -30,4 +30,4 @@ internal sealed record StreamPosition(string ReplicationId, long Offset, int Dat
 /// <param name="TimeMs">When the command ran, in Unix time on the recorder's clock.</param>
 /// <param name="Client">The client's address, name and user; empty if the server does not report them.</param>
 /// <param name="Databases">The database numbers that the command names: none for FLUSHALL, one for FLUSHDB, two for SWAPDB.</param>
-internal sealed record DatabaseEvent(string Command, long Offset, long TimeMs, string Client, IReadOnlyList<int> Databases);
+internal sealed record FlushOrSwapEvent(string Command, long Offset, long TimeMs, string Client, IReadOnlyList<int> Databases);

@@ -11,9 +11,9 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
     public string Name => name;
 
-    public string Index => ArchiveNames.Index(name);
+    public string Index => ArchivePathNames.Index(name);
 
-    public bool IsContinuous => name == ArchiveNames.Follower;
+    public bool IsContinuous => name == ArchivePathNames.Follower;
 
     /// <summary>
     /// The newest manifest; empty if there is none. If <see cref="Damage"/> is set, this is the fallback copy of the manifest, provided that the copy is
@@ -31,7 +31,8 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
     public static async Task<List<BackupFolder>> LoadAllAsync(ArchiveFiles files, CancellationToken stop)
     {
-        var names = (await files.ListAsync("", stop)).Folders.Where(folder => folder == ArchiveNames.Follower || ArchiveNames.StartOf(folder) is not null);
+        var names =
+            (await files.ListAsync("", stop)).Folders.Where(folder => folder == ArchivePathNames.Follower || ArchivePathNames.StartOf(folder) is not null);
         return await ConcurrentStoreCalls.MapAsync(names, async folder =>
         {
             var backup = new BackupFolder(files, folder);
@@ -56,7 +57,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
     }
 
     public async Task<Manifest?> ReadSpareAsync(CancellationToken stop) =>
-        FindNewest(ArchiveNames.SparePrefix) is { } sequence ? await TryReadAsync(ArchiveNames.SparePrefix, sequence, stop) : null;
+        FindNewest(ArchivePathNames.SparePrefix) is { } sequence ? await TryReadAsync(ArchivePathNames.SparePrefix, sequence, stop) : null;
 
     /// <summary>
     /// Runs a read against the backup's manifest, and retries it if it fails because a concurrent writer has replaced or deleted archive files.
@@ -100,13 +101,13 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
     public async Task<StoredChain?> FindChainAsync(ManifestPageReader pages, Manifest manifest, string chainId, CancellationToken stop)
     {
-        var key = ArchiveNames.KeyOf(chainId);
+        var key = ArchivePathNames.KeyOf(chainId);
         var found = manifest.Chains.FirstOrDefault(chain => chain.Id == chainId) ?? await pages.FindFirstAsync(
             Index, ManifestListTypes.Chains, manifest.EndedChains, key, key, stop);
         return found?.Id == chainId ? found : null;
     }
 
-    public long? FindNewest(string prefix) => Entries.Files.Max(file => ArchiveNames.SequenceOf(file, prefix));
+    public long? FindNewest(string prefix) => Entries.Files.Max(file => ArchivePathNames.SequenceOf(file, prefix));
 
     private BackupException TooSlow() =>
         new(BackupFailureKind.Unreachable, $"The files in {files.PathOf(name)} are replaced faster than they can be read. Try again, or stop the follower.");
@@ -116,22 +117,23 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         for (var attempt = 1; attempt <= Attempts; attempt++)
         {
             Entries = await files.ListAsync(name, stop);
-            var spare = FindNewest(ArchiveNames.SparePrefix);
-            if (FindNewest(ArchiveNames.ManifestPrefix) is { } sequence && sequence >= (spare ?? 0))
+            var spare = FindNewest(ArchivePathNames.SparePrefix);
+            if (FindNewest(ArchivePathNames.ManifestPrefix) is { } sequence && sequence >= (spare ?? 0))
             {
-                if ((await TryReadAsync(ArchiveNames.ManifestPrefix, sequence, stop) ?? await TryReadSuccessorAsync(sequence, stop)) is { } manifest)
+                if ((await TryReadAsync(ArchivePathNames.ManifestPrefix, sequence, stop) ?? await TryReadSuccessorAsync(sequence, stop)) is { } manifest)
                 {
                     return manifest;
                 }
             }
-            else if (Entries.Files.Any(file => file is ArchiveNames.Unfinished or ArchiveNames.Deleting) || (Entries.Folders.Count == 0 && spare is null))
+            else if (Entries.Files.Any(file => file is ArchivePathNames.Unfinished or ArchivePathNames.Deleting)
+                || (Entries.Folders.Count == 0 && spare is null))
             {
                 return Manifest.Empty;
             }
             else if (attempt > 2)
             {
                 // One directory listing does not prove that the manifest is missing, because listings are not atomic.
-                throw files.Missing(ArchiveNames.Root(name, ArchiveNames.ManifestPrefix, spare ?? 1) + (IsContinuous ? " or a later manifest" : ""));
+                throw files.Missing(ArchivePathNames.Root(name, ArchivePathNames.ManifestPrefix, spare ?? 1) + (IsContinuous ? " or a later manifest" : ""));
             }
         }
 
@@ -140,12 +142,13 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
     /// <summary>Looks for a newer manifest by trying the next sequence numbers, because over a slow link each listing is out of date when it arrives.</summary>
     private async Task<Manifest?> TryReadSuccessorAsync(long sequence, CancellationToken stop) =>
-        (await ConcurrentStoreCalls.MapAsync(Enumerable.Range(1, SuccessorsTried), step => TryReadAsync(ArchiveNames.ManifestPrefix, sequence + step, stop)))
+        (await ConcurrentStoreCalls.MapAsync(
+            Enumerable.Range(1, SuccessorsTried), step => TryReadAsync(ArchivePathNames.ManifestPrefix, sequence + step, stop)))
             .LastOrDefault(found => found is not null);
 
     private async Task<Manifest?> TryReadAsync(string prefix, long sequence, CancellationToken stop)
     {
-        var file = ArchiveNames.Root(name, prefix, sequence);
+        var file = ArchivePathNames.Root(name, prefix, sequence);
         if (await files.TryReadAsync(file, stop) is not { } bytes)
         {
             return null;
@@ -154,6 +157,6 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         return await files.Loop.OffloadAsync(() => ManifestJson.Read<Manifest>(
             files.PathOf(file), bytes,
             manifest => ManifestListTypes.IsValid(manifest) && manifest.Sequence == sequence
-                && manifest.Chains.All(chain => ArchiveNames.BackupOf(chain.Id) == name)));
+                && manifest.Chains.All(chain => ArchivePathNames.BackupOf(chain.Id) == name)));
     }
 }

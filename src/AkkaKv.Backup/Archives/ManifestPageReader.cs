@@ -16,7 +16,7 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
 {
     private const int CachedPages = 32;
 
-    private readonly OrderedDictionary<StoredFile, object> _cache = [];
+    private readonly OrderedDictionary<ArchiveFileEntry, object> _cache = [];
 
     public IAsyncEnumerable<T> WalkAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, CancellationToken stop) =>
         WalkAsync(folder, kind, list, long.MinValue, long.MaxValue, stop);
@@ -73,7 +73,7 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
     }
 
     public async Task<List<StoredChain>> ReadChainsAsync(string backup, Manifest manifest, CancellationToken stop) =>
-        [.. await ReadAllAsync(ArchiveNames.Index(backup), ManifestListTypes.Chains, manifest.EndedChains, stop), .. manifest.Chains];
+        [.. await ReadAllAsync(ArchivePathNames.Index(backup), ManifestListTypes.Chains, manifest.EndedChains, stop), .. manifest.Chains];
 
     /// <summary>
     /// Collects the names of all files (pages) that store a list of a backup manifest. The pages form a tree, and only the inner pages are read, because they

@@ -14,10 +14,10 @@ namespace AkkaKv.Backup.Archives;
 /// that write was sent.
 /// </param>
 /// <param name="Users">The lines of ACL LIST in Latin-1, which have passwords only as hashes.</param>
-internal sealed record RestorePoint(long TimeMs, IReadOnlyList<ShardPosition> Shards, bool IsOrdered, IReadOnlyList<string> Users);
+internal sealed record RestorePoint(long TimeMs, IReadOnlyList<ShardRestorePosition> Shards, bool IsOrdered, IReadOnlyList<string> Users);
 
 /// <summary>One shard's part of a <see cref="RestorePoint"/>.</summary>
 /// <param name="ChainId">The id of the shard's chain (base snapshot and log).</param>
 /// <param name="Offset">A replication offset between two commands and outside of a transaction.</param>
 /// <param name="Slots">The slots that the shard owned.</param>
-internal sealed record ShardPosition(string ChainId, long Offset, SlotSet Slots);
+internal sealed record ShardRestorePosition(string ChainId, long Offset, SlotSet Slots);

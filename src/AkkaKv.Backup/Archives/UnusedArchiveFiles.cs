@@ -16,21 +16,21 @@ internal sealed class UnusedArchiveFiles
     /// </summary>
     public static async Task<UnusedArchiveFiles> FindAsync(ArchiveFiles files, string backup, Manifest manifest, int lastRun, CancellationToken stop)
     {
-        var (found, pages, index) = (new UnusedArchiveFiles(), new ManifestPageReader(files), ArchiveNames.Index(backup));
+        var (found, pages, index) = (new UnusedArchiveFiles(), new ManifestPageReader(files), ArchivePathNames.Index(backup));
         var used = new HashSet<string>();
         await pages.CollectNamesAsync(index, ManifestListTypes.Points, manifest.Points, used, stop);
         await pages.CollectNamesAsync(index, ManifestListTypes.Periods, manifest.Periods, used, stop);
         await pages.CollectNamesAsync(index, ManifestListTypes.Chains, manifest.EndedChains, used, stop);
         found.Files.AddRange(Unused(index, (await files.ListAsync(index, stop)).Files));
 
-        used = [.. (await pages.ReadChainsAsync(backup, manifest, stop)).Select(chain => Path.GetFileName(ArchiveNames.FolderOf(chain.Id)))];
-        found.Folders.AddRange(Unused(ArchiveNames.Chains(backup), (await files.ListAsync(ArchiveNames.Chains(backup), stop)).Folders));
+        used = [.. (await pages.ReadChainsAsync(backup, manifest, stop)).Select(chain => Path.GetFileName(ArchivePathNames.FolderOf(chain.Id)))];
+        found.Folders.AddRange(Unused(ArchivePathNames.Chains(backup), (await files.ListAsync(ArchivePathNames.Chains(backup), stop)).Folders));
 
         // Look for unused files only in the newest backup chains. An interrupted backup run cannot have been writing to an older chain, and listing all chains
         // could take hours.
         foreach (var chain in manifest.Chains.Concat(manifest.EndedChains.Items))
         {
-            var folder = ArchiveNames.FolderOf(chain.Id);
+            var folder = ArchivePathNames.FolderOf(chain.Id);
             used = [];
             await foreach (var segment in pages.WalkAsync(folder, ManifestListTypes.Segments, chain.Log, stop))
             {
@@ -45,12 +45,13 @@ internal sealed class UnusedArchiveFiles
         return found;
 
         IEnumerable<string> Unused(string folder, IEnumerable<string> names) =>
-            names.Where(name => !used.Contains(name) && ArchiveNames.RunOf(name) <= lastRun).Select(name => $"{folder}/{name}");
+            names.Where(name => !used.Contains(name) && ArchivePathNames.RunOf(name) <= lastRun).Select(name => $"{folder}/{name}");
     }
 
     /// <summary>Lists the files in a backup's folder that the current manifest has made obsolete.</summary>
     public static IEnumerable<string> ListObsolete(string backup, FolderEntries entries, long sequence, long? spare) => entries.Files
-        .Where(file => ArchiveNames.SequenceOf(file, ArchiveNames.ManifestPrefix) < sequence || ArchiveNames.SequenceOf(file, ArchiveNames.SparePrefix) < spare
-            || file == ArchiveNames.Unfinished || file.EndsWith(DirectoryStore.TemporarySuffix, StringComparison.Ordinal))
+        .Where(file => ArchivePathNames.SequenceOf(file, ArchivePathNames.ManifestPrefix) < sequence
+            || ArchivePathNames.SequenceOf(file, ArchivePathNames.SparePrefix) < spare
+            || file == ArchivePathNames.Unfinished || file.EndsWith(DirectoryStore.TemporarySuffix, StringComparison.Ordinal))
         .Select(file => $"{backup}/{file}");
 }

@@ -10,7 +10,7 @@ internal sealed class AclUserCopier(JobEventLoop loop, IReplayTarget target)
 {
     private readonly HashSet<string> _warnings = [];
 
-    public async Task ApplyAsync(IReadOnlyList<string> before, IReadOnlyList<string> now, TargetState state, CancellationToken stop)
+    public async Task ApplyAsync(IReadOnlyList<string> before, IReadOnlyList<string> now, TargetClusterState state, CancellationToken stop)
     {
         // Every server has a default user, so an empty user list means that the users could not be read.
         if (now.Count == 0)
@@ -20,7 +20,7 @@ internal sealed class AclUserCopier(JobEventLoop loop, IReplayTarget target)
 
         foreach (var name in before.Select(NameOf).Except(now.Select(NameOf)).Except(state.ProtectedUsers))
         {
-            await target.BroadcastAsync(new OwnedArguments("ACL"u8.ToArray(), "DELUSER"u8.ToArray(), Encoding.Latin1.GetBytes(name)), stop);
+            await target.BroadcastAsync(new OwnedRequestArguments("ACL"u8.ToArray(), "DELUSER"u8.ToArray(), Encoding.Latin1.GetBytes(name)), stop);
         }
 
         if (before.Count == 0 && state.Users.Except(now.Select(NameOf)).Except(state.ProtectedUsers).ToList() is [_, ..] own)

@@ -20,10 +20,10 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
     private const long PromotionPatienceMs = 30_000;
     private const long RetryDelayMs = 1_000;
 
-    private readonly CopyClusterReader _source = new(loop, from, progress);
-    private readonly CopyClusterReader _target = new(loop, to, progress);
+    private readonly LiveCopyClusterReader _source = new(loop, from, progress);
+    private readonly LiveCopyClusterReader _target = new(loop, to, progress);
     private long _cutoverAtMs = long.MaxValue;
-    private SourcePause? _pause;
+    private CutoverWritePause? _pause;
 
     public static Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, CancellationToken stop) =>
         PromoteAsync(loop, to, acceptsIncomplete: false, stop);
@@ -33,8 +33,8 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
     /// </summary>
     public static async Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, bool acceptsIncomplete, CancellationToken stop)
     {
-        using var target = await ClusterTarget.OpenAsync(
-            loop, to, new TargetOptions { Job = StandbyTarget.Job, Description = "a promotion", PatienceMs = PromotionPatienceMs }, stop);
+        using var target = await ClusterRestoreTarget.OpenAsync(
+            loop, to, new TargetClusterOptions { Job = LiveCopyTargetCluster.Job, Description = "a promotion", PatienceMs = PromotionPatienceMs }, stop);
         var state = await target.InspectAsync(stop);
         if (state is { Mark: null, Keys: 0 } && !acceptsIncomplete)
         {
@@ -47,7 +47,7 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
         {
             loop.Log.Warning("{0} has no marks of a copy. It was promoted before, has lost its data, or never was a standby.", to.Address);
         }
-        else if (mark is not { Job: StandbyTarget.Job, IsComplete: true })
+        else if (mark is not { Job: LiveCopyTargetCluster.Job, IsComplete: true })
         {
             var problem = $"The target may lack keys: its {mark.Job} from {mark.Description} is in the middle of a load.";
             if (!acceptsIncomplete)
@@ -117,8 +117,9 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
     private async Task<CopyReport> CopyAsync(Action beginGrace, CancellationToken stop, CancellationToken abort)
     {
         var sourceName = await IdentifySourceAsync(stop);
-        using var target = await ClusterTarget.OpenAsync(loop, to, new TargetOptions { Job = StandbyTarget.Job, Description = sourceName }, stop);
-        var standby = new StandbyTarget(loop, target, sourceName, options, progress);
+        using var target = await ClusterRestoreTarget.OpenAsync(
+            loop, to, new TargetClusterOptions { Job = LiveCopyTargetCluster.Job, Description = sourceName }, stop);
+        var standby = new LiveCopyTargetCluster(loop, target, sourceName, options, progress);
         var suspendedAt = await standby.AdmitAsync(stop);
         using var directory = await WorkDirectory.LockAsync(loop, options.WorkDirectory);
         try
@@ -136,7 +137,7 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
     }
 
     private async Task<CopyReport> FollowAsync(
-        WorkDirectory directory, StandbyTarget standby, string? suspendedAt, CancellationToken stop, CancellationToken abort)
+        WorkDirectory directory, LiveCopyTargetCluster standby, string? suspendedAt, CancellationToken stop, CancellationToken abort)
     {
         for (var mayRetryDamage = true; ; suspendedAt = null)
         {

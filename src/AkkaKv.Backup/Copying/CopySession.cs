@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Copying;
 
 /// <summary>Runs a cluster copy: applies each restore point from the local staging archive to the target cluster, until a cutover succeeds.</summary>
 internal sealed class CopySession(
-    JobEventLoop loop, CopyClusterReader source, CopyClusterReader target, CopyStagingArchive work, StandbyTarget standby, CopyOptions options,
+    JobEventLoop loop, LiveCopyClusterReader source, LiveCopyClusterReader target, CopyStagingArchive work, LiveCopyTargetCluster standby, CopyOptions options,
     JobProgress progress)
 {
     private const long WatchIntervalMs = 1_000;
@@ -14,7 +14,7 @@ internal sealed class CopySession(
     private const long RetryDelayMaxMs = 30_000;
     private const int NamedRangesMax = 20;
 
-    private readonly EmptySourceGuard _guard = new(loop, work.Reader, standby, source, target);
+    private readonly SourceDataLossDetector _guard = new(loop, work.Reader, standby, source, target);
     private long _retryDelayMs = 1_000;
     private long _retryAtMs = long.MinValue;
 
@@ -29,7 +29,7 @@ internal sealed class CopySession(
     /// Runs the copy until the cutover succeeds. Returns the report and the pause of the source's writes, which stays in effect after the cutover.
     /// <paramref name="stop"/> cancels between operations; <paramref name="abort"/> also interrupts a running operation.
     /// </summary>
-    public async Task<(CopyReport Report, SourcePause Pause)> RunAsync(Func<bool> isCutoverDue, CancellationToken stop, CancellationToken abort)
+    public async Task<(CopyReport Report, CutoverWritePause Pause)> RunAsync(Func<bool> isCutoverDue, CancellationToken stop, CancellationToken abort)
     {
         progress.Begin(standby.Applied is null ? "reading" : "resuming");
         while (true)
@@ -92,9 +92,9 @@ internal sealed class CopySession(
         return true;
     }
 
-    private async Task<(CopyReport, SourcePause)?> TryCutOverAsync(CancellationToken stop, CancellationToken abort)
+    private async Task<(CopyReport, CutoverWritePause)?> TryCutOverAsync(CancellationToken stop, CancellationToken abort)
     {
-        var pause = new SourcePause(loop, source, () => progress.DoneBytes + source.Activity + target.Activity);
+        var pause = new CutoverWritePause(loop, source, () => progress.DoneBytes + source.Activity + target.Activity);
         CopyReport? report = null;
         try
         {
@@ -119,7 +119,7 @@ internal sealed class CopySession(
     }
 
     /// <summary>Attempts the cutover. Returns null if the target must be repaired first.</summary>
-    private async Task<CopyReport?> CutOverAsync(SourcePause pause, CancellationToken stop, CancellationToken abort)
+    private async Task<CopyReport?> CutOverAsync(CutoverWritePause pause, CancellationToken stop, CancellationToken abort)
     {
         progress.Begin("pausing");
         var startedAtMs = loop.NowMs;

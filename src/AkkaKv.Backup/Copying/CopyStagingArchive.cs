@@ -37,7 +37,8 @@ internal sealed class CopyStagingArchive : IAsyncDisposable
     /// Returns a name for a restore point, which the copy stores on the target to record how far it has got. No restore point of another archive has the same
     /// name.
     /// </summary>
-    public static string NameOf(RestorePoint point) => $"{point.TimeMs}-{SequenceHash.Of(Encoding.UTF8.GetBytes(string.Join(' ', point.Shards))).Value:x16}";
+    public static string NameOf(RestorePoint point) =>
+        $"{point.TimeMs}-{OrderSensitiveHash.Of(Encoding.UTF8.GetBytes(string.Join(' ', point.Shards))).Value:x16}";
 
     public static async Task<CopyStagingArchive> OpenAsync(JobEventLoop loop, WorkDirectory directory, CancellationToken stop)
     {
@@ -56,7 +57,7 @@ internal sealed class CopyStagingArchive : IAsyncDisposable
             ? point with { TimeMs = timeMs }
             : throw new BackupException(BackupFailureKind.Damaged, "The work directory does not have the point at which the copy was stopped");
 
-    public void Record(CopyClusterReader source)
+    public void Record(LiveCopyClusterReader source)
     {
         var options = new RecorderOptions { HoldMs = 0, RebaseMinBytes = RebaseMinBytes, LastPointMs = _formerRunEndMs };
         _recorder = new ClusterBackupRecorder(_loop, source.Finder, source.Access, _writer, options, Progress);

@@ -8,7 +8,7 @@ namespace AkkaKv.Backup.Copying;
 /// <summary>
 /// The part of a copy's cutover that runs while writes to the source cluster are paused. After a transient failure the cutover may be tried again.
 /// </summary>
-internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, StandbyTarget standby, SourcePause pause, JobProgress progress)
+internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, LiveCopyTargetCluster standby, CutoverWritePause pause, JobProgress progress)
 {
     private const long PointWaitMaxMs = 5_000;
 
@@ -19,7 +19,8 @@ internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, Standb
     /// Applies the paused source's last writes to the target, and returns digests of both clusters' data. Throws if either cluster's data changed while the
     /// digests were computed.
     /// </summary>
-    public async Task<(SlotDigests Source, SlotDigests Target)> CompareAsync(CopyClusterReader source, CopyClusterReader target, CancellationToken abort)
+    public async Task<(SlotDigests Source, SlotDigests Target)> CompareAsync(
+        LiveCopyClusterReader source, LiveCopyClusterReader target, CancellationToken abort)
     {
         var last = await TakePointAsync();
         foreach (var shard in last.Shards)
@@ -61,14 +62,14 @@ internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, Standb
             point => point.TimeMs > nowMs && point.Shards.Count == masters.Count && point.Shards.All(IsLevel), PointWaitMaxMs, pause.Lost)
             ?? throw Disturbed("The source's last writes have not arrived, or its slots are moving");
 
-        bool IsLevel(ShardPosition shard) => masters.Exists(master => master.Slots.Equals(shard.Slots) && master.Offset <= shard.Offset);
+        bool IsLevel(ShardRestorePosition shard) => masters.Exists(master => master.Slots.Equals(shard.Slots) && master.Offset <= shard.Offset);
     }
 
     /// <summary>
     /// Finds the replication log that leads a shard from one restore point to a later one. Throws if there is none, because rebuilding the shard from a
     /// snapshot would take too long while the source is paused.
     /// </summary>
-    private async Task<LogReplayPlan> FindPathAsync(RestorePoint from, ShardPosition to) =>
+    private async Task<LogReplayPlan> FindPathAsync(RestorePoint from, ShardRestorePosition to) =>
         await LogReplayPlan.FindAsync(work.Reader, from, to, pause.Lost) is { } path && path.Start.Slots.Equals(to.Slots)
             ? path
             : throw Disturbed("The source's masters or slots have changed");

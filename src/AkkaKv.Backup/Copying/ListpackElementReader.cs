@@ -11,7 +11,7 @@ internal ref struct ListpackElementReader(ReadOnlySpan<byte> listpack)
 
     public readonly bool HasMore => _at >= 0;
 
-    public Element Next()
+    public CollectionElement Next()
     {
         var element = Listpack.Get(_listpack, _at);
         _at = Listpack.Next(_listpack, _at);

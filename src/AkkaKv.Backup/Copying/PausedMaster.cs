@@ -47,7 +47,7 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
     }
 
     /// <summary>Ends the pause over a new connection, because the old one may have failed.</summary>
-    public async Task EndAsync(CopyClusterReader source)
+    public async Task EndAsync(LiveCopyClusterReader source)
     {
         try
         {
@@ -104,7 +104,7 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
 
     private async Task ConfirmAsync(long pausedUntilMs)
     {
-        var info = await CopyClusterReader.AskMasterAsync(connection, CancellationToken.None);
+        var info = await LiveCopyClusterReader.AskMasterAsync(connection, CancellationToken.None);
         if (loop.NowMs >= _pausedUntilMs || info["master_replid"] != (_replicationId ??= info["master_replid"]))
         {
             throw new BackupException(BackupFailureKind.Unreachable, $"The pause of {master.Address} was interrupted");

@@ -29,13 +29,13 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
     private const long SameFieldsFlag = 2;
 
     private readonly byte[] _registers = new byte[HyperLogLogFormat.RegisterCount];
-    private Store? _scratch;
+    private KeyValueStore? _scratch;
     private int _database;
     private int _slot;
     private bool _counts;
-    private SequenceHash _key;
-    private SequenceHash _group;
-    private SequenceHash _consumer;
+    private OrderSensitiveHash _key;
+    private OrderSensitiveHash _group;
+    private OrderSensitiveHash _consumer;
     private ulong _sum;
     private long _parts;
 
@@ -48,11 +48,11 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
 
     /// <summary>The digests of the libraries, and of the search indexes and aliases that can be copied.</summary>
     public HashSet<ulong> DigestDefinitions() =>
-        [.. Libraries, .. IndexDefinitionSet.Of(Indexes).Requests.Select(request => SequenceHash.Of(IndexPayload.Create([request])).Value)];
+        [.. Libraries, .. IndexDefinitionSet.Of(Indexes).Requests.Select(request => OrderSensitiveHash.Of(IndexDefinitionsPayload.Create([request])).Value)];
 
     public void OnSelectDatabase(int index) => _database = index;
 
-    public void OnFunctionLibrary(ReadOnlySpan<byte> source) => Libraries.Add(SequenceHash.Of(source).Value);
+    public void OnFunctionLibrary(ReadOnlySpan<byte> source) => Libraries.Add(OrderSensitiveHash.Of(source).Value);
 
     public void OnString(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts)
     {
@@ -90,7 +90,7 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
     {
         for (var index = 0; index < Intset.Count(intset); index++)
         {
-            Add(_key.With(new Element(Intset.Get(intset, index))));
+            Add(_key.With(new CollectionElement(Intset.Get(intset, index))));
         }
     }
 
@@ -167,9 +167,9 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
 
     public void OnStreamConsumerPending(RdbStreamId id) => Add(_consumer.With(id));
 
-    public ModuleOperations? FindModule(string name) => ValueTypes.FindModule(name);
+    public ModuleTypeOperations? FindModule(string name) => ValueTypeRegistry.FindModule(name);
 
-    public void OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyMetadata facts)
+    public void OnModuleValue(ModuleTypeOperations type, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields, in RdbKeyMetadata facts)
     {
         Begin(type.Name, key, facts);
         if (!_counts)
@@ -177,7 +177,7 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
             return;
         }
 
-        var database = (_scratch ??= new Store(1, hashSeed: 0))[0];
+        var database = (_scratch ??= new KeyValueStore(1, hashSeed: 0))[0];
         ((IModuleValueSink)new ValueLoader(database)).OnModuleValue(type, key, fields, RdbKeyMetadata.Plain);
         var digest = default(ValueDigest);
         type.DigestReplicated(database.Find(key), ref digest);
@@ -228,16 +228,16 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
     private void Begin(ReadOnlySpan<byte> type, ReadOnlySpan<byte> key, in RdbKeyMetadata facts)
     {
         _slot = KeySlot.Of(key);
-        _counts = slots.Has(_slot) && !ClusterTarget.IsMark(key) && (facts.ExpireAtMs == RdbKeyMetadata.None || facts.ExpireAtMs > expiredAtMs);
-        _key = SequenceHash.Of(type).With(_database).With(key).With(facts.ExpireAtMs);
+        _counts = slots.Has(_slot) && !ClusterRestoreTarget.IsMark(key) && (facts.ExpireAtMs == RdbKeyMetadata.None || facts.ExpireAtMs > expiredAtMs);
+        _key = OrderSensitiveHash.Of(type).With(_database).With(key).With(facts.ExpireAtMs);
         (_sum, _parts) = (0, 0);
     }
 
-    private void Add(SequenceHash part) => (_sum, _parts) = (_sum + part.Value, _parts + 1);
+    private void Add(OrderSensitiveHash part) => (_sum, _parts) = (_sum + part.Value, _parts + 1);
 
-    private void AddScored(SequenceHash member, double score) => Add(member.With(score == 0 ? 0 : BitConverter.DoubleToInt64Bits(score)));
+    private void AddScored(OrderSensitiveHash member, double score) => Add(member.With(score == 0 ? 0 : BitConverter.DoubleToInt64Bits(score)));
 
-    private void AddField(SequenceHash field, long expireAtMs)
+    private void AddField(OrderSensitiveHash field, long expireAtMs)
     {
         if (expireAtMs == 0)
         {

@@ -31,13 +31,13 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
 
     public bool IsStreaming => _session is { IsStreaming: true };
 
-    public bool Awaits(Checkpoint checkpoint) => _session?.Awaits(checkpoint) == true;
+    public bool Awaits(MasterOffsetCheckpoint checkpoint) => _session?.Awaits(checkpoint) == true;
 
     /// <summary>
     /// Passes a checkpoint (a master's committed replication offset) to the backup's replication connection. If there is no connection, it opens one, because
     /// the checkpoint proves that the server is a working master.
     /// </summary>
-    public void Commit(Checkpoint checkpoint)
+    public void Commit(MasterOffsetCheckpoint checkpoint)
     {
         if (_session is not null)
         {

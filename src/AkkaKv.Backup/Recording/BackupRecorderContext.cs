@@ -23,7 +23,7 @@ internal sealed class BackupRecorderContext(
     public bool IsContinuous => isContinuous;
 
     /// <summary>Wakes the recorder when a checkpoint request or a log has made progress, or a task has ended.</summary>
-    public EventLoopSignal Changed { get; } = new(loop);
+    public EventLoopConditionVariable Changed { get; } = new(loop);
 
     /// <summary>
     /// The most recent barrier at which the masters hold back their replies so that a restore point is consistent across shards. Clients wait while it lasts,

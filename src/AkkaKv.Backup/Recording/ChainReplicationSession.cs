@@ -16,7 +16,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
     private const int SmallInputBytes = 4 << 10;
 
     private readonly CancellationTokenSource _dropped = CancellationTokenSource.CreateLinkedTokenSource(stop);
-    private readonly EventLoopSignal _changed = new(run.Loop);
+    private readonly EventLoopConditionVariable _changed = new(run.Loop);
     private ServerConnection? _connection;
     private UnarchivedStreamBuffer? _stream;
     private long _synchronizedAt;
@@ -26,9 +26,9 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
 
     public bool IsStreaming => _streamingSince is not null && !_dropped.IsCancellationRequested;
 
-    public bool Awaits(Checkpoint checkpoint) => IsStreaming && _stream!.Awaits(checkpoint);
+    public bool Awaits(MasterOffsetCheckpoint checkpoint) => IsStreaming && _stream!.Awaits(checkpoint);
 
-    public void Commit(Checkpoint checkpoint)
+    public void Commit(MasterOffsetCheckpoint checkpoint)
     {
         // The first PSYNC changes a master's replication id. A different id therefore indicates a new master only if the checkpoint was requested after the
         // PSYNC.

@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Recording;
 /// </summary>
 internal sealed class CheckpointBarrier(JobEventLoop loop, int masters, int lengthMaxMs)
 {
-    private readonly EventLoopSignal _ended = new(loop);
+    private readonly EventLoopConditionVariable _ended = new(loop);
     private int _unmarked = masters;
 
     public int LengthMaxMs => lengthMaxMs;

@@ -20,10 +20,10 @@ internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoi
     /// <summary>The number of masters that have neither answered the checkpoint request nor failed.</summary>
     public int Outstanding { get; set; }
 
-    public List<(ShardRecorder Shard, Checkpoint Checkpoint)> Answers { get; } = [];
+    public List<(ShardRecorder Shard, MasterOffsetCheckpoint Checkpoint)> Answers { get; } = [];
 
     /// <summary>The checkpoints of the shards that have slots, sorted by first slot.</summary>
-    public List<(ShardRecorder Shard, Checkpoint Checkpoint)> ListOwners() =>
+    public List<(ShardRecorder Shard, MasterOffsetCheckpoint Checkpoint)> ListOwners() =>
         [.. Answers.Where(answer => !answer.Checkpoint.Slots.IsEmpty).OrderBy(answer => answer.Checkpoint.Slots.Ranges[0].First)];
 
     /// <summary>Why the checkpoints do not form a consistent state of the whole cluster; null if they do.</summary>
@@ -31,7 +31,7 @@ internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoi
     /// Each master reports its offset and its hash slots atomically, and a master has all keys of a slot that it owns and is not migrating. So a slot move that
     /// begins between two masters' reports does no harm. A move that ends between them is detected, because the slot then has two owners or none.
     /// </remarks>
-    public static string? FindMismatch(IEnumerable<Checkpoint> checkpoints, SlotSet assigned)
+    public static string? FindMismatch(IEnumerable<MasterOffsetCheckpoint> checkpoints, SlotSet assigned)
     {
         var owned = SlotSet.None;
         foreach (var checkpoint in checkpoints)

@@ -69,7 +69,7 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
 
     private string? FindObstacle(List<ShardRecorder> available, List<ShardRecorder> owners)
     {
-        if (CheckpointRound.FindMismatch(available.Select(shard => shard.Last).OfType<Checkpoint>(), cluster.Assigned) is { } mismatch)
+        if (CheckpointRound.FindMismatch(available.Select(shard => shard.Last).OfType<MasterOffsetCheckpoint>(), cluster.Assigned) is { } mismatch)
         {
             cluster.IsSuspect = true;
             return mismatch;

@@ -16,7 +16,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
 
     public HostPort Address => connection.Address;
 
-    public async Task<Checkpoint> TakeAsync(CheckpointRound round, CheckpointBarrier? hold, CancellationToken stop)
+    public async Task<MasterOffsetCheckpoint> TakeAsync(CheckpointRound round, CheckpointBarrier? hold, CancellationToken stop)
     {
         if (cluster.Layout.HasCheckpoints && !_lacksCheckpoints)
         {
@@ -73,7 +73,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
     public static string FindField(string info, string name) =>
         info.Split("\r\n").FirstOrDefault(line => line.StartsWith($"{name}:", StringComparison.Ordinal))?[(name.Length + 1)..] ?? "";
 
-    private async Task<Checkpoint> CommitAsync(RespValue mark, long askedMs, CheckpointRound round, CheckpointBarrier? hold, CancellationToken stop)
+    private async Task<MasterOffsetCheckpoint> CommitAsync(RespValue mark, long askedMs, CheckpointRound round, CheckpointBarrier? hold, CancellationToken stop)
     {
         RequireTimely(round);
         var answeredMs = run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();
@@ -90,7 +90,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         }
 
         cluster.RequireSameCluster(clusterId.Text);
-        return new Checkpoint(Address, id.Text, offset.Integer, slots, round)
+        return new MasterOffsetCheckpoint(Address, id.Text, offset.Integer, slots, round)
         {
             ClockSkewMs = clock.Integer - ((askedMs + answeredMs) / 2),
             CanHold = true,
@@ -102,7 +102,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
     /// Reads the master's replication offset and hash slots atomically, in a transaction. The transaction contains no write, so CLIENT PAUSE WRITE does not
     /// block it.
     /// </summary>
-    private async Task<Checkpoint> ReadOffsetAsync(CheckpointRound round, CancellationToken stop)
+    private async Task<MasterOffsetCheckpoint> ReadOffsetAsync(CheckpointRound round, CancellationToken stop)
     {
         if (!cluster.Layout.IsSharded)
         {
@@ -143,7 +143,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
         return Parse(info.Text, slots, own.Any(range => range.StartsWith('[')), round);
     }
 
-    private Checkpoint Parse(string info, SlotSet slots, bool hasSplitSlot, CheckpointRound round)
+    private MasterOffsetCheckpoint Parse(string info, SlotSet slots, bool hasSplitSlot, CheckpointRound round)
     {
         RequireTimely(round);
         if (!long.TryParse(FindField(info, "master_repl_offset"), CultureInfo.InvariantCulture, out var offset))
@@ -156,7 +156,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
             throw new BackupException(BackupFailureKind.Unreachable, $"{Address} is no longer a master");
         }
 
-        return new Checkpoint(Address, FindField(info, "master_replid"), offset, slots, round) { HasSplitSlot = hasSplitSlot };
+        return new MasterOffsetCheckpoint(Address, FindField(info, "master_replid"), offset, slots, round) { HasSplitSlot = hasSplitSlot };
     }
 
     /// <summary>

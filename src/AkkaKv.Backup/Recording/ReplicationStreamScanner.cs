@@ -12,7 +12,7 @@ internal sealed class ReplicationStreamScanner(long offset, int database)
 {
     private const int HeaderLengthMax = 16;
 
-    private readonly List<DatabaseEvent> _openEvents = [];
+    private readonly List<FlushOrSwapEvent> _openEvents = [];
 
     // The scan position and the start of the current command, both relative to the scanner's replication offset. The scan position may lie beyond the input, at
     // the end of an argument that has not fully arrived.
@@ -35,7 +35,7 @@ internal sealed class ReplicationStreamScanner(long offset, int database)
     /// The FLUSHALL, FLUSHDB and SWAPDB commands before <see cref="Offset"/>, until the caller clears the list. Their time is on the master's clock, or 0 if it
     /// is unknown.
     /// </summary>
-    public List<DatabaseEvent> Events { get; } = [];
+    public List<FlushOrSwapEvent> Events { get; } = [];
 
     /// <summary>Scans the replication stream from <see cref="Offset"/> on, and returns how many bytes the offset has advanced.</summary>
     /// <exception cref="InvalidDataException">The bytes are not valid commands.</exception>
@@ -99,16 +99,16 @@ internal sealed class ReplicationStreamScanner(long offset, int database)
                 _selected = TakeDatabase(ref rest);
                 break;
             case 6 when Ascii.EqualsIgnoreCase(name, "SWAPDB"u8):
-                _openEvents.Add(new DatabaseEvent("SWAPDB", unitOffset, 0, "", [TakeDatabase(ref rest), TakeDatabase(ref rest)]));
+                _openEvents.Add(new FlushOrSwapEvent("SWAPDB", unitOffset, 0, "", [TakeDatabase(ref rest), TakeDatabase(ref rest)]));
                 break;
             case 6 when Ascii.EqualsIgnoreCase(name, "CONFIG"u8) && Ascii.EqualsIgnoreCase(TakeArgument(ref rest), "SET"u8):
                 BlankValues(rest);
                 break;
             case 7 when Ascii.EqualsIgnoreCase(name, "FLUSHDB"u8):
-                _openEvents.Add(new DatabaseEvent("FLUSHDB", unitOffset, _flushMark.TimeMs, _flushMark.Client, [_selected]));
+                _openEvents.Add(new FlushOrSwapEvent("FLUSHDB", unitOffset, _flushMark.TimeMs, _flushMark.Client, [_selected]));
                 break;
             case 8 when Ascii.EqualsIgnoreCase(name, "FLUSHALL"u8):
-                _openEvents.Add(new DatabaseEvent("FLUSHALL", unitOffset, _flushMark.TimeMs, _flushMark.Client, []));
+                _openEvents.Add(new FlushOrSwapEvent("FLUSHALL", unitOffset, _flushMark.TimeMs, _flushMark.Client, []));
                 break;
             case 8 when Ascii.EqualsIgnoreCase(name, "REPLCONF"u8) && Ascii.EqualsIgnoreCase(TakeArgument(ref rest), "capa"u8):
                 ReadFlushMark(TakeArgument(ref rest));

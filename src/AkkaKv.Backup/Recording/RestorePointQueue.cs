@@ -53,7 +53,7 @@ internal sealed class RestorePointQueue(BackupRecorderContext run, ClusterLayout
         }
     }
 
-    private void Add(long timeMs, List<(ShardRecorder Shard, Checkpoint Checkpoint)> owners, bool hadHold)
+    private void Add(long timeMs, List<(ShardRecorder Shard, MasterOffsetCheckpoint Checkpoint)> owners, bool hadHold)
     {
         var isOrdered = owners.Count == 1 || owners.TrueForAll(owner => owner.Checkpoint.WasHeld);
         if (hadHold)
@@ -66,7 +66,8 @@ internal sealed class RestorePointQueue(BackupRecorderContext run, ClusterLayout
             return;
         }
 
-        ShardPosition[] positions = [.. owners.Select(owner => new ShardPosition(owner.Shard.Feed.Log!.Id, owner.Checkpoint.Offset, owner.Checkpoint.Slots))];
+        ShardRestorePosition[] positions =
+            [.. owners.Select(owner => new ShardRestorePosition(owner.Shard.Feed.Log!.Id, owner.Checkpoint.Offset, owner.Checkpoint.Slots))];
         if (!cluster.Assigned.IsAll)
         {
             run.Warn("Slots", "some slots are assigned to no master, so keys in them are not recorded");

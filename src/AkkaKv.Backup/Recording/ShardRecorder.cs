@@ -24,7 +24,7 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
     public BackupChainRecorder Feed { get; private set; } = new(run, name, stop);
 
     /// <summary>The last checkpoint; null after a failure.</summary>
-    public Checkpoint? Last { get; private set; }
+    public MasterOffsetCheckpoint? Last { get; private set; }
 
     /// <summary>How long the last successful checkpoint took.</summary>
     public long LatencyMs { get; private set; }
@@ -89,7 +89,7 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
         _replacement?.Dispose();
     }
 
-    private async Task<Checkpoint?> AskAsync(MasterCheckpointClient probe, CheckpointRound round, CheckpointBarrier? hold, CancellationToken closed)
+    private async Task<MasterOffsetCheckpoint?> AskAsync(MasterCheckpointClient probe, CheckpointRound round, CheckpointBarrier? hold, CancellationToken closed)
     {
         try
         {

@@ -14,7 +14,7 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
     private const int StepBytes = 256 << 10;
 
     private readonly ReplicationStreamScanner _scanner = new(start.Offset, start.Database);
-    private readonly Queue<Checkpoint> _checkpoints = new();
+    private readonly Queue<MasterOffsetCheckpoint> _checkpoints = new();
     private byte[] _buffer = [];
     private int _head;
     private int _length;
@@ -33,12 +33,12 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
     /// </summary>
     public bool WantsInput => _length < ReadAheadBytes || (IsBehind && !CanAppend);
 
-    public bool Awaits(Checkpoint checkpoint) => _checkpoints.Contains(checkpoint);
+    public bool Awaits(MasterOffsetCheckpoint checkpoint) => _checkpoints.Contains(checkpoint);
 
     /// <summary>
     /// Queues a checkpoint, up to which the replication stream may be archived. Ignores one with another replication id, or from before the snapshot.
     /// </summary>
-    public void Commit(Checkpoint checkpoint)
+    public void Commit(MasterOffsetCheckpoint checkpoint)
     {
         if (checkpoint.ReplicationId == ReplicationId && checkpoint.Offset >= _scanner.Offset)
         {
@@ -61,7 +61,7 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
     /// Appends buffered replication stream to the archive's log, at most up to the next checkpoint. Returns that checkpoint if the log has reached it,
     /// otherwise null. Requires <see cref="CanAppend"/>.
     /// </summary>
-    public Checkpoint? Append(BackupChainLogState log, IArchiveWriter writer)
+    public MasterOffsetCheckpoint? Append(BackupChainLogState log, IArchiveWriter writer)
     {
         var next = _checkpoints.Peek();
         var committed = Math.Max(0, next.Offset - _scanner.Offset);
@@ -95,7 +95,7 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
     /// Sets the time of a flush or SWAPDB. Operators restore to the moment before such a command, so its time must be later than every restore point without
     /// it, and no later than any restore point with it.
     /// </summary>
-    private static DatabaseEvent Date(DatabaseEvent found, long lastWithoutMs, Checkpoint firstWith)
+    private static FlushOrSwapEvent Date(FlushOrSwapEvent found, long lastWithoutMs, MasterOffsetCheckpoint firstWith)
     {
         var ranMs = found.TimeMs == 0 ? firstWith.TimeMs : found.TimeMs - firstWith.ClockSkewMs;
         return found with { TimeMs = Math.Min(Math.Max(ranMs, lastWithoutMs + 1), firstWith.TimeMs) };

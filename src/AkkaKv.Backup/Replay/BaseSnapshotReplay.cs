@@ -17,7 +17,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
     private readonly OutputBuffer _output = new();
     private readonly KeyCommandWriter _commands;
     private readonly ReplicationCommandAssembler _parsed = new();
-    private readonly Queue<(int Database, Store Store)> _largeValues = [];
+    private readonly Queue<(int Database, KeyValueStore Store)> _largeValues = [];
 
     public BaseSnapshotReplay(JobEventLoop loop, SelectedKeyWriter writer)
         : base(loop) => (_writer, _commands) = (writer, new KeyCommandWriter(_output));
@@ -82,7 +82,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
         }
     }
 
-    protected override void OnValue(Entry entry)
+    protected override void OnValue(KeyValueEntry entry)
     {
         if (!Admits(entry.Key, entry.ExpireAtMs))
         {
@@ -117,7 +117,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
             return false;
         }
 
-        if (_writer.Target is not VerifyingTarget check)
+        if (_writer.Target is not DryRunReplayTarget check)
         {
             return true;
         }
@@ -126,7 +126,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
         return false;
     }
 
-    private async Task WriteInPartsAsync(int database, Store store, CancellationToken stop)
+    private async Task WriteInPartsAsync(int database, KeyValueStore store, CancellationToken stop)
     {
         using var snapshot = store.TryBeginSnapshot(inParts: true)!;
         var commands = _commands;
@@ -136,7 +136,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
             snapshot.Continue(
                 StepsPerSlice,
                 ref commands,
-                static (ref KeyCommandWriter it, int _, Entry entry) => it.Write(entry),
+                static (ref KeyCommandWriter it, int _, KeyValueEntry entry) => it.Write(entry),
                 static (ref KeyCommandWriter it, int _, in SnapshotPart part) => it.Write(part));
             PassCommands(database);
             if (_writer.Target.IsFull)

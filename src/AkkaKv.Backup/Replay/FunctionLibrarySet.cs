@@ -30,7 +30,7 @@ internal sealed class FunctionLibrarySet
         other?.Count == Count && _sources.Values.Zip(other._sources.Values).All(pair => pair.First.AsSpan().SequenceEqual(pair.Second));
 
     /// <summary>Returns the function libraries that result from a successful FUNCTION command.</summary>
-    public FunctionLibrarySet After(string subcommand, in Arguments command)
+    public FunctionLibrarySet After(string subcommand, in RequestArguments command)
     {
         var last = command[command.Count - 1];
         return subcommand switch
@@ -44,7 +44,7 @@ internal sealed class FunctionLibrarySet
     }
 
     /// <summary>One idempotent command that loads all libraries atomically, so that no client finds a function missing in between.</summary>
-    public OwnedArguments ToCommand(bool keepsOthers) =>
+    public OwnedRequestArguments ToCommand(bool keepsOthers) =>
         new("FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), FunctionPayload.Create(_sources.Values).ToArray(),
             (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
 

@@ -5,10 +5,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Replay;
 
 /// <summary>
-/// Scans a backup's replication log for the source keys of commands, such as RENAME, that write keys of a <see cref="KeySelection"/>. The scan keeps the key
-/// names of all such commands in memory, so it runs only when a replay finds a source key missing.
+/// Scans a backup's replication log for the source keys of commands, such as RENAME, that write keys of a <see cref="ReplayKeySelection"/>. The scan keeps the
+/// key names of all such commands in memory, so it runs only when a replay finds a source key missing.
 /// </summary>
-internal sealed class KeyDependencyFinder(KeySelection selection)
+internal sealed class KeyDependencyFinder(ReplayKeySelection selection)
 {
     private readonly ReplicationCommandAssembler _buffer = new();
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
@@ -30,7 +30,7 @@ internal sealed class KeyDependencyFinder(KeySelection selection)
         return ValueTask.CompletedTask;
     }
 
-    private void Note(in Arguments command)
+    private void Note(in RequestArguments command)
     {
         if (CommandTable.Default.FindForCall(command) is not { OnlyKeyAt: 0 } row || !ReplicationCommandClassifier.WritesKeys(row)
             || ReplicationCommandClassifier.ArgumentsPerKey(row) > 0)

@@ -93,7 +93,7 @@ internal sealed class LogReplay(SelectedKeyWriter writer, ReplayStreamState star
         }
     }
 
-    private void Follow(CommandRow row, in Arguments command)
+    private void Follow(CommandRow row, in RequestArguments command)
     {
         switch ((row.Parent ?? row).Name)
         {

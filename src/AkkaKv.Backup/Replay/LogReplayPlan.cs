@@ -7,17 +7,17 @@ namespace AkkaKv.Backup.Replay;
 /// </summary>
 /// <param name="Start">The shard's position at the earlier restore point.</param>
 /// <param name="Steps">The non-empty log ranges to replay, in stream order.</param>
-internal sealed record LogReplayPlan(ShardPosition Start, IReadOnlyList<(string ChainId, long From, long To)> Steps)
+internal sealed record LogReplayPlan(ShardRestorePosition Start, IReadOnlyList<(string ChainId, long From, long To)> Steps)
 {
     /// <summary>
     /// Finds the log ranges that lead from a restore point to a later position of a shard. Returns null if that position does not follow from the restore
     /// point, or if part of the log is no longer in the archive.
     /// </summary>
-    public static async Task<LogReplayPlan?> FindAsync(IArchiveReader archive, RestorePoint from, ShardPosition to, CancellationToken stop)
+    public static async Task<LogReplayPlan?> FindAsync(IArchiveReader archive, RestorePoint from, ShardRestorePosition to, CancellationToken stop)
     {
         var steps = new List<(string ChainId, long From, long To)>();
         var (chainId, end) = (to.ChainId, to.Offset);
-        ShardPosition? start;
+        ShardRestorePosition? start;
         while ((start = from.Shards.FirstOrDefault(shard => shard.ChainId == chainId)) is null)
         {
             var chain = await archive.FindChainAsync(chainId, stop);

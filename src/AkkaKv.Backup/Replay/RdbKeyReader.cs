@@ -12,14 +12,14 @@ namespace AkkaKv.Backup.Replay;
 internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
 {
     private readonly RdbReader _reader;
-    private Store _scratch;
+    private KeyValueStore _scratch;
 
     protected RdbKeyReader(JobEventLoop loop)
-        : this(new Store(1, loop.Machine.Random.NextUInt64()))
+        : this(new KeyValueStore(1, loop.Machine.Random.NextUInt64()))
     {
     }
 
-    private RdbKeyReader(Store scratch)
+    private RdbKeyReader(KeyValueStore scratch)
         : base(scratch[0]) => (_scratch, _reader) = (scratch, new RdbReader(this, new RdbLimits(StringLengthMax: Database.MaxLength)) { LooksAhead = false });
 
     /// <summary>The database that the replication stream has selected where the RDB ends.</summary>
@@ -66,7 +66,7 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
     }
 
     /// <summary>Called for each completely loaded key. The entry is valid only during the call.</summary>
-    protected abstract void OnValue(Entry entry);
+    protected abstract void OnValue(KeyValueEntry entry);
 
     /// <summary>
     /// Called for each key with a string value. By default the key is loaded into the temporary store and then passed to <see cref="OnValue"/>.
@@ -77,15 +77,15 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
     /// Hands over the temporary store that holds the current key, so that the entry stays valid after <see cref="OnValue"/> returns. The caller must dispose
     /// the store.
     /// </summary>
-    protected Store TakeStore()
+    protected KeyValueStore TakeStore()
     {
         var taken = _scratch;
-        _scratch = new Store(1, taken.HashSeed);
+        _scratch = new KeyValueStore(1, taken.HashSeed);
         Database = _scratch[0];
         return taken;
     }
 
-    protected sealed override void OnLoaded(Entry entry, in RdbKeyMetadata facts)
+    protected sealed override void OnLoaded(KeyValueEntry entry, in RdbKeyMetadata facts)
     {
         OnValue(entry);
         Database.Remove(entry.Key);

@@ -9,16 +9,16 @@ namespace AkkaKv.Backup.Replay;
 /// <summary>Classifies the commands of a replication stream.</summary>
 internal static class ReplicationCommandClassifier
 {
-    public static CommandRow RowOf(in Arguments command)
+    public static CommandRow RowOf(in RequestArguments command)
     {
         var row = CommandTable.Default.FindForCall(command) ?? throw Unsupported(command);
         return row.AcceptsCount(command.Count) ? row : throw Unsupported(command);
     }
 
     /// <summary>Whether the command is Redis's SFLUSH, which has no row in our command table.</summary>
-    public static bool IsSlotFlush(in Arguments command) => Ascii.EqualsIgnoreCase(command[0], "SFLUSH"u8);
+    public static bool IsSlotFlush(in RequestArguments command) => Ascii.EqualsIgnoreCase(command[0], "SFLUSH"u8);
 
-    public static NotSupportedException Unsupported(in Arguments command) =>
+    public static NotSupportedException Unsupported(in RequestArguments command) =>
         new($"it has the command {IncompatibleKey.Quote(command[0])}, which AkkaKv cannot replay");
 
     /// <summary>Whether a command writes keys. PFCOUNT counts, because it is propagated when it has stored its result in the value.</summary>
@@ -29,26 +29,26 @@ internal static class ReplicationCommandClassifier
     {
         "del" or "unlink" => 1,
         "mset" or "msetnx" or "msetex" => 2,
-        _ => row is { Module: not null, Routing.To: RoutingTarget.SplitKeys, Keys: [{ Find: KeyRange range }] } ? range.Step : 0,
+        _ => row is { Module: not null, Routing.To: RoutingTarget.SplitKeys, Keys: [{ Find: KeyArgumentRange range }] } ? range.Step : 0,
     };
 
     public static bool IsWritten(KeySpec spec) => !spec.Flags.StartsWith("RO", StringComparison.Ordinal);
 
-    public static void FindKeys(CommandRow row, in Arguments command, List<(int Position, KeySpec Spec)> keys)
+    public static void FindKeys(CommandRow row, in RequestArguments command, List<(int Position, KeySpec Spec)> keys)
     {
         keys.Clear();
         if (row.OnlyKeyAt > 0)
         {
             keys.Add((row.OnlyKeyAt, row.Keys[0]));
         }
-        else if (!KeyExtraction.TryFind(row, command, keys) || keys.Count == 0)
+        else if (!CommandKeyExtractor.TryFind(row, command, keys) || keys.Count == 0)
         {
             throw Unsupported(command);
         }
     }
 
     /// <summary>The position of the argument in which MOVE or COPY names another database; otherwise 0.</summary>
-    public static int DatabaseArgument(CommandRow row, in Arguments command)
+    public static int DatabaseArgument(CommandRow row, in RequestArguments command)
     {
         for (var i = command.Count - 2; i >= 3 && row.Name == "copy"; i--)
         {
@@ -62,18 +62,18 @@ internal static class ReplicationCommandClassifier
     }
 
     /// <summary>The argument position of a RESTORE payload whose checksum is zero, as in Redis's atomic slot migration; otherwise 0.</summary>
-    public static int PayloadWithoutChecksum(CommandRow row, in Arguments command) =>
+    public static int PayloadWithoutChecksum(CommandRow row, in RequestArguments command) =>
         row.Name is "restore" or "restore-asking" && command[3] is [.., 0, 0, 0, 0, 0, 0, 0, 0] ? 3 : 0;
 
     /// <summary>
     /// Detects an XCLAIM with JUSTID before FORCE, which only the slot migrations of Redis and Valkey send, and returns the argument position of JUSTID;
     /// otherwise 0. For such a command those servers remove a deleted entry from the pending list, which AkkaKv does only if JUSTID is absent.
     /// </summary>
-    public static int ForeignJustId(CommandRow row, in Arguments command) =>
+    public static int ForeignJustId(CommandRow row, in RequestArguments command) =>
         command.Count == 12 && row.Name == "xclaim" && command[10].SequenceEqual("JUSTID"u8) ? 10 : 0;
 
     /// <summary>Whether the command is a SORT whose patterns read keys that the command does not name.</summary>
-    public static bool ReadsByPattern(CommandRow row, in Arguments command)
+    public static bool ReadsByPattern(CommandRow row, in RequestArguments command)
     {
         for (var i = 2; i + 1 < command.Count && row.Name == "sort"; i++)
         {
@@ -98,7 +98,7 @@ internal static class ReplicationCommandClassifier
     }
 
     /// <summary>Parses pairs of arguments as slot ranges, starting at the given argument position.</summary>
-    public static SlotSet Ranges(in Arguments command, int from)
+    public static SlotSet Ranges(in RequestArguments command, int from)
     {
         var ranges = new List<SlotRange>();
         for (var i = from; i + 1 < command.Count; i += 2)

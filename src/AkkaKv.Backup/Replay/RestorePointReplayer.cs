@@ -17,7 +17,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
     /// The keys to replay for each shard position that a dry run has verified. Besides the requested keys, they include the keys that those were derived from,
     /// such as the source of a RENAME.
     /// </summary>
-    private readonly Dictionary<ShardPosition, KeySelection> _checked = [];
+    private readonly Dictionary<ShardRestorePosition, ReplayKeySelection> _checked = [];
     private readonly HashSet<string> _reportedLosses = [];
     private FunctionLibrarySet? _sentLibraries;
     private IndexDefinitionSet? _sentIndexes;
@@ -35,11 +35,12 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
     /// Verifies a restore point with a dry run, which reads all the data that it needs and writes nothing. Returns the restore point's functions and search
     /// indexes.
     /// </summary>
-    public async Task<(FunctionLibrarySet Libraries, IndexDefinitionSet Indexes)> CheckAsync(RestorePoint point, VerifyingTarget check, CancellationToken stop)
+    public async Task<(FunctionLibrarySet Libraries, IndexDefinitionSet Indexes)> CheckAsync(
+        RestorePoint point, DryRunReplayTarget check, CancellationToken stop)
     {
         foreach (var shard in point.Shards)
         {
-            await BuildAsync(check, shard, _checked[shard] = new KeySelection(shard.Slots, Match), stop);
+            await BuildAsync(check, shard, _checked[shard] = new ReplayKeySelection(shard.Slots, Match), stop);
         }
 
         var indexes = await FindIndexesAsync(point, stop);
@@ -84,7 +85,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         {
             foreach (var part in point.Shards.Select(shard => shard with { Slots = shard.Slots.Intersect(slots) }).Where(part => !part.Slots.IsEmpty))
             {
-                await BuildAsync(target, part, _checked.GetValueOrDefault(part) ?? new KeySelection(part.Slots, Match), stop);
+                await BuildAsync(target, part, _checked.GetValueOrDefault(part) ?? new ReplayKeySelection(part.Slots, Match), stop);
             }
 
             await SendLibrariesAsync(point, stop);
@@ -109,7 +110,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
     private static SlotSet SlotsOf(RestorePoint point) => new(point.Shards.SelectMany(shard => shard.Slots.Ranges));
 
     /// <summary>Replays the log for the slots whose replication history is unbroken since the earlier restore point, and returns those slots.</summary>
-    private async Task<SlotSet> ContinueAsync(RestorePoint from, ShardPosition to, CancellationToken stop)
+    private async Task<SlotSet> ContinueAsync(RestorePoint from, ShardRestorePosition to, CancellationToken stop)
     {
         if (await LogReplayPlan.FindAsync(archive, from, to, stop) is not { } path)
         {
@@ -117,7 +118,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         }
 
         var slots = to.Slots.Intersect(path.Start.Slots);
-        var writer = new SelectedKeyWriter(target, new KeySelection(slots, Match), new SwapDbMap([]));
+        var writer = new SelectedKeyWriter(target, new ReplayKeySelection(slots, Match), new SwapDbMap([]));
         var log = new LogReplay(writer, await FindStateAsync(path.Start, stop), progress);
         foreach (var (chainId, start, end) in path.Steps)
         {
@@ -132,10 +133,10 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         return Conclude(to, log) ? slots : SlotSet.None;
     }
 
-    private async Task BuildAsync(IReplayTarget into, ShardPosition shard, KeySelection selection, CancellationToken stop)
+    private async Task BuildAsync(IReplayTarget into, ShardRestorePosition shard, ReplayKeySelection selection, CancellationToken stop)
     {
         var chain = await archive.FindChainAsync(shard.ChainId, stop);
-        var check = into as VerifyingTarget;
+        var check = into as DryRunReplayTarget;
         var (doneBytes, counts) = (progress.DoneBytes, check?.Counts ?? default);
         if (await TryBuildAsync(into, chain, shard, selection, stop))
         {
@@ -152,7 +153,8 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         }
     }
 
-    private async Task<bool> TryBuildAsync(IReplayTarget into, BackupChain chain, ShardPosition shard, KeySelection selection, CancellationToken stop)
+    private async Task<bool> TryBuildAsync(
+        IReplayTarget into, BackupChain chain, ShardRestorePosition shard, ReplayKeySelection selection, CancellationToken stop)
     {
         var writer = new SelectedKeyWriter(into, selection, new SwapDbMap(chain.Events.Where(it => it.Offset >= chain.BaseOffset && it.Offset < shard.Offset)));
         using var snapshot = new BaseSnapshotReplay(loop, writer);
@@ -169,7 +171,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
     /// <summary>
     /// Finishes replaying a shard's log. Returns true if the replay reached the requested offset, or false if the keys must be rebuilt from the snapshot.
     /// </summary>
-    private bool Conclude(ShardPosition position, LogReplay log)
+    private bool Conclude(ShardRestorePosition position, LogReplay log)
     {
         if (!log.IsStuck)
         {
@@ -179,12 +181,12 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         return !log.IsStuck;
     }
 
-    private async ValueTask<ReplayStreamState> FindStateAsync(ShardPosition position, CancellationToken stop)
+    private async ValueTask<ReplayStreamState> FindStateAsync(ShardRestorePosition position, CancellationToken stop)
     {
         // After a restart, the selected database, functions and search indexes can only be found by reading the snapshot and its log.
         if (!_states.ContainsKey((position.ChainId, position.Offset)))
         {
-            await BuildAsync(target, position, new KeySelection(SlotSet.None, null), stop);
+            await BuildAsync(target, position, new ReplayKeySelection(SlotSet.None, null), stop);
         }
 
         return _states[(position.ChainId, position.Offset)];

@@ -11,7 +11,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Replay;
 
 /// <summary>Forwards each write to a target, limited to the selected keys, and with key names and database numbers translated for the target.</summary>
-internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selection, SwapDbMap databases)
+internal sealed class SelectedKeyWriter(IReplayTarget target, ReplayKeySelection selection, SwapDbMap databases)
 {
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
     private readonly RequestBuilder _request = new();
@@ -19,7 +19,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
 
     public IReplayTarget Target => target;
 
-    public KeySelection Selection => selection;
+    public ReplayKeySelection Selection => selection;
 
     public SwapDbMap Databases => databases;
 
@@ -46,7 +46,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
         target.Write(Use(database), _request.Build());
     }
 
-    public void Write(int database, CommandRow row, in Arguments command)
+    public void Write(int database, CommandRow row, in RequestArguments command)
     {
         ReplicationCommandClassifier.FindKeys(row, command, _keys);
         var (needed, changesNeeded) = (0, false);
@@ -87,7 +87,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
     /// </summary>
     public void Skip(ReadOnlySpan<byte> key, bool exists)
     {
-        if (target is VerifyingTarget check && selection.Slots.Has(KeySlot.Of(key)))
+        if (target is DryRunReplayTarget check && selection.Slots.Has(KeySlot.Of(key)))
         {
             check.NoteMark(key, exists);
         }
@@ -115,7 +115,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
         }
     }
 
-    private void WriteWhole(int database, CommandRow row, in Arguments command)
+    private void WriteWhole(int database, CommandRow row, in RequestArguments command)
     {
         if ((selection.HasGlob || selection.HasInputs) && ReplicationCommandClassifier.ReadsByPattern(row, command))
         {
@@ -158,7 +158,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, KeySelection selec
         target.Write(Use(database), _request.Build());
     }
 
-    private Arguments NeededPart(CommandRow row, in Arguments command, int needed)
+    private RequestArguments NeededPart(CommandRow row, in RequestArguments command, int needed)
     {
         // Replay MSETNX as MSET, because a master propagates MSETNX only if it did set its keys.
         Begin(row.Name == "msetnx" ? "MSET"u8 : command[0]);

@@ -11,7 +11,7 @@ internal sealed class SwapDbMap
     private readonly Dictionary<int, int> _finalNumbers = [];
     private int _swapsLeft;
 
-    public SwapDbMap(IEnumerable<DatabaseEvent> comingEvents)
+    public SwapDbMap(IEnumerable<FlushOrSwapEvent> comingEvents)
     {
         foreach (var swap in comingEvents.Where(it => it.Command == "SWAPDB").Reverse())
         {

@@ -11,10 +11,10 @@ namespace AkkaKv.Backup.Restoring;
 /// </summary>
 internal sealed class AclUserRestorer
 {
-    private readonly List<OwnedArguments> _commands = [];
+    private readonly List<OwnedRequestArguments> _commands = [];
 
     /// <summary>Plans which users from the lines of ACL LIST to restore, without writing to the target.</summary>
-    public AclUserRestorer(IReadOnlyList<string> lines, TargetState state, bool replaces)
+    public AclUserRestorer(IReadOnlyList<string> lines, TargetClusterState state, bool replaces)
     {
         foreach (var line in lines)
         {
@@ -70,5 +70,5 @@ internal sealed class AclUserRestorer
         }
     }
 
-    private static OwnedArguments Encode(string[] words) => new([.. words.Select(Encoding.Latin1.GetBytes)]);
+    private static OwnedRequestArguments Encode(string[] words) => new([.. words.Select(Encoding.Latin1.GetBytes)]);
 }

@@ -40,7 +40,7 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
         var ofEmptyFiles = IndexDefinitionSet.Empty;
         for (var file = 0; file < paths.Count; file++)
         {
-            using var check = new VerifyingTarget(loop, databases) { KeysBySlot = paths.Count > 1 ? counts[file] : null };
+            using var check = new DryRunReplayTarget(loop, databases) { KeysBySlot = paths.Count > 1 ? counts[file] : null };
             using var replay = CreateReplay(check, SlotSet.All);
             var state = await replay.RunAsync(paths[file], ReadAsync(file), progress, stop);
             _libraries = state.Libraries.Union(_libraries);
@@ -126,7 +126,7 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
     }
 
     private BaseSnapshotReplay CreateReplay(IReplayTarget into, SlotSet slots) =>
-        new(loop, new SelectedKeyWriter(into, new KeySelection(slots, options.Match), new SwapDbMap([]))) { DropsExpiredAtMs = _nowMs };
+        new(loop, new SelectedKeyWriter(into, new ReplayKeySelection(slots, options.Match), new SwapDbMap([]))) { DropsExpiredAtMs = _nowMs };
 
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(int file)
     {

@@ -28,7 +28,7 @@ internal static class RestoreJob
             var replayer = new RestorePointReplayer(loop, archive, Limit(cluster, options),
                 progress)
             { Match = options.Match, KeepsOtherFunctions = !options.Replaces };
-            var source = new ArchiveSource(loop, archive, point, replayer, acceptsHalfRestored: options.AtMs is not null, progress);
+            var source = new ArchiveRestoreSource(loop, archive, point, replayer, acceptsHalfRestored: options.AtMs is not null, progress);
             try
             {
                 var report = await RunAsync(source, cluster, options, progress, stop);
@@ -68,9 +68,9 @@ internal static class RestoreJob
         return await RunAsync(source, cluster, options, progress, stop);
     }
 
-    private static Task<ClusterTarget> OpenAsync(JobEventLoop loop, ServerConnectionOptions access, RestoreOptions options, CancellationToken stop) =>
-        ClusterTarget.OpenAsync(
-            loop, access, new TargetOptions
+    private static Task<ClusterRestoreTarget> OpenAsync(JobEventLoop loop, ServerConnectionOptions access, RestoreOptions options, CancellationToken stop) =>
+        ClusterRestoreTarget.OpenAsync(
+            loop, access, new TargetClusterOptions
             {
                 Job = JobName,
                 Description = ScopeOf(options) + options.Description,
@@ -78,8 +78,8 @@ internal static class RestoreJob
                 PatienceMs = options.PatienceMs,
             }, stop);
 
-    private static IReplayTarget Limit(ClusterTarget cluster, RestoreOptions options) =>
-        options.Match is { } glob ? new KeyPatternTarget(cluster, glob) : cluster;
+    private static IReplayTarget Limit(ClusterRestoreTarget cluster, RestoreOptions options) =>
+        options.Match is { } glob ? new KeyFilteredRestoreTarget(cluster, glob) : cluster;
 
     /// <summary>
     /// Builds the start of the description that a running restore stores in its marker key on the target. That text records which keys the restore replaces, in
@@ -88,14 +88,14 @@ internal static class RestoreJob
     private static string ScopeOf(RestoreOptions options) =>
         options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => IncompatibleKey.Quote(piece)))} from " : "all keys from ";
 
-    private static bool IsRepeated(TargetState state, RestoreOptions options) =>
+    private static bool IsRepeated(TargetClusterState state, RestoreOptions options) =>
         state.Mark is { Job: JobName } mark && mark.Description.StartsWith(ScopeOf(options), StringComparison.Ordinal);
 
-    private static long? FindInterruptedTime(TargetState state, RestoreOptions options) =>
+    private static long? FindInterruptedTime(TargetClusterState state, RestoreOptions options) =>
         IsRepeated(state, options) && state.Mark!.Description.Split(TimeLabel) is [_, .., var time] && long.TryParse(time, out var timeMs) ? timeMs : null;
 
     private static async Task<RestoreReport> RunAsync(
-        IRestoreSource source, ClusterTarget cluster, RestoreOptions options, JobProgress progress, CancellationToken stop)
+        IRestoreSource source, ClusterRestoreTarget cluster, RestoreOptions options, JobProgress progress, CancellationToken stop)
     {
         var report = await source.CheckAsync((await AdmitAsync(cluster, options, stop)).Databases, stop);
 
@@ -147,7 +147,7 @@ internal static class RestoreJob
         return report with { Keys = keys, Warnings = users.Warning is { } warning ? [.. warnings, warning] : warnings };
     }
 
-    private static async Task<TargetState> AdmitAsync(ClusterTarget cluster, RestoreOptions options, CancellationToken stop)
+    private static async Task<TargetClusterState> AdmitAsync(ClusterRestoreTarget cluster, RestoreOptions options, CancellationToken stop)
     {
         var state = await cluster.InspectAsync(stop);
         if (options.Replaces || IsRepeated(state, options) || state is { Keys: 0, Mark: null })

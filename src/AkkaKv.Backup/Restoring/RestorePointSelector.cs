@@ -99,7 +99,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         }
 
         var flushed = SlotSet.None;
-        var cuts = new List<(ShardPosition Position, SlotSet FormerSlots)>();
+        var cuts = new List<(ShardRestorePosition Position, SlotSet FormerSlots)>();
         foreach (var shard in point.Shards)
         {
             var cut = await FindFlushAsync(shard, stop);
@@ -132,7 +132,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     /// Finds the hash slots that a shard owned at an earlier restore point, looking the shard up by name. This is needed when a full resync has started a new
     /// snapshot and log since that restore point.
     /// </summary>
-    private async Task<SlotSet> FindSlotsByNameAsync(RestorePoint earlier, ShardPosition position, CancellationToken stop)
+    private async Task<SlotSet> FindSlotsByNameAsync(RestorePoint earlier, ShardRestorePosition position, CancellationToken stop)
     {
         var name = (await archive.FindChainAsync(position.ChainId, stop)).Shard;
         foreach (var shard in earlier.Shards)
@@ -172,7 +172,7 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         return false;
     }
 
-    private bool IsUnwanted(DatabaseEvent change) => change.Command != "SWAPDB" && change.TimeMs >= atMs;
+    private bool IsUnwanted(FlushOrSwapEvent change) => change.Command != "SWAPDB" && change.TimeMs >= atMs;
 
     private async Task<bool> HasFlushAsync(RestorePoint point, CancellationToken stop)
     {
@@ -191,12 +191,12 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     /// If a shard's log has a flush before the given position that the restore must leave out, returns the position of the first such flush. The log before the
     /// shard's latest snapshot is searched too, because that snapshot may have been taken after the flush.
     /// </summary>
-    private async Task<ShardPosition?> FindFlushAsync(ShardPosition position, CancellationToken stop, long withinMs = long.MaxValue)
+    private async Task<ShardRestorePosition?> FindFlushAsync(ShardRestorePosition position, CancellationToken stop, long withinMs = long.MaxValue)
     {
         var chain = await archive.FindChainAsync(position.ChainId, stop);
         return FindIn(await LogReplayPlan.FindFormerAsync(archive, chain, stop)) ?? FindIn(chain);
 
-        ShardPosition? FindIn(BackupChain? log) =>
+        ShardRestorePosition? FindIn(BackupChain? log) =>
             log?.Events.FirstOrDefault(it => IsUnwanted(it) && it.TimeMs - atMs <= withinMs && it.Offset < position.Offset) is { } flush
             ? position with { ChainId = log.Id, Offset = flush.Offset }
             : null;

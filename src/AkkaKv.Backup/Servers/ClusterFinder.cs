@@ -15,7 +15,8 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
     private const long ForgetAfterMs = 600_000;
     private const long ListenIntervalMs = 60_000;
 
-    private readonly List<KnownNode> _contacts = [new(access.Address, new NodeProbe(loop, access, access.Address) { MayBeSentinel = true })];
+    private readonly List<DiscoveredClusterNode> _contacts =
+        [new(access.Address, new NodeClusterReportReader(loop, access, access.Address) { MayBeSentinel = true })];
     private readonly SingleMasterSelector _single = new(access.Address);
     private readonly ShardMasterSelector _shards = new();
     private string _masterName = access.MasterName;
@@ -26,7 +27,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
     /// <summary>Makes one attempt to find the cluster's layout. Throws a transient <see cref="BackupException"/> while there is no master.</summary>
     public async Task<ClusterLayout> FindAsync(CancellationToken stop)
     {
-        var round = new ClusterLayoutLookup(new EventLoopSignal(loop));
+        var round = new ClusterLayoutLookup(new EventLoopConditionVariable(loop));
         var (deadlineMs, askAgainAtMs) = (long.MaxValue, loop.NowMs + GraceMs);
         while (true)
         {
@@ -82,7 +83,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
     private static bool IsServed(ClusterLayout layout, List<NodeClusterReport> views) =>
         views.Exists(node => !node.LacksLease && layout.Masters.Any(master => master.Address == node.Address));
 
-    private async Task AskAsync(KnownNode contact, ClusterLayoutLookup round, CancellationToken stop)
+    private async Task AskAsync(DiscoveredClusterNode contact, ClusterLayoutLookup round, CancellationToken stop)
     {
         try
         {
@@ -158,7 +159,10 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         var contact = _contacts.Find(known => known.Address == address);
         if (contact is null)
         {
-            _contacts.Add(contact = new KnownNode(address, new NodeProbe(loop, access, address) { MayBeSentinel = isSentinel }) { IsSentinel = isSentinel });
+            _contacts.Add(contact = new DiscoveredClusterNode(address, new NodeClusterReportReader(loop, access, address) { MayBeSentinel = isSentinel })
+            {
+                IsSentinel = isSentinel,
+            });
         }
 
         contact.NamedAtMs = loop.NowMs;
@@ -213,7 +217,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
             if (!master.HoldsLease && loop.NowMs >= _listenAtMs)
             {
                 _listenAtMs = loop.NowMs + ListenIntervalMs;
-                _ = SentinelProbe.ListenAsync(loop, access, master.Address, OnSentinelHello, stop);
+                _ = SentinelDiscoveryClient.ListenAsync(loop, access, master.Address, OnSentinelHello, stop);
             }
         }
 
@@ -262,11 +266,11 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         return new BackupException(BackupFailureKind.Unreachable, $"No master was found through {access.Address}: {string.Join("; ", reasons.Take(3))}");
     }
 
-    private sealed class KnownNode(HostPort address, NodeProbe probe)
+    private sealed class DiscoveredClusterNode(HostPort address, NodeClusterReportReader probe)
     {
         public HostPort Address => address;
 
-        public NodeProbe Probe => probe;
+        public NodeClusterReportReader Probe => probe;
 
         public bool IsSentinel { get; init; }
 
@@ -276,14 +280,14 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
         public bool IsSlow { get; set; }
     }
 
-    private sealed record ClusterLayoutLookup(EventLoopSignal Changed)
+    private sealed record ClusterLayoutLookup(EventLoopConditionVariable Changed)
     {
-        public List<KnownNode> Asked { get; } = [];
+        public List<DiscoveredClusterNode> Asked { get; } = [];
 
-        public List<KnownNode> Pending { get; } = [];
+        public List<DiscoveredClusterNode> Pending { get; } = [];
 
-        public Dictionary<KnownNode, NodeClusterReport> Views { get; } = [];
+        public Dictionary<DiscoveredClusterNode, NodeClusterReport> Views { get; } = [];
 
-        public Dictionary<KnownNode, BackupException> Failures { get; } = [];
+        public Dictionary<DiscoveredClusterNode, BackupException> Failures { get; } = [];
     }
 }

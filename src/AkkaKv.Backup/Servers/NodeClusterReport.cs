@@ -7,7 +7,7 @@ namespace AkkaKv.Backup.Servers;
 /// <summary>One server's report about itself and its cluster.</summary>
 /// <param name="Address">The address at which the server was reached.</param>
 /// <param name="Info">The server and replication sections of the server's INFO. A router passes on a master's sections.</param>
-internal sealed record NodeClusterReport(HostPort Address, InfoLines Info)
+internal sealed record NodeClusterReport(HostPort Address, ParsedInfoReply Info)
 {
     public bool IsRouter { get; init; }
 
@@ -20,7 +20,7 @@ internal sealed record NodeClusterReport(HostPort Address, InfoLines Info)
     public long MapVersion { get; init; }
 
     /// <summary>The masters that a sentinel or a node in cluster mode lists.</summary>
-    public IReadOnlyList<ListedMaster> Masters { get; init; } = [];
+    public IReadOnlyList<ReportedShardMaster> Masters { get; init; } = [];
 
     /// <summary>The node's id in CLUSTER NODES.</summary>
     public string NodeId { get; init; } = "";
@@ -59,7 +59,7 @@ internal sealed record NodeClusterReport(HostPort Address, InfoLines Info)
 /// <param name="Address">The master's address for clients.</param>
 /// <param name="Epoch">The master's configuration epoch, which grows with each failover.</param>
 /// <param name="Slots">The slots that the master serves.</param>
-internal sealed record ListedMaster(string Name, HostPort Address, long Epoch, SlotSet Slots)
+internal sealed record ReportedShardMaster(string Name, HostPort Address, long Epoch, SlotSet Slots)
 {
     /// <summary>The node ids of the master's replicas in CLUSTER NODES.</summary>
     public IReadOnlyList<string> ReplicaIds { get; init; } = [];

@@ -9,7 +9,7 @@ namespace AkkaKv.Backup.Servers;
 internal sealed class OnDemandSocket(JobEventLoop loop, ConnectedSocket socket, TrafficCounters traffic) : TcpConnection(socket, traffic)
 {
     private readonly TrafficCounters _traffic = traffic;
-    private readonly EventLoopSignal _changed = new(loop);
+    private readonly EventLoopConditionVariable _changed = new(loop);
     private bool _hasStarted;
 
     /// <summary>Whether a socket receive is in progress. While it is, only the network thread may touch the input buffer.</summary>

@@ -10,15 +10,15 @@ namespace AkkaKv.Backup.Servers;
 internal sealed class PasswordFile(IDisk disk, string path, string first)
 {
     private readonly SecretFile _file = new("", path);
-    private SecretPair _last = new(first);
+    private CurrentAndPreviousSecret _last = new(first);
 
     /// <summary>
     /// Rereads the current password from the password file and the previous one from <c>FILE.previous</c>. If that fails, returns the passwords that were last
     /// read.
     /// </summary>
-    public SecretPair Read()
+    public CurrentAndPreviousSecret Read()
     {
-        if (HasContent() && _file.TryRead(FileContents.Read(disk, _file.Paths), out var passwords) is null)
+        if (HasContent() && _file.TryRead(FileGroupReadResult.Read(disk, _file.Paths), out var passwords) is null)
         {
             _last = passwords;
         }

@@ -15,10 +15,10 @@ internal sealed class ServerConnectionOptions
     public string Password { get; init; } = "";
 
     /// <summary>Called at each login to reread the file that <see cref="Password"/> comes from; null if the password is not from a file.</summary>
-    public Func<SecretPair>? ReadPasswords { get; init; }
+    public Func<CurrentAndPreviousSecret>? ReadPasswords { get; init; }
 
     /// <summary>Called at each login to reread the file that <see cref="SentinelPassword"/> comes from; null if the password is not from a file.</summary>
-    public Func<SecretPair>? ReadSentinelPasswords { get; init; }
+    public Func<CurrentAndPreviousSecret>? ReadSentinelPasswords { get; init; }
 
     /// <summary>The TLS certificates for connections to the servers; null: no TLS.</summary>
     public TlsContext? Tls { get; init; }

@@ -56,13 +56,14 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
         }
     });
 
-    public IUpload BeginUpload(string name) => new Upload(this, name, NameTemporary(Path.Combine(Location, name)));
+    public IArchiveFileUpload BeginUpload(string name) => new LocalFileUpload(this, name, NameTemporary(Path.Combine(Location, name)));
 
-    public Task<IDownload?> OpenAsync(string name, long offset, CancellationToken stop) => RunAsync<IDownload?>("read", name, stop, source =>
+    public Task<IArchiveFileDownload?> OpenAsync(string name, long offset, CancellationToken stop) =>
+        RunAsync<IArchiveFileDownload?>("read", name, stop, source =>
     {
         try
         {
-            return new Download(
+            return new LocalFileDownload(
                 this, name, _disk.Open(source, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete, FileOptions.SequentialScan), offset);
         }
         catch (IOException e) when (e is FileNotFoundException or DirectoryNotFoundException)
@@ -164,7 +165,7 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
         }
     }
 
-    private sealed class Upload(DirectoryStore store, string name, string temporary) : IUpload
+    private sealed class LocalFileUpload(DirectoryStore store, string name, string temporary) : IArchiveFileUpload
     {
         /// <summary>
         /// An upload is fsynced after every this many bytes. That keeps its final fsync short, and keeps it from delaying concurrent fsyncs of the backup's log
@@ -235,7 +236,7 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
         }
     }
 
-    private sealed class Download(DirectoryStore store, string name, IDiskFile file, long offset) : IDownload
+    private sealed class LocalFileDownload(DirectoryStore store, string name, IDiskFile file, long offset) : IArchiveFileDownload
     {
         public long Length { get; } = file.Length;
 

@@ -16,10 +16,10 @@ internal interface IArchiveStore
     Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop);
 
     /// <summary>Starts uploading a file of any size to the backup archive. No other writer may use the same file name.</summary>
-    IUpload BeginUpload(string name);
+    IArchiveFileUpload BeginUpload(string name);
 
     /// <summary>Opens a file for reading at an offset. Returns null if the file is missing.</summary>
-    Task<IDownload?> OpenAsync(string name, long offset, CancellationToken stop);
+    Task<IArchiveFileDownload?> OpenAsync(string name, long offset, CancellationToken stop);
 
     /// <summary>Deletes the named files in any order, and ignores missing ones.</summary>
     Task DeleteAsync(IReadOnlyList<string> names, CancellationToken stop);
@@ -32,7 +32,7 @@ internal interface IArchiveStore
 internal sealed record FolderEntries(IReadOnlyList<string> Files, IReadOnlyList<string> Folders);
 
 /// <summary>A file that is written in parts, one call at a time.</summary>
-internal interface IUpload
+internal interface IArchiveFileUpload
 {
     /// <summary>Whether a failure has destroyed parts that were already uploaded, so that retrying the failed call cannot complete the upload.</summary>
     bool IsLost { get; }
@@ -49,7 +49,7 @@ internal interface IUpload
 }
 
 /// <summary>A file that is being read.</summary>
-internal interface IDownload : IDisposable
+internal interface IArchiveFileDownload : IDisposable
 {
     /// <summary>The size of the whole file.</summary>
     long Length { get; }

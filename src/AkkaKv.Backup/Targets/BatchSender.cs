@@ -8,7 +8,7 @@ namespace AkkaKv.Backup.Targets;
 /// Applies a batch of commands in rounds; a round sends one transaction to each shard. A command that spans shards is replaced by single-shard commands, and
 /// later commands for its slots wait until it is applied.
 /// </summary>
-internal sealed class BatchSender(TargetMasters masters, TargetOwnership claim)
+internal sealed class BatchSender(TargetMasters masters, RestoreTargetLock claim)
 {
     private const int PairsPerCommandMax = 256;
 

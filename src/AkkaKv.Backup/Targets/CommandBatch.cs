@@ -68,13 +68,13 @@ internal sealed class CommandBatch
         _entries.Add(new BatchedCommand(database, start.._bytes.WrittenCount, (_slots.Count - 1).._slots.Count, isPair));
     }
 
-    public void Add(int database, params ReadOnlySpan<byte[]> words) => Add(database, new OwnedArguments(words).View);
+    public void Add(int database, params ReadOnlySpan<byte[]> words) => Add(database, new OwnedRequestArguments(words).View);
 
     /// <summary>
     /// Adds a command to the batch, unless it writes one of the keys that record an unfinished restore or copy. The source cluster has such keys if it is
     /// itself being restored or copied into.
     /// </summary>
-    public void Add(int database, in Arguments command)
+    public void Add(int database, in RequestArguments command)
     {
         _keys.Clear();
         if (CommandTable.Default.FindForCall(command) is not { } row || !row.AcceptsCount(command.Count) || !TryFindKeys(row, command))
@@ -92,7 +92,7 @@ internal sealed class CommandBatch
     public void AddRemoval(int database, ReadOnlySpan<byte> key) => AddPart(database, BeginPart("UNLINK"u8, key));
 
     /// <summary>Parses a copy of the batch's command at the given index.</summary>
-    public Arguments Parse(int index)
+    public RequestArguments Parse(int index)
     {
         byte[] bytes = [.. this[index].IsPair ? SetHeader : [], .. BytesOf(index)];
         var parsed = new RequestBatch();
@@ -125,11 +125,11 @@ internal sealed class CommandBatch
     private static string Show(ReadOnlySpan<byte> bytes) =>
         string.Concat(bytes[..Math.Min(bytes.Length, ShownKeyBytesMax)].ToArray().Select(one => one is >= 32 and < 127 ? $"{(char)one}" : $"\\x{one:x2}"));
 
-    private bool TryFindKeys(CommandRow row, in Arguments command)
+    private bool TryFindKeys(CommandRow row, in RequestArguments command)
     {
         if (row.OnlyKeyAt == 0)
         {
-            return KeyExtraction.TryFind(row, command, _keys) && _keys.Count > 0;
+            return CommandKeyExtractor.TryFind(row, command, _keys) && _keys.Count > 0;
         }
 
         _keys.Add((row.OnlyKeyAt, row.Keys[0]));
@@ -137,7 +137,7 @@ internal sealed class CommandBatch
     }
 
     /// <summary>Conditions such as NX and XX can be dropped when a command is split, because a master propagates a command only if it took effect.</summary>
-    private bool TrySplit(int database, CommandRow row, in Arguments command)
+    private bool TrySplit(int database, CommandRow row, in RequestArguments command)
     {
         switch (row.Name)
         {
@@ -182,7 +182,7 @@ internal sealed class CommandBatch
     /// Splits a multi-key command into one command per hash slot. All writes to the same key stay in one command, because the command may validate them all
     /// before it applies the first.
     /// </summary>
-    private void AddBySlot(int database, in Arguments command, int width)
+    private void AddBySlot(int database, in RequestArguments command, int width)
     {
         var keys = new List<(int Slot, int Position)>(_keys.Count);
         foreach (var (position, _) in _keys)
@@ -223,7 +223,7 @@ internal sealed class CommandBatch
         Encode(database, command, _slots.Count - 1);
     }
 
-    private void AddWhole(int database, in Arguments command)
+    private void AddWhole(int database, in RequestArguments command)
     {
         if (ImportMarkerKeys.IsKey(command[_keys[0].Position]))
         {
@@ -243,7 +243,7 @@ internal sealed class CommandBatch
         Encode(database, command, firstSlot);
     }
 
-    private void Encode(int database, in Arguments command, int firstSlot)
+    private void Encode(int database, in RequestArguments command, int firstSlot)
     {
         var start = Reserve(command.TotalLength, command.Count);
         RequestWriter.Write(_bytes, command);

@@ -34,7 +34,7 @@ internal sealed class CrossShardCommand
         (_masters, _database, _name) = (masters, batch[index].Database, row.Name);
         _words = [.. Enumerable.Range(0, command.Count).Select(i => command[i].ToArray())];
         var keys = new List<(int Position, KeySpec Spec)>();
-        KeyExtraction.TryFind(row, command, keys);
+        CommandKeyExtractor.TryFind(row, command, keys);
         int[] destinations = MovesElement || Renames
             ? [2]
             : [.. keys.Where(key => !key.Spec.Flags.StartsWith("RO", StringComparison.Ordinal)).Select(key => key.Position)];
@@ -68,10 +68,10 @@ internal sealed class CrossShardCommand
         foreach (var key in _sources.Select(position => _words[position]))
         {
             var requests = new OutputBuffer();
-            var read = MovesElement ? new OwnedArguments(Word("LINDEX"), key, Word(PopsLeft ? 0 : -1)) : new OwnedArguments(Word("DUMP"), key);
+            var read = MovesElement ? new OwnedRequestArguments(Word("LINDEX"), key, Word(PopsLeft ? 0 : -1)) : new OwnedRequestArguments(Word("DUMP"), key);
             RequestWriter.Write(requests, "SELECT", _database.ToString(CultureInfo.InvariantCulture));
             RequestWriter.Write(requests, read.View);
-            RequestWriter.Write(requests, new OwnedArguments(Word("PEXPIRETIME"), key).View);
+            RequestWriter.Write(requests, new OwnedRequestArguments(Word("PEXPIRETIME"), key).View);
             RequestWriter.Write(requests, "SELECT", "0");
             _masters.OwnerOf(KeySlot.Of(key)).Connection.Send(requests);
         }

@@ -15,7 +15,7 @@ internal interface IReplayTarget
     bool IsFull { get; }
 
     /// <summary>Buffers a copy of a write command, whose keys may belong to any slots.</summary>
-    void Write(int database, in Arguments command);
+    void Write(int database, in RequestArguments command);
 
     /// <summary>Buffers a string key without an expiry. Such strings are sent together, which is faster.</summary>
     void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
@@ -32,7 +32,7 @@ internal interface IReplayTarget
     Task ClearAsync(SlotSet slots, int? database, CancellationToken stop);
 
     /// <summary>Executes a command that may be repeated, such as FUNCTION LOAD REPLACE or ACL SETUSER, on every shard.</summary>
-    Task BroadcastAsync(OwnedArguments command, CancellationToken stop);
+    Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop);
 
     /// <summary>Sets the search index definitions on every shard of the target cluster.</summary>
     Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop);

@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>Removes a target's keys, except the marker keys of a restore or copy.</summary>
-internal sealed class TargetKeyRemover(TargetMasters masters, TargetOwnership claim, BatchSender sender)
+internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock claim, BatchSender sender)
 {
     public async Task RunAsync(SlotSet slots, int? database, byte[]? glob, bool mayFlush, CancellationToken stop)
     {
@@ -70,7 +70,7 @@ internal sealed class TargetKeyRemover(TargetMasters masters, TargetOwnership cl
         var requests = new OutputBuffer();
         string[] words = ["SCAN", cursor, "COUNT", "2000", "MATCH"];
         RequestWriter.Write(requests, "SELECT", database.ToString(CultureInfo.InvariantCulture));
-        RequestWriter.Write(requests, new OwnedArguments([.. words.Select(Encoding.ASCII.GetBytes), glob ?? "*"u8.ToArray()]).View);
+        RequestWriter.Write(requests, new OwnedRequestArguments([.. words.Select(Encoding.ASCII.GetBytes), glob ?? "*"u8.ToArray()]).View);
         RequestWriter.Write(requests, "SELECT", "0");
         shard.Connection.Send(requests);
         await shard.ReadAsync("SELECT", stop);

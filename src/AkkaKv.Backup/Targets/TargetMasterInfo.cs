@@ -5,7 +5,7 @@ using AkkaKv.Node.Operations;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>The INFO and CONFIG GET values of one of the target's masters.</summary>
-internal sealed class TargetMasterInfo(InfoLines info, Dictionary<string, string> settings)
+internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, string> settings)
 {
     private static readonly string[] DropCounters = ["expired_keys", "expired_subkeys", "evicted_keys", "rdb_last_load_keys_expired"];
 
@@ -22,11 +22,11 @@ internal sealed class TargetMasterInfo(InfoLines info, Dictionary<string, string
 
     public bool Imports => settings["import-mode"] == "yes";
 
-    public int Databases { get; } = (int)InfoLines.NumberOf(settings["databases"]);
+    public int Databases { get; } = (int)ParsedInfoReply.NumberOf(settings["databases"]);
 
-    public long ArgumentBytesMax { get; } = (long)InfoLines.NumberOf(settings["proto-max-bulk-len"]);
+    public long ArgumentBytesMax { get; } = (long)ParsedInfoReply.NumberOf(settings["proto-max-bulk-len"]);
 
-    public long RequestBytesMax { get; } = (long)InfoLines.NumberOf(settings["client-query-buffer-limit"]);
+    public long RequestBytesMax { get; } = (long)ParsedInfoReply.NumberOf(settings["client-query-buffer-limit"]);
 
     public string MasterUser => settings["masteruser"];
 
@@ -40,9 +40,9 @@ internal sealed class TargetMasterInfo(InfoLines info, Dictionary<string, string
         var info = await connection.RequireAsync(["INFO", "server", "persistence", "stats", "replication", "keyspace"], stop);
         var settings = await connection.RequireAsync(
             ["CONFIG", "GET", "import-mode", "databases", "masteruser", "proto-max-bulk-len", "client-query-buffer-limit"], stop);
-        return new TargetMasterInfo(new InfoLines(info.Text), settings.Items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1].Text));
+        return new TargetMasterInfo(new ParsedInfoReply(info.Text), settings.Items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1].Text));
     }
 
     public long KeysIn(int database) =>
-        (long)InfoLines.NumberOf(InfoLines.Parts(info[string.Create(CultureInfo.InvariantCulture, $"db{database}")]).GetValueOrDefault("keys", ""));
+        (long)ParsedInfoReply.NumberOf(ParsedInfoReply.Parts(info[string.Create(CultureInfo.InvariantCulture, $"db{database}")]).GetValueOrDefault("keys", ""));
 }

@@ -88,7 +88,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
     /// Sends a command to the target's shards that own no slots. Such a shard copies users and settings only when it starts importing its first slots, so it
     /// would miss a change made during that import.
     /// </summary>
-    public async Task SendToEmptyShardsAsync(OwnedArguments command, CancellationToken stop)
+    public async Task SendToEmptyShardsAsync(OwnedRequestArguments command, CancellationToken stop)
     {
         foreach (var master in (await _finder.FindAsync(stop)).Masters.Where(master => Shards.All(shard => shard.Name != master.Shard)))
         {

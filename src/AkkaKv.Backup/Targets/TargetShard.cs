@@ -77,10 +77,10 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
     public async Task<IEnumerable<(string Key, string Value)>> FindMarksAsync(CancellationToken stop)
     {
         var keys = (await connection.RequireAsync(["DBSIZE"], stop)).Integer <= KeySlot.Count
-            ? (await connection.RequireAsync(["KEYS", JobMarkerValue.KeyPattern], stop)).Items.Where(key => ImportMarkerKeys.IsKey(key.Bytes))
+            ? (await connection.RequireAsync(["KEYS", JobMarkerKeyValue.KeyPattern], stop)).Items.Where(key => ImportMarkerKeys.IsKey(key.Bytes))
                 .Select(key => key.Text)
             : Enumerable.Range(0, KeySlot.Count).Where(slots.Has)
-                .SelectMany(slot => (string[])[JobMarkerValue.KeyOf("restore", slot), JobMarkerValue.KeyOf("copy", slot)]);
+                .SelectMany(slot => (string[])[JobMarkerKeyValue.KeyOf("restore", slot), JobMarkerKeyValue.KeyOf("copy", slot)]);
         var found = new List<(string, string)>();
         foreach (var some in keys.Chunk(8192))
         {

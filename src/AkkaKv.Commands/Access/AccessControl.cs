@@ -128,7 +128,7 @@ internal sealed class AccessControl
     /// Sets an ACL user's passwords to those read from the user's password file, which from now on determines them. Returns whether any earlier password was
     /// removed.
     /// </summary>
-    public bool SetFromFile(string name, SecretPair passwords)
+    public bool SetFromFile(string name, CurrentAndPreviousSecret passwords)
     {
         Files.Set(name, passwords);
         if (Find(name) is not { } user)
@@ -145,7 +145,7 @@ internal sealed class AccessControl
     public AclUser? Authenticate(string name, ReadOnlySpan<byte> password) => Find(name) is { } user && user.Accepts(password) ? user : null;
 
     /// <summary>Checks whether a user may run a request in a database, and returns the reason if not.</summary>
-    public AclDenial Check(AclUser user, CommandRow row, in Arguments request, int database)
+    public AclDenial Check(AclUser user, CommandRow row, in RequestArguments request, int database)
     {
         if (user.HasAllPermissions)
         {
@@ -168,7 +168,7 @@ internal sealed class AccessControl
     }
 
     /// <summary>Whether a user may run the command and read every key. SORT checks this before it reads the keys named by its patterns.</summary>
-    public bool MayReadAllKeys(AclUser user, CommandRow row, in Arguments request, int database)
+    public bool MayReadAllKeys(AclUser user, CommandRow row, in RequestArguments request, int database)
     {
         foreach (AclSelector selector in user.Selectors.Prepend(user.Root))
         {
@@ -208,9 +208,9 @@ internal sealed class AccessControl
         _ => $"User {user.Name} has no permissions to run the '{row.FullName}' command",
     };
 
-    private AclDenial Check(AclSelector selector, CommandRow row, in Arguments request, int database)
+    private AclDenial Check(AclSelector selector, CommandRow row, in RequestArguments request, int database)
     {
-        if (selector.Databases is { } databases && DatabaseRules.FindForbidden(databases, row, request, database, DatabaseCount) is >= 0 and var argument)
+        if (selector.Databases is { } databases && AclDatabaseRules.FindForbidden(databases, row, request, database, DatabaseCount) is >= 0 and var argument)
         {
             return new AclDenial(AclDenialReason.Database, argument);
         }
@@ -246,7 +246,7 @@ internal sealed class AccessControl
         return default;
     }
 
-    private static bool HasAllowedArgument(AclSelector selector, CommandRow row, in Arguments request)
+    private static bool HasAllowedArgument(AclSelector selector, CommandRow row, in RequestArguments request)
     {
         if (request.Count < 2)
         {
@@ -255,7 +255,7 @@ internal sealed class AccessControl
 
         foreach (string argument in selector.Commands.FirstArguments(row))
         {
-            if (Ascii.EqualsIgnoreCase(request[1], AclText.Bytes(argument)))
+            if (Ascii.EqualsIgnoreCase(request[1], AclByteStringConverter.Bytes(argument)))
             {
                 return true;
             }

@@ -24,7 +24,7 @@ public static class AclFile
     /// <param name="table">The commands that the rules can name.</param>
     public static string? CheckUser(string name, string rules, CommandTable table)
     {
-        if (name.Length == 0 || AclText.HasSpaces(name))
+        if (name.Length == 0 || AclByteStringConverter.HasSpaces(name))
         {
             return "Usernames can't contain spaces or null characters";
         }
@@ -54,7 +54,7 @@ public static class AclFile
             {
                 found.Append($"{name}:{i + 1} should start with user keyword followed by the username. ");
             }
-            else if (AclText.HasSpaces(words[1]))
+            else if (AclByteStringConverter.HasSpaces(words[1]))
             {
                 found.Append($"'{name}:{i + 1}: username '{words[1]}' contains invalid characters. ");
             }
@@ -91,7 +91,7 @@ public static class AclFile
 
     /// <summary>An error message quotes an ACL rule only if it names an unknown command or category; other rules might contain secrets.</summary>
     private static string Describe(string place, string rule, string error) =>
-        error == SelectorRules.Unknown ? $"{place}: Error in applying operation '{rule}': {error}. "
+        error == AclSelectorRuleParser.Unknown ? $"{place}: Error in applying operation '{rule}': {error}. "
         : error.StartsWith("Unmatched", StringComparison.Ordinal) ? $"{place}: Unmatched parenthesis in selector definition."
         : $"{place}: {error}. ";
 }

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>The ACL subcommands, shared by data nodes and by ports with their own command table (<see cref="PortAccessControl"/>).</summary>
+/// <summary>The ACL subcommands, shared by data nodes and by ports with their own command table (<see cref="LocalCommandAccessControl"/>).</summary>
 internal static class AclReplies
 {
     private const long DefaultPasswordBits = 256;
@@ -17,7 +17,7 @@ internal static class AclReplies
         reply.Array(users.Length);
         foreach (AclUser user in users)
         {
-            reply.Bulk(AclText.Bytes(user.Name));
+            reply.Bulk(AclByteStringConverter.Bytes(user.Name));
         }
     }
 
@@ -28,14 +28,14 @@ internal static class AclReplies
         reply.Array(users.Length);
         foreach (AclUser user in users)
         {
-            reply.Bulk(AclText.Bytes($"user {user.Name} {UserRules.Describe(user, FormOf(access), access.RepliesAsRedis8)}"));
+            reply.Bulk(AclByteStringConverter.Bytes($"user {user.Name} {UserRules.Describe(user, FormOf(access), access.RepliesAsRedis8)}"));
         }
     }
 
     /// <summary>Replies to ACL GETUSER with the user's rules, or with null if the user does not exist.</summary>
-    public static void User(AccessControl access, in Arguments request, ReplyWriter reply)
+    public static void User(AccessControl access, in RequestArguments request, ReplyWriter reply)
     {
-        if (access.Find(AclText.Of(request[2])) is not { } user)
+        if (access.Find(AclByteStringConverter.Of(request[2])) is not { } user)
         {
             reply.NullBulk();
             return;
@@ -68,10 +68,10 @@ internal static class AclReplies
     }
 
     /// <summary>Runs ACL SETUSER, which applies all rules or none. Returns the user, or null after an error.</summary>
-    public static AclUser? SetUser(AccessControl access, in Arguments request, ReplyWriter reply, bool keepsPasswords = false)
+    public static AclUser? SetUser(AccessControl access, in RequestArguments request, ReplyWriter reply, bool keepsPasswords = false)
     {
-        string name = AclText.Of(request[2]);
-        if (AclText.HasSpaces(name))
+        string name = AclByteStringConverter.Of(request[2]);
+        if (AclByteStringConverter.HasSpaces(name))
         {
             reply.Error("ERR Usernames can't contain spaces or null characters"u8);
             return null;
@@ -85,7 +85,7 @@ internal static class AclReplies
         List<string> rules = [];
         for (int i = 3; i < request.Count; i++)
         {
-            rules.Add(AclText.Of(request[i]));
+            rules.Add(AclByteStringConverter.Of(request[i]));
         }
 
         if (UserRules.ApplyAll(user, rules, out string invalid) is { } error)
@@ -112,7 +112,7 @@ internal static class AclReplies
     }
 
     /// <summary>ACL DELUSER name…: replies with the number of deleted users, and returns them.</summary>
-    public static List<AclUser> DeleteUsers(AccessControl access, in Arguments request, ReplyWriter reply)
+    public static List<AclUser> DeleteUsers(AccessControl access, in RequestArguments request, ReplyWriter reply)
     {
         List<AclUser> removed = [];
         for (int i = 2; i < request.Count; i++)
@@ -126,7 +126,7 @@ internal static class AclReplies
 
         for (int i = 2; i < request.Count; i++)
         {
-            if (access.Find(AclText.Of(request[i])) is { } user && access.Remove(user.Name))
+            if (access.Find(AclByteStringConverter.Of(request[i])) is { } user && access.Remove(user.Name))
             {
                 removed.Add(user);
             }
@@ -137,7 +137,7 @@ internal static class AclReplies
     }
 
     /// <summary>Replies to ACL CAT with all categories, or with the commands of one category.</summary>
-    public static void Categories(AccessControl access, CommandTable table, in Arguments request, ReplyWriter reply)
+    public static void Categories(AccessControl access, CommandTable table, in RequestArguments request, ReplyWriter reply)
     {
         if (request.Count > 3)
         {
@@ -163,7 +163,7 @@ internal static class AclReplies
             return;
         }
 
-        string asked = AclText.Of(request[2]);
+        string asked = AclByteStringConverter.Of(request[2]);
         AclCategories category = AclCategoryNames.Find(asked);
         if (category == AclCategories.None && !UnimplementedCommands.HasCategory(asked))
         {
@@ -180,7 +180,7 @@ internal static class AclReplies
     }
 
     /// <summary>ACL GENPASS [bits]: a random password in hexadecimal digits.</summary>
-    public static void NewPassword(in Arguments request, ReplyWriter reply, Action<byte[]> fillRandom)
+    public static void NewPassword(in RequestArguments request, ReplyWriter reply, Action<byte[]> fillRandom)
     {
         long bits = DefaultPasswordBits;
         if (request.Count > 3)
@@ -191,7 +191,7 @@ internal static class AclReplies
 
         if (request.Count == 3 && !DecimalNumber.TryParse(request[2], out bits))
         {
-            reply.Error(ErrorText.NotAnInteger);
+            reply.Error(CommonErrorReplies.NotAnInteger);
             return;
         }
 
@@ -208,9 +208,9 @@ internal static class AclReplies
     }
 
     /// <summary>ACL DRYRUN user command [argument…]: replies OK, or the reason for the denial.</summary>
-    public static void DryRun(AccessControl access, CommandTable table, in Arguments request, int database, ReplyWriter reply)
+    public static void DryRun(AccessControl access, CommandTable table, in RequestArguments request, int database, ReplyWriter reply)
     {
-        string name = AclText.Of(request[2]);
+        string name = AclByteStringConverter.Of(request[2]);
         if (access.Find(name) is not { } user)
         {
             reply.Error($"ERR User '{name}' not found");
@@ -223,10 +223,10 @@ internal static class AclReplies
             words[i] = request[i + 3].ToArray();
         }
 
-        Arguments tried = new OwnedArguments(words).View;
+        RequestArguments tried = new OwnedRequestArguments(words).View;
         if (table.FindForCall(tried) is not { } row)
         {
-            reply.Error($"ERR Command '{AclText.Of(tried[0])}' not found");
+            reply.Error($"ERR Command '{AclByteStringConverter.Of(tried[0])}' not found");
             return;
         }
 
@@ -244,21 +244,24 @@ internal static class AclReplies
                 reply.Ok();
                 break;
             case AclDenialReason.Command:
-                reply.Bulk(AclText.Bytes($"{subject} has no permissions to run the '{row.FullName}' command"));
+                reply.Bulk(AclByteStringConverter.Bytes($"{subject} has no permissions to run the '{row.FullName}' command"));
                 break;
             case AclDenialReason.Database:
-                reply.Bulk(AclText.Bytes($"User {name} has no permissions to access database {AclText.Of(tried[denial.Argument])}"));
+                reply.Bulk(
+                    AclByteStringConverter.Bytes($"User {name} has no permissions to access database {AclByteStringConverter.Of(tried[denial.Argument])}"));
                 break;
             default:
                 string what = denial.Reason == AclDenialReason.Key ? "key" : "channel";
-                reply.Bulk(AclText.Bytes($"{subject} has no permissions to access the '{AclText.Of(tried[denial.Argument])}' {what}"));
+                reply.Bulk(
+                    AclByteStringConverter.Bytes($"{subject} has no permissions to access the '{AclByteStringConverter.Of(tried[denial.Argument])}' {what}"));
                 break;
         }
     }
 
     /// <summary>Writes the error for an ACL subcommand with too many arguments.</summary>
-    public static void RefuseCount(in Arguments request, ReplyWriter reply) =>
-        reply.Error($"ERR unknown subcommand or wrong number of arguments for '{ErrorText.Shown(request[1])}'. Try {ErrorText.Container(request)} HELP.");
+    public static void RefuseCount(in RequestArguments request, ReplyWriter reply) =>
+        reply.Error($"ERR unknown subcommand or wrong number of arguments for '{CommonErrorReplies.Shown(request[1])}'. "
+            + $"Try {CommonErrorReplies.Container(request)} HELP.");
 
     private static AclRuleFormat FormOf(AccessControl access) => access.RepliesAsRedis8 ? AclRuleFormat.Given : AclRuleFormat.Computed;
 
@@ -268,15 +271,15 @@ internal static class AclReplies
     private static void WriteSelector(ReplyWriter reply, AclSelector selector, AclRuleFormat form)
     {
         reply.Bulk("commands"u8);
-        reply.Bulk(AclText.Bytes(SelectorDescription.Commands(selector, form)));
+        reply.Bulk(AclByteStringConverter.Bytes(AclSelectorFormatter.Commands(selector, form)));
         reply.Bulk("keys"u8);
-        reply.Bulk(AclText.Bytes(SelectorDescription.Keys(selector)));
+        reply.Bulk(AclByteStringConverter.Bytes(AclSelectorFormatter.Keys(selector)));
         reply.Bulk("channels"u8);
-        reply.Bulk(AclText.Bytes(SelectorDescription.Channels(selector)));
+        reply.Bulk(AclByteStringConverter.Bytes(AclSelectorFormatter.Channels(selector)));
         if (selector.Databases is { } databases)
         {
             reply.Bulk("databases"u8);
-            reply.Bulk(databases.Length == 0 ? "" : DatabaseRules.Describe(databases));
+            reply.Bulk(databases.Length == 0 ? "" : AclDatabaseRules.Describe(databases));
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class AclSelector
     {
         Table = table;
         Commands = new AllowedCommands(table);
-        Given = new LiteralCommandRules();
+        Given = new OrderedAclCommandRules();
     }
 
     private AclSelector(AclSelector other)
@@ -32,7 +32,7 @@ internal sealed class AclSelector
     public AllowedCommands Commands { get; }
 
     /// <summary>The ACL rules, as given, that produced <see cref="Commands"/>.</summary>
-    public LiteralCommandRules Given { get; }
+    public OrderedAclCommandRules Given { get; }
 
     /// <summary>The allowed database numbers, sorted; null means all databases. The array is replaced, never modified.</summary>
     public int[]? Databases { get; set; }

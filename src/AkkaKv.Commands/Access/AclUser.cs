@@ -88,11 +88,11 @@ internal sealed class AclUser
             return IsEnabled;
         }
 
-        byte[] hash = AclText.Bytes(Hash(password));
+        byte[] hash = AclByteStringConverter.Bytes(Hash(password));
         bool accepted = false;
         foreach (string known in PasswordHashes)
         {
-            accepted |= CryptographicOperations.FixedTimeEquals(hash, AclText.Bytes(known));
+            accepted |= CryptographicOperations.FixedTimeEquals(hash, AclByteStringConverter.Bytes(known));
         }
 
         return accepted;

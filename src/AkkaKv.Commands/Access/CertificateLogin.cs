@@ -43,6 +43,6 @@ public static class CertificateLogin
     /// Whether the request is CLIENT ROUTED, with which every router connection begins. A router's clients must not inherit the user of the router's
     /// certificate. The check is made here because the command's handler may never run.
     /// </summary>
-    private static bool IsFromRouter(in Arguments request) =>
+    private static bool IsFromRouter(in RequestArguments request) =>
         request.Count > 1 && Ascii.EqualsIgnoreCase(request[0], "CLIENT"u8) && Ascii.EqualsIgnoreCase(request[1], "ROUTED"u8);
 }

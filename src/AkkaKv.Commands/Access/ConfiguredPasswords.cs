@@ -62,7 +62,7 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     public void ResetDefaultUser() => engine.Access.SetDefaultPassword(engine.Settings.RequirePass);
 
     /// <summary>Applies the contents of a user's password file. Clients stay logged in. Returns whether a password was removed.</summary>
-    public bool SetFromFile(string user, SecretPair passwords)
+    public bool SetFromFile(string user, CurrentAndPreviousSecret passwords)
     {
         string name = AclFile.AsBytes(user);
         _marks[SubjectOf(name)] = FileMark;
@@ -75,7 +75,7 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     }
 
     /// <summary>Applies the contents of the password file for <c>masterauth</c>.</summary>
-    public void SetMasterPasswordFromFile(SecretPair passwords)
+    public void SetMasterPasswordFromFile(CurrentAndPreviousSecret passwords)
     {
         _marks[Setting.MasterPassword.Name] = FileMark;
         engine.Settings.Set(Setting.MasterPassword, passwords.Current);
@@ -91,7 +91,8 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     internal static string? SubjectOf(ConfigParameter? parameter) =>
         parameter == Setting.RequirePass ? DefaultUser : parameter == Setting.MasterPassword ? parameter.Name : null;
 
-    internal static bool IsLabel(byte[][] request) => request is [_, _, var name] && AclText.Of(name).StartsWith(LabelWord + " ", StringComparison.Ordinal);
+    internal static bool IsLabel(byte[][] request) =>
+        request is [_, _, var name] && AclByteStringConverter.Of(name).StartsWith(LabelWord + " ", StringComparison.Ordinal);
 
     internal bool IsFromFile(ConfigParameter? parameter) => SubjectOf(parameter) is { } subject && _marks.GetValueOrDefault(subject) == FileMark;
 
@@ -101,7 +102,7 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
     /// </summary>
     internal byte[][][] Label(string? subject, byte[][] request) => subject is null || _marks.Count == 0
         ? [request]
-        : [[[.. "ACL"u8], [.. "DELUSER"u8], AclText.Bytes($"{LabelWord} {subject} {_marks.GetValueOrDefault(subject)}")], request];
+        : [[[.. "ACL"u8], [.. "DELUSER"u8], AclByteStringConverter.Bytes($"{LabelWord} {subject} {_marks.GetValueOrDefault(subject)}")], request];
 
     /// <summary>
     /// Parses and stores the fingerprint of another node's configured password. That node sends the fingerprint as the user name of an ACL DELUSER, just before

@@ -12,7 +12,7 @@ internal sealed class FilePasswords
 
     public bool Has(string user) => _hashes.ContainsKey(user);
 
-    public void Set(string user, SecretPair passwords) =>
+    public void Set(string user, CurrentAndPreviousSecret passwords) =>
         _hashes[user] = [.. passwords.Accepted.Select(password => AclUser.Hash(Encoding.UTF8.GetBytes(password))).Distinct()];
 
     /// <summary>If the ACL user has a password file, replaces the user's passwords with those from the file.</summary>

@@ -29,5 +29,5 @@ internal readonly record struct KeyPattern(byte[] Pattern, KeyPermissions Permis
         KeyPermissions.Read => "%R~",
         KeyPermissions.Write => "%W~",
         _ => Pattern is [(byte)'*'] ? "%RW~" : "~",
-    } + AclText.Of(Pattern);
+    } + AclByteStringConverter.Of(Pattern);
 }

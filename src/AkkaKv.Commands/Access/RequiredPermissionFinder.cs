@@ -13,11 +13,11 @@ internal sealed class RequiredPermissionFinder
     /// <summary>
     /// Returns the argument position of each key in a request, with the ACL permissions needed for that key. The next call reuses the returned list.
     /// </summary>
-    public List<(int Position, KeyPermissions Permissions)> KeysOf(CommandRow row, in Arguments request)
+    public List<(int Position, KeyPermissions Permissions)> KeysOf(CommandRow row, in RequestArguments request)
     {
         _found.Clear();
         _keys.Clear();
-        if (!KeyExtraction.TryFind(row, request, _found))
+        if (!CommandKeyExtractor.TryFind(row, request, _found))
         {
             return _keys;
         }
@@ -35,7 +35,7 @@ internal sealed class RequiredPermissionFinder
     }
 
     /// <summary>The range of arguments that name channels for which the user needs permission.</summary>
-    public static (int First, int Count, bool ArePatterns) ChannelsOf(CommandRow row, in Arguments request) => row.Name switch
+    public static (int First, int Count, bool ArePatterns) ChannelsOf(CommandRow row, in RequestArguments request) => row.Name switch
     {
         "subscribe" or "ssubscribe" => (1, request.Count - 1, false),
         "psubscribe" => (1, request.Count - 1, true),
@@ -43,7 +43,7 @@ internal sealed class RequiredPermissionFinder
         _ => (0, 0, false),
     };
 
-    private static KeyPermissions PermissionsOf(CommandRow row, KeySpec spec, in Arguments request)
+    private static KeyPermissions PermissionsOf(CommandRow row, KeySpec spec, in RequestArguments request)
     {
         string flags = RequestKeyAccessFlags.For(row, spec, request);
         bool reads = flags.Contains("access", StringComparison.Ordinal);

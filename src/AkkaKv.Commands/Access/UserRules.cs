@@ -36,9 +36,9 @@ internal static class UserRules
     /// <summary>Formats a user as equivalent ACL rules, with passwords as hashes.</summary>
     public static string Describe(AclUser user, AclRuleFormat form = AclRuleFormat.Computed, bool asRedis8 = false)
     {
-        IEnumerable<string> selectors = user.Selectors.Select(selector => $"({SelectorDescription.Of(selector, form)})");
+        IEnumerable<string> selectors = user.Selectors.Select(selector => $"({AclSelectorFormatter.Of(selector, form)})");
         return string.Join(
-            ' ', Flags(user, asRedis8).Concat(user.PasswordHashes.Select(hash => "#" + hash)).Append(SelectorDescription.Of(user.Root, form))
+            ' ', Flags(user, asRedis8).Concat(user.PasswordHashes.Select(hash => "#" + hash)).Append(AclSelectorFormatter.Of(user.Root, form))
                 .Concat(selectors));
     }
 
@@ -94,12 +94,12 @@ internal static class UserRules
 
         return rule[0] switch
         {
-            '>' => AddPassword(user, AclUser.Hash(AclText.Bytes(rule[1..]))),
+            '>' => AddPassword(user, AclUser.Hash(AclByteStringConverter.Bytes(rule[1..]))),
             '#' => IsHash(rule[1..]) ? AddPassword(user, rule[1..]) : InvalidHash,
-            '<' => RemovePassword(user, AclUser.Hash(AclText.Bytes(rule[1..]))),
+            '<' => RemovePassword(user, AclUser.Hash(AclByteStringConverter.Bytes(rule[1..]))),
             '!' => IsHash(rule[1..]) ? RemovePassword(user, rule[1..]) : InvalidHash,
             '(' when rule[^1] == ')' => AddSelector(user, rule[1..^1]),
-            _ => SelectorRules.Apply(user.Root, rule),
+            _ => AclSelectorRuleParser.Apply(user.Root, rule),
         };
     }
 
@@ -124,7 +124,7 @@ internal static class UserRules
         AclSelector selector = new(user.Root.Table) { AllChannels = user.BeginsWithAllChannels?.Invoke() ?? false };
         foreach (string rule in rules.Split((char[])[' ', '\t', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries))
         {
-            if (SelectorRules.Apply(selector, rule) is { } error)
+            if (AclSelectorRuleParser.Apply(selector, rule) is { } error)
             {
                 return error;
             }

@@ -19,7 +19,7 @@ internal static class UserSessions
     /// <summary>Logs the connection in. Returns false, and adds an ACL LOG entry, if the name or password is rejected.</summary>
     public static bool TryLogIn(this CommandContext context, ReadOnlySpan<byte> user, ReadOnlySpan<byte> password)
     {
-        string name = AclText.Of(user);
+        string name = AclByteStringConverter.Of(user);
         ClientSession session = context.Session;
         if (context.Engine.Access.Authenticate(name, password) is { } account)
         {
@@ -29,12 +29,12 @@ internal static class UserSessions
         }
 
         AclRequestOrigin origin = session.Transaction is null && !context.IsInTransaction ? AclRequestOrigin.TopLevel : AclRequestOrigin.Transaction;
-        context.Engine.LogDenial(session, new AclLogEntry(AclDenialReason.Login, origin, AclText.Of(context.Args[0]), name), context.NowMs);
+        context.Engine.LogDenial(session, new AclLogEntry(AclDenialReason.Login, origin, AclByteStringConverter.Of(context.Args[0]), name), context.NowMs);
         return false;
     }
 
     /// <summary>Checks a request against the connection's user, and records a denial in ACL LOG.</summary>
-    public static AclDenial CheckAccess(this CommandEngine engine, ClientSession session, CommandRow row, in Arguments request, AclRequestOrigin origin)
+    public static AclDenial CheckAccess(this CommandEngine engine, ClientSession session, CommandRow row, in RequestArguments request, AclRequestOrigin origin)
     {
         if (session.Account is not { } user)
         {
@@ -45,7 +45,7 @@ internal static class UserSessions
             user, row, request, origin == AclRequestOrigin.Script ? engine.Scripts.Running.DatabaseIndex : NextDatabase(engine, session));
         if (!denial.IsAllowed)
         {
-            string subject = denial.Argument == 0 ? row.FullName : AclText.Of(request[denial.Argument]);
+            string subject = denial.Argument == 0 ? row.FullName : AclByteStringConverter.Of(request[denial.Argument]);
             engine.LogDenial(session, new AclLogEntry(denial.Reason, origin, subject, user.Name), session.LastInteractionMs);
         }
 
@@ -138,7 +138,7 @@ internal static class UserSessions
     /// each command.
     /// </summary>
     private static int NextDatabase(CommandEngine engine, ClientSession session) =>
-        session.Transaction?.LastSelect is { } select && DatabaseRules.TryRead(select.Arguments.View[1], engine.Access.DatabaseCount, out int database)
+        session.Transaction?.LastSelect is { } select && AclDatabaseRules.TryRead(select.Arguments.View[1], engine.Access.DatabaseCount, out int database)
             ? database
             : session.DatabaseIndex;
 

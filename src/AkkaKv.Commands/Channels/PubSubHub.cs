@@ -129,7 +129,7 @@ public sealed class PubSubHub
     {
         if (!_isSilent(key))
         {
-            FieldEventMessages.Publish(this, configured, name, key, fields, database);
+            HashFieldEventMessages.Publish(this, configured, name, key, fields, database);
         }
     }
 

@@ -31,7 +31,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>
     /// Tracks whether this node is still waiting to fetch the cluster's ACL users and settings; null if there is no other node to fetch them from.
     /// </summary>
-    public ClusterSettingsWait? SettingsWait { get; init; }
+    public StartupSettingsSyncGate? SettingsWait { get; init; }
 
     /// <summary>The version of the slot map that the host has on disk; null if it does not persist the map.</summary>
     public long? DurableMapVersion { get; set; }
@@ -70,7 +70,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     internal SlotImport? Import { get; private set; }
 
     /// <summary>The running measurement of each slot's load; usually null.</summary>
-    internal SlotLoadSurvey? Survey { get; set; }
+    internal SlotLoadScanner? Survey { get; set; }
 
     /// <summary>Whether requests for any slot must wait until its owner is decided; usually false.</summary>
     public bool HoldsAny { get; private set; }

@@ -129,7 +129,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
         ForeignSlotKeys keys = this;
         for (int scans = 0; scans < ScansPerRound && _found.Count < KeysPerRound; scans++)
         {
-            _cursor = database.Count == 0 ? 0 : database.Scan(_cursor, ref keys, static (ref ForeignSlotKeys it, Entry entry) => it.Collect(entry));
+            _cursor = database.Count == 0 ? 0 : database.Scan(_cursor, ref keys, static (ref ForeignSlotKeys it, KeyValueEntry entry) => it.Collect(entry));
             if (_cursor == 0)
             {
                 break;
@@ -181,7 +181,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
         _strayKeysReported = count;
     }
 
-    private void Collect(Entry entry)
+    private void Collect(KeyValueEntry entry)
     {
         if (Proofs.AllowsRemoval(KeySlot.Of(entry.Key)))
         {
@@ -197,7 +197,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
         }
 
         engine.MoveMarks.Send();
-        Propagation propagation = engine.Propagation;
+        WriteCommandPropagator propagation = engine.Propagation;
         propagation.BeginCommand();
         propagation.AddRemoval(database.Index, 1 + _found.Count);
         propagation.AddArgument("UNLINK"u8);

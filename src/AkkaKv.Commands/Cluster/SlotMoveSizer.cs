@@ -6,9 +6,9 @@ namespace AkkaKv.Commands.Cluster;
 /// <summary>Adds up the memory of the keys of a move, a few keys at a time, so that requests are served in between.</summary>
 /// <param name="store">The store whose keys are measured.</param>
 /// <param name="move">The slot move to measure.</param>
-public sealed class SlotMoveSizer(Store store, SlotMove move)
+public sealed class SlotMoveSizer(KeyValueStore store, SlotMove move)
 {
-    private readonly SlotLoadSurvey _survey = new(store);
+    private readonly SlotLoadScanner _survey = new(store);
 
     /// <summary>
     /// Measures the memory of a few more keys. Once all keys are measured, returns the total bytes in the slots to be moved; until then, null.

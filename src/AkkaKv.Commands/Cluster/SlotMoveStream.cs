@@ -118,7 +118,7 @@ public sealed class SlotMoveStream
         }
     }
 
-    private MovingKeyOverlap Follow(in Arguments request)
+    private MovingKeyOverlap Follow(in RequestArguments request)
     {
         if (Ascii.EqualsIgnoreCase(request[0], "SELECT"u8))
         {
@@ -146,7 +146,7 @@ public sealed class SlotMoveStream
         }
 
         _keys.Clear();
-        KeyExtraction.TryFind(row, request, _keys);
+        CommandKeyExtractor.TryFind(row, request, _keys);
         IsBroken |= row.Keys.Count == 0 && row.Has(CommandFlags.Write);
         int moving = 0;
         foreach ((int position, _) in _keys)
@@ -157,7 +157,7 @@ public sealed class SlotMoveStream
         return moving == 0 ? MovingKeyOverlap.None : moving == _keys.Count ? MovingKeyOverlap.Whole : MovingKeyOverlap.Partly;
     }
 
-    private void SendValues(in Arguments request)
+    private void SendValues(in RequestArguments request)
     {
         foreach ((int position, _) in _keys)
         {
@@ -170,7 +170,7 @@ public sealed class SlotMoveStream
             // Look for the key in every database, because COPY may have written it to a database other than the selected one.
             for (int i = 0; i < _engine.Store.DatabaseCount; i++)
             {
-                Entry entry = _engine.Store[i].Find(key);
+                KeyValueEntry entry = _engine.Store[i].Find(key);
                 if (entry.Exists)
                 {
                     _commands.Select(i);

@@ -15,7 +15,7 @@ namespace AkkaKv.Commands.Cluster;
 /// </remarks>
 internal sealed class SlotMoveWriteTagger(CommandEngine engine)
 {
-    private static readonly OwnedArguments Mark = new("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), "slot-move"u8.ToArray());
+    private static readonly OwnedRequestArguments Mark = new("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), "slot-move"u8.ToArray());
 
     private ClientSession? _markedBy;
 
@@ -35,7 +35,7 @@ internal sealed class SlotMoveWriteTagger(CommandEngine engine)
     }
 
     /// <summary>Handles the master's <c>REPLCONF capa slot-move</c>, which flags the next write as part of a slot move; false for any other REPLCONF.</summary>
-    public bool TryTake(ClientSession session, in Arguments request)
+    public bool TryTake(ClientSession session, in RequestArguments request)
     {
         if (session.Kind != SessionKind.Master || request.Count != 3 || !request[2].SequenceEqual(Mark.View[2]))
         {

@@ -14,14 +14,14 @@ public sealed class SlotOwnership
     {
         (_engine, Redirections, Notices, Imports) = (engine, new RedirectionDelay(engine), new SlotMoveNotifier(engine.Settings),
             new SlotImportCoordinator(engine));
-        (Usage, Memory) = (new SlotUsage(engine), new SlotMemory(engine));
+        (Usage, Memory) = (new SlotUsageStatistics(engine), new SlotMemoryMeter(engine));
     }
 
     /// <summary>The command time and network traffic of each slot.</summary>
-    internal SlotUsage Usage { get; }
+    internal SlotUsageStatistics Usage { get; }
 
     /// <summary>The memory used by each slot's keys.</summary>
-    internal SlotMemory Memory { get; }
+    internal SlotMemoryMeter Memory { get; }
 
     /// <summary>Manages the imports of hash slots that other shards are moving to this node.</summary>
     internal SlotImportCoordinator Imports { get; }
@@ -56,7 +56,7 @@ public sealed class SlotOwnership
             return false;
         }
 
-        _engine.Cluster!.Survey = new SlotLoadSurvey(_engine.Store);
+        _engine.Cluster!.Survey = new SlotLoadScanner(_engine.Store);
         return true;
     }
 
@@ -64,7 +64,7 @@ public sealed class SlotOwnership
     /// Picks hash slots to move that together carry about the given fraction of the shard's measured load. Returns an empty list if no choice would improve the
     /// balance, and null if the load is still being measured.
     /// </summary>
-    public IReadOnlyList<SlotRange>? Choose(double fraction, LoadWeights weights)
+    public IReadOnlyList<SlotRange>? Choose(double fraction, ShardLoadWeights weights)
     {
         if (_engine.Cluster?.Survey is not { IsComplete: true } survey)
         {

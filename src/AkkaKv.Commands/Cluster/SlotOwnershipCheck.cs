@@ -46,7 +46,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
     /// Returns the cluster error for a request, such as MOVED or CROSSSLOT; empty if this node serves the request. For a script or a transaction,
     /// <paramref name="flags"/> includes the flags of its contents.
     /// </summary>
-    public ReadOnlySpan<byte> Check(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request, CommandFlags flags)
+    public ReadOnlySpan<byte> Check(ClusterState cluster, ClientSession session, CommandRow row, in RequestArguments request, CommandFlags flags)
     {
         if ((row.Keys.Count == 0 && row != engine.ExecRow) || IsCheckedAtExec(session, row))
         {
@@ -124,7 +124,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
     /// <summary>
     /// Whether a request must wait because one of its slots is being handed over. Commands that may use undeclared keys wait too, alone or in a transaction.
     /// </summary>
-    public bool IsHeld(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request, CommandFlags flags)
+    public bool IsHeld(ClusterState cluster, ClientSession session, CommandRow row, in RequestArguments request, CommandFlags flags)
     {
         if (!cluster.HoldsAny || !cluster.IsKnown || engine.Replication.IsReplica || IsCheckedAtExec(session, row))
         {
@@ -147,7 +147,8 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
     /// <param name="slot">The hash slot of the keys that the script has declared or used so far. On success it is set to the slot of this call's keys.</param>
     /// <param name="row">The command that the script calls.</param>
     /// <param name="request">The arguments of the script's call.</param>
-    public ReadOnlySpan<byte> CheckScriptCall(ClusterState cluster, ClientSession caller, ScriptFlags flags, ref int slot, CommandRow row, in Arguments request)
+    public ReadOnlySpan<byte> CheckScriptCall(
+        ClusterState cluster, ClientSession caller, ScriptFlags flags, ref int slot, CommandRow row, in RequestArguments request)
     {
         if (row.Keys.Count == 0)
         {
@@ -184,7 +185,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
     }
 
     /// <summary>The slot of a request's keys; -1 if the request has no keys.</summary>
-    public int SlotOf(ClusterState cluster, CommandRow row, in Arguments request)
+    public int SlotOf(ClusterState cluster, CommandRow row, in RequestArguments request)
     {
         var slots = new RequestSlots(cluster, allowsDifferent: true);
         Add(ref slots, row, request);
@@ -223,7 +224,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
     private static bool ListensEverywhere(ClientSession session, CommandRow row) => row.Has(CommandFlags.SubscribedContext) && session.Router is not null;
 
     /// <summary>The slots of a request's keys; for EXEC, those of the whole transaction.</summary>
-    private RequestSlots Sum(ClusterState cluster, ClientSession session, CommandRow row, in Arguments request)
+    private RequestSlots Sum(ClusterState cluster, ClientSession session, CommandRow row, in RequestArguments request)
     {
         var slots = new RequestSlots(cluster, session.IsRouted);
         if (row != engine.ExecRow)
@@ -247,7 +248,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
         return slots;
     }
 
-    private void Add(ref RequestSlots slots, CommandRow row, in Arguments request)
+    private void Add(ref RequestSlots slots, CommandRow row, in RequestArguments request)
     {
         if (row.OnlyKeyAt > 0)
         {
@@ -256,7 +257,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
         }
 
         _keys.Clear();
-        if (!KeyExtraction.TryFind(row, request, _keys, withChannels: true))
+        if (!CommandKeyExtractor.TryFind(row, request, _keys, withChannels: true))
         {
             return;
         }

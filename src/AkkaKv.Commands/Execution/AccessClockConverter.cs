@@ -16,7 +16,7 @@ public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinute
     private const long LongestSaveSeconds = 24 * 3600;
 
     /// <summary>The initial LRU or LFU value for a key that comes without access information.</summary>
-    public uint NewClock => Policy.CountsUses ? LfuCounter.New(NowMs) : AccessClock.At(NowMs);
+    public uint NewClock => Policy.CountsUses ? LfuCounter.New(NowMs) : KeyLastAccessClock.At(NowMs);
 
     /// <inheritdoc/>
     public RdbKeyMetadata FactsOf(uint accessClock, long expireAtMs) => Policy.Order switch
@@ -35,7 +35,7 @@ public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinute
             return facts.Frequency >= 0;
         }
 
-        accessClock = AccessClock.At(NowMs - (Math.Clamp(facts.IdleSeconds, 0, NowMs / 1000) * 1000));
+        accessClock = KeyLastAccessClock.At(NowMs - (Math.Clamp(facts.IdleSeconds, 0, NowMs / 1000) * 1000));
         return facts.IdleSeconds >= 0;
     }
 
@@ -52,12 +52,12 @@ public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinute
             return NewClock;
         }
 
-        return countsUses ? LfuCounter.NotAfter(accessClock, NowMs) : AccessClock.At(NowMs - (IdleSeconds(accessClock) * 1000));
+        return countsUses ? LfuCounter.NotAfter(accessClock, NowMs) : KeyLastAccessClock.At(NowMs - (IdleSeconds(accessClock) * 1000));
     }
 
     private long IdleSeconds(uint accessClock)
     {
-        long idle = AccessClock.IdleSeconds(accessClock, NowMs);
-        return idle > AccessClock.WrapSeconds - LongestSaveSeconds ? 0 : idle;
+        long idle = KeyLastAccessClock.IdleSeconds(accessClock, NowMs);
+        return idle > KeyLastAccessClock.WrapSeconds - LongestSaveSeconds ? 0 : idle;
     }
 }

@@ -160,7 +160,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
     /// <summary>Does a small amount of work, some tens of microseconds, on one background job. Returns false if the job had nothing to do.</summary>
     private bool DoSome(BackgroundJobKind job, long nowMs)
     {
-        Store store = engine.Store;
+        KeyValueStore store = engine.Store;
         switch (job)
         {
             case BackgroundJobKind.Expire:

@@ -158,7 +158,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     }
 
     /// <summary>Replies to the client of a finished MIGRATE, and retries the requests that waited for the migrating keys.</summary>
-    public void EndMigration(Migration migration, Action<ReplyWriter> answer)
+    public void EndMigration(RunningKeyMigration migration, Action<ReplyWriter> answer)
     {
         _migrationEnded = true;
         ClientSession? session = _waiting.FirstOrDefault(session => session.Blocked is BlockedOnMigrateTarget wait && wait.Migration == migration);
@@ -199,7 +199,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     /// Stops a blocked client's wait for keys without replying, and keeps the client blocked until slot ownership is decided. Its request runs again after the
     /// next <see cref="SlotsDecided"/>.
     /// </summary>
-    public void HoldBack(ClientSession session, OwnedArguments request)
+    public void HoldBack(ClientSession session, OwnedRequestArguments request)
     {
         Remove(session);
         session.Blocked = new BlockedBySlotMove(request) { DeadlineMs = long.MaxValue };
@@ -227,7 +227,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     /// </summary>
     public (int Local, int Replicas) CountFsyncs(BlockedForFsync wait)
     {
-        AofFacts aof = engine.Server.GetAof();
+        AofStatusInfo aof = engine.Server.GetAof();
         return (aof.IsComplete && aof.FsyncedOffset >= wait.FileOffset ? 1 : 0, engine.Replication.CountReplicasFsyncedAt(wait.Offset));
     }
 

@@ -27,7 +27,7 @@ public static class BlockingCommandExtensions
             return false;
         }
 
-        var blocked = new BlockedOnKeys(new OwnedArguments(context.Args), context.Row, context.Database.Index, wait) { DeadlineMs = deadlineMs };
+        var blocked = new BlockedOnKeys(new OwnedRequestArguments(context.Args), context.Row, context.Database.Index, wait) { DeadlineMs = deadlineMs };
         for (int i = firstKey; i < firstKey + keyCount; i++)
         {
             context.Engine.AwaitedKeys.Add(context.Session, blocked, context.Args[i]);

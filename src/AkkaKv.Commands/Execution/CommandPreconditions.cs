@@ -37,13 +37,13 @@ internal sealed class CommandPreconditions
     }
 
     /// <summary>Runs the checks that precede a command. Returns the error of the first check that fails; empty if all pass.</summary>
-    public ReadOnlySpan<byte> Check(ClientSession session, CommandRow row, in Arguments request, long nowMs)
+    public ReadOnlySpan<byte> Check(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
         ServerSettings settings = _engine.Settings;
         IReplicationControl replication = _engine.Replication;
         if (row == _debugRow && !settings.DebugCommand.Allows(session))
         {
-            return ErrorText.DebugNotAllowed;
+            return CommonErrorReplies.DebugNotAllowed;
         }
 
         // EXEC is checked with the flags of its queued commands.
@@ -58,7 +58,7 @@ internal sealed class CommandPreconditions
         bool fromMaster = session.Kind == SessionKind.Master;
         if (fromMaster && IsAdministration(row) && !_engine.ShardSettings.Has(row))
         {
-            return ErrorText.NotFromMaster;
+            return CommonErrorReplies.NotFromMaster;
         }
 
         ReadOnlySpan<byte> closed = CheckUser(session, row, request);
@@ -77,7 +77,7 @@ internal sealed class CommandPreconditions
 
             if (cluster.SettingsWait is { IsOn: true } wait && wait.Refuses(_engine, session, row, any))
             {
-                return ClusterSettingsWait.Error;
+                return StartupSettingsSyncGate.Error;
             }
         }
 
@@ -92,7 +92,7 @@ internal sealed class CommandPreconditions
             && ((any & CommandFlags.DenyOom) != 0 || (session.Transaction is not null && !row.Has(CommandFlags.NeverQueued)))
             && !ImportMarkerKeys.PassesMemoryLimit(session, row, request))
         {
-            return ErrorText.OutOfMemory;
+            return CommonErrorReplies.OutOfMemory;
         }
 
         if (session.Import?.Failure is { } failure)
@@ -104,13 +104,13 @@ internal sealed class CommandPreconditions
         if ((any & CommandFlags.DenyOom) != 0
             && (_engine.Store.IsShortOfMemory || (request.RawLength >= HugeRequest && !_engine.Store.CanTake(request.RawLength))))
         {
-            return ErrorText.NoMemory;
+            return CommonErrorReplies.NoMemory;
         }
 
         bool needsDisk = !fromMaster && ((any & CommandFlags.Write) != 0 || row == _engine.PingRow);
         if (needsDisk && _engine.Server.RefusesWrites && !replication.IsReplica)
         {
-            return ErrorText.SavingFails;
+            return CommonErrorReplies.SavingFails;
         }
 
         if (needsDisk && _engine.Server.AofWriteError is { } aofError && !replication.IsReplica)
@@ -120,12 +120,12 @@ internal sealed class CommandPreconditions
 
         if (session.IsRouted && replication.IsReplica && IsForMaster(row))
         {
-            return ErrorText.ReadOnly;
+            return CommonErrorReplies.ReadOnly;
         }
 
         if (session.IsRouted && replication.IsFenced && IsForShard(row))
         {
-            return ErrorText.Fenced;
+            return CommonErrorReplies.Fenced;
         }
 
         if (_engine.Shard.Refusal is { } refusal && !fromMaster && (any & AboutData) != 0)
@@ -146,17 +146,17 @@ internal sealed class CommandPreconditions
                 if (settings.ReplicaReadOnly && !replication.IsFailingOver && !_engine.SuccessorForwarder.CanForward(session, row))
                 {
                     session.WantedMaster = true;
-                    return ErrorText.ReadOnly;
+                    return CommonErrorReplies.ReadOnly;
                 }
             }
             else if (replication.IsFenced)
             {
-                return ErrorText.Fenced;
+                return CommonErrorReplies.Fenced;
             }
             else if (settings.MinReplicasToWrite > 0 && settings.MinReplicasMaxLagSeconds > 0
                 && replication.CountReplicasWithin(settings.MinReplicasMaxLagSeconds) < settings.MinReplicasToWrite)
             {
-                return ErrorText.NoReplicas;
+                return CommonErrorReplies.NoReplicas;
             }
         }
 
@@ -169,12 +169,12 @@ internal sealed class CommandPreconditions
         if (!settings.ReplicaServeStaleData && !fromMaster && (common & CommandFlags.Stale) == 0
             && replication.IsReplica && !replication.IsMasterLinkUp)
         {
-            return ErrorText.MasterDown;
+            return CommonErrorReplies.MasterDown;
         }
 
         if ((common & CommandFlags.Loading) == 0 && !fromMaster && _engine.Server.Loading is not null)
         {
-            return ErrorText.Loading;
+            return CommonErrorReplies.Loading;
         }
 
         // Redis treats a MONITOR client as a kind of replica, so it may not access the keyspace either.
@@ -188,17 +188,17 @@ internal sealed class CommandPreconditions
 
     /// <summary>The authentication, transaction and ACL checks. They depend only on the client, so they apply even while a script blocks the server.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public ReadOnlySpan<byte> CheckUser(ClientSession session, CommandRow row, in Arguments request)
+    public ReadOnlySpan<byte> CheckUser(ClientSession session, CommandRow row, in RequestArguments request)
     {
         bool fromMaster = session.Kind == SessionKind.Master;
         if (!session.IsAuthenticated && !fromMaster && _engine.MustAuthenticate(session) && !row.Has(CommandFlags.NoAuth))
         {
-            return ErrorText.NoAuth;
+            return CommonErrorReplies.NoAuth;
         }
 
         if (session.Transaction is not null && row.Has(CommandFlags.NoMulti))
         {
-            return ErrorText.NotInTransaction;
+            return CommonErrorReplies.NotInTransaction;
         }
 
         // Skip the ACL check for a user who has all permissions.
@@ -208,7 +208,7 @@ internal sealed class CommandPreconditions
                 session, row, request, session.Transaction is null ? AclRequestOrigin.TopLevel : AclRequestOrigin.Transaction);
             if (!denial.IsAllowed)
             {
-                return AclText.Bytes(denial.Error(row));
+                return AclByteStringConverter.Bytes(denial.Error(row));
             }
         }
 
@@ -245,11 +245,11 @@ internal sealed class CommandPreconditions
     }
 
     /// <summary>The effective flags of a request. A command that runs a script takes them from the script's declared flags.</summary>
-    public CommandFlags FlagsOf(CommandRow row, in Arguments request) =>
+    public CommandFlags FlagsOf(CommandRow row, in RequestArguments request) =>
         row.Has(CommandFlags.RunsScript) ? _engine.Scripts.FlagsOf(row, request) : row.FlagsAt(_engine.Settings.RedisVersion);
 
     /// <summary>Whether CLIENT PAUSE or a failover holds the command back.</summary>
-    public bool IsHeldBack(ClientSession session, CommandRow row, in Arguments request, long nowMs)
+    public bool IsHeldBack(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
         if (!_engine.Pause.IsActive(nowMs) || session.Kind != SessionKind.Normal)
         {
@@ -262,11 +262,11 @@ internal sealed class CommandPreconditions
     }
 
     /// <summary>Whether the command may change a key that MIGRATE is sending to another server.</summary>
-    public bool IsHeldBackByMigration(ClientSession session, CommandRow row, in Arguments request) =>
+    public bool IsHeldBackByMigration(ClientSession session, CommandRow row, in RequestArguments request) =>
         session.Kind == SessionKind.Normal && MayChange(session, row, request) && _engine.MigratingKeys.HoldsBack(session, row, request);
 
     /// <summary>Whether the command must wait because its keys are in hash slots that are being moved and whose owner is not yet decided.</summary>
-    public bool IsHeldBackByMove(ClientSession session, CommandRow row, in Arguments request) =>
+    public bool IsHeldBackByMove(ClientSession session, CommandRow row, in RequestArguments request) =>
         _engine.Cluster is { HoldsAny: true } cluster && session is { Kind: SessionKind.Normal, Import: null }
         && _slots.IsHeld(cluster, session, row, request, FlagsWithTransaction(session, row, request));
 
@@ -274,7 +274,7 @@ internal sealed class CommandPreconditions
     /// Whether the command must be forwarded to the new master: it writes, or its client expects to read the master's data. A transaction is forwarded whole at
     /// EXEC.
     /// </summary>
-    public bool IsForSuccessor(ClientSession session, CommandRow row, in Arguments request) =>
+    public bool IsForSuccessor(ClientSession session, CommandRow row, in RequestArguments request) =>
         session is { Kind: SessionKind.Normal, Import: null } && _engine.Replication.IsReplica && _engine.Settings.ReplicaReadOnly
             && (session.Transaction is null || row == _engine.ExecRow)
         && (session.IsFromFormerTerm ? row.MayRevealData : (FlagsWithTransaction(session, row, request) & CommandFlags.Write) != 0);
@@ -284,12 +284,12 @@ internal sealed class CommandPreconditions
     /// </summary>
     private bool IsForShard(CommandRow row) => _engine.ShardSettings.Has(row) || _engine.Scripts.Shared.Has(row);
 
-    private bool MayChange(ClientSession session, CommandRow row, in Arguments request)
+    private bool MayChange(ClientSession session, CommandRow row, in RequestArguments request)
     {
         return (session.IsRouted && IsForShard(row)) || (FlagsWithTransaction(session, row, request) & Changing) != 0;
     }
 
-    private CommandFlags FlagsWithTransaction(ClientSession session, CommandRow row, in Arguments request)
+    private CommandFlags FlagsWithTransaction(ClientSession session, CommandRow row, in RequestArguments request)
     {
         CommandFlags any = FlagsOf(row, request);
         return row == _engine.ExecRow && session.Transaction is { } transaction ? any | transaction.AnyFlags : any;

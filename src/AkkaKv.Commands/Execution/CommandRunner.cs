@@ -18,7 +18,7 @@ internal sealed class CommandRunner
 {
     private readonly CommandEngine _engine;
     private readonly CommandRow _execRow;
-    private readonly Propagation _propagation;
+    private readonly WriteCommandPropagator _propagation;
     private readonly ServerStatistics _statistics;
     private readonly CommandCallRecorder _calls;
     private readonly IndexUpdates _indexUpdates;
@@ -49,7 +49,7 @@ internal sealed class CommandRunner
     public bool ErrorIsCounted { get; set; }
 
     /// <summary>The request that is running.</summary>
-    public Arguments RunningRequest => _context.Args;
+    public RequestArguments RunningRequest => _context.Args;
 
     /// <summary>The command that is running.</summary>
     public CommandRow RunningRow => _context.Row;
@@ -78,7 +78,7 @@ internal sealed class CommandRunner
     }
 
     /// <summary>Runs a client's request.</summary>
-    public ExecutionResult Execute(ClientSession session, CommandRow row, in Arguments request, long nowMs)
+    public ExecutionResult Execute(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
     {
         _context.Begin(session, request, _engine.Store[session.DatabaseIndex]);
         _context.NowMs = nowMs;
@@ -106,7 +106,7 @@ internal sealed class CommandRunner
     /// Defers pub/sub messages until the reply is complete. A message inside an array would count as an element, and a router would then mismatch later
     /// replies.
     /// </summary>
-    private void CallWithDeferredMessages(ClientSession session, CommandRow row, in Arguments request)
+    private void CallWithDeferredMessages(ClientSession session, CommandRow row, in RequestArguments request)
     {
         _engine.PubSub.BeginReply(session);
         try
@@ -185,7 +185,7 @@ internal sealed class CommandRunner
     }
 
     /// <summary>Runs a command that a script calls, on the internal session for scripts.</summary>
-    public void CallFromScript(ClientSession session, CommandRow row, in Arguments request)
+    public void CallFromScript(ClientSession session, CommandRow row, in RequestArguments request)
     {
         CallNested(session, row, request);
 
@@ -225,7 +225,7 @@ internal sealed class CommandRunner
             _errorsSeen = session.Reply.ErrorCount;
             long replied = session.Output.Length;
             long started = _engine.Server.TimestampNanoseconds;
-            Entry entry = _context.LookupQuiet(awaited.Key);
+            KeyValueEntry entry = _context.LookupQuiet(awaited.Key);
             bool ended = entry.Exists && entry.Type == blocked.Wait.Type
                 ? ServeFrom(blocked, awaited.Key)
                 : blocked.Wait.WakesOnKeyLoss && blocked.Wait.OnKeyLost(_context, awaited.Key);
@@ -258,7 +258,7 @@ internal sealed class CommandRunner
         if (_engine.Settings.RepliesAsRedis8 && _context.Session.Account is { HasAllPermissions: false }
             && _engine.CheckAccess(_context.Session, blocked.Row, _context.Args, AclRequestOrigin.TopLevel) is { IsAllowed: false } denial)
         {
-            _context.Reply.Error(AclText.Bytes(denial.Error(blocked.Row)));
+            _context.Reply.Error(AclByteStringConverter.Bytes(denial.Error(blocked.Row)));
             return true;
         }
 
@@ -272,10 +272,11 @@ internal sealed class CommandRunner
     }
 
     /// <summary>Runs a command inside another one, and restores the outer command's context afterwards.</summary>
-    public void CallNested(ClientSession session, CommandRow row, in Arguments request)
+    public void CallNested(ClientSession session, CommandRow row, in RequestArguments request)
     {
         CommandContext context = _context;
-        (ClientSession Session, CommandRow Row, Arguments Args, Database Database, long Changes, int Errors, bool IsInTransaction, bool HasBlocked) outer =
+        (ClientSession Session, CommandRow Row, RequestArguments Args, Database Database, long Changes, int Errors, bool IsInTransaction,
+            bool HasBlocked) outer =
             (context.Session, context.Row, context.Args, context.Database, context.Changes, _errorsSeen, context.IsInTransaction, HasBlocked);
         try
         {
@@ -293,7 +294,7 @@ internal sealed class CommandRunner
         }
     }
 
-    private void Call(ClientSession session, CommandRow row, in Arguments request)
+    private void Call(ClientSession session, CommandRow row, in RequestArguments request)
     {
         CommandContext context = _context;
         ReplyWriter reply = session.Reply;
@@ -304,7 +305,7 @@ internal sealed class CommandRunner
         context.Row = row;
         session.HasTouchedData |= row.MayRevealData;
         session.HasRunDataCommand |= row.IsDataCommand;
-        session.Effects |= RepeatableCommands.EffectsOf(row, request, context.IsInTransaction);
+        session.Effects |= RetrySafeCommands.EffectsOf(row, request, context.IsInTransaction);
         context.Changes = 0;
         context.MayDropFields = true;
         bool isWatched = _engine.Monitors.Any;
@@ -317,7 +318,7 @@ internal sealed class CommandRunner
         _propagation.BeginCommand();
         long started = _beginsAtLastEnd ? _endedAt : _engine.Server.TimestampNanoseconds;
         _beginsAtLastEnd = false;
-        HandlerFailureGuard.Run(_engine, context, row);
+        CommandExceptionRecovery.Run(_engine, context, row);
         if (_indexUpdates.HasChanges)
         {
             _indexUpdates.Apply(context.NowMs);
@@ -397,7 +398,7 @@ internal sealed class CommandRunner
         _engine.ObserveLatency(row.Has(CommandFlags.Fast) ? LatencyMonitor.FastCommand : LatencyMonitor.Command, nanoseconds, _context.NowMs);
 
     /// <summary>Records the keys read, for client-side caching. CLIENT CACHING applies to one command, or to the enclosing transaction.</summary>
-    private void TrackReads(ClientSession session, SessionTracking tracking, CommandRow row, in Arguments request)
+    private void TrackReads(ClientSession session, SessionKeyTrackingState tracking, CommandRow row, in RequestArguments request)
     {
         if (tracking.RemembersReads && row.Has(CommandFlags.ReadOnly) && !row.Has(CommandFlags.RunsScript))
         {

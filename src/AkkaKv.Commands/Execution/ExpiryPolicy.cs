@@ -19,22 +19,22 @@ public sealed class ExpiryPolicy
     private const int IndexEntriesPerRound = 1024;
 
     private readonly CommandEngine _engine;
-    private readonly KeyBuffer _key = new();
+    private readonly KeyNameBuffer _key = new();
     private int _nextDatabase;
     private bool _isResuming;
 
     internal ExpiryPolicy(CommandEngine engine)
     {
         _engine = engine;
-        Fields = new FieldExpiry(engine);
-        OfReplica = new ReplicaExpiry(engine);
+        Fields = new ExpiredHashFieldRemover(engine);
+        OfReplica = new WritableReplicaKeyExpiry(engine);
     }
 
     /// <summary>Removes expired hash fields.</summary>
-    internal FieldExpiry Fields { get; }
+    internal ExpiredHashFieldRemover Fields { get; }
 
     /// <summary>Expires the keys that clients wrote on a writable replica.</summary>
-    internal ReplicaExpiry OfReplica { get; }
+    internal WritableReplicaKeyExpiry OfReplica { get; }
 
     /// <summary>
     /// Whether this shard decides when a key has expired. False for a slot that the shard does not own or is handing over: the target shard has the key, and
@@ -104,10 +104,10 @@ public sealed class ExpiryPolicy
         {
             Database database = _engine.Store[_nextDatabase];
             _nextDatabase = (_nextDatabase + 1) % _engine.Store.DatabaseCount;
-            var round = new ExpiryRound(this, database);
+            var round = new ActiveExpiryPass(this, database);
             bool found = Fields.RemoveFromNextHash(database, nowMs);
             if (database.ExpiringCount > 0
-                && database.ExpireSome(nowMs, KeysPerRound, ref round, static (ref ExpiryRound state, Entry entry) => state.Remove(entry)) > 0)
+                && database.ExpireSome(nowMs, KeysPerRound, ref round, static (ref ActiveExpiryPass state, KeyValueEntry entry) => state.Remove(entry)) > 0)
             {
                 found = true;
             }
@@ -173,9 +173,9 @@ public sealed class ExpiryPolicy
         return _isResuming;
     }
 
-    private readonly struct ExpiryRound(ExpiryPolicy policy, Database database)
+    private readonly struct ActiveExpiryPass(ExpiryPolicy policy, Database database)
     {
-        public void Remove(Entry entry)
+        public void Remove(KeyValueEntry entry)
         {
             if (!policy.Decides(entry.Key))
             {

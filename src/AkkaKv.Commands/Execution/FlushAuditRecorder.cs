@@ -31,7 +31,7 @@ internal static class FlushAuditRecorder
         if (engine.Replication.WasObserved && !engine.Propagation.IsSuspended)
         {
             byte[] mark = Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"flush {context.NowMs} {client}"));
-            engine.Propagation.SendToReplicas(new OwnedArguments("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), mark).View);
+            engine.Propagation.SendToReplicas(new OwnedRequestArguments("REPLCONF"u8.ToArray(), "capa"u8.ToArray(), mark).View);
         }
     }
 

@@ -5,14 +5,14 @@ namespace AkkaKv.Commands.Execution;
 
 /// <summary>
 /// A request forwarded to the new master for a client that still treats this server as the master. The reply comes back through
-/// <see cref="Host.HostEvents.EndLateRequest"/>.
+/// <see cref="Host.EngineHostEventHandler.EndLateRequest"/>.
 /// </summary>
 public sealed class ForwardedClientRequest
 {
     private readonly CancellationTokenSource _unwanted = new();
     private readonly List<string[]> _introduction = [];
 
-    internal ForwardedClientRequest(ClientSession session, in Arguments request)
+    internal ForwardedClientRequest(ClientSession session, in RequestArguments request)
     {
         Session = session;
         if (session.Reply.RespVersion == 3)
@@ -54,7 +54,7 @@ public sealed class ForwardedClientRequest
     internal ClientSession Session { get; }
 
     /// <summary>How the request, including its transaction, affects data.</summary>
-    internal RequestEffects Effects { get; init; }
+    internal RequestRetrySafety Effects { get; init; }
 
     internal void GiveUp() => _unwanted.Cancel();
 }

@@ -19,6 +19,6 @@ public static class ImportMarkerKeys
     /// Whether a backup tool's command is exempt from maxmemory. The tool must be able to clear or promote a full target server. So only commands that add
     /// data, other than the tool's own progress marker keys, are refused when they are queued.
     /// </summary>
-    internal static bool PassesMemoryLimit(ClientSession session, CommandRow row, in Arguments request) =>
+    internal static bool PassesMemoryLimit(ClientSession session, CommandRow row, in RequestArguments request) =>
         session.IsBackupTool && (!row.Has(CommandFlags.DenyOom | CommandFlags.RunsScript) || (row.FullName == "set" && IsKey(request[1])));
 }

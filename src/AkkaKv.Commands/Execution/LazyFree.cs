@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Execution;
 /// Frees large values and whole databases, at once or in the host's background, and counts pending work. The host may free on any thread, so these counters are
 /// the engine's only state shared between threads.
 /// </summary>
-internal sealed class LazyFree(IServerControl server, Store store)
+internal sealed class LazyFree(IServerControl server, KeyValueStore store)
 {
     private long _unlinkedValues;
     private long _reclaimedValues;
@@ -35,13 +35,13 @@ internal sealed class LazyFree(IServerControl server, Store store)
             return database.Remove(key);
         }
 
-        Entry entry = database.Find(key);
-        if (entry.Exists && ValueTypes.Of(entry.Type).CountsAsLazyFree(database, entry))
+        KeyValueEntry entry = database.Find(key);
+        if (entry.Exists && ValueTypeRegistry.Of(entry.Type).CountsAsLazyFree(database, entry))
         {
             _unlinkedValues++;
         }
 
-        bool removed = database.Unlink(key, out DetachedMemory? remains);
+        bool removed = database.Unlink(key, out MemoryPendingFree? remains);
         if (remains is not null)
         {
             Free(remains, inBackground: true);
@@ -51,7 +51,7 @@ internal sealed class LazyFree(IServerControl server, Store store)
     }
 
     /// <summary>Frees memory that was detached from the store, at once or in the background.</summary>
-    public void Free(DetachedMemory memory, bool inBackground)
+    public void Free(MemoryPendingFree memory, bool inBackground)
     {
         if (!inBackground || memory.Keys == 0)
         {
@@ -65,7 +65,8 @@ internal sealed class LazyFree(IServerControl server, Store store)
     /// <summary>
     /// Frees a Lua state in the background. Its scripts count in the lazy-free statistics only if their number exceeds the lazy-free threshold.
     /// </summary>
-    public void FreeInBackground(IDisposable lua, int scripts) => FreeInBackground(lua, scripts > TypeOperations.LazyFreeThreshold ? scripts : 0, bytes: 0);
+    public void FreeInBackground(IDisposable lua, int scripts) =>
+        FreeInBackground(lua, scripts > ValueTypeOperations.LazyFreeThreshold ? scripts : 0, bytes: 0);
 
     private void FreeInBackground(IDisposable memory, long objects, long bytes)
     {

@@ -53,12 +53,12 @@ internal sealed class NewMasterForwarder(CommandEngine engine)
     }
 
     /// <summary>Forwards a request to the new master, and blocks its client until the reply arrives.</summary>
-    public void Forward(ClientSession session, in Arguments request)
+    public void Forward(ClientSession session, in RequestArguments request)
     {
-        RequestEffects effects = RepeatableCommands.EffectsOf(session.LastCommand!, request, isInTransaction: false);
+        RequestRetrySafety effects = RetrySafeCommands.EffectsOf(session.LastCommand!, request, isInTransaction: false);
         foreach (QueuedCommand queued in session.Transaction?.Commands ?? [])
         {
-            effects |= RepeatableCommands.EffectsOf(queued.Row, queued.Arguments.View, isInTransaction: true);
+            effects |= RetrySafeCommands.EffectsOf(queued.Row, queued.Arguments.View, isInTransaction: true);
         }
 
         var late = new ForwardedClientRequest(session, request) { Effects = effects };
@@ -93,7 +93,7 @@ internal sealed class NewMasterForwarder(CommandEngine engine)
                 return;
             }
         }
-        else if (reply.IsEmpty && wasSent && late.Effects == RequestEffects.Unrepeatable)
+        else if (reply.IsEmpty && wasSent && late.Effects == RequestRetrySafety.Unrepeatable)
         {
             session.Reply.Error("UNKNOWNOUTCOME The master has changed and did not answer; the command may or may not have been executed"u8);
         }

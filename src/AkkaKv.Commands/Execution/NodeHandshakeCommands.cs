@@ -20,7 +20,7 @@ public static class NodeHandshakeCommands
     /// Finds the command table entry of a renamed command that another node's handshake (such as PSYNC) has sent under its original name. Returns null for any
     /// other request.
     /// </summary>
-    internal static CommandRow? Find(ClientSession session, in Arguments request)
+    internal static CommandRow? Find(ClientSession session, in RequestArguments request)
     {
         if (session.Commands == CommandTable.Default)
         {
@@ -37,7 +37,7 @@ public static class NodeHandshakeCommands
     /// Finds the command table entry for a handshake command that another node has sent under its original name, although it is renamed here. For a command
     /// with subcommands, returns the subcommand's entry.
     /// </summary>
-    internal static CommandRow? FindForCall(ClientSession session, in Arguments request) =>
+    internal static CommandRow? FindForCall(ClientSession session, in RequestArguments request) =>
         Find(session, request) is null ? null : CommandTable.Default.FindForCall(request);
 
     private static bool Is(ReadOnlySpan<byte> name, ReadOnlySpan<byte> known) => Ascii.EqualsIgnoreCase(name, known);

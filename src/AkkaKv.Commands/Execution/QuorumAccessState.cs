@@ -18,7 +18,7 @@ public sealed class QuorumAccessState
     public byte[]? WriteRefusal { get; set; }
 
     /// <summary>The error sent when the master timed out waiting for its lease.</summary>
-    public static byte[] NoLease { get; } = ErrorText.Fenced.ToArray();
+    public static byte[] NoLease { get; } = CommonErrorReplies.Fenced.ToArray();
 
     /// <summary>The error sent when the master timed out waiting for the quorum members to report their offsets.</summary>
     public static byte[] NoCertainty { get; } =

@@ -15,7 +15,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
     private readonly ReplicatedSearchCommands _streamedSearch = new(engine);
 
     /// <summary>Executes one request of <paramref name="session"/>.</summary>
-    public ExecutionResult Dispatch(ClientSession session, in Arguments request, long nowMs)
+    public ExecutionResult Dispatch(ClientSession session, in RequestArguments request, long nowMs)
     {
         CommandRow? row = session.Commands.Find(request[0]) ?? NodeHandshakeCommands.Find(session, request);
         if (row is { HasSubcommands: true } && request.Count > 1)
@@ -44,17 +44,17 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
         ReadOnlySpan<byte> closed = _gates.Check(session, row, request, nowMs);
         if (!closed.IsEmpty)
         {
-            if (session.Kind == SessionKind.Master && closed.SequenceEqual(ErrorText.NoMemory))
+            if (session.Kind == SessionKind.Master && closed.SequenceEqual(CommonErrorReplies.NoMemory))
             {
                 _engine.Replication.Diverged();
             }
 
             if (session.Kind == SessionKind.Normal && _engine.Slots.Redirections.Holds(closed))
             {
-                return HoldBack(session, new BlockedBySlotMove(new OwnedArguments(request)) { DeadlineMs = long.MaxValue });
+                return HoldBack(session, new BlockedBySlotMove(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue });
             }
 
-            if (session.IsFromFormerTerm && closed.SequenceEqual(ErrorText.ReadOnly))
+            if (session.IsFromFormerTerm && closed.SequenceEqual(CommonErrorReplies.ReadOnly))
             {
                 return _engine.SuccessorForwarder.Disconnect(session);
             }
@@ -64,17 +64,17 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
 
         if (_gates.IsHeldBack(session, row, request, nowMs))
         {
-            return HoldBack(session, new BlockedByPause(new OwnedArguments(request)) { DeadlineMs = long.MaxValue });
+            return HoldBack(session, new BlockedByPause(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue });
         }
 
         if (_engine.MigratingKeys.Any && _gates.IsHeldBackByMigration(session, row, request))
         {
-            return HoldBack(session, new BlockedByMigration(new OwnedArguments(request)) { DeadlineMs = long.MaxValue });
+            return HoldBack(session, new BlockedByMigration(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue });
         }
 
         if (_engine.Cluster is { HoldsAny: true } && _gates.IsHeldBackByMove(session, row, request))
         {
-            return HoldBack(session, new BlockedBySlotMove(new OwnedArguments(request)) { DeadlineMs = long.MaxValue });
+            return HoldBack(session, new BlockedBySlotMove(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue });
         }
 
         if (_engine.SuccessorForwarder.IsForwarding && _gates.IsForSuccessor(session, row, request))
@@ -98,7 +98,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
     }
 
     /// <summary>Queues a command between MULTI and EXEC. False if no transaction is open, or the command controls the transaction.</summary>
-    private bool TryQueue(ClientSession session, CommandRow row, in Arguments request)
+    private bool TryQueue(ClientSession session, CommandRow row, in RequestArguments request)
     {
         if (session.Transaction is not { } transaction || row.Has(CommandFlags.NeverQueued))
         {
@@ -119,7 +119,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
     }
 
     /// <summary>Executes another client's request while a script has exceeded the busy threshold.</summary>
-    public ExecutionResult DispatchWhileBusy(ClientSession session, in Arguments request, bool isEval)
+    public ExecutionResult DispatchWhileBusy(ClientSession session, in RequestArguments request, bool isEval)
     {
         // Look up the command first, so that an unknown command gets its usual error rather than BUSY while a script is running.
         CommandRow? row = session.Commands.FindForCall(request) ?? NodeHandshakeCommands.FindForCall(session, request);
@@ -139,7 +139,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
         ReadOnlySpan<byte> closed = _gates.CheckUser(session, row, request);
         if (closed.IsEmpty && (!row.Has(CommandFlags.AllowBusy) || (row.Name == "shutdown" && !IsWithoutSaving(request))))
         {
-            closed = ErrorText.BusyWith(isEval);
+            closed = CommonErrorReplies.BusyWith(isEval);
         }
 
         if (!closed.IsEmpty)
@@ -163,7 +163,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
         return session.IsClosing ? ExecutionResult.Close : ExecutionResult.Continue;
     }
 
-    private static bool IsWithoutSaving(in Arguments request)
+    private static bool IsWithoutSaving(in RequestArguments request)
     {
         for (int i = 1; i < request.Count; i++)
         {

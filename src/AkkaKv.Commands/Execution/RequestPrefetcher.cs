@@ -48,7 +48,7 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
     }
 
     /// <summary>Prefetches for up to <see cref="KeyPrefetch.KeysMax"/> requests. Returns how many it covered.</summary>
-    public int At(Database database, CommandTable commands, ReadOnlySpan<Arguments> requests)
+    public int At(Database database, CommandTable commands, ReadOnlySpan<RequestArguments> requests)
     {
         if (requests.Length < 2)
         {
@@ -67,7 +67,7 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
         }
 
         int position = KeyPosition(row);
-        foreach (ref readonly Arguments request in requests)
+        foreach (ref readonly RequestArguments request in requests)
         {
             AddKey(database, request, position);
         }
@@ -80,7 +80,7 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
     /// Prefetches a batch of a request's keys, which are at argument <paramref name="first"/> and then every <paramref name="step"/> arguments. Returns the
     /// argument index at which the caller should prefetch the next batch.
     /// </summary>
-    public int AtKeys(Database database, in Arguments request, int first, int step)
+    public int AtKeys(Database database, in RequestArguments request, int first, int step)
     {
         if (request.Count - first <= step || !KeyPrefetch.IsWorthwhile(database))
         {
@@ -100,11 +100,11 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
     /// <summary>Guesses the first key's argument position: 1 for most commands, 3 for scripts. A wrong guess only loads a cache line needlessly.</summary>
     private static int KeyPosition(CommandRow? row) => row is not null && row.Has(CommandFlags.RunsScript) ? 3 : 1;
 
-    private static bool AreSame(in Arguments first, in Arguments other) =>
+    private static bool AreSame(in RequestArguments first, in RequestArguments other) =>
         first.Count > 1 && other.Count > 1 && other[1].SequenceEqual(first[1]) && other[0].SequenceEqual(first[0]);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private void AddKey(Database database, in Arguments request, int position)
+    private void AddKey(Database database, in RequestArguments request, int position)
     {
         if (request.Count > position)
         {
@@ -113,9 +113,9 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
     }
 
     /// <summary>How many consecutive requests share the first request's command and first argument.</summary>
-    private static int CountSame(ReadOnlySpan<Arguments> requests)
+    private static int CountSame(ReadOnlySpan<RequestArguments> requests)
     {
-        ref readonly Arguments first = ref requests[0];
+        ref readonly RequestArguments first = ref requests[0];
         int count = 0;
         while (count < requests.Length && AreSame(first, requests[count]))
         {
@@ -131,7 +131,7 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
     [MethodImpl(MethodImplOptions.NoInlining)]
     private int AtSeveral(Database database, CommandTable commands, RequestBatch batch, int first, int count)
     {
-        var requests = new UpcomingRequests();
+        var requests = new RequestPrefetchBuffer();
         for (int i = 0; i < count; i++)
         {
             requests[i] = batch[first + i];
@@ -141,9 +141,9 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
     }
 
     /// <summary>Prefetches elements for requests with the same command and key. False if the value is not large.</summary>
-    private bool TryElements(Database database, TouchedElements touched, ReadOnlySpan<Arguments> requests)
+    private bool TryElements(Database database, TouchedElements touched, ReadOnlySpan<RequestArguments> requests)
     {
-        Entry entry = database.Find(requests[0][1]);
+        KeyValueEntry entry = database.Find(requests[0][1]);
         if (!ElementPrefetch.IsWorthwhile(entry))
         {
             return false;
@@ -164,7 +164,7 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
                 ElementPrefetch.LoadRandom(database, entry, draws);
                 break;
             default:
-                foreach (ref readonly Arguments request in requests)
+                foreach (ref readonly RequestArguments request in requests)
                 {
                     _elements.TryAdd(database, entry, request[touched == TouchedElements.Named ? Math.Min(2, request.Count - 1) : request.Count - 1]);
                 }

@@ -12,7 +12,7 @@ namespace AkkaKv.Commands.Execution;
 internal sealed class RequestRejections(CommandEngine engine)
 {
     /// <summary>Rejects a request whose command is unknown or not served.</summary>
-    public ExecutionResult Unknown(ClientSession session, in Arguments request)
+    public ExecutionResult Unknown(ClientSession session, in RequestArguments request)
     {
         if (HttpRequestDetector.Begins(request[0]))
         {
@@ -21,20 +21,20 @@ internal sealed class RequestRejections(CommandEngine engine)
         }
 
         var arguments = new StringBuilder();
-        for (int i = 1; i < request.Count && arguments.Length < ErrorText.ShownMax; i++)
+        for (int i = 1; i < request.Count && arguments.Length < CommonErrorReplies.ShownMax; i++)
         {
-            string shown = ErrorText.Shown(request[i], ErrorText.ShownMax - arguments.Length);
+            string shown = CommonErrorReplies.Shown(request[i], CommonErrorReplies.ShownMax - arguments.Length);
             arguments.Append('\'').Append(shown).Append("' ");
         }
 
-        string error = $"ERR unknown command '{ErrorText.Shown(request[0])}'";
+        string error = $"ERR unknown command '{CommonErrorReplies.Shown(request[0])}'";
         return Reject(session, null, request.Count == 1 && engine.Settings.RepliesAsRedis8 ? error : $"{error}, with args beginning with: {arguments}");
     }
 
     /// <summary>Rejects a request whose subcommand is unknown.</summary>
-    public ExecutionResult UnknownSubcommand(ClientSession session, in Arguments request)
+    public ExecutionResult UnknownSubcommand(ClientSession session, in RequestArguments request)
     {
-        return Reject(session, null, $"ERR unknown subcommand '{ErrorText.Shown(request[1])}'. Try {ErrorText.Container(request)} HELP.");
+        return Reject(session, null, $"ERR unknown subcommand '{CommonErrorReplies.Shown(request[1])}'. Try {CommonErrorReplies.Container(request)} HELP.");
     }
 
     /// <summary>Rejects a request with the wrong number of arguments.</summary>

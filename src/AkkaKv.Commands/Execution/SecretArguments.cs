@@ -15,7 +15,7 @@ internal static class SecretArguments
     public static ReadOnlySpan<byte> Shown => "(redacted)"u8;
 
     /// <summary>Whether the argument at <paramref name="index"/> is a credential.</summary>
-    public static bool Contain(CommandRow row, in Arguments request, int index) => row.FullName switch
+    public static bool Contain(CommandRow row, in RequestArguments request, int index) => row.FullName switch
     {
         "auth" => index >= 1,
         "acl|setuser" => index >= 2,
@@ -29,7 +29,7 @@ internal static class SecretArguments
     /// Whether an argument of HELLO or MIGRATE is a credential that follows AUTH or AUTH2. The options are parsed from the start, because a client name or a
     /// key could also be the word AUTH.
     /// </summary>
-    private static bool FollowsLogin(in Arguments request, int optionsAt, int index)
+    private static bool FollowsLogin(in RequestArguments request, int optionsAt, int index)
     {
         bool isHello = optionsAt == HelloOptionsAt;
         for (int i = optionsAt; i < index; i++)

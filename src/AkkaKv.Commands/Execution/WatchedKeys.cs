@@ -4,7 +4,7 @@ using AkkaKv.Keyspace;
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>One session's watched keys.</summary>
-public sealed class WatchList
+public sealed class SessionWatchedKeys
 {
     internal List<WatchedKey> Keys { get; } = [];
 
@@ -62,7 +62,7 @@ public sealed class WatchedKeys
             }
         }
 
-        Entry entry = database.Find(key);
+        KeyValueEntry entry = database.Find(key);
         var added = new WatchedKey(session, database.Index, key.ToArray(), entry.Exists && entry.IsExpired(nowMs));
         session.Watched.Keys.Add(added);
         session.Watched.Bytes += SessionMemory.OfWatchedKey(key.Length);
@@ -135,7 +135,7 @@ public sealed class WatchedKeys
             foreach (WatchedKey watched in watchers)
             {
                 bool existed = database.Find(watched.Key).Exists;
-                Entry other = replacement?.Find(watched.Key) ?? default;
+                KeyValueEntry other = replacement?.Find(watched.Key) ?? default;
                 if (watched.WasExpired && (replacement is null || !other.Exists || other.IsExpired(nowMs)))
                 {
                     watched.WasExpired = replacement is not null && other.Exists;
@@ -158,7 +158,7 @@ public sealed class WatchedKeys
     }
 
     /// <summary>Whether a key of <paramref name="session"/> has expired since it was watched.</summary>
-    internal static bool HasExpired(ClientSession session, Store store, long nowMs)
+    internal static bool HasExpired(ClientSession session, KeyValueStore store, long nowMs)
     {
         foreach (WatchedKey watched in session.Watched.Keys)
         {
@@ -167,7 +167,7 @@ public sealed class WatchedKeys
                 continue;
             }
 
-            Entry entry = store[watched.Database].Find(watched.Key);
+            KeyValueEntry entry = store[watched.Database].Find(watched.Key);
             if (entry.Exists && entry.IsExpired(nowMs))
             {
                 return true;

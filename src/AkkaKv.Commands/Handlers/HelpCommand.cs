@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers;
 /// <summary>The HELP subcommand of every container command. It lists the subcommands' syntax and summaries from the command table.</summary>
 internal static class HelpCommand
 {
-    public static void Run(CommandContext context) => Write(context.Row.Parent!, ErrorText.Container(context.Args), context.Reply);
+    public static void Run(CommandContext context) => Write(context.Row.Parent!, CommonErrorReplies.Container(context.Args), context.Reply);
 
     /// <summary>Writes the HELP reply that lists a container command's subcommands.</summary>
     /// <param name="container">The container command whose subcommands are listed.</param>

@@ -37,7 +37,7 @@ internal static class LargeAllocationCheck
             return true;
         }
 
-        context.Reply.Error(ErrorText.OutOfMemory);
+        context.Reply.Error(CommonErrorReplies.OutOfMemory);
         return false;
     }
 }

@@ -36,7 +36,7 @@ internal static class RandomCountArgument
 
         if (context.Args.Count > 4 || (hasWord && !context.IsWord(3, word)))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return false;
         }
 

@@ -55,7 +55,7 @@ public interface IReplicationControl
     void RequestAcknowledgements();
 
     /// <summary>The current replication state, for INFO, ROLE and CLIENT.</summary>
-    ReplicationFacts GetFacts();
+    ReplicationStatusInfo GetFacts();
 
     /// <summary>
     /// Runs REPLICAOF: makes this server a replica of the given address, or a master if <paramref name="host"/> is null. Returns an error's text, or null.
@@ -99,13 +99,13 @@ public interface IReplicationControl
     /// Handles PSYNC or SYNC from <paramref name="session"/>, whose connection is used only for replication from then on. The implementation writes the reply,
     /// including any error, and the replication stream.
     /// </summary>
-    void BeginSync(ClientSession session, in Arguments request);
+    void BeginSync(ClientSession session, in RequestArguments request);
 
     /// <summary>
     /// Handles REPLCONF from <paramref name="session"/>, which carries a replica's options before PSYNC and its acknowledgements afterwards. The implementation
     /// writes the reply, if any.
     /// </summary>
-    void ReplicaConfiguration(ClientSession session, in Arguments request);
+    void ReplicaConfiguration(ClientSession session, in RequestArguments request);
 
     /// <summary>Reports that the connection of a replica, handed over with <see cref="BeginSync"/>, has closed.</summary>
     void EndSync(ClientSession session)
@@ -119,10 +119,10 @@ public interface IReplicationControl
 /// <param name="State">The replica's state as INFO shows it: <c>wait_bgsave</c>, <c>send_bulk</c> or <c>online</c>.</param>
 /// <param name="Offset">The last replication offset that the replica acknowledged.</param>
 /// <param name="LagSeconds">The seconds since the replica's last acknowledgement.</param>
-public sealed record ReplicaFacts(string Host, int Port, string State, long Offset, long LagSeconds);
+public sealed record ConnectedReplicaInfo(string Host, int Port, string State, long Offset, long LagSeconds);
 
 /// <summary>The state of a replica's link to its master.</summary>
-public sealed record MasterLinkFacts
+public sealed record MasterLinkInfo
 {
     /// <summary>Whether a command from the master failed here, so that the data may differ until a full resynchronisation.</summary>
     public bool MayDiffer { get; init; }
@@ -164,14 +164,14 @@ public sealed record MasterLinkFacts
 /// <param name="Right">Whether the master may write.</param>
 /// <param name="RemainingMs">The milliseconds for which the lease lasts if it is not renewed.</param>
 /// <param name="Sentinels">How many sentinels grant the lease.</param>
-public sealed record LeaseFacts(MasterWritePermission Right, long RemainingMs, int Sentinels);
+public sealed record WriteLeaseInfo(MasterWritePermission Right, long RemainingMs, int Sentinels);
 
 /// <summary>The quorum of a shard, as a data node sees it.</summary>
 /// <param name="MemberState">
 /// The node's state as a quorum member, as text for the sentinels: the epoch of its data, whether it still has every write that it confirmed, and the list of
 /// quorum members.
 /// </param>
-public sealed record QuorumFacts(string MemberState)
+public sealed record QuorumStatusInfo(string MemberState)
 {
     /// <summary>The name under which the sentinels watch the shard.</summary>
     public string ShardName { get; init; } = "";
@@ -193,19 +193,19 @@ public sealed record QuorumFacts(string MemberState)
 }
 
 /// <summary>The replication state as INFO shows it.</summary>
-public sealed record ReplicationFacts
+public sealed record ReplicationStatusInfo
 {
     /// <summary>The link to the master; null on a master.</summary>
-    public MasterLinkFacts? Master { get; init; }
+    public MasterLinkInfo? Master { get; init; }
 
     /// <summary>The attached replicas.</summary>
-    public IReadOnlyList<ReplicaFacts> Replicas { get; init; } = [];
+    public IReadOnlyList<ConnectedReplicaInfo> Replicas { get; init; } = [];
 
     /// <summary>The state of the lease that permits a cluster's master to accept writes; null if no lease is needed.</summary>
-    public LeaseFacts? Lease { get; init; }
+    public WriteLeaseInfo? Lease { get; init; }
 
     /// <summary>The state of the shard's quorum; null if the shard has no quorum.</summary>
-    public QuorumFacts? Quorum { get; init; }
+    public QuorumStatusInfo? Quorum { get; init; }
 
     /// <summary>The node's cluster id; see <see cref="Slots.ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";

@@ -12,10 +12,10 @@ public interface IServerControl
     long UnixTimeMicroseconds { get; }
 
     /// <summary>Facts about the process that are fixed at startup.</summary>
-    ServerFacts Facts { get; }
+    ServerProcessInfo Facts { get; }
 
     /// <summary>The TLS certificates currently in use.</summary>
-    TlsFacts Certificates => default;
+    TlsCertificatesInfo Certificates => default;
 
     /// <summary>The process's resource usage and network traffic so far.</summary>
     ProcessCounters GetCounters();
@@ -27,10 +27,10 @@ public interface IServerControl
     long ConnectionMemory => 0;
 
     /// <summary>The state of loading a data set; null when none is being loaded.</summary>
-    LoadingFacts? Loading { get; }
+    LoadingProgressInfo? Loading { get; }
 
     /// <summary>The state of RDB snapshot saving.</summary>
-    PersistenceFacts GetPersistence();
+    RdbSaveInfo GetPersistence();
 
     /// <summary>Saves an RDB snapshot, for SAVE or BGSAVE.</summary>
     SaveResult Save(SaveKind kind);
@@ -39,13 +39,13 @@ public interface IServerControl
     SaveResult CancelSave() => SaveResult.NothingToCancel;
 
     /// <summary>The state of the append-only file.</summary>
-    AofFacts GetAof() => new();
+    AofStatusInfo GetAof() => new();
 
     /// <summary>Starts or schedules a rewrite of the append-only file, for BGREWRITEAOF.</summary>
     SaveResult RewriteAof() => SaveResult.Failed("ERR Can't execute an AOF background rewriting. Please check the server logs for more information.");
 
     /// <summary>
-    /// Requests a call of <see cref="HostEvents.FsyncProgressed"/> after the next fsync of the append-only file, because a client is waiting.
+    /// Requests a call of <see cref="EngineHostEventHandler.FsyncProgressed"/> after the next fsync of the append-only file, because a client is waiting.
     /// </summary>
     void AwaitFsync()
     {
@@ -61,7 +61,7 @@ public interface IServerControl
     string? AofWriteError => null;
 
     /// <summary>DEBUG RELOAD: saves the data and loads it again, replacing or merging. Returns an error, or null.</summary>
-    string? Reload(ReloadOptions options) => "ERR there is no file to reload from";
+    string? Reload(DebugReloadOptions options) => "ERR there is no file to reload from";
 
     /// <summary>Keeps a copy of the node's data files before keys are deleted that may exist nowhere else. Returns why it could not, or null.</summary>
     string? KeepFilesAside() => null;
@@ -97,8 +97,8 @@ public interface IServerControl
     void FreeInBackground(IDisposable memory) => memory.Dispose();
 
     /// <summary>
-    /// Requests a call of <see cref="Execution.Housekeeping.ContinueWork"/> after the messages already queued. If the host ignores this, the work waits for the
-    /// next command or <see cref="Execution.Housekeeping.Cron"/>.
+    /// Requests a call of <see cref="Execution.EngineBackgroundTasks.ContinueWork"/> after the messages already queued. If the host ignores this, the work
+    /// waits for the next command or <see cref="Execution.EngineBackgroundTasks.Cron"/>.
     /// </summary>
     void RequestTurn()
     {
@@ -123,16 +123,16 @@ public interface IServerControl
     }
 
     /// <summary>
-    /// Starts sending keys to another server without blocking. Call <see cref="HostEvents.EndMigration"/> when done, never from inside this call. Returns false
-    /// if this host cannot open connections.
+    /// Starts sending keys to another server without blocking. Call <see cref="EngineHostEventHandler.EndMigration"/> when done, never from inside this call.
+    /// Returns false if this host cannot open connections.
     /// </summary>
-    bool BeginMigration(Migrations.Migration migration) => false;
+    bool BeginMigration(Migrations.RunningKeyMigration migration) => false;
 
     /// <summary>Whether the host can forward requests to the new master after a handover.</summary>
     bool CanForwardToSuccessor => false;
 
     /// <summary>
-    /// Forwards a request to the new master without blocking. Call <see cref="HostEvents.EndLateRequest"/> when done, never from inside this call.
+    /// Forwards a request to the new master without blocking. Call <see cref="EngineHostEventHandler.EndLateRequest"/> when done, never from inside this call.
     /// </summary>
     void ForwardToSuccessor(Execution.ForwardedClientRequest late)
     {
@@ -180,7 +180,7 @@ public interface IServerControl
     }
 
     /// <summary>The handler of CHECKPOINT; null if this host does not serve the command.</summary>
-    ICheckpoints? Checkpoints => null;
+    ICheckpointCommandHost? Checkpoints => null;
 
     /// <summary>The slot migration tasks that CLUSTER MIGRATION manages; null if this server cannot move slots.</summary>
     ISlotMigrationTasks? SlotTasks => null;
@@ -211,7 +211,7 @@ public interface IServerControl
 }
 
 /// <summary>Facts about the server process that are fixed at startup.</summary>
-public sealed record ServerFacts
+public sealed record ServerProcessInfo
 {
     /// <summary>AkkaKv's own version, as opposed to the Redis version that it reports.</summary>
     public string ProductVersion { get; init; } = "0.1.0";
@@ -266,15 +266,15 @@ public readonly record struct ProcessCounters(
 /// <param name="StartedAtMs">When loading began, in Unix milliseconds.</param>
 /// <param name="TotalBytes">The size in bytes of the data set being loaded; 0 if unknown.</param>
 /// <param name="LoadedBytes">The bytes loaded so far.</param>
-public sealed record LoadingFacts(long StartedAtMs, long TotalBytes, long LoadedBytes);
+public sealed record LoadingProgressInfo(long StartedAtMs, long TotalBytes, long LoadedBytes);
 
 /// <summary>The state of RDB snapshot saving.</summary>
-public sealed record PersistenceFacts
+public sealed record RdbSaveInfo
 {
     /// <summary>When the data set was last saved, Unix seconds; at first the moment of the start.</summary>
     public long LastSaveSeconds { get; init; }
 
-    /// <summary>The total number of changes to the data set (<see cref="Execution.Propagation.Changes"/>) as of the last save.</summary>
+    /// <summary>The total number of changes to the data set (<see cref="Execution.WriteCommandPropagator.Changes"/>) as of the last save.</summary>
     public long ChangesAtLastSave { get; init; }
 
     /// <summary>Whether a background save runs.</summary>
@@ -343,7 +343,7 @@ public readonly record struct SaveResult(string? Error, bool IsScheduled)
 /// <param name="Saves">Whether to save first; otherwise the existing file is loaded.</param>
 /// <param name="Flushes">Whether the loaded data replaces the current data; otherwise it is added.</param>
 /// <param name="Merges">Whether the file's value overwrites an existing key; otherwise a duplicate is an error.</param>
-public readonly record struct ReloadOptions(bool Saves, bool Flushes, bool Merges);
+public readonly record struct DebugReloadOptions(bool Saves, bool Flushes, bool Merges);
 
 /// <summary>The options of SHUTDOWN.</summary>
 /// <param name="Save">Whether to save a snapshot before shutting down; null means only if saving is configured.</param>

@@ -19,7 +19,7 @@ public interface ISessionHost
     bool HasMoreInput => false;
 
     /// <summary>
-    /// Whether the client is known to have disconnected. The host may not have called <see cref="Sessions.SessionClosing.HangUp"/> yet, but it will.
+    /// Whether the client is known to have disconnected. The host may not have called <see cref="Sessions.ClientSessionCloser.HangUp"/> yet, but it will.
     /// </summary>
     bool HasHungUp => false;
 

@@ -36,7 +36,7 @@ internal sealed class MigratingKeys
     /// Makes writes to the keys of <paramref name="migration"/> wait until the MIGRATE has finished. Does nothing for MIGRATE with COPY, which does not delete
     /// the keys.
     /// </summary>
-    public void Add(Migration migration)
+    public void Add(RunningKeyMigration migration)
     {
         if (migration.KeepsKeys)
         {
@@ -69,7 +69,7 @@ internal sealed class MigratingKeys
     }
 
     /// <summary>Whether a command that writes must wait, because it names a key that migrates.</summary>
-    public bool HoldsBack(ClientSession session, CommandRow row, in Arguments request)
+    public bool HoldsBack(ClientSession session, CommandRow row, in RequestArguments request)
     {
         if (session.Transaction is { } transaction)
         {
@@ -80,7 +80,7 @@ internal sealed class MigratingKeys
     }
 
     /// <summary>Completes a migration: removes the keys that the target accepted, propagates that, and replies to the client.</summary>
-    public void End(Migration migration, MigrationResult result)
+    public void End(RunningKeyMigration migration, MigrationResult result)
     {
         Dictionary<byte[], MigratingKey> guarded = _byDatabase[migration.DatabaseIndex];
         if (!migration.KeepsKeys)
@@ -97,7 +97,7 @@ internal sealed class MigratingKeys
         _engine.Waiting.EndMigration(migration, reply => Answer(reply, migration, result, changed, failsOver));
     }
 
-    private static void Answer(ReplyWriter reply, Migration migration, MigrationResult result, bool changed, bool failsOver)
+    private static void Answer(ReplyWriter reply, RunningKeyMigration migration, MigrationResult result, bool changed, bool failsOver)
     {
         if (FirstError(migration, result) is { } error)
         {
@@ -125,11 +125,11 @@ internal sealed class MigratingKeys
     /// Returns the first error that MIGRATE's target server replied with, or null. As in Redis, an error reply to AUTH is reported only if the reply for at
     /// least one key has also arrived.
     /// </summary>
-    private static string? FirstError(Migration migration, MigrationResult result) =>
+    private static string? FirstError(RunningKeyMigration migration, MigrationResult result) =>
         result.Replies.Count <= migration.Preliminaries ? null : result.Replies.FirstOrDefault(reply => reply.StartsWith('-'));
 
     /// <summary>Removes the migrated keys that the target has accepted. Returns whether any key must stay because it was changed meanwhile.</summary>
-    private bool RemoveArrived(Migration migration, MigrationResult result)
+    private bool RemoveArrived(RunningKeyMigration migration, MigrationResult result)
     {
         IReadOnlyList<string> replies = result.Replies;
         if (replies.Take(migration.Preliminaries).Any(reply => reply.StartsWith('-')))
@@ -181,7 +181,7 @@ internal sealed class MigratingKeys
             return;
         }
 
-        Propagation propagation = _engine.Propagation;
+        WriteCommandPropagator propagation = _engine.Propagation;
         propagation.Changes += removed.Count;
         propagation.Add(database.Index, removed.Count + 1);
         propagation.AddArgument("DEL"u8);
@@ -193,10 +193,10 @@ internal sealed class MigratingKeys
         propagation.Flush();
     }
 
-    private bool Names(ClientSession session, CommandRow row, in Arguments request)
+    private bool Names(ClientSession session, CommandRow row, in RequestArguments request)
     {
         _found.Clear();
-        KeyExtraction.TryFind(row, request, _found);
+        CommandKeyExtractor.TryFind(row, request, _found);
         var guarded = _byDatabase[session.DatabaseIndex].GetAlternateLookup<ReadOnlySpan<byte>>();
         foreach ((int position, _) in _found)
         {

@@ -43,7 +43,7 @@ internal readonly ref struct MigrationRequest
     public static bool TryRead(CommandContext context, out MigrationRequest request)
     {
         request = default;
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         bool copy = false;
         bool replace = false;
         int user = 0;
@@ -84,7 +84,7 @@ internal readonly ref struct MigrationRequest
             }
             else
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
         }
@@ -109,7 +109,7 @@ internal readonly ref struct MigrationRequest
     }
 
     /// <summary>Finds the keys of a possibly malformed request, for COMMAND GETKEYS and ACL checks. False if there are none.</summary>
-    public static bool TryFindKeys(in Arguments request, out int first, out int count)
+    public static bool TryFindKeys(in RequestArguments request, out int first, out int count)
     {
         (first, count) = (KeyPosition, 1);
         for (int i = FirstOption; i < request.Count; i++)

@@ -47,7 +47,9 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>databases</c>: the number of databases. Fixed when the server starts.</summary>
     public int Databases { get; set; } = 16;
 
-    /// <summary><c>hz</c>: how many times per second the host calls <see cref="Execution.Housekeeping.Cron"/>. Clamped to 1 to 500, as in Redis.</summary>
+    /// <summary>
+    /// <c>hz</c>: how many times per second the host calls <see cref="Execution.EngineBackgroundTasks.Cron"/>. Clamped to 1 to 500, as in Redis.
+    /// </summary>
     public int Hz { get; set => field = Math.Clamp(value, 1, 500); } = 10;
 
     /// <summary><c>maxclients</c>: the maximum number of client connections.</summary>
@@ -238,13 +240,13 @@ public sealed class ServerSettings : ISettingValues
     public bool AllowsDeniedInScripts { get; set; }
 
     /// <summary>The secret with which routers authenticate; if it is empty, no router can. No command shows the secret.</summary>
-    public RotatingSecret ClusterSecret { get; init; } = new(SecretPair.None);
+    public RotatingSecret ClusterSecret { get; init; } = new(CurrentAndPreviousSecret.None);
 
     /// <inheritdoc/>
     public T Get<T>(Setting<T> setting)
         where T : notnull => setting.Property is { } property ? property.Get(this) : _others.Get(setting);
 
-    /// <summary>Changes a setting's value without validating it or running its <see cref="SettingEffects"/>.</summary>
+    /// <summary>Changes a setting's value without validating it or running its <see cref="SettingChangeHandlers"/>.</summary>
     public void Set<T>(Setting<T> setting, T value)
         where T : notnull
     {

@@ -11,9 +11,9 @@ namespace AkkaKv.Commands.Parameters;
 /// the translation and rewriting of a redis.conf all work from these rows. CONFIG GET lists them in this order.
 /// </summary>
 /// <remarks>
-/// Read a setting's value with, for example, <c>settings.Get(Setting.ShutdownTimeout)</c>. To react to a change, register with <see cref="SettingEffects"/>. A
-/// value that the engine needs while it serves commands is stored in a property of <see cref="ServerSettings"/>; its definition here names that property
-/// instead of giving a default.
+/// Read a setting's value with, for example, <c>settings.Get(Setting.ShutdownTimeout)</c>. To react to a change, register with
+/// <see cref="SettingChangeHandlers"/>. A value that the engine needs while it serves commands is stored in a property of <see cref="ServerSettings"/>; its
+/// definition here names that property instead of giving a default.
 /// </remarks>
 public static class Setting
 {
@@ -163,12 +163,12 @@ public static class Setting
 
     // Settings for the defaults of new Bloom and cuckoo filters, and for the number of sub-filters at which a cuckoo filter accepts no more items.
     public static readonly Setting<double> BloomErrorRate = Row("bf-error-rate", Probability, 0.01);
-    public static readonly Setting<int> BloomCapacity = Row("bf-initial-size", Whole(1, FilterLimits.CapacityMax), 100);
-    public static readonly Setting<int> BloomExpansion = Row("bf-expansion-factor", Whole(0, FilterLimits.ExpansionMax), 2);
+    public static readonly Setting<int> BloomCapacity = Row("bf-initial-size", Whole(1, BloomAndCuckooLimits.CapacityMax), 100);
+    public static readonly Setting<int> BloomExpansion = Row("bf-expansion-factor", Whole(0, BloomAndCuckooLimits.ExpansionMax), 2);
     public static readonly Setting<int> CuckooBucketSize = Row("cf-bucket-size", Whole(1, CuckooHeader.BucketSizeMax), 2);
-    public static readonly Setting<int> CuckooCapacity = Row("cf-initial-size", Whole(2, FilterLimits.CapacityMax), 1024);
+    public static readonly Setting<int> CuckooCapacity = Row("cf-initial-size", Whole(2, BloomAndCuckooLimits.CapacityMax), 1024);
     public static readonly Setting<int> CuckooIterationsMax = Row("cf-max-iterations", Whole(1, ushort.MaxValue), 20);
-    public static readonly Setting<int> CuckooExpansion = Row("cf-expansion-factor", Whole(0, FilterLimits.ExpansionMax), 1);
+    public static readonly Setting<int> CuckooExpansion = Row("cf-expansion-factor", Whole(0, BloomAndCuckooLimits.ExpansionMax), 1);
     public static readonly Setting<int> CuckooLayersMax = Row("cf-max-expansions", Whole(1, 65_536), 32);
 
     // Settings for Lua scripts.

@@ -18,7 +18,7 @@ public readonly record struct LibraryHeader(string Name, int Length)
         }
 
         int length = Shebang.LengthOf(code);
-        if (length < 0 || QuotedWords.Split(code[..length]) is not { } parts)
+        if (length < 0 || InlineArgumentQuoting.Split(code[..length]) is not { } parts)
         {
             return "ERR Invalid library metadata";
         }

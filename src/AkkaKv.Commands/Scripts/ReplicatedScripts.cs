@@ -81,5 +81,5 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
 
     private void Send(CachedScript script) => Send("SCRIPT"u8.ToArray(), "LOAD"u8.ToArray(), script.Source);
 
-    private void Send(params byte[][] request) => engine.Propagation.SendToReplicas(new OwnedArguments(request).View);
+    private void Send(params byte[][] request) => engine.Propagation.SendToReplicas(new OwnedRequestArguments(request).View);
 }

@@ -29,7 +29,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     private string? _killReason;
     private long _startedNanoseconds;
     private readonly SlotOwnershipCheck _slots;
-    private OwnedArguments? _request;
+    private OwnedRequestArguments? _request;
 
     /// <summary>In a cluster: the slot of the keys that the script used last; -1 if it has used none.</summary>
     private int _slot;
@@ -61,7 +61,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     public int DatabaseIndex => Session.DatabaseIndex;
 
     /// <summary>The request that started the script; set only once the script is busy.</summary>
-    public OwnedArguments? Request => _request;
+    public OwnedRequestArguments? Request => _request;
 
     /// <summary>The version of the protocol in which the script wants and gives replies.</summary>
     public int RespVersion => Session.Reply.RespVersion;
@@ -126,7 +126,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     public void Kill(string reason) => _killReason = reason;
 
     /// <inheritdoc/>
-    public ReadOnlySpan<byte> Call(in Arguments request)
+    public ReadOnlySpan<byte> Call(in RequestArguments request)
     {
         ClientSession session = Session;
         OutputBuffer output = session.Output;
@@ -166,7 +166,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     public void SetReplication(int flags) => _engine.Propagation.IsSuspended = (flags & ReplicateToReplicas) == 0;
 
     /// <inheritdoc/>
-    public bool? MayRun(in Arguments request)
+    public bool? MayRun(in RequestArguments request)
     {
         if (Session.Commands.FindForCall(request) is not { } row || !row.AcceptsCount(request.Count))
         {
@@ -191,7 +191,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
             if (!IsBusy)
             {
                 IsBusy = true;
-                _request = new OwnedArguments(_runner.RunningRequest);
+                _request = new OwnedRequestArguments(_runner.RunningRequest);
                 _engine.Server.Log(
                     3, $"Slow script detected: still in execution after {elapsedMs} milliseconds. Its name is {Name}; SCRIPT KILL or FUNCTION KILL ends it.");
             }
@@ -221,7 +221,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     }
 
     /// <summary>Checks a command called by a script, in the order of Redis's scriptCall. Returns the error; empty if it may run.</summary>
-    private ReadOnlySpan<byte> CheckCall(CommandRow row, in Arguments request)
+    private ReadOnlySpan<byte> CheckCall(CommandRow row, in RequestArguments request)
     {
         if (!row.AcceptsCount(request.Count))
         {
@@ -242,7 +242,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
 
         if (!fromMaster && _engine.CheckAccess(Caller, row, request, AclRequestOrigin.Script) is { IsAllowed: false } denial)
         {
-            return AclText.Bytes(denial.ErrorInScript());
+            return AclByteStringConverter.Bytes(denial.ErrorInScript());
         }
 
         if (_isReadOnly && row.Has(CommandFlags.Write | CommandFlags.MayReplicate))
@@ -272,7 +272,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
         }
 
         bool memoryMatters = (row.FlagsAt(_engine.Settings.RedisVersion) & CommandFlags.DenyOom) != 0 && (_flags & ScriptFlags.AllowOutOfMemory) == 0;
-        return memoryMatters && _engine.Settings.MaxMemory > 0 && _engine.MemoryLimit.IsOutOfMemory ? ErrorText.OutOfMemory : default;
+        return memoryMatters && _engine.Settings.MaxMemory > 0 && _engine.MemoryLimit.IsOutOfMemory ? CommonErrorReplies.OutOfMemory : default;
     }
 
     /// <summary>The error if the server's state forbids writes; otherwise empty.</summary>
@@ -281,17 +281,17 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
         IReplicationControl replication = _engine.Replication;
         if (replication.IsReplica)
         {
-            return _engine.Settings.ReplicaReadOnly ? ErrorText.ReadOnly : default;
+            return _engine.Settings.ReplicaReadOnly ? CommonErrorReplies.ReadOnly : default;
         }
 
         if (replication.IsFenced)
         {
-            return ErrorText.Fenced;
+            return CommonErrorReplies.Fenced;
         }
 
         if (_engine.Server.RefusesWrites)
         {
-            return ErrorText.SavingFails;
+            return CommonErrorReplies.SavingFails;
         }
 
         if (_engine.Server.AofWriteError is { } error)
@@ -301,6 +301,6 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
 
         int needed = _engine.Settings.MinReplicasToWrite;
         int lag = _engine.Settings.MinReplicasMaxLagSeconds;
-        return needed > 0 && lag > 0 && replication.CountReplicasWithin(lag) < needed ? ErrorText.NoReplicas : default;
+        return needed > 0 && lag > 0 && replication.CountReplicasWithin(lag) < needed ? CommonErrorReplies.NoReplicas : default;
     }
 }

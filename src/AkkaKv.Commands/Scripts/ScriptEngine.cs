@@ -44,7 +44,7 @@ internal sealed class ScriptEngine : IDisposable
     /// <summary>
     /// The command flags for a request that runs a script: derived from the script's declared flags, or the command's own if it declares none.
     /// </summary>
-    public CommandFlags FlagsOf(CommandRow row, in Arguments request)
+    public CommandFlags FlagsOf(CommandRow row, in RequestArguments request)
     {
         ScriptFlags flags = ScriptFlagsOf(row, request);
         if ((flags & ScriptFlags.Compatibility) != 0)
@@ -80,7 +80,7 @@ internal sealed class ScriptEngine : IDisposable
         Running.Begin(context.Session, name, isEval, flags, isReadOnly);
         try
         {
-            Arguments request = context.Args;
+            RequestArguments request = context.Args;
             bool isWatched = mayTakeLong && _engine.Settings.BusyReplyThresholdMs > 0;
             _runner.BeginScript();
             ScriptResult result;
@@ -116,7 +116,7 @@ internal sealed class ScriptEngine : IDisposable
         return false;
     }
 
-    private ScriptFlags ScriptFlagsOf(CommandRow row, in Arguments request)
+    private ScriptFlags ScriptFlagsOf(CommandRow row, in RequestArguments request)
     {
         if (request.Count < 2)
         {
@@ -142,7 +142,7 @@ internal sealed class ScriptEngine : IDisposable
         bool isStale = _engine.Replication.IsReplica && !_engine.Replication.IsMasterLinkUp && !_engine.Settings.ReplicaServeStaleData && !fromMaster;
         if ((flags & ScriptFlags.Compatibility) != 0)
         {
-            return !isStale || Refuse(context, ErrorText.MasterDown);
+            return !isStale || Refuse(context, CommonErrorReplies.MasterDown);
         }
 
         if (isStale && (flags & ScriptFlags.AllowStale) == 0)

@@ -24,7 +24,7 @@ internal readonly record struct Shebang(ScriptFlags Flags, int Length, string? E
             return Wrong("ERR Invalid script shebang");
         }
 
-        if (QuotedWords.Split(source[..length]) is not { } parts)
+        if (InlineArgumentQuoting.Split(source[..length]) is not { } parts)
         {
             return Wrong("ERR Invalid engine in script shebang");
         }

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Search;
 
 /// <summary>The state of a client that waits for a search query, which runs in short time slices between other requests.</summary>
-internal sealed record BlockedByQuery(RunningQuery Query, CommandRow Row, OwnedArguments Request) : BlockedState
+internal sealed record BlockedByQuery(RunningQuery Query, CommandRow Row, OwnedRequestArguments Request) : BlockedState
 {
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;

@@ -50,7 +50,7 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>The FT.CREATE and FT.ALIASADD requests that define all indexes. They omit SKIPINITIALSCAN, because the receiver must index every key.</summary>
     public IReadOnlyList<byte[][]> GetDefinitionRequests() =>
     [
-        .. _byName.Values.Select(entry => DefinitionWriter.ToArguments(entry.Definition with { SkipsInitialScan = false })),
+        .. _byName.Values.Select(entry => IndexDefinitionWriter.ToArguments(entry.Definition with { SkipsInitialScan = false })),
         .. _byAlias.Select(alias => new[] { "FT.ALIASADD", alias.Key, alias.Value.Definition.Name }.Select(Encoding.Latin1.GetBytes).ToArray()),
     ];
 
@@ -69,7 +69,7 @@ public sealed class IndexCatalog : IDisposable
         {
             Try(request.ElementAtOrDefault(1), () =>
             {
-                IndexDefinition definition = DefinitionParser.Parse(new OwnedArguments(request).View) with { SkipsInitialScan = false };
+                IndexDefinition definition = IndexDefinitionParser.Parse(new OwnedRequestArguments(request).View) with { SkipsInitialScan = false };
                 if (Find(definition.Name) is { } present && AreEqual(present.Definition, definition))
                 {
                     kept.Add(present);
@@ -108,8 +108,8 @@ public sealed class IndexCatalog : IDisposable
 
     /// <summary>Whether two definitions index the same keys in the same way.</summary>
     internal static bool AreEqual(IndexDefinition left, IndexDefinition right) =>
-        DefinitionWriter.ToArguments(left with { SkipsInitialScan = false })
-            .SequenceEqual(DefinitionWriter.ToArguments(right with { SkipsInitialScan = false }), Execution.ByteKeyComparer.Instance);
+        IndexDefinitionWriter.ToArguments(left with { SkipsInitialScan = false })
+            .SequenceEqual(IndexDefinitionWriter.ToArguments(right with { SkipsInitialScan = false }), Execution.ByteKeyComparer.Instance);
 
     internal bool HasAlias(string alias) => _byAlias.ContainsKey(alias);
 

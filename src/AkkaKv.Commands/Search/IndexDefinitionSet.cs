@@ -50,7 +50,7 @@ public sealed class IndexDefinitionSet
         IndexDefinitionSet set = saved.Losses.Aggregate(Empty, (all, loss) => all.WithLoss(loss));
         try
         {
-            return saved.Requests.Select(request => new OwnedArguments(request))
+            return saved.Requests.Select(request => new OwnedRequestArguments(request))
                 .Aggregate(set, (all, request) => saved.AreForeign ? all.After(request.View) : all.Apply(request.View));
         }
         catch (SearchException e)
@@ -62,10 +62,10 @@ public sealed class IndexDefinitionSet
     /// <summary>Builds a set of search index definitions from FT.CREATE and FT.ALIASADD requests, like those in <see cref="Requests"/>.</summary>
     /// <exception cref="SearchException">A request that defines an index or alias is rejected.</exception>
     public static IndexDefinitionSet Of(IEnumerable<byte[][]> requests) =>
-        requests.Aggregate(Empty, (all, request) => all.Apply(new OwnedArguments(request).View));
+        requests.Aggregate(Empty, (all, request) => all.Apply(new OwnedRequestArguments(request).View));
 
     /// <summary>The index set after a search command that a master has executed. An unsupported command is recorded in <see cref="Losses"/>.</summary>
-    public IndexDefinitionSet After(in Arguments command)
+    public IndexDefinitionSet After(in RequestArguments command)
     {
         try
         {
@@ -93,7 +93,7 @@ public sealed class IndexDefinitionSet
         [
             .. before._aliases.Where(alias => kept.Contains(alias.Value) && !_aliases.Contains(alias)).Select(alias => Request("FT.ALIASDEL", alias.Key)),
             .. before._indexes.Keys.Except(kept).Select(name => Request("FT.DROPINDEX", name)),
-            .. _indexes.Where(index => !kept.Contains(index.Key)).Select(index => DefinitionWriter.ToArguments(index.Value)),
+            .. _indexes.Where(index => !kept.Contains(index.Key)).Select(index => IndexDefinitionWriter.ToArguments(index.Value)),
             .. _aliases.Where(alias => !kept.Contains(alias.Value) || !before._aliases.Contains(alias))
                 .Select(alias => Request("FT.ALIASADD", alias.Key, alias.Value)),
         ];
@@ -102,8 +102,8 @@ public sealed class IndexDefinitionSet
     /// <summary>
     /// Returns an idempotent FT._RESTORE command that creates these search indexes on a server, without rebuilding those that the server already has.
     /// </summary>
-    public OwnedArguments ToCommand(bool keepsOthers) =>
-        new("FT._RESTORE"u8.ToArray(), IndexPayload.Create(Requests), (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
+    public OwnedRequestArguments ToCommand(bool keepsOthers) =>
+        new("FT._RESTORE"u8.ToArray(), IndexDefinitionsPayload.Create(Requests), (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
 
     private static byte[][] Request(params string[] words) => [.. words.Select(Encoding.Latin1.GetBytes)];
 
@@ -112,14 +112,14 @@ public sealed class IndexDefinitionSet
     private bool HasEqual(IndexDefinition index) =>
         _indexes.TryGetValue(index.Name, out IndexDefinition? own) && (ReferenceEquals(own, index) || IndexCatalog.AreEqual(own, index));
 
-    private IndexDefinitionSet Apply(in Arguments command)
+    private IndexDefinitionSet Apply(in RequestArguments command)
     {
         string name = command.Count > 1 ? Encoding.Latin1.GetString(command[1]) : "";
         string index = _aliases.GetValueOrDefault(name, name);
         return Encoding.Latin1.GetString(command[0]).TrimStart('_').ToUpperInvariant() switch
         {
-            "FT.CREATE" or "FT._CREATEIFNX" when command.Count > 1 => Has(name) ? this : With(DefinitionParser.Parse(command)),
-            "FT.ALTER" or "FT._ALTERIFNX" => With(DefinitionParser.Alter(Find(index), command)),
+            "FT.CREATE" or "FT._CREATEIFNX" when command.Count > 1 => Has(name) ? this : With(IndexDefinitionParser.Parse(command)),
+            "FT.ALTER" or "FT._ALTERIFNX" => With(IndexDefinitionParser.Alter(Find(index), command)),
             "FT.DROPINDEX" or "FT._DROPINDEXIFX" or "FT.DROP" or "FT._DROPIFX" =>
                 new(_indexes.Remove(index), _aliases.RemoveRange(_aliases.Where(alias => alias.Value == index).Select(alias => alias.Key)), Losses),
             "FT.ALIASADD" or "FT._ALIASADDIFNX" or "FT.ALIASUPDATE" when command.Count == 3 => WithAlias(name, Encoding.Latin1.GetString(command[2])),

@@ -28,7 +28,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
     private bool _hasFinished;
 
     /// <summary>The memory for the rows and groups of all running queries. It does not count towards maxmemory, so that a query evicts no keys.</summary>
-    public QueryMemory Memory { get; } = new();
+    public SharedQueryMemoryBudget Memory { get; } = new();
 
     /// <summary>
     /// Runs a query's steps to answer the running command, now or later. In a transaction or script nothing else may run, so all steps run at once there.
@@ -69,7 +69,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
             query.Reset();
         }
 
-        engine.Block(context.Session, new BlockedByQuery(query, context.Row, new OwnedArguments(context.Args))
+        engine.Block(context.Session, new BlockedByQuery(query, context.Row, new OwnedRequestArguments(context.Args))
         {
             DeadlineMs = long.MaxValue,
             Turn = (isFull ? _queued : _running).AddLast(context.Session),
@@ -79,7 +79,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
     }
 
     /// <summary>Returns the scope for a search query that covers all hash slots.</summary>
-    public QueryScope ScopeOf(ReplyWriter reply, long nowMs) => new() { NowMs = nowMs, Reply = reply, Memory = Memory };
+    public QueryExecutionContext ScopeOf(ReplyWriter reply, long nowMs) => new() { NowMs = nowMs, Reply = reply, Memory = Memory };
 
     /// <summary>Runs one step of one pending query; false if no query is pending.</summary>
     public bool RunSome(long nowMs)
@@ -162,7 +162,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
                 isAnswered = blocked.Query.Advance(nowMs);
             }
         }
-        catch (RepeatRequestException)
+        catch (QueryRestartException)
         {
             engine.Waiting.HoldBack(session, blocked.Request);
             engine.Waiting.SlotsDecided();
@@ -192,7 +192,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
             engine.Statistics.RecordError(session.Reply.LastErrorCode);
         }
 
-        Arguments request = blocked.Request.View;
+        RequestArguments request = blocked.Request.View;
         session.Traffic.ReplyBytes += replyBytes;
         engine.Calls.Ran(session, blocked.Row, request, new CommandCallCost(blocked.Nanoseconds, CommandCallCost.SizeOf(request), replyBytes), failed, nowMs);
         engine.Unblock(session);

@@ -32,11 +32,11 @@ public sealed class ReplicatedSearchCommands
     /// Builds the log message for a replicated search command that this server has skipped. The message names the index, alias, dictionary or key that the
     /// command refers to.
     /// </summary>
-    internal static string DescribeLoss(in Arguments command, string reason) =>
+    internal static string DescribeLoss(in RequestArguments command, string reason) =>
         $"The search command {IncompatibleKey.Quote(command[0])} for {IncompatibleKey.Quote(command.Count > 1 ? command[1] : [])} is left out: "
             + $"{reason.ReplaceLineEndings(" ")}";
 
-    internal ExecutionResult Dispatch(RequestDispatcher dispatcher, ClientSession session, in Arguments request, long nowMs)
+    internal ExecutionResult Dispatch(RequestDispatcher dispatcher, ClientSession session, in RequestArguments request, long nowMs)
     {
         if (request[0] is [(byte)'_', .. var name] && session.Commands.Find(name) is not null)
         {
@@ -46,7 +46,7 @@ public sealed class ReplicatedSearchCommands
                 words[i] = (i == 0 ? name : request[i]).ToArray();
             }
 
-            return dispatcher.Dispatch(session, new OwnedArguments(words).View, nowMs);
+            return dispatcher.Dispatch(session, new OwnedRequestArguments(words).View, nowMs);
         }
 
         if (_logged.Count < LinesMax && DescribeLoss(request, NotServed) is var line && _logged.Add(line))

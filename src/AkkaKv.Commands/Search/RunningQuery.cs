@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Search;
 /// </summary>
 /// <param name="reply">The writer for the query's reply; it is empty each time the query starts.</param>
 /// <param name="nowMs">The current time in Unix milliseconds.</param>
-internal delegate IEnumerable<WorkStep> QuerySteps(ReplyWriter reply, long nowMs);
+internal delegate IEnumerable<WorkYieldPoint> QuerySteps(ReplyWriter reply, long nowMs);
 
 /// <summary>A query in progress: it waits for its index, runs its steps, and buffers its reply until that is complete.</summary>
 /// <param name="entry">The index that the query reads; null if it reads no index.</param>
@@ -22,7 +22,7 @@ internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps st
     private const string TimeoutError = "Timeout limit was reached";
 
     private readonly ReplyWriter _reply = new(new OutputBuffer()) { RespVersion = client.RespVersion, ShortestDoubles = client.ShortestDoubles };
-    private IEnumerator<WorkStep>? _steps;
+    private IEnumerator<WorkYieldPoint>? _steps;
 
     public SearchIndexCatalogEntry? Entry => entry;
 
@@ -52,7 +52,7 @@ internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps st
         }
         catch (OutOfMemoryException)
         {
-            Fail(System.Text.Encoding.Latin1.GetString(Execution.ErrorText.NoMemory));
+            Fail(System.Text.Encoding.Latin1.GetString(Execution.CommonErrorReplies.NoMemory));
         }
         catch
         {

@@ -10,13 +10,13 @@ public sealed class SearchIndexCatalogEntry
 {
     private const int BucketsPerStep = 16;
 
-    private readonly Store _store;
+    private readonly KeyValueStore _store;
     private readonly KeyNameQueue _found = new();
     private ulong _cursor;
     private bool _isScanning;
     private long _scannedKeys;
 
-    internal SearchIndexCatalogEntry(IndexDefinition definition, Store store)
+    internal SearchIndexCatalogEntry(IndexDefinition definition, KeyValueStore store)
     {
         _store = store;
         Index = new SearchIndex(definition, store);
@@ -83,14 +83,14 @@ public sealed class SearchIndexCatalogEntry
         SearchIndexCatalogEntry self = this;
         for (int i = 0; i < BucketsPerStep && _isScanning; i++)
         {
-            _cursor = _store[0].Scan(_cursor, ref self, static (ref SearchIndexCatalogEntry it, Entry entry) => it.Found(entry));
+            _cursor = _store[0].Scan(_cursor, ref self, static (ref SearchIndexCatalogEntry it, KeyValueEntry entry) => it.Found(entry));
             _isScanning = _cursor != 0;
         }
     }
 
     private static bool NeedsGraph(IndexDefinition definition) => definition.Fields.Any(field => field is VectorField { Algorithm: VectorAlgorithm.Hnsw });
 
-    private void Found(Entry entry)
+    private void Found(KeyValueEntry entry)
     {
         _scannedKeys++;
         if (Index.Covers(entry.Key))

@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Sessions;
 /// <param name="Row">The blocked request's row in the command table.</param>
 /// <param name="DatabaseIndex">The index of the selected database. The wait stays with this index after SWAPDB.</param>
 /// <param name="Wait">The handler that serves the blocked command once a key has data.</param>
-public sealed record BlockedOnKeys(OwnedArguments Request, CommandRow Row, int DatabaseIndex, BlockingCommandHandler Wait) : BlockedState
+public sealed record BlockedOnKeys(OwnedRequestArguments Request, CommandRow Row, int DatabaseIndex, BlockingCommandHandler Wait) : BlockedState
 {
     /// <summary>The session's nodes in the keys' wait queues, one per distinct key.</summary>
     internal List<LinkedListNode<ClientSession>> Queued { get; } = [];

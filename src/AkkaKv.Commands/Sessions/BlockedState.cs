@@ -18,20 +18,20 @@ public abstract record BlockedState
 /// <summary>
 /// The state of a session whose request has been delayed before execution, for example by CLIENT PAUSE. The request runs when the reason for the delay ends.
 /// </summary>
-public abstract record HeldBackRequest(OwnedArguments Request) : BlockedState
+public abstract record HeldBackRequest(OwnedRequestArguments Request) : BlockedState
 {
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;
 }
 
 /// <summary>A request that is held back by CLIENT PAUSE.</summary>
-public sealed record BlockedByPause(OwnedArguments Request) : HeldBackRequest(Request);
+public sealed record BlockedByPause(OwnedRequestArguments Request) : HeldBackRequest(Request);
 
 /// <summary>A request that is held back because it would change a key that MIGRATE is sending.</summary>
-public sealed record BlockedByMigration(OwnedArguments Request) : HeldBackRequest(Request);
+public sealed record BlockedByMigration(OwnedRequestArguments Request) : HeldBackRequest(Request);
 
 /// <summary>A request that is held until the owner of its keys' slots is decided.</summary>
-public sealed record BlockedBySlotMove(OwnedArguments Request) : HeldBackRequest(Request);
+public sealed record BlockedBySlotMove(OwnedRequestArguments Request) : HeldBackRequest(Request);
 
 /// <summary>The state of a session that waits for the new master's reply to a forwarded request.</summary>
 public sealed record BlockedOnForwardedRequest(Execution.ForwardedClientRequest Request) : BlockedState
@@ -41,7 +41,7 @@ public sealed record BlockedOnForwardedRequest(Execution.ForwardedClientRequest 
 }
 
 /// <summary>The state of a session that is blocked in MIGRATE until the target server has replied.</summary>
-public sealed record BlockedOnMigrateTarget(Migrations.Migration Migration) : BlockedState
+public sealed record BlockedOnMigrateTarget(Migrations.RunningKeyMigration Migration) : BlockedState
 {
     /// <inheritdoc/>
     public override bool CanBeUnblocked => false;

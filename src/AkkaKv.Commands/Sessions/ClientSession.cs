@@ -65,7 +65,7 @@ public sealed class ClientSession
     internal bool IsBackupTool { get; set; }
 
     /// <summary>The router link's state; null unless a router has proved that it knows the cluster's secret.</summary>
-    public RouterLink? Router { get; internal set; }
+    public RouterConnectionState? Router { get; internal set; }
 
     /// <summary>The challenge that a router must answer to prove that it knows the cluster's secret.</summary>
     internal string? RouterChallenge { get; set; }
@@ -74,10 +74,10 @@ public sealed class ClientSession
     internal CommandRow? ReportedCommand { get; set; }
 
     /// <summary>The client's address as shown to operators. Access checks use <see cref="Address"/> instead.</summary>
-    public string ShownAddress => Router is { Role: not RouterLinkRole.Shared } link ? link.Address : Address;
+    public string ShownAddress => Router is { Role: not RouterConnectionRole.Shared } link ? link.Address : Address;
 
     /// <summary>The address that the client connected to, as operators see it.</summary>
-    public string ShownLocalAddress => Router is { Role: not RouterLinkRole.Shared } link ? link.LocalAddress : LocalAddress;
+    public string ShownLocalAddress => Router is { Role: not RouterConnectionRole.Shared } link ? link.LocalAddress : LocalAddress;
 
     /// <summary>
     /// Whether the client notices role changes without being disconnected. True for routers, and for sentinels, which are recognised by their connection names.
@@ -174,13 +174,13 @@ public sealed class ClientSession
     public bool HasRunDataCommand { get; set; }
 
     /// <summary>The effects on data of the session's commands since the host last reset this property.</summary>
-    public RequestEffects Effects { get; set; }
+    public RequestRetrySafety Effects { get; set; }
 
     /// <summary>The open transaction; null outside one.</summary>
     public Transaction? Transaction { get; internal set; }
 
     /// <summary>The keys that the session watches with WATCH.</summary>
-    public WatchList Watched { get; } = new();
+    public SessionWatchedKeys Watched { get; } = new();
 
     /// <summary>The session's subscriptions; null if it never subscribed.</summary>
     public Channels.Subscriptions? Subscriptions { get; internal set; }
@@ -189,7 +189,7 @@ public sealed class ClientSession
     public bool IsSubscribed => Subscriptions is { Count: > 0 };
 
     /// <summary>The session's client-side caching state; null if tracking is off.</summary>
-    public Tracking.SessionTracking? Tracking { get; internal set; }
+    public Tracking.SessionKeyTrackingState? Tracking { get; internal set; }
 
     /// <summary>Whether the session is in MONITOR mode.</summary>
     public bool IsMonitor { get; internal set; }

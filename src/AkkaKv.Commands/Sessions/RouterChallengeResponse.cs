@@ -12,7 +12,7 @@ public static class RouterChallengeResponse
         Convert.ToHexStringLower(HMACSHA256.HashData(Encoding.UTF8.GetBytes(secret), Encoding.UTF8.GetBytes($"akkakv router\n{challenge}")));
 
     /// <summary>Whether a router's answer to a challenge was computed with the cluster's current or previous secret.</summary>
-    public static bool IsValid(ReadOnlySpan<byte> proof, SecretPair secret, string challenge)
+    public static bool IsValid(ReadOnlySpan<byte> proof, CurrentAndPreviousSecret secret, string challenge)
     {
         var isValid = false;
         foreach (var accepted in secret.Accepted)

@@ -21,12 +21,12 @@ public sealed class RouterReconnectHistory(CommandEngine engine)
     /// not shown.
     /// </summary>
     internal static bool IsClientTo(ClientSession asker, ClientSession session) =>
-        asker.Router is null || session.Router is null or { Role: RouterLinkRole.Home };
+        asker.Router is null || session.Router is null or { Role: RouterConnectionRole.Home };
 
     /// <summary>Records that a routed connection is being closed on purpose, so that its router closes the client's connection too.</summary>
     public void Dismiss(ClientSession session)
     {
-        if (session.Router is not { Role: not RouterLinkRole.Shared } || !_dismissed.Add(session.Id))
+        if (session.Router is not { Role: not RouterConnectionRole.Shared } || !_dismissed.Add(session.Id))
         {
             return;
         }

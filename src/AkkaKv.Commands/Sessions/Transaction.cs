@@ -32,9 +32,9 @@ public sealed class Transaction
     /// The command flags that apply to this request. For a script these may be flags that the script declares, which then also apply to EXEC, as in Redis.
     /// </param>
     /// <param name="request">The request to queue, which is copied.</param>
-    internal void Add(CommandRow row, CommandFlags flags, in Arguments request)
+    internal void Add(CommandRow row, CommandFlags flags, in RequestArguments request)
     {
-        var copy = new OwnedArguments(request);
+        var copy = new OwnedRequestArguments(request);
         _commands.Add(new QueuedCommand(row, copy));
         LastSelect = row.FullName == "select" ? _commands[^1] : LastSelect;
         QueuedBytes += copy.Size;
@@ -44,4 +44,4 @@ public sealed class Transaction
 }
 
 /// <summary>A command queued between MULTI and EXEC.</summary>
-public sealed record QueuedCommand(CommandRow Row, OwnedArguments Arguments);
+public sealed record QueuedCommand(CommandRow Row, OwnedRequestArguments Arguments);

@@ -17,10 +17,10 @@ internal readonly record struct CommandCallCost(long Nanoseconds, long RequestBy
     /// <summary>
     /// The size in bytes of a request in RESP array encoding, even if the client sent it as an inline command or it arrived in several reads.
     /// </summary>
-    public static long SizeOf(in Arguments request) => request.RawLength is > 0 and int length ? length : EncodedSize(request);
+    public static long SizeOf(in RequestArguments request) => request.RawLength is > 0 and int length ? length : EncodedSize(request);
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private static long EncodedSize(in Arguments request)
+    private static long EncodedSize(in RequestArguments request)
     {
         long bytes = HeaderBytes + Digits(request.Count);
         for (int i = 0; i < request.Count; i++)

@@ -23,7 +23,7 @@ internal sealed class CommandCallRecorder(CommandEngine engine)
     public HotKeys? HotKeys { get; set; }
 
     /// <summary>Records a command that has replied, or that blocks on something other than keys.</summary>
-    public void Ran(ClientSession session, CommandRow row, in Arguments request, in CommandCallCost cost, bool failed, long nowMs)
+    public void Ran(ClientSession session, CommandRow row, in RequestArguments request, in CommandCallCost cost, bool failed, long nowMs)
     {
         _statistics.RecordCall(row, cost.Nanoseconds, failed);
         Log(session, row, request, cost, nowMs);
@@ -44,7 +44,7 @@ internal sealed class CommandCallRecorder(CommandEngine engine)
     /// </summary>
     public void EndedWait(ClientSession session, BlockedOnKeys wait, long nanoseconds, long replyBytes, bool failed, long nowMs)
     {
-        Arguments request = wait.Request.View;
+        RequestArguments request = wait.Request.View;
         var cost = new CommandCallCost(wait.Nanoseconds + nanoseconds, CommandCallCost.SizeOf(request), replyBytes);
         session.Traffic.ReplyBytes += replyBytes;
         if (_settings.RepliesAsRedis8)
@@ -71,7 +71,7 @@ internal sealed class CommandCallRecorder(CommandEngine engine)
     /// <summary>Whether an amount reaches a logging threshold. The comparison is unsigned, so that a negative threshold is never reached.</summary>
     private static bool Reaches(long amount, long threshold) => (ulong)amount >= (ulong)threshold;
 
-    private void Log(ClientSession session, CommandRow row, in Arguments request, in CommandCallCost cost, long nowMs)
+    private void Log(ClientSession session, CommandRow row, in RequestArguments request, in CommandCallCost cost, long nowMs)
     {
         session.Traffic.Commands++;
         if (_settings.LatencyTracking)

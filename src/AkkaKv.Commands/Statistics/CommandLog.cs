@@ -38,7 +38,7 @@ public sealed class CommandLog
 
     internal void Clear() => _entries.Clear();
 
-    internal void Record(CommandRow row, in Arguments request, ClientSession session, long amount, long nowMs)
+    internal void Record(CommandRow row, in RequestArguments request, ClientSession session, long amount, long nowMs)
     {
         if (!row.Has(CommandFlags.SkipSlowlog))
         {
@@ -52,7 +52,7 @@ public sealed class CommandLog
         }
     }
 
-    private List<byte[]> Shorten(CommandRow row, in Arguments request)
+    private List<byte[]> Shorten(CommandRow row, in RequestArguments request)
     {
         int argumentsMax = _settings.Get(Setting.SlowLogEntryMaxArguments);
         int argumentLengthMax = (int)Math.Min(_settings.Get(Setting.SlowLogEntryMaxStringLength), int.MaxValue);

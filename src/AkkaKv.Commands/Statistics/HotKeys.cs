@@ -92,7 +92,7 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
 
     public void Stop(long nowMs) => (_stoppedAtMs, _atStop) = (nowMs, engine.Server.GetCounters());
 
-    public void Record(CommandRow row, in Arguments request, in CommandCallCost cost, long nowMs)
+    public void Record(CommandRow row, in RequestArguments request, in CommandCallCost cost, long nowMs)
     {
         // Count a transaction's individual commands, not its EXEC. Count a script as a whole, not the commands that it calls.
         if (!IsActive(nowMs) || row == engine.ExecRow || cost.RequestBytes == 0 || row.Parent?.Name == "hotkeys")
@@ -124,7 +124,7 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
         }
     }
 
-    private void FindKeys(CommandRow row, in Arguments request)
+    private void FindKeys(CommandRow row, in RequestArguments request)
     {
         _keys.Clear();
         if (_keys.Capacity > KeptPositionsMax)
@@ -136,7 +136,7 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
         {
             _keys.Add((row.OnlyKeyAt, row.Keys[0]));
         }
-        else if (row.Keys.Count > 0 && !KeyExtraction.TryFind(row, request, _keys))
+        else if (row.Keys.Count > 0 && !CommandKeyExtractor.TryFind(row, request, _keys))
         {
             _keys.Clear();
         }

@@ -15,8 +15,8 @@ internal readonly record struct NonResettableCounters(
     public static NonResettableCounters Read(CommandEngine engine)
     {
         ProcessCounters process = engine.Server.GetCounters();
-        ReplicationFacts replication = engine.Replication.GetFacts();
-        AofFacts aof = engine.Server.GetAof();
+        ReplicationStatusInfo replication = engine.Replication.GetFacts();
+        AofStatusInfo aof = engine.Server.GetAof();
         return new NonResettableCounters(
             process.InputBytes, process.OutputBytes, process.Reads, process.Writes, engine.Replication.InputBytes, engine.Replication.OutputBytes,
             replication.SyncFull, replication.SyncPartialOk, replication.SyncPartialErr, engine.Server.GetPersistence().Saves, aof.Rewrites, aof.DelayedFsyncs,

@@ -16,7 +16,7 @@ public sealed class BuiltInModule
     }
 
     /// <summary>The vector sets module. It is the only module that ships inside Redis 8 itself, so a Redis may have it without the others.</summary>
-    public static BuiltInModule VectorSets { get; } = new(VectorSetRows.Rows)
+    public static BuiltInModule VectorSets { get; } = new(VectorSetCommandDefinitions.Rows)
     {
         Name = "vectorset",
         Version = 1,
@@ -27,7 +27,7 @@ public sealed class BuiltInModule
     };
 
     /// <summary>The search module. It has no value type; its indexes are definitions stored beside the keys.</summary>
-    public static BuiltInModule Search { get; } = new(SearchRows.Rows)
+    public static BuiltInModule Search { get; } = new(SearchCommandDefinitions.Rows)
     {
         Name = "search",
         FileNames = ["redisearch.so", "redisearch-oss.so", "libsearch.so"],
@@ -38,14 +38,15 @@ public sealed class BuiltInModule
     /// <summary>All built-in modules.</summary>
     public static IReadOnlyList<BuiltInModule> All { get; } =
     [
-        new(JsonRows.Rows)
+        new(JsonCommandDefinitions.Rows)
         {
             Name = "ReJSON",
             FileNames = ["rejson.so", "librejson.so", "libjson.so"],
             Options = "handle-io-errors",
             NewestCommand = "JSON.MERGE",
         },
-        new([.. BloomRows.Rows, .. CuckooRows.Rows, .. CountMinRows.Rows, .. TopKRows.Rows, .. TDigestRows.Rows])
+        new([.. BloomCommandDefinitions.Rows, .. CuckooCommandDefinitions.Rows, .. CountMinCommandDefinitions.Rows, .. TopKCommandDefinitions.Rows,
+            .. TDigestCommandDefinitions.Rows])
         {
             Name = "bf",
             FileNames = ["redisbloom.so"],

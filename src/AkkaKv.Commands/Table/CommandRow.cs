@@ -27,7 +27,7 @@ public sealed class CommandRow
         _flagsOfRedis8 = flags;
         Handler = handler;
         IsServed = handler is not null;
-        RepeatRule = RepeatableWrites.Rules.GetValueOrDefault(name);
+        RepeatRule = RetrySafeWrites.Rules.GetValueOrDefault(name);
         IsDataCommand = (flags & (CommandFlags.Write | CommandFlags.ReadOnly | CommandFlags.MayReplicate | CommandFlags.RunsScript)) != 0;
         MayRevealData = IsDataCommand || name == "exec";
     }
@@ -60,7 +60,7 @@ public sealed class CommandRow
     internal bool IsDataCommand { get; }
 
     /// <summary>The rule that says with which options this write command can safely be executed twice.</summary>
-    internal WriteRepeatRule RepeatRule { get; }
+    internal WriteRetrySafetyRule RepeatRule { get; }
 
     /// <summary>The group under which COMMAND DOCS lists the command.</summary>
     public CommandGroup Group { get; private set; }
@@ -156,7 +156,7 @@ public sealed class CommandRow
     public AclCategories CategoriesAt(RedisVersion version) => AllCategories | ((FlagsAt(version) & CommandFlags.Blocking) != 0 ? AclCategories.Blocking : 0);
 
     /// <summary>The command's tips for cluster clients on a server that reports <paramref name="version"/>.</summary>
-    public string TipsAt(RedisVersion version) => version == RedisVersion.Redis88 ? Redis8Changes.Tips(FullName, Tips) : Tips;
+    public string TipsAt(RedisVersion version) => version == RedisVersion.Redis88 ? Redis8CommandMetadataOverrides.Tips(FullName, Tips) : Tips;
 
     /// <summary>Whether the command has any of <paramref name="flags"/>.</summary>
     public bool Has(CommandFlags flags) => (_flags & flags) != 0;
@@ -205,9 +205,9 @@ public sealed class CommandRow
         Parent = parent;
         FullName = parent is null ? Name : parent.Name + "|" + Name;
         FullName = Module is { HasUpperCaseNames: true } ? FullName.ToUpperInvariant() : FullName;
-        _flagsOfRedis8 = Redis8Changes.Flags(FullName, _flags);
+        _flagsOfRedis8 = Redis8CommandMetadataOverrides.Flags(FullName, _flags);
         Id = nextId++;
-        OnlyKeyAt = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position
+        OnlyKeyAt = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyArgumentRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position
             ? first.Position
             : 0;
         foreach (CommandRow subcommand in Subcommands)

@@ -57,26 +57,26 @@ public sealed class CommandTable
 
     /// <summary>The table of all commands under their original names.</summary>
     public static CommandTable Default { get; } = new(
-        (CommandGroup.Generic, GenericRows.Rows),
-        (CommandGroup.String, StringRows.Rows),
-        (CommandGroup.List, ListRows.Rows),
-        (CommandGroup.Set, SetRows.Rows),
-        (CommandGroup.SortedSet, SortedSetRows.Rows),
-        (CommandGroup.Hash, HashRows.Rows),
-        (CommandGroup.PubSub, PubSubRows.Rows),
-        (CommandGroup.Transactions, TransactionsRows.Rows),
-        (CommandGroup.Connection, ConnectionRows.Rows),
-        (CommandGroup.Server, ServerRows.Rows),
-        (CommandGroup.Server, ServerInspectionRows.Rows),
-        (CommandGroup.Server, ServerProfilingRows.Rows),
-        (CommandGroup.Server, ServerReplicationRows.Rows),
-        (CommandGroup.Server, ServerSecurityRows.Rows),
-        (CommandGroup.Scripting, ScriptingRows.Rows),
-        (CommandGroup.HyperLogLog, HyperLogLogRows.Rows),
-        (CommandGroup.Cluster, ClusterRows.Rows),
-        (CommandGroup.Geo, GeoRows.Rows),
-        (CommandGroup.Stream, StreamRows.Rows),
-        (CommandGroup.Bitmap, BitmapRows.Rows),
+        (CommandGroup.Generic, GenericKeyCommandDefinitions.Rows),
+        (CommandGroup.String, StringCommandDefinitions.Rows),
+        (CommandGroup.List, ListCommandDefinitions.Rows),
+        (CommandGroup.Set, SetCommandDefinitions.Rows),
+        (CommandGroup.SortedSet, SortedSetCommandDefinitions.Rows),
+        (CommandGroup.Hash, HashCommandDefinitions.Rows),
+        (CommandGroup.PubSub, PubSubCommandDefinitions.Rows),
+        (CommandGroup.Transactions, TransactionCommandDefinitions.Rows),
+        (CommandGroup.Connection, ConnectionCommandDefinitions.Rows),
+        (CommandGroup.Server, ServerCommandDefinitions.Rows),
+        (CommandGroup.Server, ServerInspectionCommandDefinitions.Rows),
+        (CommandGroup.Server, ServerProfilingCommandDefinitions.Rows),
+        (CommandGroup.Server, ServerReplicationCommandDefinitions.Rows),
+        (CommandGroup.Server, ServerSecurityCommandDefinitions.Rows),
+        (CommandGroup.Scripting, ScriptingCommandDefinitions.Rows),
+        (CommandGroup.HyperLogLog, HyperLogLogCommandDefinitions.Rows),
+        (CommandGroup.Cluster, ClusterCommandDefinitions.Rows),
+        (CommandGroup.Geo, GeoCommandDefinitions.Rows),
+        (CommandGroup.Stream, StreamCommandDefinitions.Rows),
+        (CommandGroup.Bitmap, BitmapCommandDefinitions.Rows),
         (CommandGroup.Module, [.. BuiltInModule.All.SelectMany(module => module.Rows)]));
 
     /// <summary>Builds the command table of a port that serves some of the default commands and some of its own, as a sentinel's port does.</summary>
@@ -139,7 +139,7 @@ public sealed class CommandTable
     /// <summary>
     /// Finds the command table row for a request's command, or for its subcommand if it has one; null if this server does not offer the command.
     /// </summary>
-    public CommandRow? FindForCall(in Protocol.Arguments request)
+    public CommandRow? FindForCall(in Protocol.RequestArguments request)
     {
         CommandRow? row = Find(request[0]);
         if (row is { HasSubcommands: true } && request.Count > 1)

@@ -12,33 +12,33 @@ internal static class GetKeysCommandKeyFinder
     private static readonly KeySpec Unflagged = KeySpec.Range("", 0);
 
     /// <summary>Adds the argument positions of a request's keys, each with the key specification that found it; adds none if the request is invalid.</summary>
-    public static void Find(CommandRow row, in Arguments request, List<(int Position, KeySpec Spec)> keys)
+    public static void Find(CommandRow row, in RequestArguments request, List<(int Position, KeySpec Spec)> keys)
     {
         int arguments = request.Count;
-        if (KeyExtraction.TryFind(row, request, keys) && !HasEmptyCount(row, request)
+        if (CommandKeyExtractor.TryFind(row, request, keys) && !HasEmptyCount(row, request)
             && !row.Keys.Any(spec => spec.Begin is KeyStartAtPosition index && index.Position >= arguments))
         {
             return;
         }
 
         keys.Clear();
-        if (row.Keys.FirstOrDefault(spec => spec.Find is KeyCount) is { Begin: KeyStartAtPosition begin, Find: KeyCount count })
+        if (row.Keys.FirstOrDefault(spec => spec.Find is NumKeysKeyFinder) is { Begin: KeyStartAtPosition begin, Find: NumKeysKeyFinder count })
         {
             CountLoosely(request, begin.Position + count.NumberIndex, begin.Position + count.FirstKey, keys);
 
             // ZUNIONSTORE and similar commands have their destination before the key count.
-            if (keys.Count > 0 && row.Keys[0].Find is KeyRange)
+            if (keys.Count > 0 && row.Keys[0].Find is KeyArgumentRange)
             {
                 keys.Add((1, Unflagged));
             }
         }
     }
 
-    private static bool HasEmptyCount(CommandRow row, in Arguments request)
+    private static bool HasEmptyCount(CommandRow row, in RequestArguments request)
     {
         foreach (KeySpec spec in row.Keys)
         {
-            if (spec is { Begin: KeyStartAtPosition begin, Find: KeyCount count } && request[begin.Position + count.NumberIndex].SequenceEqual("0"u8))
+            if (spec is { Begin: KeyStartAtPosition begin, Find: NumKeysKeyFinder count } && request[begin.Position + count.NumberIndex].SequenceEqual("0"u8))
             {
                 return true;
             }
@@ -47,7 +47,7 @@ internal static class GetKeysCommandKeyFinder
         return false;
     }
 
-    private static void CountLoosely(in Arguments request, int numberAt, int first, List<(int Position, KeySpec Spec)> keys)
+    private static void CountLoosely(in RequestArguments request, int numberAt, int first, List<(int Position, KeySpec Spec)> keys)
     {
         int number = numberAt < request.Count ? LeadingNumber(request[numberAt]) : 0;
         if (number < 1 || number > request.Count - first)

@@ -15,42 +15,42 @@ public sealed record KeySpec
     public string Notes { get; init; } = "";
 
     /// <summary>How to find the argument position at which the keys start.</summary>
-    public required KeyStartSearch Begin { get; init; }
+    public required KeyStartLocator Begin { get; init; }
 
     /// <summary>How to find the keys from the starting position.</summary>
     public required KeyFinder Find { get; init; }
 
     /// <summary>
-    /// Creates a key specification for a range of keys from position <paramref name="first"/> on; <see cref="KeyRange"/> explains the other parameters.
+    /// Creates a key specification for a range of keys from position <paramref name="first"/> on; <see cref="KeyArgumentRange"/> explains the other parameters.
     /// </summary>
     public static KeySpec Range(string flags, int first, int last = 0, int step = 1, int limit = 0) =>
-        new() { Flags = flags, Begin = new KeyStartAtPosition(first), Find = new KeyRange(last, step, limit) };
+        new() { Flags = flags, Begin = new KeyStartAtPosition(first), Find = new KeyArgumentRange(last, step, limit) };
 
     /// <summary>
     /// Creates a key specification for a command that has a key count argument, such as EVAL's numkeys. The count is at position <paramref name="first"/> +
     /// <paramref name="numberIndex"/>.
     /// </summary>
     public static KeySpec Counted(string flags, int first, int numberIndex, int firstKey, int step) =>
-        new() { Flags = flags, Begin = new KeyStartAtPosition(first), Find = new KeyCount(numberIndex, firstKey, step) };
+        new() { Flags = flags, Begin = new KeyStartAtPosition(first), Find = new NumKeysKeyFinder(numberIndex, firstKey, step) };
 
     /// <summary>
     /// Keys that follow <paramref name="keyword"/>, which is searched for from position <paramref name="startFrom"/> (negative: from the end).
     /// </summary>
     public static KeySpec After(string flags, string keyword, int startFrom, int last = 0, int step = 1, int limit = 0) =>
-        new() { Flags = flags, Begin = new KeyStartAfterKeyword(keyword, startFrom), Find = new KeyRange(last, step, limit) };
+        new() { Flags = flags, Begin = new KeyStartAfterKeyword(keyword, startFrom), Find = new KeyArgumentRange(last, step, limit) };
 }
 
 /// <summary>How to find the argument position at which a command's keys start.</summary>
-public abstract record KeyStartSearch;
+public abstract record KeyStartLocator;
 
 /// <summary>The keys start at a fixed argument position.</summary>
-public sealed record KeyStartAtPosition(int Position) : KeyStartSearch;
+public sealed record KeyStartAtPosition(int Position) : KeyStartLocator;
 
 /// <summary>The keys start after a keyword, searched for from a given position. A negative position counts from the end and searches backwards.</summary>
-public sealed record KeyStartAfterKeyword(string Keyword, int StartFrom) : KeyStartSearch;
+public sealed record KeyStartAfterKeyword(string Keyword, int StartFrom) : KeyStartLocator;
 
 /// <summary>Only the command's handler can tell where the keys start.</summary>
-public sealed record KeyStartUnknown : KeyStartSearch;
+public sealed record KeyStartUnknown : KeyStartLocator;
 
 /// <summary>How to find a command's keys from their starting position.</summary>
 public abstract record KeyFinder;
@@ -59,13 +59,13 @@ public abstract record KeyFinder;
 /// The keys are every <paramref name="Step"/>th argument up to <paramref name="Last"/>, which is relative to the starting position, or to the end if negative.
 /// If <paramref name="Last"/> is -1 and <paramref name="Limit"/> is above 1, only 1/<paramref name="Limit"/> of the remaining arguments are keys.
 /// </summary>
-public sealed record KeyRange(int Last, int Step, int Limit) : KeyFinder;
+public sealed record KeyArgumentRange(int Last, int Step, int Limit) : KeyFinder;
 
 /// <summary>
 /// The argument at <paramref name="NumberIndex"/> gives the key count, and the first key is at <paramref name="FirstKey"/>. Both are relative to the starting
 /// position.
 /// </summary>
-public sealed record KeyCount(int NumberIndex, int FirstKey, int Step) : KeyFinder;
+public sealed record NumKeysKeyFinder(int NumberIndex, int FirstKey, int Step) : KeyFinder;
 
 /// <summary>Only the command's handler can find the keys.</summary>
-public sealed record UnknownKeyFinder : KeyFinder;
+public sealed record HandlerDefinedKeyFinder : KeyFinder;

@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Table;
 internal static class ReadOnlyCommandForms
 {
     /// <summary>Whether a request certainly cannot write. An argument that merely looks like a write option counts as a write option.</summary>
-    public static bool OnlyReads(CommandRow row, in Arguments request) => row.FullName switch
+    public static bool OnlyReads(CommandRow row, in RequestArguments request) => row.FullName switch
     {
         "sort" or "georadius" or "georadiusbymember" => !Has(request, "store"u8) && !Has(request, "storedist"u8),
         "bitfield" => !Has(request, "set"u8) && !Has(request, "incrby"u8),
@@ -16,7 +16,7 @@ internal static class ReadOnlyCommandForms
         _ => false,
     };
 
-    private static bool Has(in Arguments request, ReadOnlySpan<byte> option)
+    private static bool Has(in RequestArguments request, ReadOnlySpan<byte> option)
     {
         for (int i = 2; i < request.Count; i++)
         {

@@ -10,7 +10,7 @@ internal static class RequestKeyAccessFlags
     /// <summary>
     /// Returns a key specification's access flags for one request. SET reads its key only with the GET option, and BITFIELD writes only with SET or INCRBY.
     /// </summary>
-    public static string For(CommandRow row, KeySpec spec, in Arguments request) => row.Name switch
+    public static string For(CommandRow row, KeySpec spec, in RequestArguments request) => row.Name switch
     {
         "set" => HasWord(request, 3, "GET"u8) ? "RW access update"
             : StringOptions.TryParseSet(request, out StringOptions options) && options.ComparedArgument != 0 ? "RW update" : "OW update",
@@ -20,7 +20,7 @@ internal static class RequestKeyAccessFlags
     };
 
     /// <summary>Whether BITFIELD has only read operations. An unrecognised operation counts as a write.</summary>
-    private static bool OnlyGets(in Arguments request)
+    private static bool OnlyGets(in RequestArguments request)
     {
         for (int i = 2; i < request.Count; i++)
         {
@@ -42,7 +42,7 @@ internal static class RequestKeyAccessFlags
         return true;
     }
 
-    private static bool HasWord(in Arguments request, int from, ReadOnlySpan<byte> word)
+    private static bool HasWord(in RequestArguments request, int from, ReadOnlySpan<byte> word)
     {
         for (int i = from; i < request.Count; i++)
         {

@@ -157,7 +157,7 @@ public enum RouterAction
 /// <summary>
 /// Finds a key of a multi-key request whose arguments are so malformed that any shard would reject them. Returns its zero-based index among the keys, or -1.
 /// </summary>
-public delegate int MalformedKeyFinder(in Arguments request);
+public delegate int MalformedKeyFinder(in RequestArguments request);
 
 /// <summary>What a router does with a command.</summary>
 /// <param name="To">The shards to which a router sends the command.</param>

@@ -66,7 +66,7 @@ internal static class TrackingMessages
         });
     }
 
-    private static void TellBroken(ClientSession session, SessionTracking tracking)
+    private static void TellBroken(ClientSession session, SessionKeyTrackingState tracking)
     {
         tracking.IsRedirectBroken = true;
         if (session.Reply.RespVersion > 2 && !session.IsClosing)

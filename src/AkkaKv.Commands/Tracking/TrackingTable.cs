@@ -49,7 +49,7 @@ public sealed class TrackingTable
     internal ClientSession? Current { get; set; }
 
     /// <summary>Turns tracking on with the given options. Keys already tracked for the connection are kept.</summary>
-    internal void Enable(ClientSession session, SessionTracking tracking)
+    internal void Enable(ClientSession session, SessionKeyTrackingState tracking)
     {
         if (session.Tracking is { } old)
         {
@@ -87,10 +87,10 @@ public sealed class TrackingTable
     }
 
     /// <summary>Tracks the request's keys, which the connection has read and may cache.</summary>
-    internal void RememberKeys(ClientSession session, CommandRow row, in Arguments request)
+    internal void RememberKeys(ClientSession session, CommandRow row, in RequestArguments request)
     {
         _keys.Clear();
-        KeyExtraction.TryFind(row, request, _keys);
+        CommandKeyExtractor.TryFind(row, request, _keys);
         foreach ((int position, _) in _keys)
         {
             Remember(session, request[position]);

@@ -48,7 +48,7 @@ internal sealed class StateDirectory : IDisposable
     /// directory.
     /// </summary>
     /// <exception cref="NodeStartException">The directory cannot be created or written, or another process has locked it.</exception>
-    public static StateDirectory? Open(Machine machine, NodeSettings settings)
+    public static StateDirectory? Open(MachineServices machine, NodeSettings settings)
     {
         if (OpenAlone(machine, settings) is not { } opened)
         {
@@ -75,7 +75,7 @@ internal sealed class StateDirectory : IDisposable
         }
     }
 
-    private static StateDirectory? OpenAlone(Machine machine, NodeSettings settings)
+    private static StateDirectory? OpenAlone(MachineServices machine, NodeSettings settings)
     {
         try
         {
@@ -108,7 +108,7 @@ internal sealed class StateDirectory : IDisposable
         catch (UnauthorizedAccessException)
         {
             throw new NodeStartException(
-                $"akkakv.data-dir: {settings.StateDirectory} cannot be written: {DirectoryOwner.ExplainDenial(machine.Disk, settings.StateDirectory)}");
+                $"akkakv.data-dir: {settings.StateDirectory} cannot be written: {DirectoryOwnerLookup.ExplainDenial(machine.Disk, settings.StateDirectory)}");
         }
         catch (IOException e) when (IsHeld(e))
         {
@@ -166,7 +166,7 @@ internal sealed class StateDirectory : IDisposable
     /// <summary>
     /// Several servers may be started from one directory, as with Redis when <c>dir</c> is not set. They conflict only if they use append-only files.
     /// </summary>
-    private static IDiskFile? TakeUnlessShared(Machine machine, NodeSettings settings)
+    private static IDiskFile? TakeUnlessShared(MachineServices machine, NodeSettings settings)
     {
         try
         {
@@ -178,14 +178,14 @@ internal sealed class StateDirectory : IDisposable
         }
     }
 
-    private static IDiskFile Take(Machine machine, string path)
+    private static IDiskFile Take(MachineServices machine, string path)
     {
         DurableFiles.CreateDirectory(machine.Disk, path);
         return Lock(machine, Path.Combine(path, LockName), LockWaitMax);
     }
 
     /// <summary>Takes an operating system lock on the open file, which is released however the process ends.</summary>
-    private static IDiskFile Lock(Machine machine, string file, TimeSpan timeMax)
+    private static IDiskFile Lock(MachineServices machine, string file, TimeSpan timeMax)
     {
         for (long until = machine.Clock.MonotonicMs + (long)timeMax.TotalMilliseconds; ; Pause(machine, RetryInterval))
         {
@@ -200,7 +200,7 @@ internal sealed class StateDirectory : IDisposable
         }
     }
 
-    private static void Pause(Machine machine, TimeSpan time) => machine.Workers.WaitUntil(static () => false, time);
+    private static void Pause(MachineServices machine, TimeSpan time) => machine.Workers.WaitUntil(static () => false, time);
 
     /// <summary>.NET reports a lock that another process holds as EWOULDBLOCK (11), or as a sharing violation on Windows.</summary>
     private static bool IsHeld(IOException e) => e.HResult is 11 or unchecked((int)0x80070020);

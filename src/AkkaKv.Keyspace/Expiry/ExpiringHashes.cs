@@ -17,7 +17,7 @@ internal sealed unsafe class ExpiringHashes : IDisposable
     /// </summary>
     private const long DeferredMs = 1L << 62;
 
-    private readonly SortedSetRoot* _root = (SortedSetRoot*)NativeMemory.AllocZeroed((nuint)sizeof(SortedSetRoot));
+    private readonly LargeSortedSetHeader* _root = (LargeSortedSetHeader*)NativeMemory.AllocZeroed((nuint)sizeof(LargeSortedSetHeader));
     private readonly LargeSortedSet _hashes;
 
     public ExpiringHashes(NativeHeap heap, KeyHasher hasher)
@@ -38,7 +38,7 @@ internal sealed unsafe class ExpiringHashes : IDisposable
     public ReadOnlySpan<byte> NextKey => _hashes.Tree.At(0).Element.Key;
 
     /// <summary>Approximate bytes that a key takes in this index.</summary>
-    public static long CostOf(ReadOnlySpan<byte> key) => key.Length + 32 + Bucket.BytesPerSlot + TreeSlot.Size;
+    public static long CostOf(ReadOnlySpan<byte> key) => key.Length + 32 + HashTableBucket.BytesPerSlot + SortedSetLeafEntry.Size;
 
     /// <summary>
     /// Records when the next field of a hash expires. The time is stored as a sorted set score, which represents Unix milliseconds exactly up to the year 4199.

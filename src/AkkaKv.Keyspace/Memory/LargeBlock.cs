@@ -14,7 +14,7 @@ internal unsafe struct LargeBlock
     public const int HeaderSize = 32;
 
     /// <summary>
-    /// The allocation size from which malloc gives each block its own memory mapping, rounded up to whole pages; see <see cref="SystemMemory"/>.
+    /// The allocation size from which malloc gives each block its own memory mapping, rounded up to whole pages; see <see cref="OperatingSystemMemorySource"/>.
     /// </summary>
     public const int MappedFrom = 128 * 1024;
     private const long SystemPageSize = 4096;
@@ -25,7 +25,7 @@ internal unsafe struct LargeBlock
     /// <summary>The block's capacity in bytes, excluding the header.</summary>
     public long Capacity;
 
-    /// <summary>The number of readers (<see cref="SharedValue"/>) that hold a reference to the block, not counting its owner.</summary>
+    /// <summary>The number of readers (<see cref="CopyOnWriteStringReference"/>) that hold a reference to the block, not counting its owner.</summary>
     private int _others;
 
     /// <summary>The header of the block whose content starts at <paramref name="content"/>.</summary>
@@ -45,13 +45,13 @@ internal unsafe struct LargeBlock
 
     /// <summary>Allocates a large memory block with undefined content. The block is not yet in any heap's list of blocks.</summary>
     /// <exception cref="OutOfMemoryException">The system has no more memory.</exception>
-    public static LargeBlock* Create(long capacity, MemorySource source) => Create(capacity, source, out _);
+    public static LargeBlock* Create(long capacity, NativeMemorySource source) => Create(capacity, source, out _);
 
     /// <summary>
     /// Allocates a large memory block that is not yet in any heap's list of blocks. <paramref name="isFresh"/> means that its pages may not be backed by
     /// physical memory yet.
     /// </summary>
-    public static LargeBlock* Create(long capacity, MemorySource source, out bool isFresh)
+    public static LargeBlock* Create(long capacity, NativeMemorySource source, out bool isFresh)
     {
         Debug.Assert(capacity > 0);
         var size = SizeOf(capacity, source);
@@ -76,7 +76,7 @@ internal unsafe struct LargeBlock
     public static bool IsShared(LargeBlock* block) => Volatile.Read(ref block->_others) != 0;
 
     /// <summary>Releases one reference to a large memory block that is in no heap's list, and frees the block if that was the last reference.</summary>
-    public static void Free(LargeBlock* block, MemorySource source)
+    public static void Free(LargeBlock* block, NativeMemorySource source)
     {
         if (IsShared(block) && Interlocked.Decrement(ref block->_others) >= 0)
         {
@@ -96,7 +96,7 @@ internal unsafe struct LargeBlock
 
     /// <summary>Changes the capacity of a large memory block that is in no heap's list, keeping the content that fits. Returns the new address.</summary>
     /// <exception cref="OutOfMemoryException">The system has no more memory; the block is as it was.</exception>
-    public static LargeBlock* Resize(LargeBlock* block, long capacity, MemorySource source)
+    public static LargeBlock* Resize(LargeBlock* block, long capacity, NativeMemorySource source)
     {
         var size = SizeOf(capacity, source);
         if (size != SizeOf(block->Capacity, source))
@@ -108,7 +108,7 @@ internal unsafe struct LargeBlock
         return block;
     }
 
-    private static nuint SizeOf(long capacity, MemorySource source)
+    private static nuint SizeOf(long capacity, NativeMemorySource source)
     {
         var size = (nuint)capacity + HeaderSize;
         return source.BlockCache is null ? size : LargeBlockCache.RoundUp(size);

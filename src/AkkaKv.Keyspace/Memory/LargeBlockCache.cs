@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Memory;
 /// Caches freed large blocks for reuse at about the same size. A fresh block costs a page fault for each system page, which in a virtual machine takes ten
 /// times as long as filling it. Unused blocks return to the system within seconds (<see cref="ReleaseSome"/>). Thread-safe.
 /// </summary>
-internal sealed unsafe class LargeBlockCache(MemorySource source)
+internal sealed unsafe class LargeBlockCache(NativeMemorySource source)
 {
     /// <summary>The smallest block size that is cached. Smaller blocks are cached by malloc itself.</summary>
     private const nuint SizeMin = 64 * 1024;

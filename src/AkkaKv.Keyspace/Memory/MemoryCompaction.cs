@@ -22,7 +22,7 @@ internal sealed unsafe class MemoryCompaction(Database database)
     private ulong _elementCursor;
 
     // The expiry tree of the hash being compacted, which points to its expiring fields.
-    private TreeRoot* _expiries;
+    private OrderStatisticTreeHeader* _expiries;
 
     /// <summary>The number of blocks that compaction has moved.</summary>
     public long Moved { get; private set; }
@@ -52,7 +52,7 @@ internal sealed unsafe class MemoryCompaction(Database database)
                 var before = Moved + Kept;
                 var pass = new CompactionScanState { Compaction = this };
                 _cursor = TableIteration.Scan(
-                    _contents!.Table, _cursor, ref pass, static (ref CompactionScanState it, Entry entry) => it.Compaction.Consider(entry));
+                    _contents!.Table, _cursor, ref pass, static (ref CompactionScanState it, KeyValueEntry entry) => it.Compaction.Consider(entry));
                 budget -= (int)Math.Max(Moved + Kept - before, 1);
             }
 
@@ -73,7 +73,7 @@ internal sealed unsafe class MemoryCompaction(Database database)
         _contents.Heap.BeginMoving();
     }
 
-    private void Consider(Entry entry)
+    private void Consider(KeyValueEntry entry)
     {
         var location = database.LocationOf(entry);
         var block = location.Block;
@@ -130,14 +130,15 @@ internal sealed unsafe class MemoryCompaction(Database database)
         _largeValues.Dequeue();
     }
 
-    private ulong ConsiderElements(TableRoot* root, ulong cursor)
+    private ulong ConsiderElements(HashTableHeader* root, ulong cursor)
     {
         var pass = new CompactionScanState { Compaction = this };
         var table = new HashTable(root, _contents!.Heap, _contents.Hasher);
-        return TableIteration.Scan(table, cursor, ref pass, static (ref CompactionScanState it, Entry element) => it.Compaction.ConsiderElement(element.Slot));
+        return TableIteration.Scan(
+            table, cursor, ref pass, static (ref CompactionScanState it, KeyValueEntry element) => it.Compaction.ConsiderElement(element.Slot));
     }
 
-    private void ConsiderElement(Slot slot)
+    private void ConsiderElement(HashTablePosition slot)
     {
         var heap = _contents!.Heap;
         var element = slot.Entry;
@@ -162,11 +163,12 @@ internal sealed unsafe class MemoryCompaction(Database database)
         Moved++;
     }
 
-    private static TreeRoot* ExpiriesOf(EntryBlock entry) =>
-        entry.HasExpiringFields && entry.IsStructured ? &((ExpiringHashRoot*)entry.ValueAddress)->Expiries : null;
+    private static OrderStatisticTreeHeader* ExpiriesOf(EntryBlock entry) =>
+        entry.HasExpiringFields && entry.IsStructured ? &((ExpiringHashHeader*)entry.ValueAddress)->Expiries : null;
 
     /// <summary>The hash table that holds a collection's elements, if memory compaction is allowed to move them; otherwise null.</summary>
-    private static TableRoot* MovableElements(EntryBlock entry) => entry.IsStructured ? ValueTypes.StructureOf(entry).MovableElementsOf(entry) : null;
+    private static HashTableHeader* MovableElements(EntryBlock entry) =>
+        entry.IsStructured ? ValueTypeRegistry.StructureOf(entry).MovableElementsOf(entry) : null;
 
     private ref struct CompactionScanState
     {

@@ -4,7 +4,7 @@ namespace AkkaKv.Keyspace.Memory;
 /// Chunks mapped in advance for when the system runs out of memory, so that a command in the middle of a change can get the small blocks it needs to finish.
 /// Until then they take only address space. Once one is used, commands that need memory must be refused until the reserve is refilled.
 /// </summary>
-internal sealed unsafe class MemoryReserve(MemorySource source) : IDisposable
+internal sealed unsafe class MemoryReserve(NativeMemorySource source) : IDisposable
 {
     private const int Chunks = 2;
 

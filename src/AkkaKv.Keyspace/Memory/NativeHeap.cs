@@ -22,12 +22,12 @@ internal sealed unsafe class NativeHeap : IDisposable
     private LargeBlock* _largeBlocks;
     private long _largeBytes;
     private long _reclaimCount;
-    private HeapContext _context;
+    private SharedHeapState _context;
     private bool _disposed;
 
     /// <param name="context">The state shared with the store's other heaps.</param>
     /// <param name="guarded">Whether the heap poisons freed blocks and checks every free. For tests only, because it is slow.</param>
-    public NativeHeap(HeapContext context, bool guarded = false)
+    public NativeHeap(SharedHeapState context, bool guarded = false)
     {
         _context = context;
         _pages = new PagePool(context);
@@ -36,7 +36,7 @@ internal sealed unsafe class NativeHeap : IDisposable
 
     /// <summary>Creates a heap that belongs to no store.</summary>
     public NativeHeap(bool guarded = false)
-        : this(new HeapContext(SystemMemory.Instance), guarded)
+        : this(new SharedHeapState(OperatingSystemMemorySource.Instance), guarded)
     {
     }
 
@@ -55,7 +55,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>
     /// The state shared with other heaps. It is replaced when the heap moves to another store or is detached for freeing; the heap's usage counts move with it.
     /// </summary>
-    public HeapContext Context
+    public SharedHeapState Context
     {
         get => _context;
         set
@@ -230,7 +230,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         Unlink(block);
         if (block->Capacity >= FreedElsewhereFrom && _context.FreesElsewhere is { } free)
         {
-            free(new DetachedMemory(block, _context.Source, keys: 0));
+            free(new MemoryPendingFree(block, _context.Source, keys: 0));
         }
         else
         {

@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Memory;
 /// usage hovers around a chunk boundary. Free pages in other chunks are released by <see cref="ReleaseIdle"/>: they stay mapped and read as zero on next use.
 /// Used by one thread; may move to another with its owner.
 /// </summary>
-internal sealed unsafe class PagePool(HeapContext context) : IDisposable
+internal sealed unsafe class PagePool(SharedHeapState context) : IDisposable
 {
     /// <summary>Bytes of a page, and its alignment.</summary>
     public const int PageSize = 64 * 1024;
@@ -24,7 +24,7 @@ internal sealed unsafe class PagePool(HeapContext context) : IDisposable
     private long _rentedPages;
 
     /// <summary>The heap context, which maps and unmaps the pool's chunks.</summary>
-    public HeapContext Context { get; set; } = context;
+    public SharedHeapState Context { get; set; } = context;
 
     /// <summary>Bytes taken from the operating system, resident or not.</summary>
     public long ReservedBytes => (long)_chunks.Count * ChunkSize;

@@ -47,7 +47,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
 
         BeforeChange(id);
         walk?.BeforeChange(id);
-        if (consumer.IsNull && new PendingEntry(new IdTree(&_state->Pending, null).Find(id)) is { Exists: true, IsNacked: true } nacked)
+        if (consumer.IsNull && new PendingEntry(new StreamIdTree(&_state->Pending, null).Find(id)) is { Exists: true, IsNacked: true } nacked)
         {
             _nacked.BeforeChange(nacked.State->TimeKey);
         }
@@ -71,13 +71,13 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
     /// </summary>
     /// <param name="buffer">The buffer that receives pending entries, if the next part of the consumer group's snapshot contains any.</param>
     /// <param name="part">The next part of the consumer group.</param>
-    public bool TryNext(Span<StreamDelivery> buffer, out StreamGroupPart part)
+    public bool TryNext(Span<PendingStreamEntrySnapshot> buffer, out ConsumerGroupSnapshotPart part)
     {
         part = default;
         if (!_isBegun)
         {
             _isBegun = true;
-            part = new StreamGroupPart(StreamGroupPartKind.Group)
+            part = new ConsumerGroupSnapshotPart(StreamGroupPartKind.Group)
             {
                 Name = Name,
                 Count = PendingCount,
@@ -89,14 +89,14 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
 
         if (!IsDone)
         {
-            part = new StreamGroupPart(StreamGroupPartKind.Pending) { Deliveries = buffer[..Next(buffer)] };
+            part = new ConsumerGroupSnapshotPart(StreamGroupPartKind.Pending) { Deliveries = buffer[..Next(buffer)] };
             return true;
         }
 
         if (!_isAtConsumers)
         {
             _isAtConsumers = true;
-            part = new StreamGroupPart(StreamGroupPartKind.Consumers) { Count = _start.Consumers.Count };
+            part = new ConsumerGroupSnapshotPart(StreamGroupPartKind.Consumers) { Count = _start.Consumers.Count };
             return true;
         }
 
@@ -105,7 +105,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
             _isAtNacked = !TryNextOfConsumers(buffer, out part);
             if (_isAtNacked)
             {
-                part = new StreamGroupPart(StreamGroupPartKind.NackedCount) { Count = _nacked.PendingCount };
+                part = new ConsumerGroupSnapshotPart(StreamGroupPartKind.NackedCount) { Count = _nacked.PendingCount };
             }
 
             return true;
@@ -116,16 +116,16 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
             return false;
         }
 
-        part = new StreamGroupPart(StreamGroupPartKind.Nacked) { Deliveries = buffer[.._nacked.Next(buffer)] };
+        part = new ConsumerGroupSnapshotPart(StreamGroupPartKind.Nacked) { Deliveries = buffer[.._nacked.Next(buffer)] };
         return true;
     }
 
-    private bool TryNextOfConsumers(Span<StreamDelivery> buffer, out StreamGroupPart part)
+    private bool TryNextOfConsumers(Span<PendingStreamEntrySnapshot> buffer, out ConsumerGroupSnapshotPart part)
     {
         part = default;
         if (_consumer is { IsDone: false })
         {
-            part = new StreamGroupPart(StreamGroupPartKind.ConsumerPending) { Deliveries = buffer[.._consumer.Next(buffer)] };
+            part = new ConsumerGroupSnapshotPart(StreamGroupPartKind.ConsumerPending) { Deliveries = buffer[.._consumer.Next(buffer)] };
             return true;
         }
 
@@ -141,7 +141,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
 
         if (_consumer != null)
         {
-            part = new StreamGroupPart(StreamGroupPartKind.Consumer)
+            part = new ConsumerGroupSnapshotPart(StreamGroupPartKind.Consumer)
             {
                 Name = _consumer.Name,
                 Count = _consumer.PendingCount,

@@ -20,7 +20,7 @@ internal sealed class DatabaseSnapshot : IDisposable
     private readonly byte _bit;
     private readonly bool _inParts;
     private readonly NativeHeap _heap;
-    private readonly SavedEntryCopies _kept;
+    private readonly CopyOnWriteEntries _kept;
     private readonly Queue<LargeValueSnapshotIterator> _walks = new();
     private LargeValueSnapshotIterator? _walk;
     private ulong _cursor;
@@ -41,8 +41,8 @@ internal sealed class DatabaseSnapshot : IDisposable
         KeyCount = contents.Table.Count;
         ExpiringCount = contents.Expiry.Count;
         _inParts = inParts;
-        _heap = new NativeHeap(new HeapContext(contents.Heap.Context.Source), contents.IsGuarded);
-        _kept = new SavedEntryCopies(_heap);
+        _heap = new NativeHeap(new SharedHeapState(contents.Heap.Context.Source), contents.IsGuarded);
+        _kept = new CopyOnWriteEntries(_heap);
         contents.Retain();
         _bit = contents.Marks.Add(this);
     }
@@ -108,7 +108,7 @@ internal sealed class DatabaseSnapshot : IDisposable
     {
         if (_walk == null && _kept.Count > 0)
         {
-            visit(ref state, Index, new Entry(_kept.Last));
+            visit(ref state, Index, new KeyValueEntry(_kept.Last));
             _kept.Pop();
             return;
         }
@@ -131,7 +131,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         if (!_isTableWalked)
         {
             var walker = new SnapshotScanState<TState> { Part = this, State = ref state, Visit = visit };
-            _cursor = TableIteration.Scan(Contents.Table, _cursor, ref walker, static (ref SnapshotScanState<TState> it, Entry entry) => it.See(entry));
+            _cursor = TableIteration.Scan(Contents.Table, _cursor, ref walker, static (ref SnapshotScanState<TState> it, KeyValueEntry entry) => it.See(entry));
             _isTableWalked = _cursor == 0;
         }
 
@@ -147,11 +147,11 @@ internal sealed class DatabaseSnapshot : IDisposable
     }
 
     private bool IsWalkedInParts(EntryBlock entry) =>
-        _inParts && entry.IsStructured && ValueTypes.HasParts(entry.Type) && ValueTypes.PartsOf(entry.Type).IsWorthWalking(entry);
+        _inParts && entry.IsStructured && ValueTypeRegistry.HasParts(entry.Type) && ValueTypeRegistry.PartsOf(entry.Type).IsWorthWalking(entry);
 
     private void BeginWalk(EntryBlock entry)
     {
-        var walk = ValueTypes.PartsOf(entry.Type).BeginWalk(Contents, entry, _bit, _heap);
+        var walk = ValueTypeRegistry.PartsOf(entry.Type).BeginWalk(Contents, entry, _bit, _heap);
         Contents.Heap.Walks.Add(walk);
         _walks.Enqueue(walk);
     }
@@ -159,9 +159,9 @@ internal sealed class DatabaseSnapshot : IDisposable
     /// <summary>Marks all elements of a collection as visited by the snapshot, after the snapshot has saved the whole collection at once.</summary>
     private void MarkElements(EntryBlock entry)
     {
-        if (entry.IsStructured && ValueTypes.HasParts(entry.Type))
+        if (entry.IsStructured && ValueTypeRegistry.HasParts(entry.Type))
         {
-            ValueTypes.PartsOf(entry.Type).MarkAll(entry, _bit, Contents.Heap.EntryMarks);
+            ValueTypeRegistry.PartsOf(entry.Type).MarkAll(entry, _bit, Contents.Heap.EntryMarks);
         }
     }
 
@@ -201,7 +201,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         public ref TState State;
         public SnapshotVisitor<TState> Visit;
 
-        public readonly void See(Entry entry)
+        public readonly void See(KeyValueEntry entry)
         {
             var block = entry.Block;
             if (((block.SnapshotMarks ^ Part.Contents.Heap.EntryMarks) & Part._bit) == 0)

@@ -8,15 +8,15 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// <summary>Snapshot iteration over the elements of a large hash, set or sorted set, in the order of its table.</summary>
 internal sealed unsafe class HashTableSnapshotIterator : LargeValueSnapshotIterator
 {
-    private readonly SavedEntryCopies _changed;
+    private readonly CopyOnWriteEntries _changed;
     private ulong _cursor;
     private bool _isWalked;
 
     public HashTableSnapshotIterator(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap)
         : base(contents, entry, bit, heap)
     {
-        _changed = new SavedEntryCopies(heap);
-        Count = ValueTypes.StructureOf(entry).TableOf(entry)->Count;
+        _changed = new CopyOnWriteEntries(heap);
+        Count = ValueTypeRegistry.StructureOf(entry).TableOf(entry)->Count;
         if (entry.HasExpiringFields)
         {
             NextFieldExpiryMs = new HashView(entry, contents.Hasher).NextFieldExpiryMs;
@@ -41,28 +41,29 @@ internal sealed unsafe class HashTableSnapshotIterator : LargeValueSnapshotItera
     {
         if (_changed.Count > 0)
         {
-            visit?.Invoke(ref state, database, Part(SnapshotPartKind.Element) with { Element = new Entry(_changed.Last) });
+            visit?.Invoke(ref state, database, Part(SnapshotPartKind.Element) with { Element = new KeyValueEntry(_changed.Last) });
             _changed.Pop();
         }
         else if (!_isWalked)
         {
-            var walker = new ElementScanState<TState> { Walk = this, Database = database, State = ref state, Visit = visit };
-            var table = new HashTable(ValueTypes.StructureOf(Block).TableOf(Block), Contents.Heap, Contents.Hasher);
-            _cursor = TableIteration.Scan(table, _cursor, ref walker, static (ref ElementScanState<TState> it, Entry element) => it.See(element));
+            var walker = new SnapshotScanCallbackState<TState> { Walk = this, Database = database, State = ref state, Visit = visit };
+            var table = new HashTable(ValueTypeRegistry.StructureOf(Block).TableOf(Block), Contents.Heap, Contents.Hasher);
+            _cursor = TableIteration.Scan(
+                table, _cursor, ref walker, static (ref SnapshotScanCallbackState<TState> it, KeyValueEntry element) => it.See(element));
             _isWalked = _cursor == 0;
         }
 
         return _isWalked && _changed.Count == 0;
     }
 
-    private ref struct ElementScanState<TState>
+    private ref struct SnapshotScanCallbackState<TState>
     {
         public HashTableSnapshotIterator Walk;
         public int Database;
         public ref TState State;
         public SnapshotPartVisitor<TState>? Visit;
 
-        public readonly void See(Entry element)
+        public readonly void See(KeyValueEntry element)
         {
             var block = element.Block;
             if (!Walk.IsUnseen(block.SnapshotMarks))

@@ -21,7 +21,7 @@ internal abstract class LargeValueSnapshotIterator
         Bit = bit;
         Heap = heap;
         Block = entry;
-        _head = SavedEntryCopies.CopyKey(entry, heap);
+        _head = CopyOnWriteEntries.CopyKey(entry, heap);
     }
 
     /// <summary>The memory block that stores the large value's key. It may move to another address, and may stay allocated after the key is deleted.</summary>
@@ -58,7 +58,7 @@ internal abstract class LargeValueSnapshotIterator
 
     /// <summary>Creates a snapshot part that carries the large value's key and element count.</summary>
     public SnapshotPart Part(SnapshotPartKind kind) =>
-        new(kind, new Entry(_head), Count) { NextFieldExpiryMs = NextFieldExpiryMs, StreamBytes = StreamBytes, StreamRdbType = StreamRdbType };
+        new(kind, new KeyValueEntry(_head), Count) { NextFieldExpiryMs = NextFieldExpiryMs, StreamBytes = StreamBytes, StreamRdbType = StreamRdbType };
 
     /// <summary>Creates the snapshot part that marks the end of the large value.</summary>
     public virtual SnapshotPart End() => Part(SnapshotPartKind.End);

@@ -12,7 +12,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// </summary>
 internal sealed unsafe class LargeValueSnapshotRegistry
 {
-    private readonly Dictionary<uint, ValueUnderSnapshot> _walked = [];
+    private readonly Dictionary<uint, LargeValueSnapshotState> _walked = [];
     private uint _lastLink;
 
     /// <summary>Registers a snapshot's iteration over a large value.</summary>
@@ -22,7 +22,7 @@ internal sealed unsafe class LargeValueSnapshotRegistry
         if (*link == 0)
         {
             *link = NextLink();
-            _walked.Add(*link, new ValueUnderSnapshot());
+            _walked.Add(*link, new LargeValueSnapshotState());
         }
 
         _walked[*link].Walks.Add(walk);
@@ -141,12 +141,12 @@ internal sealed unsafe class LargeValueSnapshotRegistry
         }
     }
 
-    private static uint* LinkOf(EntryBlock entry) => ValueTypes.PartsOf(entry.Type).SnapshotLinkOf(entry);
+    private static uint* LinkOf(EntryBlock entry) => ValueTypeRegistry.PartsOf(entry.Type).SnapshotLinkOf(entry);
 
-    private bool TryFind(EntryBlock entry, [NotNullWhen(true)] out ValueUnderSnapshot? walked)
+    private bool TryFind(EntryBlock entry, [NotNullWhen(true)] out LargeValueSnapshotState? walked)
     {
         walked = null;
-        if (!ValueTypes.HasParts(entry.Type))
+        if (!ValueTypeRegistry.HasParts(entry.Type))
         {
             return false;
         }
@@ -165,7 +165,7 @@ internal sealed unsafe class LargeValueSnapshotRegistry
         return _lastLink;
     }
 
-    private sealed class ValueUnderSnapshot
+    private sealed class LargeValueSnapshotState
     {
         public List<LargeValueSnapshotIterator> Walks { get; } = [];
 

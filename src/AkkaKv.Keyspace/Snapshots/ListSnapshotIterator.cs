@@ -16,7 +16,7 @@ internal sealed unsafe class ListSnapshotIterator : LargeValueSnapshotIterator
     public ListSnapshotIterator(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap)
         : base(contents, entry, bit, heap)
     {
-        var root = (ListRoot*)entry.ValueAddress;
+        var root = (LargeListHeader*)entry.ValueAddress;
         _nodes = new nint[root->NodeCount];
         var node = root->First;
         for (var i = 0; i < _nodes.Length; i++, node = node.Next)

@@ -37,7 +37,7 @@ internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, 
         {
             var walks = this;
             _cursor = TableIteration.Scan(
-                table, _cursor, ref walks, static (ref NestedSnapshotIterators<TWalk> it, Entry element) => it.BeginIfUnseen(element.Block));
+                table, _cursor, ref walks, static (ref NestedSnapshotIterators<TWalk> it, KeyValueEntry element) => it.BeginIfUnseen(element.Block));
             _isScanned = _cursor == 0;
         }
 

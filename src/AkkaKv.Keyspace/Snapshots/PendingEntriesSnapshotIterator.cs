@@ -13,25 +13,25 @@ internal unsafe class PendingEntriesSnapshotIterator
 {
     private readonly NativeHeap _heap;
     private readonly StreamId _last;
-    private IdTreeRoot* _pending;
+    private IdTreeHeader* _pending;
     private byte[]? _name;
 
     // The old state of the pending entries that changed during the snapshot, by id: a copy, or null if the entry was not pending.
-    private IdTreeRoot _changed;
+    private IdTreeHeader _changed;
     private StreamId _next;
 
     /// <summary>Begins a snapshot iteration over the pending entries of a consumer group or consumer.</summary>
     /// <param name="element">The memory block that stores the consumer group or consumer whose pending entries are iterated.</param>
     /// <param name="pending">The current pending entries.</param>
     /// <param name="heap">The heap in which the snapshot keeps copies of pending entries that change while it runs.</param>
-    public PendingEntriesSnapshotIterator(EntryBlock element, IdTreeRoot* pending, NativeHeap heap)
+    public PendingEntriesSnapshotIterator(EntryBlock element, IdTreeHeader* pending, NativeHeap heap)
     {
         Element = element;
         _pending = pending;
         _heap = heap;
         PendingCount = pending->Count;
         IsDone = PendingCount == 0;
-        _last = IsDone ? default : new IdTree(pending, null).Last.Id;
+        _last = IsDone ? default : new StreamIdTree(pending, null).Last.Id;
     }
 
     /// <summary>
@@ -56,15 +56,15 @@ internal unsafe class PendingEntriesSnapshotIterator
             return;
         }
 
-        fixed (IdTreeRoot* root = &_changed)
+        fixed (IdTreeHeader* root = &_changed)
         {
-            var changed = new IdTree(root, _heap);
+            var changed = new StreamIdTree(root, _heap);
             if (changed.Find(id).Exists)
             {
                 return;
             }
 
-            var position = new IdTree(_pending, null).Find(id);
+            var position = new StreamIdTree(_pending, null).Find(id);
             PendingEntryState* copy = null;
             if (position.Exists)
             {
@@ -88,13 +88,13 @@ internal unsafe class PendingEntriesSnapshotIterator
     /// Examines as many pending entries as the buffer holds, and returns how many of them existed when the snapshot started. A result of 0 does not mean that
     /// the iteration is done.
     /// </summary>
-    public int Next(Span<StreamDelivery> found)
+    public int Next(Span<PendingStreamEntrySnapshot> found)
     {
-        fixed (IdTreeRoot* root = &_changed)
+        fixed (IdTreeHeader* root = &_changed)
         {
-            var changes = new IdTree(root, _heap);
+            var changes = new StreamIdTree(root, _heap);
             var changed = changes.First;
-            var pending = _pending == null ? default : new IdTree(_pending, null).Seek(_next);
+            var pending = _pending == null ? default : new StreamIdTree(_pending, null).Seek(_next);
             var count = 0;
             for (var looked = 0; looked < found.Length && !IsDone; looked++)
             {
@@ -103,7 +103,7 @@ internal unsafe class PendingEntriesSnapshotIterator
                 var state = (PendingEntryState*)(isChanged ? changed.Value : pending.Exists && id <= _last ? pending.Value : null);
                 if (state != null)
                 {
-                    found[count++] = new StreamDelivery(state->Id, state->DeliveredAtMs, state->Deliveries);
+                    found[count++] = new PendingStreamEntrySnapshot(state->Id, state->DeliveredAtMs, state->Deliveries);
                 }
 
                 if (pending.Exists && pending.Id == id)
@@ -125,7 +125,7 @@ internal unsafe class PendingEntriesSnapshotIterator
     }
 
     /// <summary>Frees the saved old state of the pending entries that the snapshot has already visited.</summary>
-    private void Forget(IdTree changes)
+    private void Forget(StreamIdTree changes)
     {
         for (var first = changes.First; first.Exists && (IsDone || first.Id < _next); first = changes.First)
         {

@@ -37,7 +37,7 @@ public enum SnapshotPartKind
 /// <summary>One part of a large value, as it was when the snapshot began. It is valid only during the visitor call that receives it.</summary>
 public readonly ref struct SnapshotPart
 {
-    internal SnapshotPart(SnapshotPartKind kind, Entry key, long count)
+    internal SnapshotPart(SnapshotPartKind kind, KeyValueEntry key, long count)
     {
         Kind = kind;
         Key = key;
@@ -48,7 +48,7 @@ public readonly ref struct SnapshotPart
     public SnapshotPartKind Kind { get; }
 
     /// <summary>The large value's key, with its type and expiry but without the value.</summary>
-    public Entry Key { get; }
+    public KeyValueEntry Key { get; }
 
     /// <summary>The number of elements in the whole value. For a list or stream, it is the number of listpack nodes instead.</summary>
     public long Count { get; }
@@ -66,7 +66,7 @@ public readonly ref struct SnapshotPart
     /// One hash field or set member, if the part is a <see cref="SnapshotPartKind.Element"/> of a hash, set or sorted set. The entry's key is the field or
     /// member. Its string value is the field's value, empty for a set, or the score as an 8-byte little-endian double.
     /// </summary>
-    public Entry Element { get; internal init; }
+    public KeyValueEntry Element { get; internal init; }
 
     /// <summary>
     /// The data of a <see cref="SnapshotPartKind.Element"/> part of a list or stream. For a list, it is consecutive listpack entries without the listpack's
@@ -84,13 +84,13 @@ public readonly ref struct SnapshotPart
     public StreamView Stream { get; internal init; }
 
     /// <summary>A part of a consumer group, if the part's kind is <see cref="SnapshotPartKind.Group"/>.</summary>
-    public StreamGroupPart Group { get; internal init; }
+    public ConsumerGroupSnapshotPart Group { get; internal init; }
 
     /// <summary>The stream's limits and counters of idempotent XADD. Set for <see cref="SnapshotPartKind.Idempotency"/> and at the end of a stream.</summary>
     public IdempotencyState Idempotency { get; internal init; }
 
     /// <summary>A stream producer with all its idempotent ids, if the part's kind is <see cref="SnapshotPartKind.Producer"/>.</summary>
-    public StreamProducer Producer { get; internal init; }
+    public IdempotentProducerView Producer { get; internal init; }
 }
 
 /// <summary>A callback to which a snapshot passes each part of a large value. The callback must not modify the store.</summary>

@@ -14,12 +14,12 @@ public sealed class StoreSnapshot : IDisposable
     /// <summary>The most snapshots that one store can have at once, including abandoned snapshots that have not finished yet.</summary>
     public const int CountMax = RunningSnapshotRegistry.Max;
 
-    private readonly Store _store;
+    private readonly KeyValueStore _store;
     private readonly List<DatabaseSnapshot> _parts = [];
     private int _walking;
     private bool _isDisposed;
 
-    internal StoreSnapshot(Store store, IEnumerable<(int Index, DatabaseContents Contents)> databases, bool inParts)
+    internal StoreSnapshot(KeyValueStore store, IEnumerable<(int Index, DatabaseContents Contents)> databases, bool inParts)
     {
         _store = store;
         HashSeed = store.HashSeed;
@@ -35,7 +35,7 @@ public sealed class StoreSnapshot : IDisposable
         FinishIfDone();
     }
 
-    /// <summary>The store's <see cref="Store.HashSeed"/> when the snapshot began.</summary>
+    /// <summary>The store's <see cref="KeyValueStore.HashSeed"/> when the snapshot began.</summary>
     public ulong HashSeed { get; }
 
     /// <summary>Whether the snapshot visits large values incrementally instead of in one piece.</summary>
@@ -123,7 +123,7 @@ public sealed class StoreSnapshot : IDisposable
         {
             Abandon();
             var nothing = 0;
-            while (!Continue(int.MaxValue, ref nothing, static (ref int _, int _, Entry _) => { }, static (ref int _, int _, in SnapshotPart _) => { }))
+            while (!Continue(int.MaxValue, ref nothing, static (ref int _, int _, KeyValueEntry _) => { }, static (ref int _, int _, in SnapshotPart _) => { }))
             {
                 // The loop body is empty: one call of Continue is enough to finish an abandoned snapshot.
             }
@@ -191,4 +191,4 @@ public sealed class StoreSnapshot : IDisposable
 /// <param name="state">The state that the caller passed for the snapshot's visitor.</param>
 /// <param name="database">The number that the key's database had when the snapshot began.</param>
 /// <param name="entry">The key and value as of the snapshot's start; valid during the call.</param>
-public delegate void SnapshotVisitor<TState>(ref TState state, int database, Entry entry);
+public delegate void SnapshotVisitor<TState>(ref TState state, int database, KeyValueEntry entry);

@@ -18,9 +18,9 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
     private readonly Dictionary<nint, StreamBlock> _changed = [];
     private readonly EntryBlock _start;
     private readonly NestedSnapshotIterators<ConsumerGroupSnapshotIterator> _groups;
-    private readonly StreamDelivery[] _deliveries = new StreamDelivery[DeliveriesAtOnce];
+    private readonly PendingStreamEntrySnapshot[] _deliveries = new PendingStreamEntrySnapshot[DeliveriesAtOnce];
     private readonly IdempotencyState _idempotency;
-    private readonly ProducerSnapshotIterator _producers;
+    private readonly StreamProducerSnapshotIterator _producers;
     private ConsumerGroupSnapshotIterator? _group;
     private bool _isAtProducers;
     private bool _isStateVisited;
@@ -29,9 +29,9 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
     public StreamSnapshotIterator(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap)
         : base(contents, entry, bit, heap)
     {
-        var root = (StreamRoot*)entry.ValueAddress;
+        var root = (StreamValueHeader*)entry.ValueAddress;
         _nodes = new (StreamId, nint)[root->Nodes.Count];
-        var position = new IdTree(&root->Nodes, null).First;
+        var position = new StreamIdTree(&root->Nodes, null).First;
         for (var i = 0; i < _nodes.Length; i++, position = position.Next)
         {
             _nodes[i] = (position.Id, (nint)position.Value);
@@ -40,14 +40,14 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
         (Count, StreamBytes) = (_nodes.Length, root->Bytes);
         var view = new StreamView(entry, contents.Hasher);
         (StreamRdbType, _idempotency) = (view.RdbType, view.Idempotency);
-        _producers = new ProducerSnapshotIterator(contents, bit, heap);
+        _producers = new StreamProducerSnapshotIterator(contents, bit, heap);
 
-        _start = EntryBlock.Create(heap, default, sizeof(StreamRoot), sizeof(StreamRoot), expirySpace: false);
+        _start = EntryBlock.Create(heap, default, sizeof(StreamValueHeader), sizeof(StreamValueHeader), expirySpace: false);
         _start.SetTypeAndLayout(DataType.Stream, ValueLayout.Structured);
         var state = *root;
-        (state.Nodes, state.Groups, state.SnapshotLink) = (default, new TableRoot { Count = root->Groups.Count }, 0);
+        (state.Nodes, state.Groups, state.SnapshotLink) = (default, new HashTableHeader { Count = root->Groups.Count }, 0);
         state.Producers = null;
-        *(StreamRoot*)_start.ValueAddress = state;
+        *(StreamValueHeader*)_start.ValueAddress = state;
         _groups = new NestedSnapshotIterators<ConsumerGroupSnapshotIterator>(
             contents.Heap, bit, group => new ConsumerGroupSnapshotIterator(group, contents.Heap, bit, heap));
     }
@@ -119,7 +119,7 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
             _groups.Forget(_group);
         }
 
-        if (_groups.TryNext(new HashTable(&((StreamRoot*)Block.ValueAddress)->Groups, Contents.Heap, Contents.Hasher), out _group))
+        if (_groups.TryNext(new HashTable(&((StreamValueHeader*)Block.ValueAddress)->Groups, Contents.Heap, Contents.Hasher), out _group))
         {
             return false;
         }
@@ -146,14 +146,14 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
 
     private bool StepProducers<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
-        if (!_producers.TryNext(((StreamRoot*)Block.ValueAddress)->Producers, out var producer))
+        if (!_producers.TryNext(((StreamValueHeader*)Block.ValueAddress)->Producers, out var producer))
         {
             return true;
         }
 
         if (!producer.IsNull)
         {
-            visit?.Invoke(ref state, database, Part(SnapshotPartKind.Producer) with { Producer = new StreamProducer(producer) });
+            visit?.Invoke(ref state, database, Part(SnapshotPartKind.Producer) with { Producer = new IdempotentProducerView(producer) });
         }
 
         return false;

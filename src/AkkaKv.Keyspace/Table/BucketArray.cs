@@ -17,14 +17,14 @@ internal unsafe struct BucketArray
 
     // Slab blocks of up to this many buckets are aligned to cache lines; larger blocks include padding for alignment.
     private const int AlignedBuckets = 4;
-    private const int AlignmentRoom = Bucket.Size - sizeof(long);
+    private const int AlignmentRoom = HashTableBucket.Size - sizeof(long);
 
     // Points to the buckets themselves if the bucket array is small, or to the table of segment addresses if it is large.
     private byte* _block;
 
     static BucketArray()
     {
-        Debug.Assert(BucketsPerSegment * Bucket.Size == PagePool.PageSize);
+        Debug.Assert(BucketsPerSegment * HashTableBucket.Size == PagePool.PageSize);
     }
 
     /// <summary>The number of buckets in the array, excluding overflow buckets.</summary>
@@ -61,15 +61,15 @@ internal unsafe struct BucketArray
 
     private readonly long SegmentCount => BucketCount >> SegmentShift;
 
-    private readonly Bucket** Segments => (Bucket**)_block;
+    private readonly HashTableBucket** Segments => (HashTableBucket**)_block;
 
-    private readonly Bucket* FirstBucket => BucketCount <= AlignedBuckets
-        ? (Bucket*)_block
-        : (Bucket*)(((nuint)_block + Bucket.Size - 1) & ~(nuint)(Bucket.Size - 1));
+    private readonly HashTableBucket* FirstBucket => BucketCount <= AlignedBuckets
+        ? (HashTableBucket*)_block
+        : (HashTableBucket*)(((nuint)_block + HashTableBucket.Size - 1) & ~(nuint)(HashTableBucket.Size - 1));
 
-    private readonly long BlockSize => !IsSmall ? SegmentCount * sizeof(Bucket*)
-        : BucketCount <= AlignedBuckets ? BucketCount * Bucket.Size
-        : (BucketCount * Bucket.Size) + AlignmentRoom;
+    private readonly long BlockSize => !IsSmall ? SegmentCount * sizeof(HashTableBucket*)
+        : BucketCount <= AlignedBuckets ? BucketCount * HashTableBucket.Size
+        : (BucketCount * HashTableBucket.Size) + AlignmentRoom;
 
     /// <summary>Makes an array of empty buckets.</summary>
     public static BucketArray Create(NativeHeap heap, long bucketCount)
@@ -83,7 +83,7 @@ internal unsafe struct BucketArray
 
     /// <summary>The bucket at an index, or null if its segment was never allocated.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public readonly Bucket* Find(ulong index)
+    public readonly HashTableBucket* Find(ulong index)
     {
         Debug.Assert(index <= Mask);
         if (IsSmall)
@@ -96,7 +96,7 @@ internal unsafe struct BucketArray
     }
 
     /// <summary>The bucket at an index, for writing; allocates its segment if needed.</summary>
-    public readonly Bucket* Get(ulong index, NativeHeap heap)
+    public readonly HashTableBucket* Get(ulong index, NativeHeap heap)
     {
         Debug.Assert(index <= Mask);
         if (IsSmall)
@@ -107,7 +107,7 @@ internal unsafe struct BucketArray
         ref var segment = ref Segments[index >> SegmentShift];
         if (segment == null)
         {
-            segment = (Bucket*)heap.AllocatePage();
+            segment = (HashTableBucket*)heap.AllocatePage();
         }
 
         return segment + (index & (BucketsPerSegment - 1));

@@ -14,7 +14,7 @@ internal static unsafe class BucketChain
 {
     /// <summary>Finds a key in a bucket and its overflow buckets.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Slot Find(Bucket* bucket, ReadOnlySpan<byte> key, byte tag)
+    public static HashTablePosition Find(HashTableBucket* bucket, ReadOnlySpan<byte> key, byte tag)
     {
         for (; bucket != null; bucket = bucket->Next)
         {
@@ -23,7 +23,7 @@ internal static unsafe class BucketChain
                 var slot = BitOperations.TrailingZeroCount(matches);
                 if (new EntryBlock(bucket->AddressAt(slot)).Key.SequenceEqual(key))
                 {
-                    return new Slot(bucket, slot);
+                    return new HashTablePosition(bucket, slot);
                 }
             }
         }
@@ -32,7 +32,7 @@ internal static unsafe class BucketChain
     }
 
     /// <summary>Finds an existing entry by address, without comparing keys.</summary>
-    public static Slot Find(Bucket* bucket, EntryBlock entry, byte tag)
+    public static HashTablePosition Find(HashTableBucket* bucket, EntryBlock entry, byte tag)
     {
         for (; bucket != null; bucket = bucket->Next)
         {
@@ -41,7 +41,7 @@ internal static unsafe class BucketChain
                 var slot = BitOperations.TrailingZeroCount(matches);
                 if (bucket->AddressAt(slot) == entry.Address)
                 {
-                    return new Slot(bucket, slot);
+                    return new HashTablePosition(bucket, slot);
                 }
             }
         }
@@ -50,7 +50,7 @@ internal static unsafe class BucketChain
     }
 
     /// <summary>Adds an entry to a bucket chain and returns its slot. Allocates an overflow bucket if all buckets are full.</summary>
-    public static Slot Add(Bucket* bucket, byte tag, byte* address, NativeHeap heap)
+    public static HashTablePosition Add(HashTableBucket* bucket, byte tag, byte* address, NativeHeap heap)
     {
         for (; bucket->Free == 0; bucket = bucket->Next)
         {
@@ -62,13 +62,13 @@ internal static unsafe class BucketChain
 
         var index = BitOperations.TrailingZeroCount(bucket->Free);
         bucket->Set(index, tag, address);
-        return new Slot(bucket, index);
+        return new HashTablePosition(bucket, index);
     }
 
     /// <summary>
     /// Removes an entry from the bucket <paramref name="first"/> or its overflow buckets, and fills the gap with an entry from the last of these buckets.
     /// </summary>
-    public static void Remove(Bucket* first, Slot slot, NativeHeap heap)
+    public static void Remove(HashTableBucket* first, HashTablePosition slot, NativeHeap heap)
     {
         slot.Bucket->Clear(slot.Index);
         if (first->Next == null)
@@ -76,7 +76,7 @@ internal static unsafe class BucketChain
             return;
         }
 
-        Bucket* beforeLast = null;
+        HashTableBucket* beforeLast = null;
         var last = first;
         for (; last->Next != null; last = last->Next)
         {
@@ -100,7 +100,7 @@ internal static unsafe class BucketChain
     }
 
     /// <summary>Counts the entries in a bucket and its overflow buckets.</summary>
-    public static int Count(Bucket* bucket)
+    public static int Count(HashTableBucket* bucket)
     {
         var count = 0;
         for (; bucket != null; bucket = bucket->Next)
@@ -112,7 +112,7 @@ internal static unsafe class BucketChain
     }
 
     /// <summary>Gets an entry by its zero-based index among the entries of a bucket and its overflow buckets.</summary>
-    public static Slot ElementAt(Bucket* bucket, int number)
+    public static HashTablePosition ElementAt(HashTableBucket* bucket, int number)
     {
         for (; bucket != null; bucket = bucket->Next)
         {
@@ -120,7 +120,7 @@ internal static unsafe class BucketChain
             {
                 if (number-- == 0)
                 {
-                    return new Slot(bucket, BitOperations.TrailingZeroCount(occupied));
+                    return new HashTablePosition(bucket, BitOperations.TrailingZeroCount(occupied));
                 }
             }
         }
@@ -129,7 +129,7 @@ internal static unsafe class BucketChain
     }
 
     /// <summary>Frees a chain's overflow buckets and empties its first bucket, which may be null. The entries must have been moved elsewhere.</summary>
-    public static void Reset(Bucket* first, NativeHeap heap)
+    public static void Reset(HashTableBucket* first, NativeHeap heap)
     {
         if (first == null)
         {
@@ -147,7 +147,7 @@ internal static unsafe class BucketChain
     }
 
     /// <summary>Prefetches all entries of a bucket and its overflow buckets. The bucket may be null.</summary>
-    public static void PrefetchEntries(Bucket* bucket)
+    public static void PrefetchEntries(HashTableBucket* bucket)
     {
         for (; Sse.IsSupported && bucket != null; bucket = bucket->Next)
         {
@@ -156,7 +156,7 @@ internal static unsafe class BucketChain
     }
 
     /// <summary>Prefetches a bucket's first overflow bucket, if it has one.</summary>
-    public static void PrefetchSecondBucket(Bucket* first)
+    public static void PrefetchSecondBucket(HashTableBucket* first)
     {
         if (Sse.IsSupported && first != null && first->Next != null)
         {
@@ -164,23 +164,23 @@ internal static unsafe class BucketChain
         }
     }
 
-    private static void Extend(Bucket* bucket, NativeHeap heap)
+    private static void Extend(HashTableBucket* bucket, NativeHeap heap)
     {
-        var next = (Bucket*)heap.Allocate(Bucket.Size, out var sizeClass);
-        Debug.Assert(sizeClass == SizeClasses.ClassOf(Bucket.Size));
+        var next = (HashTableBucket*)heap.Allocate(HashTableBucket.Size, out var sizeClass);
+        Debug.Assert(sizeClass == SizeClasses.ClassOf(HashTableBucket.Size));
         *next = default;
-        const int last = Bucket.Slots - 1;
+        const int last = HashTableBucket.Slots - 1;
         next->Set(0, bucket->TagAt(last), bucket->AddressAt(last));
         bucket->SetNext(next);
     }
 
-    private static void MoveLastEntry(Bucket* from, Bucket* to, int slot)
+    private static void MoveLastEntry(HashTableBucket* from, HashTableBucket* to, int slot)
     {
         var last = BitOperations.Log2(from->Occupied);
         to->Set(slot, from->TagAt(last), from->AddressAt(last));
         from->Clear(last);
     }
 
-    private static void FreeBucket(Bucket* bucket, NativeHeap heap) =>
-        heap.Free((byte*)bucket, SizeClasses.ClassOf(Bucket.Size));
+    private static void FreeBucket(HashTableBucket* bucket, NativeHeap heap) =>
+        heap.Free((byte*)bucket, SizeClasses.ClassOf(HashTableBucket.Size));
 }

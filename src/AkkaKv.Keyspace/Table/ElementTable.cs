@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Table;
 /// <param name="root">The address of the hash table's state, which is embedded in the header of the large hash, set or sorted set.</param>
 /// <param name="heap">The heap that holds the table and its elements; may be null if the table is only read.</param>
 /// <param name="hasher">The hash function; may be null if the table is only enumerated.</param>
-internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, KeyHasher? hasher)
+internal readonly unsafe struct ElementTable(HashTableHeader* root, NativeHeap? heap, KeyHasher? hasher)
 {
     public HashTable Table => new(root, heap!, hasher);
 
@@ -78,14 +78,14 @@ internal readonly unsafe struct ElementTable(TableRoot* root, NativeHeap? heap, 
     public TableEnumerator GetEnumerator() => new(root);
 
     /// <summary>Frees elements, then the table, until <paramref name="budget"/> is used up; true when nothing is left.</summary>
-    public static bool FreeSome(TableRoot* root, NativeHeap heap, ref int budget)
+    public static bool FreeSome(HashTableHeader* root, NativeHeap heap, ref int budget)
     {
         var table = new HashTable(root, heap, hasher: null);
         return table.FreeSome(static (entry, owner) => entry.FreeBlocks(owner), ref budget);
     }
 
     /// <summary>Fills an empty table with copies of the elements of another, which may be in another heap.</summary>
-    public void CopyFrom(TableRoot* source)
+    public void CopyFrom(HashTableHeader* source)
     {
         var table = Table;
         table.Reserve(source->Count);

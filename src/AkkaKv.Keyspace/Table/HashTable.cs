@@ -7,12 +7,13 @@ using AkkaKv.Keyspace.Memory;
 namespace AkkaKv.Keyspace.Table;
 
 /// <summary>
-/// A hash table in native memory, for a database or the elements of a large hash, set or sorted set. <see cref="TableResize"/> resizes it a few buckets at a
-/// time. During a resize, buckets below <see cref="TableRoot.MovedBuckets"/> are in <see cref="TableRoot.Target"/> and the rest in
-/// <see cref="TableRoot.Main"/>, so a lookup still reads only one bucket chain. This struct is only a handle; the table's state is in its <c>TableRoot</c>.
+/// A hash table in native memory, for a database or the elements of a large hash, set or sorted set. <see cref="IncrementalHashTableResizer"/> resizes it a few
+/// buckets at a time. During a resize, buckets below <see cref="HashTableHeader.MovedBuckets"/> are in <see cref="HashTableHeader.Target"/> and the rest in
+/// <see cref="HashTableHeader.Main"/>, so a lookup still reads only one bucket chain. This struct is only a handle; the table's state is in its
+/// <c>HashTableHeader</c>.
 /// </summary>
 /// <remarks>The hash function may be null if the hash table is only iterated over or freed.</remarks>
-internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyHasher? hasher)
+internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap, KeyHasher? hasher)
 {
     private const int EmptyBucketsPerStep = 32;
 
@@ -22,7 +23,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     // How many bytes to prefetch from the start of a key's memory block. This usually covers the key and a short value.
     private const int EntryEnd = 95;
 
-    public TableRoot* Root => root;
+    public HashTableHeader* Root => root;
 
     public long Count => root->Count;
 
@@ -32,15 +33,15 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     /// <summary>Bytes of the hash table's bucket arrays, excluding overflow buckets.</summary>
     public long ArrayBytes => root->Main.Bytes + root->Target.Bytes;
 
-    private TableResize Resize => new(root, heap, hasher);
+    private IncrementalHashTableResizer Resize => new(root, heap, hasher);
 
     public ulong Hash(ReadOnlySpan<byte> key) => (hasher ?? ThrowWithoutHasher()).Hash(key);
 
     /// <summary>Finds a key by its hash.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public Slot Find(ReadOnlySpan<byte> key, ulong hash)
+    public HashTablePosition Find(ReadOnlySpan<byte> key, ulong hash)
     {
-        return BucketChain.Find(FirstBucket(hash), key, Bucket.TagOf(hash));
+        return BucketChain.Find(FirstBucket(hash), key, HashTableBucket.TagOf(hash));
     }
 
     /// <summary>Prefetches the bucket in which an entry with this hash would be.</summary>
@@ -77,7 +78,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     }
 
     /// <summary>Finds the position of an entry that is known to be in the hash table.</summary>
-    public Slot Find(EntryBlock entry, ulong hash) => BucketChain.Find(FirstBucket(hash), entry, Bucket.TagOf(hash));
+    public HashTablePosition Find(EntryBlock entry, ulong hash) => BucketChain.Find(FirstBucket(hash), entry, HashTableBucket.TagOf(hash));
 
     /// <summary>Call before an element of a large value is changed, replaced or removed, so that running snapshots can copy it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -90,7 +91,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     }
 
     /// <summary>Adds an entry whose key is not yet in the hash table, and returns the entry's position in the table.</summary>
-    public Slot Insert(ulong hash, EntryBlock entry)
+    public HashTablePosition Insert(ulong hash, EntryBlock entry)
     {
         Debug.Assert(!Find(entry.Key, hash).Exists);
         if (root->Main.IsNull)
@@ -98,13 +99,13 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
             root->Main = BucketArray.Create(heap, 1);
         }
 
-        var slot = BucketChain.Add(BucketOf(hash), Bucket.TagOf(hash), entry.Address, heap);
+        var slot = BucketChain.Add(BucketOf(hash), HashTableBucket.TagOf(hash), entry.Address, heap);
         root->Count++;
         return Resize.AfterInsert() ? Find(entry, hash) : slot;
     }
 
     /// <summary>Removes the entry at the table position that <see cref="Find"/> returned for this hash, without freeing the entry.</summary>
-    public void Remove(ulong hash, Slot slot)
+    public void Remove(ulong hash, HashTablePosition slot)
     {
         BucketChain.Remove(BucketOf(hash), slot, heap);
         if (--root->Count == 0)
@@ -146,7 +147,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     {
         root->Main.Free(heap);
         root->Target.Free(heap);
-        *root = new TableRoot { SnapshotLink = root->SnapshotLink };
+        *root = new HashTableHeader { SnapshotLink = root->SnapshotLink };
     }
 
     /// <summary>
@@ -172,7 +173,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
 
     /// <summary>Returns the first bucket of the chain for this hash; null if that bucket is not allocated.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public Bucket* FirstBucket(ulong hash)
+    public HashTableBucket* FirstBucket(ulong hash)
     {
         var array = ArrayOf(hash);
         return array->IsNull ? null : array->Find(hash & array->Mask);
@@ -211,9 +212,9 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static bool TryPrefetchMatch(Bucket* bucket, ulong hash, int lastByte)
+    private static bool TryPrefetchMatch(HashTableBucket* bucket, ulong hash, int lastByte)
     {
-        var matches = bucket->MatchTag(Bucket.TagOf(hash));
+        var matches = bucket->MatchTag(HashTableBucket.TagOf(hash));
         if (matches == 0)
         {
             return false;
@@ -263,7 +264,7 @@ internal readonly unsafe struct HashTable(TableRoot* root, NativeHeap heap, KeyH
         }
     }
 
-    private Bucket* BucketOf(ulong hash)
+    private HashTableBucket* BucketOf(ulong hash)
     {
         var array = ArrayOf(hash);
         return array->Get(hash & array->Mask, heap);

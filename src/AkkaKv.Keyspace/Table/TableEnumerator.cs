@@ -8,10 +8,10 @@ internal unsafe struct TableEnumerator
     private BucketArray _array;
     private BucketArray _further;
     private ulong _index;
-    private Bucket* _bucket;
+    private HashTableBucket* _bucket;
     private uint _left;
 
-    public TableEnumerator(TableRoot* root)
+    public TableEnumerator(HashTableHeader* root)
     {
         _array = root->Main;
         _further = root->Target;

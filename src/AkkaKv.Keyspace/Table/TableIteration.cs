@@ -61,13 +61,13 @@ internal static unsafe class TableIteration
     }
 
     /// <summary>Picks a random entry of a hash table, each about equally likely; the table must not be empty.</summary>
-    public static Slot Random(HashTable table, ulong random)
+    public static HashTablePosition Random(HashTable table, ulong random)
     {
         // Use rejection sampling: a random bucket with k entries is accepted with probability k/12, so that entries in sparse buckets are not favoured.
         // (Buckets with more than 12 entries are rare, and their entries are slightly less likely.) Several buckets are sampled at a time, so that their cache
         // misses overlap.
         var chainLimit = table.Root->IsGrowing ? RandomChainLimitWhileGrowing : RandomChainLimit;
-        var buckets = stackalloc Bucket*[DrawnTogether];
+        var buckets = stackalloc HashTableBucket*[DrawnTogether];
         var numbers = stackalloc ulong[DrawnTogether];
         for (var attempt = 0; attempt < RandomTries; attempt += DrawnTogether)
         {
@@ -128,7 +128,7 @@ internal static unsafe class TableIteration
         }
     }
 
-    private static Bucket* RandomBucket(HashTable table, ulong random, out ulong index)
+    private static HashTableBucket* RandomBucket(HashTable table, ulong random, out ulong index)
     {
         var main = table.Root->Main;
         var target = table.Root->Target;
@@ -209,14 +209,14 @@ internal static unsafe class TableIteration
         VisitBucket(array.Find(index), ref state, visit);
     }
 
-    private static void VisitBucket<TState>(Bucket* bucket, ref TState state, EntryVisitor<TState> visit)
+    private static void VisitBucket<TState>(HashTableBucket* bucket, ref TState state, EntryVisitor<TState> visit)
         where TState : allows ref struct
     {
         for (; bucket != null; bucket = bucket->Next)
         {
             for (var occupied = bucket->Occupied; occupied != 0; occupied &= occupied - 1)
             {
-                visit(ref state, new Entry(new Slot(bucket, BitOperations.TrailingZeroCount(occupied))));
+                visit(ref state, new KeyValueEntry(new HashTablePosition(bucket, BitOperations.TrailingZeroCount(occupied))));
             }
         }
     }

@@ -18,6 +18,6 @@ internal enum ValueLayout : byte
     /// <summary>A hash with expiring fields, as a listpack of fields, values and expiries; see <see cref="Hashes.ExpiringListpack"/>.</summary>
     ExpiringPacked = 4,
 
-    /// <summary>A large hash with expiring fields, of which only the header is stored with the key; see <see cref="Hashes.ExpiringHashRoot"/>.</summary>
+    /// <summary>A large hash with expiring fields, of which only the header is stored with the key; see <see cref="Hashes.ExpiringHashHeader"/>.</summary>
     ExpiringStructured = Structured | ExpiringPacked,
 }

@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values;
 /// A handle to a key's value, used to read its bytes, resize it or change its memory layout. A change may move the key's memory block, which invalidates spans
 /// and addresses obtained earlier. The handle itself is valid until the database's hash table is changed by other means.
 /// </summary>
-internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot slot)
+internal readonly unsafe struct ValueLocation(DatabaseContents contents, HashTablePosition slot)
 {
     // As Redis's sds: a string that grows gets twice what it needs, but at most a megabyte more.
     private const int MaxHeadroom = 1024 * 1024;
@@ -24,7 +24,7 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, Slot sl
     public EntryBlock Block => slot.Entry;
 
     /// <summary>The current entry of the value's key.</summary>
-    public Entry Entry => new(slot);
+    public KeyValueEntry Entry => new(slot);
 
     /// <summary>The heap from which a structured value allocates its blocks.</summary>
     public NativeHeap Heap => contents.Heap;

@@ -33,11 +33,11 @@ internal sealed unsafe class ValueReclaimer(NativeHeap heap)
             }
 
             var budget = AtOnce;
-            if (!ValueTypes.StructureOf(entry).FreeSome(entry, heap, ref budget))
+            if (!ValueTypeRegistry.StructureOf(entry).FreeSome(entry, heap, ref budget))
             {
                 _waiting.Enqueue((nint)entry.Address);
                 heap.CountReclaims(1);
-                WaitingBytes += entry.Cost + ValueTypes.StructureOf(entry).CostOf(entry);
+                WaitingBytes += entry.Cost + ValueTypeRegistry.StructureOf(entry).CostOf(entry);
                 return;
             }
         }
@@ -55,7 +55,7 @@ internal sealed unsafe class ValueReclaimer(NativeHeap heap)
             var entry = new EntryBlock((byte*)address);
             budget--;
             var before = heap.UsedBytes;
-            if (ValueTypes.StructureOf(entry).FreeSome(entry, heap, ref budget))
+            if (ValueTypeRegistry.StructureOf(entry).FreeSome(entry, heap, ref budget))
             {
                 _waiting.Dequeue();
                 heap.CountReclaims(-1);

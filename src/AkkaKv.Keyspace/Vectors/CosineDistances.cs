@@ -32,7 +32,7 @@ internal static unsafe class CosineDistances
         }
         else if (format.Kernel != FloatDistanceKind.None)
         {
-            return (float)FloatDistances.Between(format, left, right);
+            return (float)FloatVectorDistanceFunctions.Between(format, left, right);
         }
         else if (format.Quantization == Quantization.None)
         {

@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Vectors;
 /// Adds and removes the nodes of an HNSW graph. The same calls give the same graph on every machine. This struct only refers to the graph and has no state of
 /// its own.
 /// </summary>
-internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
+internal readonly unsafe struct GraphEditor(HnswGraphHeader* graph, NativeHeap heap)
 {
     private const int FirstRoom = 4;
 
@@ -15,7 +15,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     private const int BitsPerLevel = 3;
 
     /// <summary>Derives a new graph node's level from the hash of the element or document that the node represents.</summary>
-    public static int LevelOf(ulong hash) => Math.Min(BitOperations.TrailingZeroCount(hash) / BitsPerLevel, GraphRoot.LevelMax);
+    public static int LevelOf(ulong hash) => Math.Min(BitOperations.TrailingZeroCount(hash) / BitsPerLevel, HnswGraphHeader.LevelMax);
 
     /// <summary>
     /// Allocates an HNSW graph node without adding it to the graph; the caller fills in its vector. Inserting the node later cannot run out of memory. The link
@@ -28,8 +28,8 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         {
             Level = (byte)level,
             LinksOffset = sizeof(GraphNode) + ((graph->Format.Bytes + 3) & ~3),
-            BaseRoom = (ushort)Math.Clamp(baseLinks, graph->RoomIn(0), GraphRoot.LinksMax),
-            UpperRoom = (ushort)Math.Clamp(upperLinks, graph->RoomIn(1), GraphRoot.LinksMax),
+            BaseRoom = (ushort)Math.Clamp(baseLinks, graph->RoomIn(0), HnswGraphHeader.LinksMax),
+            UpperRoom = (ushort)Math.Clamp(upperLinks, graph->RoomIn(1), HnswGraphHeader.LinksMax),
         };
         var node = (GraphNode*)heap.Allocate((head.Bytes + 7) & ~7, out head.SizeClass);
         new Span<byte>(node, head.Bytes)[head.LinksOffset..].Clear();
@@ -88,8 +88,8 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         for (var layer = top; layer >= 0; layer--)
         {
             var nearest = search.InLayer(graph, node, start, layer, Math.Max(ef, graph->RoomIn(1)), default(AcceptAllNodesFilter), long.MaxValue);
-            start = graph->Nodes[GraphCandidate.IdOf(nearest[0])];
-            new LayerLinker(graph, layer).Link(node, nearest, graph->RoomIn(0));
+            start = graph->Nodes[PackedNeighborCandidate.IdOf(nearest[0])];
+            new HnswNeighborSelector(graph, layer).Link(node, nearest, graph->RoomIn(0));
         }
     }
 
@@ -101,7 +101,7 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
         // Unlink the node from the HNSW graph's layers top-down, so that the searches for its neighbours' replacement links never descend through it.
         for (int layer = node->Level; layer >= 0; layer--)
         {
-            new LayerLinker(graph, layer).Unlink(node);
+            new HnswNeighborSelector(graph, layer).Unlink(node);
         }
 
         RemoveUnlinked(node);
@@ -132,9 +132,9 @@ internal readonly unsafe struct GraphEditor(GraphRoot* graph, NativeHeap heap)
     /// Completes a deep copy of a graph, whose top-level struct starts as a bytewise copy of <paramref name="source"/>, by copying the nodes. If memory runs
     /// out, <see cref="FreeSome"/> frees the nodes copied so far.
     /// </summary>
-    public void CopyFrom(GraphRoot* source)
+    public void CopyFrom(HnswGraphHeader* source)
     {
-        *graph = new GraphRoot { Format = source->Format, M = source->M };
+        *graph = new HnswGraphHeader { Format = source->Format, M = source->M };
         Resize(Math.Max(FirstRoom, source->Count));
         for (var id = 0; id < source->Count; id++)
         {

@@ -4,8 +4,8 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Keyspace.Vectors;
 
 /// <summary>
-/// The header of an HNSW graph node in native memory. The stored vector follows, then a <see cref="LinkList"/> for each layer from 0 to <see cref="Level"/>.
-/// The node never moves in memory.
+/// The header of an HNSW graph node in native memory. The stored vector follows, then a <see cref="GraphNeighborList"/> for each layer from 0 to
+/// <see cref="Level"/>. The node never moves in memory.
 /// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct GraphNode
@@ -36,19 +36,19 @@ internal unsafe struct GraphNode
     public VectorScale Scale;
 
     /// <summary>The size in bytes of the graph node with its vector and links.</summary>
-    public readonly int Bytes => LinksOffset + LinkList.BytesFor(BaseRoom) + (Level * LinkList.BytesFor(UpperRoom));
+    public readonly int Bytes => LinksOffset + GraphNeighborList.BytesFor(BaseRoom) + (Level * GraphNeighborList.BytesFor(UpperRoom));
 
     /// <summary>The address of the graph node's stored vector.</summary>
     public byte* Vector => (byte*)Unsafe.AsPointer(ref this) + sizeof(GraphNode);
 
     /// <summary>The graph node's links in a layer from 0 to <see cref="Level"/>.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public LinkList Links(int layer)
+    public GraphNeighborList Links(int layer)
     {
         var start = (byte*)Unsafe.AsPointer(ref this) + LinksOffset;
         return layer == 0
-            ? new LinkList((int*)start, BaseRoom)
-            : new LinkList((int*)(start + LinkList.BytesFor(BaseRoom) + ((layer - 1) * LinkList.BytesFor(UpperRoom))), UpperRoom);
+            ? new GraphNeighborList((int*)start, BaseRoom)
+            : new GraphNeighborList((int*)(start + GraphNeighborList.BytesFor(BaseRoom) + ((layer - 1) * GraphNeighborList.BytesFor(UpperRoom))), UpperRoom);
     }
 }
 
@@ -56,7 +56,7 @@ internal unsafe struct GraphNode
 /// The links of an HNSW graph node in one layer: their count, the neighbours' ids, and the distances to them. Links are sorted by id, so that the graph behaves
 /// the same after it is saved and loaded.
 /// </summary>
-internal readonly unsafe struct LinkList(int* start, int room)
+internal readonly unsafe struct GraphNeighborList(int* start, int room)
 {
     public int Count => *start;
 

@@ -3,30 +3,30 @@ using System.Runtime.CompilerServices;
 namespace AkkaKv.Keyspace.Vectors;
 
 /// <summary>Decides which nodes of an HNSW graph a vector search may return.</summary>
-internal unsafe interface INodeFilter
+internal unsafe interface IGraphNodeFilter
 {
     bool Accepts(GraphNode* node);
 }
 
 /// <summary>A filter for HNSW graph searches that accepts every graph node.</summary>
-internal readonly unsafe struct AcceptAllNodesFilter : INodeFilter
+internal readonly unsafe struct AcceptAllNodesFilter : IGraphNodeFilter
 {
     public bool Accepts(GraphNode* node) => true;
 }
 
 /// <summary>
-/// Finds the nodes of an HNSW graph that are nearest to a query vector, which is passed as a graph node. Results are <see cref="GraphCandidate"/>s, nearest
-/// first, and are valid until the thread's next search. A search does not modify the graph.
+/// Finds the nodes of an HNSW graph that are nearest to a query vector, which is passed as a graph node. Results are <see cref="PackedNeighborCandidate"/>s,
+/// nearest first, and are valid until the thread's next search. A search does not modify the graph.
 /// </summary>
 internal sealed unsafe class GraphSearch
 {
     [ThreadStatic]
     private static GraphSearch? _current;
 
-    private readonly CandidateHeap _open = new();
+    private readonly NeighborCandidateHeap _open = new();
 
     // The nearest nodes found so far, stored as bitwise complements so that the farthest is on top of the min-heap.
-    private readonly CandidateHeap _found = new();
+    private readonly NeighborCandidateHeap _found = new();
 
     // Marks visited graph nodes: a node was visited in this search if its stamp equals the current search's stamp.
     private ushort[] _stamps = [];
@@ -56,22 +56,22 @@ internal sealed unsafe class GraphSearch
     /// Finds approximately the <paramref name="ef"/> HNSW graph nodes nearest to the query that the filter accepts. At most <paramref name="effort"/> nodes of
     /// layer 0 are expanded.
     /// </summary>
-    public ReadOnlySpan<long> Nearest<TFilter>(GraphRoot* graph, GraphNode* query, int ef, TFilter filter, long effort)
-        where TFilter : struct, INodeFilter =>
+    public ReadOnlySpan<long> Nearest<TFilter>(HnswGraphHeader* graph, GraphNode* query, int ef, TFilter filter, long effort)
+        where TFilter : struct, IGraphNodeFilter =>
         graph->Count <= Math.Min(ef, effort) ? Scan(graph, query, ef, filter) : InLayer(graph, query, Descend(graph, query, 0), 0, ef, filter, effort);
 
     /// <summary>
     /// Finds exactly the <paramref name="count"/> HNSW graph nodes nearest to the query that the filter accepts, by comparing the query with every node.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public ReadOnlySpan<long> Scan<TFilter>(GraphRoot* graph, GraphNode* query, int count, TFilter filter)
-        where TFilter : struct, INodeFilter
+    public ReadOnlySpan<long> Scan<TFilter>(HnswGraphHeader* graph, GraphNode* query, int count, TFilter filter)
+        where TFilter : struct, IGraphNodeFilter
     {
         _found.Count = 0;
         HasUsedUpEffort = false;
         for (var id = 0; id < graph->Count; id++)
         {
-            var candidate = GraphCandidate.Of(graph->Distance(query, graph->Nodes[id]), id);
+            var candidate = PackedNeighborCandidate.Of(graph->Distance(query, graph->Nodes[id]), id);
             if (IsNearEnough(candidate, count) && filter.Accepts(graph->Nodes[id]))
             {
                 Keep(candidate, count);
@@ -85,12 +85,12 @@ internal sealed unsafe class GraphSearch
     /// Descends greedily from the HNSW graph's entry point towards the query, and returns the node at which the search of <paramref name="layer"/> starts. The
     /// graph must not be empty.
     /// </summary>
-    public GraphNode* Descend(GraphRoot* graph, GraphNode* query, int layer)
+    public GraphNode* Descend(HnswGraphHeader* graph, GraphNode* query, int layer)
     {
         var node = graph->Entry;
         for (int above = node->Level; above > layer; above--)
         {
-            node = graph->Nodes[GraphCandidate.IdOf(InLayer(graph, query, node, above, 1, default(AcceptAllNodesFilter), long.MaxValue)[0])];
+            node = graph->Nodes[PackedNeighborCandidate.IdOf(InLayer(graph, query, node, above, 1, default(AcceptAllNodesFilter), long.MaxValue)[0])];
         }
 
         return node;
@@ -100,21 +100,21 @@ internal sealed unsafe class GraphSearch
     /// Searches one graph layer for the nearest nodes (algorithm 2 of the HNSW paper). The search passes through nodes that the filter refuses.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public ReadOnlySpan<long> InLayer<TFilter>(GraphRoot* graph, GraphNode* query, GraphNode* start, int layer, int ef, TFilter filter, long effort)
-        where TFilter : struct, INodeFilter
+    public ReadOnlySpan<long> InLayer<TFilter>(HnswGraphHeader* graph, GraphNode* query, GraphNode* start, int layer, int ef, TFilter filter, long effort)
+        where TFilter : struct, IGraphNodeFilter
     {
         Begin(graph->Count);
         var (stamps, stamp, open) = (_stamps, _stamp, _open);
         var nodes = graph->Nodes;
         var vectorBytes = graph->Format.Bytes;
-        var fresh = stackalloc int[GraphRoot.LinksMax + 1];
+        var fresh = stackalloc int[HnswGraphHeader.LinksMax + 1];
         fresh[0] = start->Id;
         stamps[start->Id] = stamp;
         for (var freshCount = 1; ; effort--)
         {
             for (var index = 0; index < freshCount; index++)
             {
-                NodePrefetch.Start(nodes[fresh[index]], vectorBytes);
+                GraphNodePrefetch.Start(nodes[fresh[index]], vectorBytes);
             }
 
             for (var index = 0; index < freshCount; index++)
@@ -122,16 +122,16 @@ internal sealed unsafe class GraphSearch
                 var node = nodes[fresh[index]];
                 if (index + 1 < freshCount)
                 {
-                    NodePrefetch.Rest(nodes[fresh[index + 1]], vectorBytes);
+                    GraphNodePrefetch.Rest(nodes[fresh[index + 1]], vectorBytes);
                 }
 
-                var candidate = GraphCandidate.Of(graph->Distance(query, node), fresh[index]);
+                var candidate = PackedNeighborCandidate.Of(graph->Distance(query, node), fresh[index]);
                 if (!IsNearEnough(candidate, ef))
                 {
                     continue;
                 }
 
-                NodePrefetch.Links(node);
+                GraphNodePrefetch.Links(node);
                 open.Push(candidate);
                 if (filter.Accepts(node))
                 {
@@ -147,7 +147,7 @@ internal sealed unsafe class GraphSearch
 
             // Collect the unvisited neighbours without a branch, because whether a neighbour was visited is unpredictable.
             freshCount = 0;
-            foreach (var id in nodes[GraphCandidate.IdOf(open.Pop())]->Links(layer).Ids)
+            foreach (var id in nodes[PackedNeighborCandidate.IdOf(open.Pop())]->Links(layer).Ids)
             {
                 fresh[freshCount] = id;
                 freshCount += stamps[id] != stamp ? 1 : 0;

@@ -12,7 +12,7 @@ internal unsafe interface IGraphNodeLabeler
     /// Gets the label under which a graph node appears in the search's results, or a negative number to exclude the node. It may be called twice for a node if
     /// the graph changes during the search.
     /// </summary>
-    int LabelOf(GraphRoot* graph, GraphNode* node, float distance);
+    int LabelOf(HnswGraphHeader* graph, GraphNode* node, float distance);
 }
 
 /// <summary>
@@ -26,10 +26,10 @@ internal sealed unsafe class IncrementalGraphSearch
     private const int BytesPerStep = 400_000;
     private const int BytesPerVisit = 400;
 
-    private readonly CandidateHeap _open = new();
+    private readonly NeighborCandidateHeap _open = new();
 
     // The nearest nodes found so far, stored as bitwise complements so that the farthest is on top of the min-heap.
-    private readonly CandidateHeap _found = new();
+    private readonly NeighborCandidateHeap _found = new();
     private readonly GraphNodeIdSet _visited = new();
     private int _layer;
     private int _ef;
@@ -51,8 +51,8 @@ internal sealed unsafe class IncrementalGraphSearch
     public static int ComparisonsPerStep(VectorFormat format) => Math.Max(1, BytesPerStep / (format.Bytes + BytesPerVisit));
 
     /// <summary>
-    /// Gets one result of the graph search, as a <see cref="GraphCandidate"/> that holds the label which the caller gave the graph node instead of the node's
-    /// id. Results are not sorted, but nearer ones tend to come first.
+    /// Gets one result of the graph search, as a <see cref="PackedNeighborCandidate"/> that holds the label which the caller gave the graph node instead of the
+    /// node's id. Results are not sorted, but nearer ones tend to come first.
     /// </summary>
     public long FoundAt(int index) => ~_found.Items[^(index + 1)];
 
@@ -69,9 +69,9 @@ internal sealed unsafe class IncrementalGraphSearch
     /// <param name="effort">The maximum number of graph nodes whose links the search follows.</param>
     public void Begin(GraphNode* start, int layer, int ef, float radius = float.NegativeInfinity, long effort = long.MaxValue)
     {
-        (_layer, _ef, _radius, _effort) = (layer, ef, GraphCandidate.Of(radius, int.MaxValue), effort);
-        (_isDescending, _upperLayer, _nearest) = (true, GraphRoot.LevelMax,
-            GraphCandidate.Of(float.PositiveInfinity, start == null ? int.MaxValue : start->Id));
+        (_layer, _ef, _radius, _effort) = (layer, ef, PackedNeighborCandidate.Of(radius, int.MaxValue), effort);
+        (_isDescending, _upperLayer, _nearest) = (true, HnswGraphHeader.LevelMax,
+            PackedNeighborCandidate.Of(float.PositiveInfinity, start == null ? int.MaxValue : start->Id));
         Clear();
     }
 
@@ -84,7 +84,7 @@ internal sealed unsafe class IncrementalGraphSearch
 
     /// <summary>Continues the graph search, charging its comparisons to the budget. Returns true when the search has ended.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public bool Advance<TLabels>(GraphRoot* graph, GraphNode* query, TLabels labels, ref int budget)
+    public bool Advance<TLabels>(HnswGraphHeader* graph, GraphNode* query, TLabels labels, ref int budget)
         where TLabels : IGraphNodeLabeler
     {
         if (graph->Entry == null)
@@ -92,7 +92,7 @@ internal sealed unsafe class IncrementalGraphSearch
             return true;
         }
 
-        var fresh = stackalloc int[GraphRoot.LinksMax + 1];
+        var fresh = stackalloc int[HnswGraphHeader.LinksMax + 1];
         var freshCount = 0;
         if (_isDescending)
         {
@@ -102,7 +102,7 @@ internal sealed unsafe class IncrementalGraphSearch
             }
 
             _isDescending = false;
-            _visited.Add(fresh[freshCount++] = GraphCandidate.IdOf(_nearest));
+            _visited.Add(fresh[freshCount++] = PackedNeighborCandidate.IdOf(_nearest));
         }
 
         var (open, visited, vectorBytes) = (_open, _visited, graph->Format.Bytes);
@@ -111,7 +111,7 @@ internal sealed unsafe class IncrementalGraphSearch
         {
             for (var index = 0; index < freshCount; index++)
             {
-                NodePrefetch.Start(nodes[fresh[index]], vectorBytes);
+                GraphNodePrefetch.Start(nodes[fresh[index]], vectorBytes);
             }
 
             for (var index = 0; index < freshCount; index++)
@@ -119,21 +119,21 @@ internal sealed unsafe class IncrementalGraphSearch
                 var node = nodes[fresh[index]];
                 if (index + 1 < freshCount)
                 {
-                    NodePrefetch.Rest(nodes[fresh[index + 1]], vectorBytes);
+                    GraphNodePrefetch.Rest(nodes[fresh[index + 1]], vectorBytes);
                 }
 
                 var distance = graph->Distance(query, node);
-                var candidate = GraphCandidate.Of(distance, fresh[index]);
+                var candidate = PackedNeighborCandidate.Of(distance, fresh[index]);
                 if (!IsNearEnough(candidate))
                 {
                     continue;
                 }
 
-                NodePrefetch.Links(node);
+                GraphNodePrefetch.Links(node);
                 open.Push(candidate);
                 if (labels.LabelOf(graph, node, distance) is >= 0 and var label && candidate > _radius)
                 {
-                    Keep(GraphCandidate.Of(distance, label));
+                    Keep(PackedNeighborCandidate.Of(distance, label));
                 }
             }
 
@@ -152,7 +152,7 @@ internal sealed unsafe class IncrementalGraphSearch
             freshCount = 0;
             budget--;
             _effort--;
-            var next = GraphCandidate.IdOf(open.Pop());
+            var next = PackedNeighborCandidate.IdOf(open.Pop());
             if (next >= graph->Count)
             {
                 continue;
@@ -169,29 +169,29 @@ internal sealed unsafe class IncrementalGraphSearch
 
     /// <summary>Descends greedily through the graph's upper layers. Returns true on reaching the layer to be searched.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private bool Descend(GraphRoot* graph, GraphNode* query, ref int budget)
+    private bool Descend(HnswGraphHeader* graph, GraphNode* query, ref int budget)
     {
-        var node = GraphCandidate.IdOf(_nearest) < graph->Count ? graph->Nodes[GraphCandidate.IdOf(_nearest)] : graph->Entry;
-        _nearest = GraphCandidate.Of(graph->Distance(query, node), node->Id);
+        var node = PackedNeighborCandidate.IdOf(_nearest) < graph->Count ? graph->Nodes[PackedNeighborCandidate.IdOf(_nearest)] : graph->Entry;
+        _nearest = PackedNeighborCandidate.Of(graph->Distance(query, node), node->Id);
         for (_upperLayer = Math.Min(_upperLayer, node->Level); _upperLayer > _layer;)
         {
             var ids = node->Links(_upperLayer).Ids;
             foreach (var id in ids)
             {
-                NodePrefetch.Start(graph->Nodes[id], graph->Format.Bytes);
+                GraphNodePrefetch.Start(graph->Nodes[id], graph->Format.Bytes);
             }
 
             foreach (var id in ids)
             {
-                _nearest = Math.Min(_nearest, GraphCandidate.Of(graph->Distance(query, graph->Nodes[id]), id));
+                _nearest = Math.Min(_nearest, PackedNeighborCandidate.Of(graph->Distance(query, graph->Nodes[id]), id));
             }
 
-            if (GraphCandidate.IdOf(_nearest) == node->Id)
+            if (PackedNeighborCandidate.IdOf(_nearest) == node->Id)
             {
                 _upperLayer--;
             }
 
-            node = graph->Nodes[GraphCandidate.IdOf(_nearest)];
+            node = graph->Nodes[PackedNeighborCandidate.IdOf(_nearest)];
             if ((budget -= ids.Length) <= 0)
             {
                 return false;

@@ -23,7 +23,7 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
     /// <summary>The size of a stored vector in bytes. A binary-quantized vector is padded to whole 64-bit words.</summary>
     public int Bytes => Quantization switch
     {
-        Quantization.None => Dimensions * FloatDistances.ComponentBytesOf(Kernel),
+        Quantization.None => Dimensions * FloatVectorDistanceFunctions.ComponentBytesOf(Kernel),
         Quantization.Q8 => Dimensions,
         _ => (Dimensions + 63) / 64 * sizeof(ulong),
     };

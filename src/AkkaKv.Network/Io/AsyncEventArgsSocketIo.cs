@@ -14,7 +14,7 @@ internal sealed class AsyncEventArgsSocketIo : SocketIo
     private readonly SocketAsyncEventArgs _send = new(true);
     private readonly List<ArraySegment<byte>> _segments = [];
     private readonly ISocketIoOwner _owner;
-    private DisconnectReadAhead? _ahead;
+    private PausedConnectionDisconnectDetector? _ahead;
 
     public AsyncEventArgsSocketIo(Socket socket, ISocketIoOwner owner)
     {
@@ -32,7 +32,7 @@ internal sealed class AsyncEventArgsSocketIo : SocketIo
 
     public override bool Start() => true;
 
-    public override void WatchPeer() => (_ahead ??= new DisconnectReadAhead(_socket, _owner)).Begin();
+    public override void WatchPeer() => (_ahead ??= new PausedConnectionDisconnectDetector(_socket, _owner)).Begin();
 
     public override bool TryWait() => false;
 

@@ -23,7 +23,7 @@ public sealed unsafe class EpollLoop
 
     /// <summary>The epoll events that the current thread has fetched and is delivering; null on threads that run no loop.</summary>
     [ThreadStatic]
-    private static EventRound? _round;
+    private static EpollEventBatch? _round;
 
     private readonly Lock _gate = new();
     private readonly int _epoll;
@@ -40,7 +40,7 @@ public sealed unsafe class EpollLoop
             throw new IOException($"epoll_create1 failed (errno {Marshal.GetLastSystemError()}).");
         }
 
-        Start(new EventRound(this));
+        Start(new EpollEventBatch(this));
     }
 
     /// <summary>The number of epoll loops. It equals the number of .NET's own socket threads, which the server executable configures.</summary>
@@ -91,7 +91,7 @@ public sealed unsafe class EpollLoop
         }
 
         round.IsRelieved = true;
-        var successor = new EventRound(round.Loop);
+        var successor = new EpollEventBatch(round.Loop);
         successor.TakeOver(round);
         Start(successor);
     }
@@ -153,10 +153,10 @@ public sealed unsafe class EpollLoop
         return LinuxCalls.ControlEpoll(_epoll, operation, descriptor, change) == 0;
     }
 
-    private static void Start(EventRound round) => SystemWorkers.Instance.RunLong("akkakv sockets", round.Run);
+    private static void Start(EpollEventBatch round) => SystemWorkers.Instance.RunLong("akkakv sockets", round.Run);
 
     /// <summary>The epoll events that one thread has fetched, and its progress in delivering them.</summary>
-    private sealed class EventRound(EpollLoop loop)
+    private sealed class EpollEventBatch(EpollLoop loop)
     {
         private readonly byte* _events = (byte*)NativeMemory.Alloc((nuint)(EventsMax * LinuxCalls.EventSize));
         private int _next;
@@ -176,7 +176,7 @@ public sealed unsafe class EpollLoop
         /// Takes over the epoll events that <paramref name="other"/> has fetched but not yet delivered. Called on the thread that fetched them, before the
         /// thread that replaces it starts delivering events.
         /// </summary>
-        public void TakeOver(EventRound other)
+        public void TakeOver(EpollEventBatch other)
         {
             Volatile.Write(ref Loop._awakeSince, Environment.TickCount64);
             _count = other._count - other._next;

@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace AkkaKv.Network.Tls;
 
 /// <summary>The field of a client's certificate that names its user (tls-auth-clients-user).</summary>
-public enum TlsUserField
+public enum CertificateUserNameField
 {
     /// <summary>Certificates are not used for login.</summary>
     Off,
@@ -29,14 +29,14 @@ internal static class CertificateNames
     private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
 
     /// <summary>Returns the user names in a certificate's field, in the certificate's order; none if the field is missing or malformed.</summary>
-    public static IReadOnlyList<string> Of(X509Certificate2 certificate, TlsUserField field)
+    public static IReadOnlyList<string> Of(X509Certificate2 certificate, CertificateUserNameField field)
     {
         try
         {
             return field switch
             {
-                TlsUserField.CN => [.. CommonNames(certificate).Take(1)],
-                TlsUserField.Uri => [.. Uris(certificate)],
+                CertificateUserNameField.CN => [.. CommonNames(certificate).Take(1)],
+                CertificateUserNameField.Uri => [.. Uris(certificate)],
                 _ => [],
             };
         }

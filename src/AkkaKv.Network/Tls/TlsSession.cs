@@ -85,7 +85,7 @@ public sealed class TlsSession : IDisposable
         await Stream.AuthenticateAsServerAsync(options, CancellationToken.None).ConfigureAwait(false);
 
         // A client's certificate is verified only if the server requested it.
-        if (field == TlsUserField.Off || !options.ClientCertificateRequired)
+        if (field == CertificateUserNameField.Off || !options.ClientCertificateRequired)
         {
             return;
         }

@@ -50,7 +50,7 @@ public sealed record TlsSettings
     public TlsClientAuth AuthClients { get; init; } = TlsClientAuth.Yes;
 
     /// <summary>The field of a client's certificate that names its user.</summary>
-    public TlsUserField AuthClientsUser { get; init; }
+    public CertificateUserNameField AuthClientsUser { get; init; }
 
     /// <summary>The allowed TLS versions, as Redis writes them: "TLSv1.2 TLSv1.3"; empty: both.</summary>
     public string Protocols { get; init; } = "";

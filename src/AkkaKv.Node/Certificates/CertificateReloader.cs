@@ -14,13 +14,14 @@ namespace AkkaKv.Node.Certificates;
 /// <param name="watcher">Polls the certificate files for changes.</param>
 /// <param name="machine">The clock, the disk and timers.</param>
 /// <param name="log">The log, which gets a line for each certificate reload and each new problem.</param>
-public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile> passwords, FileWatcher watcher, Machine machine, ILog log) : IDisposable
+public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile> passwords, FileWatcher watcher, MachineServices machine, ILog log)
+    : IDisposable
 {
     private static readonly TimeSpan ExpiryCheckInterval = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private readonly CertificateExpiry _expiry = new(tls, log);
-    private volatile FileWatch? _watch;
+    private volatile WatchedFileGroup? _watch;
     private IDisposable? _timer;
     private bool _isDisposed;
 
@@ -90,7 +91,7 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
         return [.. settings.Files, .. _listed.Directory, .. passwords.SelectMany(file => file.Paths)];
     }
 
-    private string? Apply(FileContents contents)
+    private string? Apply(FileGroupReadResult contents)
     {
         foreach (var file in passwords)
         {

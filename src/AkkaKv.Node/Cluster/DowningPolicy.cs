@@ -20,7 +20,7 @@ internal sealed class DowningPolicy(long stableAfterMs)
     /// <summary>Returns the unreachable cluster members to remove now.</summary>
     /// <param name="members">All members that are not down or exiting, in the same order at every node.</param>
     /// <param name="elapsedMs">How long this process has been running since the previous call, in milliseconds.</param>
-    public IReadOnlyList<string> SelectMembersToDown(IReadOnlyList<MemberView> members, long elapsedMs)
+    public IReadOnlyList<string> SelectMembersToDown(IReadOnlyList<GossipMemberState> members, long elapsedMs)
     {
         _cutOffForMs = members.Where(member => member.IsUnreachable && !member.IsReached)
             .ToDictionary(member => member.Address, member => _cutOffForMs.TryGetValue(member.Address, out var forMs) ? forMs + elapsedMs : 0);
@@ -32,7 +32,7 @@ internal sealed class DowningPolicy(long stableAfterMs)
     /// Whether this side of a partition has the majority of the sentinels, or of all members if there are no sentinels. In an even split, the half with the
     /// first member wins.
     /// </summary>
-    private static bool HasMostSentinels(IReadOnlyList<MemberView> members)
+    private static bool HasMostSentinels(IReadOnlyList<GossipMemberState> members)
     {
         var counted = members.Any(member => member.IsSentinel) ? [.. members.Where(member => member.IsSentinel)] : members;
         var twiceHere = 2 * counted.Count(member => member.IsReached);
@@ -45,4 +45,4 @@ internal sealed class DowningPolicy(long stableAfterMs)
 /// <param name="IsSentinel">Whether the member has the sentinel role.</param>
 /// <param name="IsUnreachable">Whether at least one node misses the member's heartbeats.</param>
 /// <param name="IsReached">Whether some node on this side of a network partition still exchanges gossip with the cluster member.</param>
-internal sealed record MemberView(string Address, bool IsSentinel, bool IsUnreachable, bool IsReached);
+internal sealed record GossipMemberState(string Address, bool IsSentinel, bool IsUnreachable, bool IsReached);

@@ -11,7 +11,7 @@ public abstract record NodeMessage;
 /// A message that a sentinel pushes to the cluster's nodes. It can reach a process from another cluster that has just reused a node's address, before the two
 /// have exchanged cluster ids.
 /// </summary>
-public abstract record SentinelNotice : NodeMessage
+public abstract record SentinelPushMessage : NodeMessage
 {
     /// <summary>The sender's cluster id (see <see cref="ClusterIds"/>); empty in an answer to an announcement, and from earlier versions.</summary>
     public string ClusterId { get; init; } = "";
@@ -34,11 +34,11 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     public string ClusterId { get; init; } = "";
 
     /// <summary>Describes the slot map that a data node has saved; null from other roles and from earlier versions.</summary>
-    public ClusterHistoryEvidence? Witness { get; init; }
+    public NodeBootstrapReport? Witness { get; init; }
 
     /// <summary>
-    /// Set by a data node that has just started, to request <see cref="SettingsUpdate"/> from another data node. The request is a field rather than a message
-    /// because earlier versions ignore unknown fields.
+    /// Set by a data node that has just started, to request <see cref="ClusterSettingsReply"/> from another data node. The request is a field rather than a
+    /// message because earlier versions ignore unknown fields.
     /// </summary>
     public bool AsksForSettings { get; init; }
 
@@ -49,13 +49,13 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
     /// What the announcing node reports about its saved slot map (<see cref="Witness"/>). A data node of an earlier AkkaKv version reports nothing, and is
     /// treated as having no saved slot map.
     /// </summary>
-    internal ClusterHistoryEvidence? EffectiveWitness =>
-        Witness ?? (Roles.Contains(RoleNames.Data) ? new ClusterHistoryEvidence(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
+    internal NodeBootstrapReport? EffectiveWitness =>
+        Witness ?? (Roles.Contains(RoleNames.Data) ? new NodeBootstrapReport(MasterName, ShardSize: 1, HasQuorum: false, MapVersion: 0) : null);
 }
 
 /// <summary>A master's answer to <see cref="NodeAnnouncement.AsksForSettings"/>.</summary>
 /// <param name="Requests">The CONFIG SET, ACL SETUSER and ACL DELUSER commands that reproduce the changes made through routers.</param>
-public sealed record SettingsUpdate(IReadOnlyList<byte[][]> Requests) : NodeMessage;
+public sealed record ClusterSettingsReply(IReadOnlyList<byte[][]> Requests) : NodeMessage;
 
 /// <summary>
 /// A sentinel asks a data node for the saved slot map whose version the node has announced. Nodes of earlier AkkaKv versions announce no map, so they never get
@@ -70,7 +70,7 @@ public sealed record SlotMapResponse(SlotMap Map) : NodeMessage;
 /// <summary>A sentinel's update about the shards. Sent to all nodes after a change, and to any node whose view differs.</summary>
 /// <param name="Map">The slot map; null if it is unchanged.</param>
 /// <param name="Shards">The shards that have changed, or all shards.</param>
-public sealed record ShardsUpdate(SlotMap? Map, IReadOnlyList<Shard> Shards) : SentinelNotice
+public sealed record ShardLayoutUpdate(SlotMap? Map, IReadOnlyList<Shard> Shards) : SentinelPushMessage
 {
     /// <summary>Whether the message lists all shards, not only the changed ones.</summary>
     public bool IsWhole { get; init; }
@@ -82,7 +82,7 @@ public sealed record ShardsUpdate(SlotMap? Map, IReadOnlyList<Shard> Shards) : S
 /// The assigned shard's nodes, master first. If the shard name is empty (a release), the list is empty too, except that a replica leaving a shard without a
 /// quorum gets the nodes that stay.
 /// </param>
-public sealed record ShardAssignmentNotice(string ShardName, IReadOnlyList<ShardNode> Nodes) : SentinelNotice;
+public sealed record ShardAssignmentNotice(string ShardName, IReadOnlyList<ShardNode> Nodes) : SentinelPushMessage;
 
 /// <summary>A sentinel sends a master the new member list of its quorum.</summary>
 /// <param name="ShardName">The name of the receiving master's shard.</param>
@@ -103,7 +103,7 @@ public sealed record LeavePermissionResponse(NodeStopDecision Verdict) : NodeMes
 /// <summary>A data node asks a sentinel to change the slot map. It repeats the request until it receives a newer map, from any sentinel.</summary>
 /// <param name="Change">The requested change to the slot map.</param>
 /// <param name="Attempt">The number of the attempt, so that each retry goes to a different sentinel.</param>
-public sealed record SlotChangeRequest(SlotChange Change, int Attempt) : NodeMessage;
+public sealed record SlotChangeRequest(SlotMapChangeRequest Change, int Attempt) : NodeMessage;
 
 /// <summary>A master's load report, sent to the sentinels every few seconds.</summary>
 /// <param name="Load">The load of the reporting master's shard.</param>
@@ -170,7 +170,7 @@ public sealed record HandoverNotice(string MasterName) : NodeMessage;
 /// <param name="Host">The master's address.</param>
 /// <param name="Port">The master's port.</param>
 /// <param name="ConfigEpoch">The epoch of the failover that promoted the master; a larger epoch is newer.</param>
-public sealed record MasterChanged(string MasterName, string Host, int Port, long ConfigEpoch) : SentinelNotice;
+public sealed record MasterChanged(string MasterName, string Host, int Port, long ConfigEpoch) : SentinelPushMessage;
 
 /// <summary>Requests a sentinel's view of the cluster. The answer is a <see cref="Operations.SentinelOutlook"/> or a <see cref="SentinelView"/>.</summary>
 public sealed record SentinelViewRequest : NodeMessage
@@ -193,10 +193,10 @@ public sealed record MembershipRequest(int Uid) : NodeMessage
 
 /// <summary>A seed node's answer that the requesting node is not a member of its cluster.</summary>
 /// <param name="MemberCount">The number of nodes in the seed node's cluster.</param>
-public sealed record OtherClusterNotice(int MemberCount) : NodeMessage
+public sealed record NotInThisClusterReply(int MemberCount) : NodeMessage
 {
     /// <summary>The rank of the seed node's cluster, which decides which cluster joins the other; null from earlier versions.</summary>
-    public ClusterRank? Rank { get; init; }
+    public ClusterMergePriority? Rank { get; init; }
 
     /// <summary>The Akka.Cluster uid of the seed node that sends this notice. It is set only together with <see cref="Rank"/>.</summary>
     public int Uid { get; init; }
@@ -207,4 +207,4 @@ public sealed record OtherClusterNotice(int MemberCount) : NodeMessage
 /// <see cref="DowningActor"/>.
 /// </summary>
 /// <param name="Uids">The Akka.Cluster uids of the members that still exchange gossip with the sender.</param>
-public sealed record MembersReached(IReadOnlyList<int> Uids) : NodeMessage;
+public sealed record ReachableMembersReport(IReadOnlyList<int> Uids) : NodeMessage;

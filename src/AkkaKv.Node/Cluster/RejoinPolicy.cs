@@ -35,13 +35,13 @@ internal static class RejoinPolicy
     /// </summary>
     /// <param name="own">The cluster as this node still sees it.</param>
     /// <param name="other">The cluster that removed this node.</param>
-    public static bool AcceptsRemoval(ClusterRank own, ClusterRank other) => 2 * other.SentinelCount >= own.SentinelCount;
+    public static bool AcceptsRemoval(ClusterMergePriority own, ClusterMergePriority other) => 2 * other.SentinelCount >= own.SentinelCount;
 
     /// <summary>Whether this node joins the other cluster, when there are two clusters and neither node is a member of the other's.</summary>
     /// <param name="answers">The number of consecutive "not a member" answers from the other node.</param>
     /// <param name="own">The rank of this node's cluster.</param>
     /// <param name="other">The other node's answer, which describes the other cluster.</param>
-    public static bool JoinsOtherCluster(int answers, ClusterRank own, OtherClusterNotice other)
+    public static bool JoinsOtherCluster(int answers, ClusterMergePriority own, NotInThisClusterReply other)
     {
         // The other node runs an earlier version, which sends no cluster rank to compare. In that case this node joins the other cluster only if it is the sole
         // member of its own.

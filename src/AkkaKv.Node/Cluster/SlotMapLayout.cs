@@ -88,15 +88,15 @@ internal static class SlotMapLayout
     }
 
     /// <summary>Serialises a change to the slot map.</summary>
-    public static void Write(BinaryWriter writer, SlotChange change)
+    public static void Write(BinaryWriter writer, SlotMapChangeRequest change)
     {
         writer.Write(change.Version);
         writer.Write((byte)change.Kind);
         Write(writer, change.Move);
     }
 
-    /// <summary>Reads a slot map change written by <see cref="Write(BinaryWriter, SlotChange)"/>.</summary>
-    public static SlotChange ReadChange(BinaryReader reader)
+    /// <summary>Reads a slot map change written by <see cref="Write(BinaryWriter, SlotMapChangeRequest)"/>.</summary>
+    public static SlotMapChangeRequest ReadChange(BinaryReader reader)
     {
         var (version, kind) = (reader.ReadInt64(), (SlotChangeKind)reader.ReadByte());
         if (!Enum.IsDefined(kind))
@@ -104,7 +104,7 @@ internal static class SlotMapLayout
             throw new InvalidDataException($"There is no change {(int)kind} of a slot map.");
         }
 
-        return new SlotChange(version, kind, ReadMove(reader));
+        return new SlotMapChangeRequest(version, kind, ReadMove(reader));
     }
 
     /// <summary>Serialises a shard's description.</summary>

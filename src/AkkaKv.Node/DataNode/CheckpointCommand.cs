@@ -14,9 +14,10 @@ namespace AkkaKv.Node.DataNode;
 /// master had noted its position, so the positions form a consistent state of the cluster. Used only inside the keyspace actor.
 /// </summary>
 /// <remarks>
-/// A checkpoint delays only replies, in the <see cref="CommitGate"/>, not commands. It does not affect pauses, expiry, eviction or replication.
+/// A checkpoint delays only replies, in the <see cref="ReplyDurabilityGate"/>, not commands. It does not affect pauses, expiry, eviction or replication.
 /// </remarks>
-internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine engine, ReplicationController replication, CommitGate gate) : ICheckpoints
+internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine engine, ReplicationController replication, ReplyDurabilityGate gate)
+    : ICheckpointCommandHost
 {
     /// <summary>
     /// How late a long timer may fire, in milliseconds. The timer that ends a backup checkpoint's hold on replies is set this much early, and the remaining
@@ -24,7 +25,7 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
     /// </summary>
     private const long TimerSlackMs = 4;
 
-    private readonly Dictionary<long, OpenCheckpointMark> _marks = [];
+    private readonly Dictionary<long, CheckpointInProgress> _marks = [];
 
     private string? Refusal => replication.IsReplica ? "READONLY This node is a replica; checkpoints are taken at its master"
         : !replication.MayServe ? "TRYAGAIN This master may not serve at present"
@@ -44,7 +45,7 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
 
         var marked = (engine.Propagation.Changes, replication.Offset);
         var hold = holdMs == 0 ? 0 : gate.Checkpoints.Begin(() => (engine.Propagation.Changes, replication.Offset) != marked);
-        var mark = _marks[session.Id] = new OpenCheckpointMark(hold, context.MonotonicMs + holdMs, replication.HistoryId, ListServedSlots());
+        var mark = _marks[session.Id] = new CheckpointInProgress(hold, context.MonotonicMs + holdMs, replication.HistoryId, ListServedSlots());
         EndWhenDue(mark);
         if (session.Host is ClientConnection { NextReply: ReplyWaitCondition.ByBatch } connection)
         {
@@ -143,7 +144,7 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
         return string.Join(',', SlotRange.Join(owned.SelectMany(range => range.Without(excluded))));
     }
 
-    private void EndWhenDue(OpenCheckpointMark mark)
+    private void EndWhenDue(CheckpointInProgress mark)
     {
         if (!gate.Checkpoints.LastsUpTo(mark.Hold))
         {
@@ -161,12 +162,12 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
         }
     }
 
-    private bool EndHold(OpenCheckpointMark mark)
+    private bool EndHold(CheckpointInProgress mark)
     {
         var hasLasted = gate.Checkpoints.End(mark.Hold);
         gate.ReleaseReady();
         return hasLasted;
     }
 
-    private sealed record OpenCheckpointMark(long Hold, long UntilMs, string HistoryId, string Slots);
+    private sealed record CheckpointInProgress(long Hold, long UntilMs, string HistoryId, string Slots);
 }

@@ -73,14 +73,14 @@ internal sealed class ConfigurationRewrite
         }
     }
 
-    private List<RewrittenSetting> FindChanges()
+    private List<ConfigRewriteEntry> FindChanges()
     {
         var changes = Kept()
             .Where(parameter => parameter.Show(_engine.Settings) != _atStart[parameter.Name] || WasKept(parameter))
             .SelectMany(parameter => RedisParameters.ToSettings(parameter, parameter.Show(_engine.Settings)))
             .Select(setting => (setting.Path, Text: (string?)setting.Text))
             .Concat(ChangedUsers())
-            .Select(setting => new RewrittenSetting(setting.Path, setting.Text, _settings.FingerprintOfDeclared(setting.Path)));
+            .Select(setting => new ConfigRewriteEntry(setting.Path, setting.Text, _settings.FingerprintOfDeclared(setting.Path)));
         return [.. changes];
     }
 

@@ -10,7 +10,7 @@ namespace AkkaKv.Node.DataNode;
 /// <param name="Log">The keyspace's log.</param>
 /// <param name="Traffic">Counts the bytes on the node's sockets.</param>
 /// <param name="Shell">The actor that runs the node.</param>
-internal sealed record DataNodeContext(NodeSettings Settings, Machine Machine, ILog Log, TrafficCounters Traffic, IDataNodeHost Shell)
+internal sealed record DataNodeContext(NodeSettings Settings, MachineServices Machine, ILog Log, TrafficCounters Traffic, IDataNodeHost Shell)
 {
     /// <summary>Provides the cluster's status for operators.</summary>
     public IStatusSource? Status { get; init; }
@@ -37,7 +37,7 @@ internal sealed record DataNodeContext(NodeSettings Settings, Machine Machine, I
         void Post() => keyspace.Post(new ScheduledAction(action));
     }
 
-    private sealed record ScheduledAction(Action Action) : IKeyspaceWork
+    private sealed record ScheduledAction(Action Action) : IKeyspaceWorkItem
     {
         public void Execute(KeyspaceWorkContext turn) => Action();
     }

@@ -15,7 +15,7 @@ namespace AkkaKv.Node.DataNode;
 internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
 {
     private readonly DataNodeContext _context;
-    private readonly DataNodeParts _parts;
+    private readonly DataNodeCompositionRoot _parts;
     private readonly WriteFence? _fence;
     private readonly CommandEngine _engine;
     private readonly KeyspaceWorkContext _turn;
@@ -26,7 +26,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     public DataNodeCore(DataNodeContext context, DataNodeSetup setup)
     {
         (_context, _fence) = (context, setup.Fence);
-        _parts = new DataNodeParts(context, setup);
+        _parts = new DataNodeCompositionRoot(context, setup);
         (_engine, _turn, _replication, _aof) = (_parts.Engine, _parts.Turn, _parts.Replication, _parts.Aof);
         var keyspace = context.Shell.Keyspace;
         if (_fence is not null)
@@ -110,7 +110,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
                 // Ignore requests from clients once the node has stopped, because their writes would not reach the disk. Replica connections are still served,
                 // so that they can confirm offsets.
                 break;
-            case IKeyspaceWork work:
+            case IKeyspaceWorkItem work:
                 work.Execute(_turn);
                 break;
             case KeyspaceCron:
@@ -122,7 +122,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             case RecheckWriteLease:
                 // This message only wakes the actor: the write lease is checked before every message, so nothing more is needed.
                 break;
-            case MasterNotice heard:
+            case MasterNamedBySentinel heard:
                 _parts.Role.OnMasterHeard(heard);
                 break;
             case QuorumNodesUpdate told:
@@ -140,7 +140,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             case ReleaseAssignment request:
                 _context.Shell.Sender.Post(new ReleaseAssignmentResult(TryReleaseAssignment(request)));
                 break;
-            case HasSuccessorQuery:
+            case CanHandOverQuery:
                 _context.Shell.Sender.Post(!_parts.Stop.IsStopped && _replication.HasSuccessor);
                 break;
             case PrepareStop request:

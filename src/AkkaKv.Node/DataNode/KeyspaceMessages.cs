@@ -9,9 +9,9 @@ internal sealed class AwaitDataLoaded
 }
 
 /// <summary>Asks the keyspace actor whether it is a master that could hand over its role to a replica; answered with true or false.</summary>
-internal sealed class HasSuccessorQuery
+internal sealed class CanHandOverQuery
 {
-    public static readonly HasSuccessorQuery Instance = new();
+    public static readonly CanHandOverQuery Instance = new();
 }
 
 /// <summary>

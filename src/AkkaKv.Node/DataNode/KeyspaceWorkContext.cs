@@ -7,7 +7,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>The context that the keyspace actor passes to the work it executes; valid only while that work runs.</summary>
-internal sealed class KeyspaceWorkContext(CommandEngine engine, CommitGate commits, WriteFence? fence, Machine machine)
+internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityGate commits, WriteFence? fence, MachineServices machine)
 {
     private const long TimeAgeMaxNanoseconds = 1_000_000;
 
@@ -23,10 +23,10 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, CommitGate commi
     public CommandEngine Engine { get; } = engine;
 
     /// <summary>Holds replies until their writes are durable.</summary>
-    public CommitGate Commits { get; } = commits;
+    public ReplyDurabilityGate Commits { get; } = commits;
 
     /// <summary>The clients' output buffer limits.</summary>
-    public OutputLimits Limits { get; } = new(engine.Settings);
+    public OutputBufferLimitCache Limits { get; } = new(engine.Settings);
 
     /// <summary>Clients that exceed their soft output buffer limit.</summary>
     public LaggingClients Lagging { get; } = new();

@@ -147,7 +147,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
             ? "file"
             : Settings.FingerprintOfDeclared(path) is var mark && mark != RewrittenSettings.FingerprintOf("") ? mark : "";
 
-    private void SetFromFile(string user, SecretPair passwords)
+    private void SetFromFile(string user, CurrentAndPreviousSecret passwords)
     {
         if (Passwords.SetFromFile(user, passwords))
         {
@@ -155,7 +155,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
         }
     }
 
-    private void Follow(RotatingSecret secret, Action<SecretPair> apply)
+    private void Follow(RotatingSecret secret, Action<CurrentAndPreviousSecret> apply)
     {
         _subscriptions.Add(secret.Subscribe(_ => context.Later(0, () => apply(secret.Value))));
         apply(secret.Value);

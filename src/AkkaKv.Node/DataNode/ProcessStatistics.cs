@@ -8,7 +8,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>The INFO statistics of a data node's process and sockets.</summary>
-internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, TrafficCounters traffic, TlsContext tls)
+internal sealed class ProcessStatistics(NodeSettings settings, MachineServices machine, TrafficCounters traffic, TlsContext tls)
 {
     /// <summary>How long a usage measurement is cached. The engine asks ten times a second, and measuring costs system calls.</summary>
     private const long UsageAgeMaxMs = 1_000;
@@ -20,7 +20,7 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
     public static string ProductVersion { get; } = typeof(ProcessStatistics).Assembly.GetName().Version?.ToString(3) ?? "";
 
     /// <summary>The server facts for INFO that stay constant while the node runs.</summary>
-    public ServerFacts Facts { get; } = new()
+    public ServerProcessInfo Facts { get; } = new()
     {
         RunId = machine.Random.NextHex(40),
         ProcessId = machine.Process.Identity.Id,
@@ -51,14 +51,14 @@ internal sealed class ProcessStatistics(NodeSettings settings, Machine machine, 
     }
 
     /// <summary>Describes the TLS certificates in use, for INFO.</summary>
-    public TlsFacts GetCertificates()
+    public TlsCertificatesInfo GetCertificates()
     {
         var (server, client, authority) = tls.Certificates;
-        return new TlsFacts(Describe(server), Describe(client), Describe(authority));
+        return new TlsCertificatesInfo(Describe(server), Describe(client), Describe(authority));
     }
 
     /// <summary>Describes a certificate. The serial number is written as by OpenSSL, without the zero byte that keeps it positive.</summary>
-    private static CertificateFacts? Describe(X509Certificate2? certificate) => certificate is null ? null : new(
+    private static CertificateInfo? Describe(X509Certificate2? certificate) => certificate is null ? null : new(
         certificate.SerialNumber is ['0', '0', _, ..] padded ? padded[2..] : certificate.SerialNumber,
         new DateTimeOffset(certificate.NotAfter.ToUniversalTime()).ToUnixTimeSeconds());
 }

@@ -9,22 +9,24 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>
-/// Applies the role that the sentinels give this node (<see cref="RolePolicy"/> decides), and refuses clients until the node has both its data and its role.
+/// Applies the role that the sentinels give this node (<see cref="StaleMasterPolicy"/> decides), and refuses clients until the node has both its data and its
+/// role.
 /// </summary>
-internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationController replication, StartupLoad startup, ServerControl server)
+internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationController replication, StartupDataLoader startup, DataNodeServerControl server)
 {
     private readonly long _createdAtMs = context.Machine.Clock.UnixMs();
-    private readonly RolePolicy _agreement = new(
+    private readonly StaleMasterPolicy _agreement = new(
         context.ShardName,
         startsAsMaster: context.Settings.Cluster.Enabled && context.Settings.Replication.ReplicaOf is null
             && context.Settings.Replication.RoleWait > TimeSpan.Zero,
         context.MonotonicMs + (long)context.Settings.Replication.RoleWait.TotalMilliseconds);
 
-    /// <inheritdoc cref="RolePolicy.Promoted"/>
+    /// <inheritdoc cref="StaleMasterPolicy.Promoted"/>
     public void Promoted(string host, int port) => _agreement.Promoted(host, port);
 
     /// <summary>Clients are answered LOADING while the data are loaded, after that has failed, and while the master is not known.</summary>
-    public void ShowLoading() => server.Loading = startup.Facts ?? (_agreement.IsPending || startup.HasFailed ? new LoadingFacts(_createdAtMs, 0, 0) : null);
+    public void ShowLoading() =>
+        server.Loading = startup.Facts ?? (_agreement.IsPending || startup.HasFailed ? new LoadingProgressInfo(_createdAtMs, 0, 0) : null);
 
     /// <summary>Called when the startup load has ended.</summary>
     public void OnLoaded()
@@ -50,7 +52,7 @@ internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationCont
     }
 
     /// <summary>Handles a sentinel's notice that names the master.</summary>
-    public void OnMasterHeard(MasterNotice heard)
+    public void OnMasterHeard(MasterNamedBySentinel heard)
     {
         // Ignore the master notice while loading; the sentinels repeat it.
         if (heard.IsSelf && replication.IsReplica && startup.Facts is not null)

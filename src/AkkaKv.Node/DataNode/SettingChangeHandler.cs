@@ -13,7 +13,7 @@ internal sealed class SettingChangeHandler(
     NodePersistence persistence,
     NodeAof aof, StatusReporter status)
 {
-    private readonly SettingEffects _effects = new(turn.Engine.Settings);
+    private readonly SettingChangeHandlers _effects = new(turn.Engine.Settings);
     private readonly HashSet<ConfigParameter> _namedInLog = [];
     private ConfigurationRewrite? _rewrite;
 

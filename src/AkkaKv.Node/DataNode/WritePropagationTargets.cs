@@ -15,7 +15,7 @@ internal sealed class WritePropagationTargets(ReplicationController replication,
     public long NowMs { get; set; }
 
     /// <summary>The running slot move, which receives the writes to its slots; null if there is none.</summary>
-    public TransferAttempt? Moving { get; set; }
+    public SlotTransferAttempt? Moving { get; set; }
 
     /// <inheritdoc/>
     public bool HasConsumers(bool isReplica) => aof.Stream is not null || Moving is not null || (!isReplica && replication.IsStreamKept);

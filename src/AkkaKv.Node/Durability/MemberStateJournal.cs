@@ -21,7 +21,7 @@ namespace AkkaKv.Node.Durability;
 /// <param name="text">Builds the log messages about the node's quorum member state.</param>
 /// <param name="log">The log for messages about the node's quorum member state.</param>
 internal sealed class MemberStateJournal(
-    QuorumMemberState standing, ReplicationHistory history, QuorumFile file, string boot, MemberStateMessages text, ILog log)
+    QuorumMemberState standing, ReplicationHistory history, QuorumFile file, string boot, QuorumStateLogMessages text, ILog log)
 {
     private const long RetryEveryMs = 1_000;
     private const int EarlierMax = 8;
@@ -31,7 +31,7 @@ internal sealed class MemberStateJournal(
 
     private readonly QuorumFileContent? _memory = file.Read();
     private readonly List<MemberStateAtEpoch> _earlier = [];
-    private LoadedFiles _files;
+    private LoadedDataSummary _files;
     private MemberStateAtEpoch? _current;
     private ReplicationId _currentId;
 
@@ -88,10 +88,10 @@ internal sealed class MemberStateJournal(
     }
 
     /// <summary>Compares the data files loaded at startup with quorum.json, to decide whether the node still has every write that it confirmed.</summary>
-    public StartupDataVerdict Examine(LoadedFiles files)
+    public StartupQuorumStateDecision Examine(LoadedDataSummary files)
     {
         _files = files;
-        return StartupDataVerdict.Of(_memory, files, boot);
+        return StartupQuorumStateDecision.Of(_memory, files, boot);
     }
 
     /// <summary>

@@ -24,7 +24,7 @@ internal sealed class QuorumFile(IDisk disk, string directory)
     {
         try
         {
-            var memory = _file.Read() is { } bytes ? JsonSerializer.Deserialize(bytes, QuorumJson.Default.QuorumFileContent) : null;
+            var memory = _file.Read() is { } bytes ? JsonSerializer.Deserialize(bytes, QuorumFileJsonContext.Default.QuorumFileContent) : null;
             return memory is { Format: QuorumFileContent.CurrentFormat, Members: not null, History: not null, Boot: not null } ? memory : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
@@ -45,7 +45,7 @@ internal sealed class QuorumFile(IDisk disk, string directory)
     /// <exception cref="UnauthorizedAccessException">Permission to write the file is denied.</exception>
     public void Write(QuorumFileContent memory, bool isDurable)
     {
-        var bytes = JsonSerializer.SerializeToUtf8Bytes(memory, QuorumJson.Default.QuorumFileContent);
+        var bytes = JsonSerializer.SerializeToUtf8Bytes(memory, QuorumFileJsonContext.Default.QuorumFileContent);
         if (isDurable)
         {
             _file.Write(bytes);
@@ -62,7 +62,7 @@ internal sealed class QuorumFile(IDisk disk, string directory)
     /// Fsyncs quorum.json in the background if the last <see cref="Write"/> skipped the fsync. Otherwise a power loss could destroy the file much later, and if
     /// an operator then accepted data loss, this node would rank below one with older data.
     /// </summary>
-    public void SyncInBackground(IWorkers workers)
+    public void SyncInBackground(IBackgroundWorkRunner workers)
     {
         if (!_isUnsynced)
         {
@@ -91,4 +91,4 @@ internal sealed class QuorumFile(IDisk disk, string directory)
 /// <summary>Source-generated JSON serialisation, because the process cannot generate code at run time.</summary>
 [JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.KebabCaseLower, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(QuorumFileContent))]
-internal sealed partial class QuorumJson : JsonSerializerContext;
+internal sealed partial class QuorumFileJsonContext : JsonSerializerContext;

@@ -13,7 +13,7 @@ namespace AkkaKv.Node.Durability;
 /// This data node's membership in the write quorum of its shard: hosts a <see cref="QuorumMemberState"/>, and a <see cref="QuorumLeadership"/> while the node
 /// is the master. Everything runs inside the keyspace actor, except <see cref="IsOn"/> and <see cref="MayConfirm"/>.
 /// </summary>
-internal sealed class ShardQuorum : IReplyQuorum
+internal sealed class ShardQuorum : IWriteQuorumState
 {
     /// <summary>How long requests wait for a new master to prove that it has every acknowledged write.</summary>
     private const long FirstMarkWaitMs = 5_000;
@@ -26,12 +26,12 @@ internal sealed class ShardQuorum : IReplyQuorum
     private readonly string _shardName;
     private readonly ReplicationHistory _history;
     private readonly QuorumFile _file;
-    private readonly MemberStateMessages _text;
-    private readonly Machine _machine;
+    private readonly QuorumStateLogMessages _text;
+    private readonly MachineServices _machine;
     private readonly ILog _log;
     private readonly WriteFence? _fence;
     private readonly IQuorumHost _host;
-    private readonly DeclaredMembers _declared;
+    private readonly ConfiguredQuorumMembers _declared;
     private readonly MasterReplacementMonitor _replacement;
     private readonly MemberStateJournal? _journal;
 
@@ -44,17 +44,17 @@ internal sealed class ShardQuorum : IReplyQuorum
     private long? _unmarkedSince;
     private long? _incompleteSince;
     private long? _kept;
-    private MemberDiagnostics _roll = new();
+    private QuorumMemberDiagnostics _roll = new();
     private bool _isLoaded;
 
-    public ShardQuorum(NodeSettings settings, ReplicationHistory history, WriteFence? fence, IQuorumHost host, Machine machine, ILog log)
+    public ShardQuorum(NodeSettings settings, ReplicationHistory history, WriteFence? fence, IQuorumHost host, MachineServices machine, ILog log)
     {
         (_settings, _history, _fence, _host, _machine, _log) = (settings.Replication.Quorum, history, fence, host, machine, log);
         _keepsMembers = settings.AutoShards is not null;
         _file = new QuorumFile(machine.Disk, settings.StateDirectory);
         _shardName = settings.Replication.MasterName;
-        _text = new MemberStateMessages(_shardName, _file.FilePath);
-        _declared = new DeclaredMembers(_settings);
+        _text = new QuorumStateLogMessages(_shardName, _file.FilePath);
+        _declared = new ConfiguredQuorumMembers(_settings);
         _replacement = new MasterReplacementMonitor(fence, log);
         ReplyTimeout = _settings.ReplyTimeout;
         MemberState = new QuorumMemberState(new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort).ToString());
@@ -115,7 +115,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         };
 
     /// <summary>The quorum's state for INFO; null if the shard has no quorum.</summary>
-    public QuorumFacts? Facts => Report is not { } report ? null : new QuorumFacts(report.ToString())
+    public QuorumStatusInfo? Facts => Report is not { } report ? null : new QuorumStatusInfo(report.ToString())
     {
         ShardName = _shardName,
         Members = report.Members.Count,
@@ -181,7 +181,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>Checks the loaded files against quorum.json. Returns why the node must not start with them, or null.</summary>
     /// <param name="files">Describes the data files loaded at startup.</param>
     /// <param name="keepsHistory">Whether the node may keep the replication id recorded in its data files.</param>
-    public string? Examine(LoadedFiles files, out bool keepsHistory)
+    public string? Examine(LoadedDataSummary files, out bool keepsHistory)
     {
         var verdict = _journal?.Examine(files);
         keepsHistory = verdict?.KeepsHistory ?? true;
@@ -261,7 +261,7 @@ internal sealed class ShardQuorum : IReplyQuorum
         {
             if (lease.Epoch != _lease?.Epoch)
             {
-                _roll = new MemberDiagnostics();
+                _roll = new QuorumMemberDiagnostics();
             }
 
             _lease = lease;
@@ -292,7 +292,7 @@ internal sealed class ShardQuorum : IReplyQuorum
     /// <summary>
     /// Decides whether the quorum's rules allow a replica to start replicating from this node. Returns the error text if it is refused, or null.
     /// </summary>
-    public string? Refuses(ReplicaHandshake handshake, SyncDecision decision)
+    public string? Refuses(ReplicaHandshake handshake, PsyncDecision decision)
     {
         if (!IsOn)
         {
@@ -306,7 +306,7 @@ internal sealed class ShardQuorum : IReplyQuorum
 
         if (handshake.Member is { } member && leadership.Members.Contains(member.Name) && _roll.RecordRequest(member, Now) is { } confirmed)
         {
-            _log.Warning("{0}", MemberStateMessages.Regressed(member.Name, confirmed, member.Position.Offset));
+            _log.Warning("{0}", QuorumStateLogMessages.Regressed(member.Name, confirmed, member.Position.Offset));
         }
 
         leadership.HasKeys = HasKeys;

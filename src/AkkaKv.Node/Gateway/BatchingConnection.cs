@@ -127,7 +127,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// <summary>
     /// Gets the request of a posted batch that has exactly one. Called in the keyspace; no socket thread touches a posted batch until it has been executed.
     /// </summary>
-    public bool TryPeekOnlyRequest(out Arguments request)
+    public bool TryPeekOnlyRequest(out RequestArguments request)
     {
         var hasOne = Volatile.Read(ref _hasBatch) != 0 && !IsClosed && NextRequest == 0 && Batch.Count == 1;
         request = hasOne ? Batch[0] : default;

@@ -14,7 +14,7 @@ namespace AkkaKv.Node.Gateway;
 /// <summary>
 /// A client connection of a data node. Executes its batches inside the keyspace actor, and sends the replies or holds them until their writes are durable.
 /// </summary>
-internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISessionHost, IReplicaConnection, IHeldConnection
+internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, ISessionHost, IReplicaConnection, IConnectionAwaitingCommit
 {
     /// <summary>How long a batch of thousands of requests runs before it yields to other clients.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(1);
@@ -22,12 +22,12 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     /// <summary>The number of requests between two reads of the clock.</summary>
     private const int RequestsPerClockRead = 64;
 
-    private readonly ClientContext _context;
+    private readonly ClientConnectionServices _context;
     private KeyspaceWorkContext? _turn;
     private ClientSession? _session;
-    private OutputLimitGuard _output;
+    private OutputBufferLimitEnforcer _output;
     private bool _sendsAtEnd;
-    private HeldReplies? _held;
+    private RepliesAwaitingDurability? _held;
     private long _changesBefore;
 
     /// <summary>Whether pending output must fail because the master was replaced; see <see cref="MarkOutputInDoubt"/>.</summary>
@@ -37,7 +37,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
     private int _executedFrom = -1;
 
     /// <summary>Creates a client connection on an accepted socket; <see cref="Open"/> starts the connection.</summary>
-    public ClientConnection(ConnectedSocket socket, ClientContext context)
+    public ClientConnection(ConnectedSocket socket, ClientConnectionServices context)
         : base(socket, context.Traffic, context.Keyspace, context.Round) => _context = context;
 
     /// <summary>The session of this connection. Available only after the keyspace has registered the connection.</summary>
@@ -158,7 +158,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             // Release the receive buffer while the replies wait: thousands of clients may be waiting for one fsync or confirmation, and the pool holds only a
             // few buffers.
             ReleaseInput();
-            held.Then = HeldReplies.StepAfterSend.Receive;
+            held.Then = RepliesAwaitingDurability.ConnectionActionAfterReplies.Receive;
             return;
         }
 
@@ -199,7 +199,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         SendOutput(isAfterWrite, isAboutData);
         if (_held is { IsWaiting: true } held)
         {
-            held.Then = HeldReplies.StepAfterSend.Close;
+            held.Then = RepliesAwaitingDurability.ConnectionActionAfterReplies.Close;
         }
         else
         {
@@ -237,7 +237,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
         else
         {
-            FailHeld(CommitGate.UnknownOutcome);
+            FailHeld(ReplyDurabilityGate.UnknownOutcome);
         }
     }
 
@@ -250,8 +250,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
 
     /// <summary>
     /// Marks the client's pending replies as having an unknown outcome, because this master was replaced before a majority had all its writes. The
-    /// <see cref="CommitGate"/> must then fail them; otherwise this node, now a replica, would send them without waiting for a majority. This covers replies
-    /// queued behind waiting ones, replies of the running batch, and replies due after the keyspace's current message. Called inside the keyspace actor.
+    /// <see cref="ReplyDurabilityGate"/> must then fail them; otherwise this node, now a replica, would send them without waiting for a majority. This covers
+    /// replies queued behind waiting ones, replies of the running batch, and replies due after the keyspace's current message. Called inside the keyspace
+    /// actor.
     /// </summary>
     public void MarkOutputInDoubt() =>
         _isInDoubt |= Session is { Kind: SessionKind.Normal, Output.Length: > 0 } && (_held is { IsWaiting: true } || Session.HasRunDataCommand || _sendsAtEnd);
@@ -279,14 +280,14 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         SendGuarded(held.Output);
 
         // Replies produced while the earlier ones were waiting for durability may now have to wait as well.
-        if (then == HeldReplies.StepAfterSend.Close)
+        if (then == RepliesAwaitingDurability.ConnectionActionAfterReplies.Close)
         {
             SendAndClose(isAfterWrite: true, isAboutData: true);
             return;
         }
 
         SendOutput(isAfterWrite: true, isAboutData: true);
-        if (then != HeldReplies.StepAfterSend.Receive)
+        if (then != RepliesAwaitingDurability.ConnectionActionAfterReplies.Receive)
         {
             return;
         }
@@ -362,7 +363,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             return true;
         }
 
-        (_held ??= new HeldReplies()).Begin(session.Output);
+        (_held ??= new RepliesAwaitingDurability()).Begin(session.Output);
         return false;
     }
 
@@ -399,7 +400,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         // Check the client's output buffer limit before sending, so that the result does not depend on how many bytes the operating system's socket buffer
         // accepts.
         var unsent = UnsentBytes + output.Length;
-        if (OutputLimitGuard.IsBeyondHardLimit(limit, unsent))
+        if (OutputBufferLimitEnforcer.IsBeyondHardLimit(limit, unsent))
         {
             output.Clear();
             CloseForOutput(_turn!);
@@ -407,7 +408,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         }
 
         Send(output);
-        if (OutputLimitGuard.IsBeyondSoftLimit(limit, unsent))
+        if (OutputBufferLimitEnforcer.IsBeyondSoftLimit(limit, unsent))
         {
             _turn!.Lagging.Add(this);
         }
@@ -429,7 +430,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
             CloseForOutput(turn);
         }
 
-        return !IsClosed && OutputLimitGuard.IsBeyondSoftLimit(limit, unsent);
+        return !IsClosed && OutputBufferLimitEnforcer.IsBeyondSoftLimit(limit, unsent);
     }
 
     private void CloseForOutput(KeyspaceWorkContext turn)
@@ -461,7 +462,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         Deferred.Send();
         if (_held is { IsWaiting: true } held)
         {
-            held.Then = HeldReplies.StepAfterSend.Close;
+            held.Then = RepliesAwaitingDurability.ConnectionActionAfterReplies.Close;
             return;
         }
 
@@ -481,7 +482,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         Close();
     }
 
-    void IKeyspaceWork.Execute(KeyspaceWorkContext turn)
+    void IKeyspaceWorkItem.Execute(KeyspaceWorkContext turn)
     {
         if (IsClosed || !TryTakeBatch())
         {
@@ -506,7 +507,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWork, ISes
         (session.HasTouchedData, session.HasRunDataCommand) = (false, false);
         if (first == 0)
         {
-            session.Effects = RequestEffects.None;
+            session.Effects = RequestRetrySafety.None;
         }
 
         while (NextRequest < Batch.Count)

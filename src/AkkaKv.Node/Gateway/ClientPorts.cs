@@ -12,7 +12,8 @@ namespace AkkaKv.Node.Gateway;
 /// <param name="network">The network on which the client ports are opened.</param>
 /// <param name="context">The services that the connections share.</param>
 /// <param name="log">The gateway's log.</param>
-internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inForce, TlsContext tls, INetwork network, ClientContext context, ILog log)
+internal sealed class ClientPorts(
+    GatewaySettings settings, ServerSettings inForce, TlsContext tls, INetwork network, ClientConnectionServices context, ILog log)
 {
     private readonly HashSet<TcpConnection> _connections = [];
     private readonly string? _unixAddress = settings.UnixSocket is { } unix ? unix.Path + ":0" : null;
@@ -20,7 +21,7 @@ internal sealed class ClientPorts(GatewaySettings settings, ServerSettings inFor
     private IListener? _unix;
 
     /// <summary>Opens all ports, or none. Each client is then posted to the gateway as <see cref="SocketAccepted"/>.</summary>
-    /// <exception cref="PortException">A port cannot be opened.</exception>
+    /// <exception cref="PortOpenFailedException">A port cannot be opened.</exception>
     /// <exception cref="UnixSocketException">The Unix socket cannot be opened.</exception>
     public PortsOpened Open()
     {

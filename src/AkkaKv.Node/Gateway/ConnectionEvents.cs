@@ -3,19 +3,19 @@ using AkkaKv.Node.DataNode;
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>Notifies the keyspace that a client has connected.</summary>
-internal sealed record ConnectionOpened(ClientConnection Connection) : IKeyspaceWork
+internal sealed record ConnectionOpened(ClientConnection Connection) : IKeyspaceWorkItem
 {
     public void Execute(KeyspaceWorkContext turn) => Connection.BeginIfAnnounced(turn);
 }
 
 /// <summary>A client has closed its side of the connection. Detected even while the server is not reading from it.</summary>
-internal sealed record ClientHungUp(ClientConnection Connection) : IKeyspaceWork
+internal sealed record ClientHungUp(ClientConnection Connection) : IKeyspaceWorkItem
 {
     public void Execute(KeyspaceWorkContext turn) => turn.Engine.Closing.HangUp(Connection.Session);
 }
 
 /// <summary>Notifies the keyspace that a client's connection has closed.</summary>
-internal sealed record ConnectionClosed(ClientConnection Connection) : IKeyspaceWork
+internal sealed record ConnectionClosed(ClientConnection Connection) : IKeyspaceWorkItem
 {
     public void Execute(KeyspaceWorkContext turn) => Connection.End(turn);
 }

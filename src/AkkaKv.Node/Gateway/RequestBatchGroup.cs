@@ -142,7 +142,7 @@ internal sealed class RequestBatchGroup
     /// <summary>Prefetches the keys of single-request batches. A longer batch prefetches its own keys.</summary>
     private void LookAhead(CommandEngine engine)
     {
-        var requests = new UpcomingRequests();
+        var requests = new RequestPrefetchBuffer();
         var count = 0;
         ClientSession? first = null;
         foreach (var connection in _taken)

@@ -19,7 +19,7 @@ internal static class UnknownOutcomePolicy
     /// <param name="requestCount">The number of requests in the client's batch.</param>
     /// <param name="endsAnyway">Whether the client's connection is about to end.</param>
     public static bool Disconnects(ClientSession session, int requestCount, bool endsAnyway) =>
-        session is { LastCommand: { } last, Effects: not RequestEffects.Unrepeatable }
+        session is { LastCommand: { } last, Effects: not RequestRetrySafety.Unrepeatable }
         && (last.Has(CommandFlags.Blocking) || last.Name == "exec" || (endsAnyway && !session.IsRouted && requestCount == 1 && last.MayRevealData));
 
     /// <summary>
@@ -27,7 +27,8 @@ internal static class UnknownOutcomePolicy
     /// client must be disconnected instead.
     /// </summary>
     public static bool TryFailWithoutLease(ClientSession session, OutputBuffer replies) =>
-        session is { Kind: SessionKind.Normal, Effects: RequestEffects.Unrepeatable, IsSubscribed: false, IsMonitor: false } && TryReplace(replies, LeaseEnded);
+        session is { Kind: SessionKind.Normal, Effects: RequestRetrySafety.Unrepeatable, IsSubscribed: false, IsMonitor: false }
+            && TryReplace(replies, LeaseEnded);
 
     /// <summary>Replaces each reply with an error. Returns false if that is impossible because the output contains push messages.</summary>
     public static bool TryReplace(OutputBuffer replies, string error)

@@ -19,20 +19,21 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
         var own = facts.Own;
         if (own.Silent != Settings.RoleSet.None)
         {
-            yield return new("node_silent", cluster.Newest is null ? Severity.Down : Severity.Degraded, "This process is starting, or a script holds it up",
+            yield return new(
+                "node_silent", cluster.Newest is null ? ProblemSeverity.Down : ProblemSeverity.Degraded, "This process is starting, or a script holds it up",
                 "Ask again.")
             { Subject = facts.Name };
         }
 
         if (own is { Router.IsReady: false, IsStopping: false } && !isDown)
         {
-            yield return new("router_cut_off", Severity.Down, "This router reaches no master that serves",
+            yield return new("router_cut_off", ProblemSeverity.Down, "This router reaches no master that serves",
                 "Check the masters, the network to them, and the certificates.")
             { Subject = facts.Name };
         }
         else if (own is { Router.Survey.Unreached: > 0, IsStopping: false } && !isDown)
         {
-            yield return new("router_cut_off", Severity.Down, "This router does not reach all masters",
+            yield return new("router_cut_off", ProblemSeverity.Down, "This router does not reach all masters",
                 "Check the network to them, and the certificates.")
             { Subject = facts.Name };
         }
@@ -52,20 +53,21 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
     {
         if (facts.AwaitsCluster)
         {
-            return new("no_shard", Severity.Down, "This node is not part of a cluster yet", "Run redis-cli --cluster create with all nodes, or add-node.");
+            return new(
+                "no_shard", ProblemSeverity.Down, "This node is not part of a cluster yet", "Run redis-cli --cluster create with all nodes, or add-node.");
         }
 
         if (!facts.ExpectsSentinels)
         {
-            return new("no_failover", Severity.Degraded, "This process knows no sentinels, so a failed master may not be replaced",
+            return new("no_failover", ProblemSeverity.Degraded, "This process knows no sentinels, so a failed master may not be replaced",
                 "If sentinels watch the master, ask one of them. If not, add replicas and three sentinels.");
         }
 
         var hasLease = facts.Own.Router is { IsReady: true, Survey.TakeWrites: true }
             || cluster.Shards.Any(shard => shard.Master.Info["write_lease"] == "held");
         return hasLease
-            ? new("no_sentinel", Severity.Degraded, "No sentinel answers, so the state of the cluster is unknown", StartSentinels)
-            : new("no_sentinel", Severity.Down, "No sentinel answers, and without them masters refuse writes", StartSentinels);
+            ? new("no_sentinel", ProblemSeverity.Degraded, "No sentinel answers, so the state of the cluster is unknown", StartSentinels)
+            : new("no_sentinel", ProblemSeverity.Down, "No sentinel answers, and without them masters refuse writes", StartSentinels);
     }
 
     private IEnumerable<HealthFinding> FindMissingSlots(SentinelOutlook view)
@@ -73,7 +75,7 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
         var missing = KeySlot.Count - cluster.Shards.SelectMany(shard => shard.Slots ?? []).Sum(range => range[1] - range[0] + 1);
         if (view is { MapVersion: 0, NodesPerShard: > 0 } && cluster.Shards.Count == 0)
         {
-            yield return new("no_shard", Severity.Down, "The cluster has no shard yet",
+            yield return new("no_shard", ProblemSeverity.Down, "The cluster has no shard yet",
                 "Start all sentinels and enough data nodes, with the same cluster.seeds and cluster.secret.")
             {
                 Subject = $"{view.Spares.Length} of {view.NodesPerShard} data nodes are there",
@@ -83,14 +85,14 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
         {
             foreach (var shard in cluster.Shards.DefaultIfEmpty())
             {
-                yield return new("no_slot_map", Severity.Down, "The cluster waits for its slot map",
+                yield return new("no_slot_map", ProblemSeverity.Down, "The cluster waits for its slot map",
                     "Start all sentinels and data nodes. The sentinels' logs say which are missing.")
                 { Shard = shard?.Name };
             }
         }
         else if (view.HasShards && missing > 0)
         {
-            yield return new("slots_unassigned", Severity.Down, "Some slots have no shard that the sentinels watch",
+            yield return new("slots_unassigned", ProblemSeverity.Down, "Some slots have no shard that the sentinels watch",
                 "Start that shard's nodes with their files. Replacement nodes start WITHOUT its keys. "
                     + "If you have just removed the shard, wait until spares have taken its slots, and then restore a backup.")
             {
@@ -99,7 +101,7 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
         }
         else if (cluster.Shards.Count == 0)
         {
-            yield return new("no_shard", Severity.Down, "The sentinels watch no master", "Name one in sentinel.masters, or with SENTINEL MONITOR.");
+            yield return new("no_shard", ProblemSeverity.Down, "The sentinels watch no master", "Name one in sentinel.masters, or with SENTINEL MONITOR.");
         }
     }
 
@@ -112,9 +114,9 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
             var advice = running < voters.Count ? "Bring the missing sentinels back." : "Run at least three sentinels, with a quorum below their number.";
             HealthFinding? finding = spare switch
             {
-                < 0 => new("no_sentinel_majority", shard.Master.Info["write_lease"] is "lost" or "awaited" ? Severity.Down : Severity.Degraded,
+                < 0 => new("no_sentinel_majority", shard.Master.Info["write_lease"] is "lost" or "awaited" ? ProblemSeverity.Down : ProblemSeverity.Degraded,
                     "Too few sentinels run", advice),
-                0 => new("no_spare_sentinel", Severity.Degraded, "The loss of one more sentinel would leave too few", advice),
+                0 => new("no_spare_sentinel", ProblemSeverity.Degraded, "The loss of one more sentinel would leave too few", advice),
                 _ => null,
             };
             if (finding is not null)
@@ -124,7 +126,7 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
 
             if (!shard.IsDetailed)
             {
-                yield return new("unknown", Severity.Degraded, "The sentinels run an earlier release, which reports too little",
+                yield return new("unknown", ProblemSeverity.Degraded, "The sentinels run an earlier release, which reports too little",
                     "Upgrade them.")
                 { Shard = shard.Name };
             }
@@ -136,7 +138,7 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
         var hasDeclared = cluster.Sentinels.Any(sentinel => sentinel.IsDeclared);
         foreach (var (process, _, isDeclared) in cluster.Sentinels.Where(sentinel => !sentinel.IsUp))
         {
-            yield return new("sentinel_down", isDeclared || !hasDeclared ? Severity.Degraded : Severity.Warning, "A sentinel is down",
+            yield return new("sentinel_down", isDeclared || !hasDeclared ? ProblemSeverity.Degraded : ProblemSeverity.Warning, "A sentinel is down",
                 "Start it again (akkakv node FILE), or check the network and cluster.secret.")
             {
                 Subject = process.Name,
@@ -165,25 +167,26 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
             .Where(node => (node.RefusesLogin || node.State == "down") && well.Contains(node.Address)).ToList();
         if (unseen.Exists(node => node.RefusesLogin))
         {
-            yield return new("login_refused", Severity.Degraded, "Data nodes refuse the login of a sentinel",
+            yield return new("login_refused", ProblemSeverity.Degraded, "Data nodes refuse the login of a sentinel",
                 "Give it their password in sentinel.master-defaults.password.");
         }
         else if (unseen.Count > 0)
         {
             yield return new(
-                "sentinel_cut_off", Severity.Degraded, "A sentinel does not reach data nodes that the others reach", "Check its network and its certificates.");
+                "sentinel_cut_off", ProblemSeverity.Degraded, "A sentinel does not reach data nodes that the others reach",
+                "Check its network and its certificates.");
         }
 
         if (view.IsInTilt)
         {
-            yield return new("sentinel_tilt", Severity.Degraded, "A sentinel was held up, and starts no failover for now (TILT)",
+            yield return new("sentinel_tilt", ProblemSeverity.Degraded, "A sentinel was held up, and starts no failover for now (TILT)",
                 "This ends by itself. If it recurs, give the sentinel more processor time.");
         }
 
         if (view.IsBalancePaused)
         {
             yield return new(
-                "balance_paused", Severity.Warning, "The balance is paused, so new shards get no slots", "Resume it, unless you move slots by hand.")
+                "balance_paused", ProblemSeverity.Warning, "The balance is paused, so new shards get no slots", "Resume it, unless you move slots by hand.")
             {
                 Commands = [$"akkakv cluster resume {HealthFinding.Quote(cluster.SentinelAddress ?? view.Self.Address)}"],
             };

@@ -16,7 +16,7 @@ public enum HealthLevel
 }
 
 /// <summary>A problem's effect on the health level. The numbers match <see cref="HealthLevel"/>.</summary>
-public enum Severity
+public enum ProblemSeverity
 {
     /// <summary>The problem is only a warning: the cluster's health level stays as it is.</summary>
     Warning,
@@ -54,7 +54,7 @@ public sealed record ClusterStatus(
     public ClusterStatus Redact()
     {
         var notice = new HealthProblem(
-            "login_unchecked", Severity.Warning, [], "Addresses and figures are left out, because no master can check your login.",
+            "login_unchecked", ProblemSeverity.Warning, [], "Addresses and figures are left out, because no master can check your login.",
             "Ask a sentinel or an HTTP port for them.", null);
         HealthProblem[] problems = [.. Problems.Select(problem => problem with { Shards = [], Text = $"{problem.Headline}.", Command = null }), notice];
         return new(Health, Summary, "", "", TimeMs, problems, SizeAndLoadFigures.Unknown, [], [], [], [], [], [], [], null);
@@ -62,7 +62,7 @@ public sealed record ClusterStatus(
 }
 
 /// <summary>A current health problem and advice on fixing it. The suggested shell command has one line for each affected process.</summary>
-public sealed record HealthProblem(string Kind, Severity Severity, string[] Shards, string Text, string Advice, string? Command)
+public sealed record HealthProblem(string Kind, ProblemSeverity Severity, string[] Shards, string Text, string Advice, string? Command)
 {
     /// <summary>The opening words of the health problem's description. They name no process, so they can be shown in a redacted status.</summary>
     [JsonIgnore]

@@ -31,16 +31,16 @@ internal static class ClusterStatusBuilder
             [.. (cluster.Newest?.Moves ?? []).Select(move => new MoveStatus(move.From, move.To, ObservedShard.ParseSlots(move.Slots)))],
             FailoverHistory.Failovers(facts),
             FailoverHistory.Events(facts),
-            facts.Own.Data is { } data ? Describe(new InfoLines(data.Info)) : null);
+            facts.Own.Data is { } data ? Describe(new ParsedInfoReply(data.Info)) : null);
     }
 
     /// <summary>
     /// Runs the health checks of a shard and its nodes. A shard without slots serves no clients, so its outage makes the cluster only degraded, not down.
     /// </summary>
     private static IEnumerable<HealthFinding> Check(ObservedShard shard, ObservedCluster cluster) =>
-        from finding in shard.Nodes.SelectMany(node => new NodeCheck(node, shard, cluster).Run()).Concat(new ShardCheck(shard, cluster).Run())
-        select shard.IsInUse || finding.Severity != Severity.Down ? finding : new HealthFinding(
-            "empty_shard", Severity.Degraded, "A shard without slots does not serve",
+        from finding in shard.Nodes.SelectMany(node => new DataNodeHealthCheck(node, shard, cluster).Run()).Concat(new ShardCheck(shard, cluster).Run())
+        select shard.IsInUse || finding.Severity != ProblemSeverity.Down ? finding : new HealthFinding(
+            "empty_shard", ProblemSeverity.Degraded, "A shard without slots does not serve",
             "Wait if it is joining. If you have drained and stopped it, send each sentinel SENTINEL REMOVE with its name.")
         {
             Shard = shard.Name,
@@ -53,7 +53,7 @@ internal static class ClusterStatusBuilder
     private static string Summarize(HealthProblem[] problems, ShardStatus[] shards, int zones)
     {
         var serving = shards.Length == 1 ? "The master serves" : $"All {shards.Length} shards serve";
-        if (problems is not [{ Severity: not Severity.Warning } worst, ..])
+        if (problems is not [{ Severity: not ProblemSeverity.Warning } worst, ..])
         {
             return $"{serving}, and would survive the loss of any one {(zones > 1 ? "process or zone" : "process")}.";
         }
@@ -61,7 +61,7 @@ internal static class ClusterStatusBuilder
         var down = shards.Count(shard => shard.Health == HealthLevel.Down);
         var reason = char.ToLowerInvariant(worst.Headline[0]) + worst.Headline[1..];
         return down > 0 && shards.Length > 1 ? $"{down} of {shards.Length} shards {(down == 1 ? "is" : "are")} down: {reason}."
-            : worst.Severity == Severity.Down || shards.Length == 0 || worst.Kind == "unknown" ? $"{worst.Headline}."
+            : worst.Severity == ProblemSeverity.Down || shards.Length == 0 || worst.Kind == "unknown" ? $"{worst.Headline}."
             : $"{serving}, but {reason}.";
     }
 
@@ -80,7 +80,7 @@ internal static class ClusterStatusBuilder
         long? Total(Func<ShardStatus, long?> figure) => shards.Length == 0 ? null : shards.Select(figure).Aggregate((sum, part) => sum + part);
     }
 
-    private static ProcessStatus Describe(InfoLines info)
+    private static ProcessStatus Describe(ParsedInfoReply info)
     {
         var (keys, memory, maxMemory, requests, _, clients) = ObservedNode.FiguresOf(info);
         return new ProcessStatus(keys, memory, maxMemory, requests, clients, (long)info.Number("keyspace_hits"), (long)info.Number("keyspace_misses"),

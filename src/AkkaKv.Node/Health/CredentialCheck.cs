@@ -10,7 +10,7 @@ internal static class CredentialCheck
     private static readonly string[] Kinds = ["server", "client", "ca"];
 
     /// <summary>Finds certificate and secret file problems of a data node, using its INFO.</summary>
-    public static IEnumerable<HealthFinding> Run(InfoLines info)
+    public static IEnumerable<HealthFinding> Run(ParsedInfoReply info)
     {
         var seconds = Kinds.Where(kind => info[$"tls_{kind}_cert_serial"] != "none").Min(kind => info.Integer($"tls_{kind}_cert_expires_in_seconds"));
         return Run(new CredentialOutlook(info["certificate_expires_soon"] == "1" || seconds == 0, seconds ?? 0, info["credential_reload_failed"] == "1"));
@@ -25,18 +25,18 @@ internal static class CredentialCheck
         var hours = certificates.SecondsLeft / 3600;
         if (certificates is { ExpiresSoon: true, SecondsLeft: <= 0 })
         {
-            yield return new("certificate_expired", Severity.Degraded, "A certificate has expired, so new connections fail", Renew);
+            yield return new("certificate_expired", ProblemSeverity.Degraded, "A certificate has expired, so new connections fail", Renew);
         }
         else if (certificates.ExpiresSoon)
         {
-            yield return new("certificate_expiring", Severity.Warning, "A certificate expires soon",
+            yield return new("certificate_expiring", ProblemSeverity.Warning, "A certificate expires soon",
                 Renew)
             { Subject = hours < 48 ? $"within {hours + 1} h" : $"in {hours / 24} days" };
         }
 
         if (certificates.HasReloadFailed)
         {
-            yield return new("reload_failed", Severity.Warning, "Changed certificate or secret files cannot be used",
+            yield return new("reload_failed", ProblemSeverity.Warning, "Changed certificate or secret files cannot be used",
                 "The process keeps the old ones. Correct the files before it restarts; its log has the reason.");
         }
     }

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Health;
 /// <param name="Severity">The problem's effect on the health level.</param>
 /// <param name="Headline">A short description of the problem. Like the advice it contains no address, because clients may see both without logging in.</param>
 /// <param name="Advice">The remedy for the problem, with the safe option first.</param>
-internal sealed record HealthFinding(string Kind, Severity Severity, string Headline, string Advice)
+internal sealed record HealthFinding(string Kind, ProblemSeverity Severity, string Headline, string Advice)
 {
     private const int SubjectsMax = 3;
 

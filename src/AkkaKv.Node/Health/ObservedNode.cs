@@ -19,7 +19,7 @@ internal sealed class ObservedNode
     /// </summary>
     private const long JustHeardMs = 1_000;
 
-    private static readonly InfoLines Nothing = new("");
+    private static readonly ParsedInfoReply Nothing = new("");
 
     private static readonly FrozenSet<string> Fields = (
         "availability_zone role loading connected_clients maxclients used_memory maxmemory maxmemory_policy mem_not_counted_for_evict rdb_last_bgsave_status "
@@ -33,7 +33,7 @@ internal sealed class ObservedNode
 
     public ObservedNode(InstanceOutlook seen)
     {
-        var last = new InfoLines(seen.Info ?? "");
+        var last = new ParsedInfoReply(seen.Info ?? "");
         Seen = seen;
         Answers = seen.Info is null
             ? !CountsAsDown
@@ -54,7 +54,7 @@ internal sealed class ObservedNode
     public bool CountsAsDown => Seen.State == "down";
 
     /// <summary>The node's INFO; empty unless it is recent.</summary>
-    public InfoLines Info { get; }
+    public ParsedInfoReply Info { get; }
 
     /// <summary>The zone that the node last reported, however long ago.</summary>
     public string Zone { get; }
@@ -85,23 +85,23 @@ internal sealed class ObservedNode
             && (Fields.Contains(line[..colon]) || Array.Exists(FieldPrefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal)))));
 
     /// <summary>Reads the size and load figures from an INFO.</summary>
-    public static SizeAndLoadFigures FiguresOf(InfoLines info) => info["used_memory"].Length == 0 ? SizeAndLoadFigures.Unknown : new(
+    public static SizeAndLoadFigures FiguresOf(ParsedInfoReply info) => info["used_memory"].Length == 0 ? SizeAndLoadFigures.Unknown : new(
         info["loading"] == "1" ? null : Count(info, "keys"), info.Integer("used_memory"), info.Integer("maxmemory"), info.Integer("instantaneous_ops_per_sec"),
         info.Integer("instantaneous_eventloop_duration_usec"), info.Integer("connected_clients"));
 
     /// <summary>The sum of <c>keys</c> or <c>expires</c> over all databases.</summary>
-    public static long Count(InfoLines info, string part) =>
-        info.Lines.Where(line => line.Name.StartsWith("db", StringComparison.Ordinal)).Sum(line => NumberIn(InfoLines.Parts(line.Value), part));
+    public static long Count(ParsedInfoReply info, string part) =>
+        info.Lines.Where(line => line.Name.StartsWith("db", StringComparison.Ordinal)).Sum(line => NumberIn(ParsedInfoReply.Parts(line.Value), part));
 
     /// <summary>The replicas that a master's INFO lists.</summary>
-    public static IEnumerable<AttachedReplica> ReplicasIn(InfoLines info) =>
+    public static IEnumerable<AttachedReplica> ReplicasIn(ParsedInfoReply info) =>
         from line in info.Lines
         where line.Name.StartsWith("slave", StringComparison.Ordinal) && line.Value.StartsWith("ip=", StringComparison.Ordinal)
-        let parts = InfoLines.Parts(line.Value)
+        let parts = ParsedInfoReply.Parts(line.Value)
         select new AttachedReplica(new HostPort(parts["ip"], (int)NumberIn(parts, "port")).ToString(), parts.GetValueOrDefault("state") == "online",
             NumberIn(parts, "offset"), NumberIn(parts, "lag"));
 
-    private static long NumberIn(Dictionary<string, string> parts, string name) => (long)InfoLines.NumberOf(parts.GetValueOrDefault(name, ""));
+    private static long NumberIn(Dictionary<string, string> parts, string name) => (long)ParsedInfoReply.NumberOf(parts.GetValueOrDefault(name, ""));
 }
 
 /// <summary>A replica as its master sees it.</summary>

@@ -65,7 +65,7 @@ internal sealed class ObservedShard
     /// <summary>Describes a shard from the INFO output of one of its data nodes, which names that node's master or its replicas.</summary>
     public static ObservedShard OfOwn(string name, string address, string infoText)
     {
-        var info = new InfoLines(infoText);
+        var info = new ParsedInfoReply(infoText);
         var isMaster = info["role"] != "slave";
         var master = isMaster ? address : info.Address("master_host", "master_port").ToString();
         List<InstanceOutlook> nodes = [new(address, isMaster, "ok", 0) { Info = infoText, IsConnected = true }];

@@ -23,7 +23,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
     {
         if (Master.Seen.RefusesLogin)
         {
-            return new("master_unknown", Severity.Down, "The sentinels cannot watch the master", "Correct their login first.");
+            return new("master_unknown", ProblemSeverity.Down, "The sentinels cannot watch the master", "Correct their login first.");
         }
 
         if (shard is { IsWatched: true, HasQuorum: true } && FindLostMajority() is { } lost)
@@ -38,18 +38,18 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
 
         if (Master.IsLoading)
         {
-            return new("loading", Severity.Down, "The master is loading its data, or waits to hear from the sentinels", "It serves when it is done.");
+            return new("loading", ProblemSeverity.Down, "The master is loading its data, or waits to hear from the sentinels", "It serves when it is done.");
         }
 
         if (Master.Info["write_lease"] is "lost" or "awaited")
         {
-            return new("no_lease", Severity.Down, "The master has no lease and refuses writes",
+            return new("no_lease", ProblemSeverity.Down, "The master has no lease and refuses writes",
                 "It must reach the cluster port of a majority of the sentinels, with the same cluster.secret.");
         }
 
         if (shard.Present < shard.Majority || Master.Info["quorum_serving"] == "0")
         {
-            return new("no_majority", Severity.Down, "The master is not confirmed by a majority of its data nodes",
+            return new("no_majority", ProblemSeverity.Down, "The master is not confirmed by a majority of its data nodes",
                 "If this lasts, check the network between them, and replication.master-password.")
             {
                 Commands = [HealthFinding.RedisCli(Master.Address, "info", "replication")],
@@ -57,7 +57,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
         }
 
         return Master.Info.Integer("min_slaves_good_slaves") < Master.MinReplicas
-            ? new("too_few_replicas", Severity.Down, "The master refuses writes because of min-replicas-to-write", "Start its replicas.")
+            ? new("too_few_replicas", ProblemSeverity.Down, "The master refuses writes because of min-replicas-to-write", "Start its replicas.")
             : null;
     }
 
@@ -72,7 +72,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
         var running = shard.Nodes.Where(node => node.Answers && shard.IsMember(node)).ToList();
         if (running.Count < shard.Majority)
         {
-            return new("no_majority", Severity.Down, "No majority of the data nodes runs", $"Start the missing nodes with their files. {LossAdvice}")
+            return new("no_majority", ProblemSeverity.Down, "No majority of the data nodes runs", $"Start the missing nodes with their files. {LossAdvice}")
             {
                 Subject = $"{running.Count} of {shard.Members.Count}",
                 Commands = [LossPlan],
@@ -87,7 +87,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             return null;
         }
 
-        return new("data_loss", Severity.Down, "A majority may have lost writes, so the shard waits for your decision",
+        return new("data_loss", ProblemSeverity.Down, "A majority may have lost writes, so the shard waits for your decision",
             $"First start every node that still has its files. {LossAdvice}")
         {
             Commands = [LossPlan],
@@ -96,13 +96,14 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
 
     private HealthFinding DescribeLostMaster() =>
         !shard.IsWatched ? new(
-            "master_down", Severity.Down, "This replica has no link to its master", "Start the master, or check the network and replication.master-password.")
+            "master_down", ProblemSeverity.Down, "This replica has no link to its master",
+            "Start the master, or check the network and replication.master-password.")
         : cluster.CountSpareVotes(shard) < 0
-            ? new("master_down", Severity.Down, "The master is down, and too few sentinels run to replace it", "Start the master or the sentinels.")
+            ? new("master_down", ProblemSeverity.Down, "The master is down, and too few sentinels run to replace it", "Start the master or the sentinels.")
         : shard.Nodes.Any(node => !node.IsMaster && node.Answers && (shard.HasQuorum || node.Seen.IsPromotable || !shard.IsDetailed))
-            ? new("master_down", Severity.Down, "The master is down or does not answer",
+            ? new("master_down", ProblemSeverity.Down, "The master is down or does not answer",
                 "The sentinels replace it after down-after. If they do not, their logs say why.")
-        : new("master_down", Severity.Down, "The master is down, and no replica can take over",
+        : new("master_down", ProblemSeverity.Down, "The master is down, and no replica can take over",
             $"Start the shard's nodes with their files. {EmptyShardAdvice}");
 
     private HealthFinding? FindWeakness()
@@ -119,19 +120,19 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
 
         if (!shard.KeepsMinReplicasWithoutAnyOne())
         {
-            return new("too_few_replicas", Severity.Degraded, "The loss of one more data node would stop writes because of min-replicas-to-write",
+            return new("too_few_replicas", ProblemSeverity.Degraded, "The loss of one more data node would stop writes because of min-replicas-to-write",
                 "Run more replicas, or lower it on all nodes of the shard.");
         }
 
         if (shard.Present <= shard.Majority)
         {
-            return new("no_failover", Severity.Degraded, "The master reaches only a bare majority of its data nodes", "Check the network between them.");
+            return new("no_failover", ProblemSeverity.Degraded, "The master reaches only a bare majority of its data nodes", "Check the network between them.");
         }
 
         // Report the case in which a sentinel says that a failover would lack votes although enough sentinels are running, for example because all of them
         // answer this node but cannot reach each other.
         return shard.Seen.QuorumProblem.Length > 0 && cluster.CountSpareVotes(shard) >= 0
-            ? new("no_failover", Severity.Degraded, "The sentinels say that they could not replace the master",
+            ? new("no_failover", ProblemSeverity.Degraded, "The sentinels say that they could not replace the master",
                 "Check the network between them. The command shows their reason.")
             {
                 Commands = [HealthFinding.RedisCli(cluster.SentinelAddress, "sentinel", "ckquorum", shard.Name)],
@@ -140,14 +141,14 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
     }
 
     private HealthFinding DescribeThinQuorum() => new(
-        "no_failover", Severity.Degraded, "The loss of one more data node would stop a shard",
+        "no_failover", ProblemSeverity.Degraded, "The loss of one more data node would stop a shard",
         shard.Members.Count > shard.Majority ? "Stop no other node there until all are back."
         : cluster.Newest is { NodesPerShard: > 2 }
             ? "Stop no node there. If akkakv cluster plan SENTINEL shows a repair of the zones, wait for it; otherwise start another data node."
         : "Add nodes to replication.quorum.nodes until there are three.");
 
     private HealthFinding DescribeMissingReplica() =>
-        new("no_promotable_replica", Severity.Degraded, "No replica could take over from the master", "Run a replica whose replica-priority is not 0.")
+        new("no_promotable_replica", ProblemSeverity.Degraded, "No replica could take over from the master", "Run a replica whose replica-priority is not 0.")
         {
             Commands =
             [HealthFinding.RedisCli(
@@ -165,7 +166,8 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             orderby attempt.Epoch descending
             select (view.Self.Address, attempt.Outcome)).ToList();
         return failed.Count < 2 ? null : new(
-            "elections_failing", Severity.Degraded, "Attempts to replace the master keep failing", "The sentinels keep trying. Fix the shard's other problems.")
+            "elections_failing", ProblemSeverity.Degraded, "Attempts to replace the master keep failing",
+            "The sentinels keep trying. Fix the shard's other problems.")
         {
             Subject = $"{failed.Count} times, last {failed[0].Outcome}",
             Commands = [HealthFinding.RedisCli(failed[0].Address, "sentinel", "timeline", shard.Name)],
@@ -173,7 +175,7 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
     }
 
     private HealthFinding? FindMissingQuorum() => shard is { IsWatched: true, IsDetailed: true, HasQuorum: false, Master.State: ProcessState.Ok }
-        ? new("no_quorum", Severity.Warning, "Replication is asynchronous, so a failover can lose the latest writes",
+        ? new("no_quorum", ProblemSeverity.Warning, "Replication is asynchronous, so a failover can lose the latest writes",
             "To lose none, set replication.quorum.nodes on three data nodes.")
         : null;
 }

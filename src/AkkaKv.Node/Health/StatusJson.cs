@@ -13,7 +13,7 @@ public static class StatusJson
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         RespectNullableAnnotations = true,
         RespectRequiredConstructorParameters = true,
-        Converters = { Words<HealthLevel>(), Words<Severity>(), Words<ProcessState>() },
+        Converters = { Words<HealthLevel>(), Words<ProblemSeverity>(), Words<ProcessState>() },
     });
 
     /// <summary>Serialises the status as one line of JSON.</summary>

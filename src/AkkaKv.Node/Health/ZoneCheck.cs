@@ -44,7 +44,7 @@ internal sealed class ZoneCheck
     {
         if (Zones is [var only] && _risks.Count > 0)
         {
-            yield return new("single_zone", Severity.Warning, "Everything runs in one zone",
+            yield return new("single_zone", ProblemSeverity.Warning, "Everything runs in one zone",
                 "To survive its loss, spread data nodes and sentinels over three, and name them in akkakv.zone.")
             { Subject = only.Name };
             yield break;
@@ -55,14 +55,14 @@ internal sealed class ZoneCheck
         {
             if (byData && shard.Master.State == ProcessState.Ok && shard.Survives(node => node.IsMaster) && shard.KeepsMinReplicasWithoutAnyOne())
             {
-                yield return new("zone_risk", Severity.Degraded, "The loss of one zone would stop a shard",
+                yield return new("zone_risk", ProblemSeverity.Degraded, "The loss of one zone would stop a shard",
                     Advise(shard, zone))
                 { Shard = shard.Name, Subject = $"{shard.Name} (zone {zone})" };
             }
 
             if (bySentinels && _cluster.CountSpareVotes(shard) > 0)
             {
-                yield return new("sentinel_zone_risk", Severity.Degraded, "Too many of the sentinels are in one zone",
+                yield return new("sentinel_zone_risk", ProblemSeverity.Degraded, "Too many of the sentinels are in one zone",
                     "Spread them over three zones, and name these in akkakv.zone.")
                 { Shard = shard.Name, Subject = zone };
             }

@@ -28,7 +28,7 @@ internal sealed record OtherClusterNodes(ImmutableHashSet<HostPort> Addresses)
 /// <param name="ClusterId">The cluster id that this node reports as its own; see <see cref="Slots.ClusterIds"/>.</param>
 /// <param name="DurableMapVersion">The version of the slot map on this node's disk.</param>
 /// <param name="Foreign">The processes whose messages must be dropped.</param>
-internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, OtherClusterNodes Foreign) : IKeyspaceWork
+internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, OtherClusterNodes Foreign) : IKeyspaceWorkItem
 {
     /// <inheritdoc/>
     public void Execute(KeyspaceWorkContext turn)

@@ -9,7 +9,7 @@ internal interface INodeControl
     void Stop();
 
     /// <inheritdoc cref="NodeLifeCycle.Reassign"/>
-    void Reassign(AssignmentChange change);
+    void Reassign(ShardAssignmentChange change);
 
     /// <inheritdoc cref="NodeLifeCycle.Join"/>
     void Join(ClusterMembership membership);

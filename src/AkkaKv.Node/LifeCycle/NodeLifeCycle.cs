@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.LifeCycle;
 
 /// <summary>Decides the order in which a node starts and stops; <see cref="NodeState"/> has the diagram. All methods must be called on its queue.</summary>
-internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeListener listener)
+internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeLifeCycleListener listener)
 {
     private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan SaveTimeout = TimeSpan.FromMinutes(10);
@@ -85,7 +85,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     }
 
     /// <summary>Stops the node because its shard assignment has changed.</summary>
-    public void Reassign(AssignmentChange change)
+    public void Reassign(ShardAssignmentChange change)
     {
         _outcome = _outcome with { AssignmentChange = change };
         Stop();
@@ -149,7 +149,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
             // The node has given up its shard assignment. Record this even if the shutdown has meanwhile changed from graceful to forced.
             if (verdict == NodeStopDecision.GoAndRelease)
             {
-                _outcome = _outcome with { AssignmentChange = new AssignmentChange(null) };
+                _outcome = _outcome with { AssignmentChange = new ShardAssignmentChange(null) };
             }
 
             if (_state != NodeState.Leaving)

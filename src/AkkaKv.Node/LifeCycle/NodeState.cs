@@ -56,7 +56,7 @@ public enum NodeState
 }
 
 /// <summary>The legal transitions between the states of a node.</summary>
-internal static class NodeTransitions
+internal static class NodeStateTransitions
 {
     /// <summary>Whether a node may go from one state to the other.</summary>
     public static bool MayBecome(this NodeState from, NodeState to) => to switch

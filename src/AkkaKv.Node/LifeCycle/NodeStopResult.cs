@@ -6,7 +6,7 @@ namespace AkkaKv.Node.LifeCycle;
 public sealed record NodeStopResult
 {
     /// <summary>The new shard assignment with which the node must restart.</summary>
-    public AssignmentChange? AssignmentChange { get; init; }
+    public ShardAssignmentChange? AssignmentChange { get; init; }
 
     /// <summary>Set if the node must restart because it was added to a manually created cluster; identifies that cluster.</summary>
     public ClusterMembership? Membership { get; init; }

@@ -92,7 +92,7 @@ internal sealed class ImportRequest
         Call(OnStatus, _isCancelWanted ? [["CLUSTER", "MIGRATION", "CANCEL", "ID", _task.Id], status] : [status]);
     }
 
-    private void Call(Action<RespOutcome> answered, string[][] commands)
+    private void Call(Action<RespCallResult> answered, string[][] commands)
     {
         if (_host.Cluster.View.Find(_task.From)?.Master is not { } source)
         {
@@ -107,7 +107,7 @@ internal sealed class ImportRequest
         RespCall.Start(_host.Machine.Network, _host.Machine.Workers, request, outcome => _host.Keyspace.Post(new SourceReplyReceived(this, answered, outcome)));
     }
 
-    private void OnRequested(RespOutcome outcome)
+    private void OnRequested(RespCallResult outcome)
     {
         if (outcome.Answer is { IsError: true } refusal)
         {
@@ -119,7 +119,7 @@ internal sealed class ImportRequest
         }
     }
 
-    private void OnStatus(RespOutcome outcome)
+    private void OnStatus(RespCallResult outcome)
     {
         if (outcome.Answer is not { IsError: false } answer)
         {
@@ -147,7 +147,7 @@ internal sealed class ImportRequest
         }
     }
 
-    private void OnAnswered(Action<RespOutcome> answered, RespOutcome outcome)
+    private void OnAnswered(Action<RespCallResult> answered, RespCallResult outcome)
     {
         (_isCalling, _askAt) = (false, _host.Now + AskEveryMs);
         if (IsOver)
@@ -159,7 +159,7 @@ internal sealed class ImportRequest
         Poll();
     }
 
-    private sealed record SourceReplyReceived(ImportRequest Request, Action<RespOutcome> Handler, RespOutcome Outcome) : IKeyspaceWork
+    private sealed record SourceReplyReceived(ImportRequest Request, Action<RespCallResult> Handler, RespCallResult Outcome) : IKeyspaceWorkItem
     {
         public void Execute(KeyspaceWorkContext turn) => Request.OnAnswered(Handler, Outcome);
     }

@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Moves;
 internal sealed class MoveLink(ConnectedSocket connected, TrafficCounters traffic, Action changed) : TcpConnection(connected, traffic)
 {
     /// <summary>The replies of the slot move's target.</summary>
-    public MoveReplies Replies { get; } = new();
+    public MoveLinkReplyTracker Replies { get; } = new();
 
     /// <inheritdoc/>
     protected override bool OnInput()

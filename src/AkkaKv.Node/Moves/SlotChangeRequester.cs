@@ -29,7 +29,7 @@ internal sealed class SlotChangeRequester(SlotMoveServices host, SlotMove move)
         (_kind, _repeatAt) = (kind, host.Now + RepeatAfterMs);
         if (host.Cluster.View.Map is { } map)
         {
-            host.Ask(new SlotChange(map.Version, kind, move), _sentinel);
+            host.Ask(new SlotMapChangeRequest(map.Version, kind, move), _sentinel);
         }
     }
 }

@@ -244,7 +244,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
 
         void Write(params byte[][] request)
         {
-            RequestWriter.Write(output, new OwnedArguments(request).View);
+            RequestWriter.Write(output, new OwnedRequestArguments(request).View);
             _sentCommands++;
         }
     }
@@ -288,14 +288,14 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     {
         if (_dump is { } dump)
         {
-            host.Keyspace.Post(new FreeSnapshot(dump, host));
+            host.Keyspace.Post(new ReleaseSnapshotWork(dump, host));
         }
 
         _dump = null;
     }
 
     /// <summary>Frees a snapshot that is no longer needed, in small steps between other keyspace messages.</summary>
-    private sealed record FreeSnapshot(SnapshotCommandDump Dump, SlotMoveServices Host) : IKeyspaceWork, IThreadPoolWorkItem
+    private sealed record ReleaseSnapshotWork(SnapshotCommandDump Dump, SlotMoveServices Host) : IKeyspaceWorkItem, IThreadPoolWorkItem
     {
         public void Execute(KeyspaceWorkContext turn)
         {

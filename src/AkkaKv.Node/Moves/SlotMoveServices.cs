@@ -13,7 +13,7 @@ namespace AkkaKv.Node.Moves;
 /// <summary>The node's services that slot moves use.</summary>
 internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine engine, ReplicationController replication, WritePropagationTargets streams)
 {
-    public Machine Machine => context.Machine;
+    public MachineServices Machine => context.Machine;
 
     public ILog Log => context.Log;
 
@@ -52,7 +52,7 @@ internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine en
     public string[][] Login() => replication.Credentials.ToCommands();
 
     /// <summary>Asks one sentinel to change the slot map. Each retry asks a different sentinel, in turn.</summary>
-    public void Ask(SlotChange change, int attempt) => context.Shell.Announcer.Post(new SlotChangeRequest(change, attempt));
+    public void Ask(SlotMapChangeRequest change, int attempt) => context.Shell.Announcer.Post(new SlotChangeRequest(change, attempt));
 
     /// <summary>Reports this master's load to the sentinels.</summary>
     public void ReportLoad(ShardLoad load) => context.Shell.Announcer.Post(new ShardLoadReport(load));

@@ -12,9 +12,9 @@ internal sealed class SlotMover
     private const long LoadReportIntervalMs = 2_000;
 
     private readonly SlotMoveServices _host;
-    private readonly RebalanceSource _giver;
-    private readonly TargetBackOff _backOff = new();
-    private readonly List<WaitingMove> _waiting = [];
+    private readonly SourceShardRebalancer _giver;
+    private readonly SlotMoveTargetBackOff _backOff = new();
+    private readonly List<PendingSlotMove> _waiting = [];
     private readonly List<SlotTransfer> _transfers = [];
     private long _askAt;
     private long _loadAt;
@@ -24,12 +24,12 @@ internal sealed class SlotMover
     public SlotMover(SlotMoveServices host)
     {
         _host = host;
-        _giver = new RebalanceSource(host, (slots, shardName) => Move([(slots, shardName)]));
-        Tasks = new SlotTasks(host, this);
+        _giver = new SourceShardRebalancer(host, (slots, shardName) => Move([(slots, shardName)]));
+        Tasks = new SlotMigrationTaskList(host, this);
     }
 
     /// <summary>The tasks of CLUSTER MIGRATION.</summary>
-    public SlotTasks Tasks { get; }
+    public SlotMigrationTaskList Tasks { get; }
 
     /// <summary>The queued slot moves, newest first.</summary>
     public IReadOnlyList<SlotMoveReport> Waiting =>
@@ -49,7 +49,7 @@ internal sealed class SlotMover
     private long? IdleMapVersion => _host.ServingTerm is null || Current is not null ? null : Cluster.View.Map?.Version;
 
     /// <summary>The error if this master cannot move slots; null if it can, or if a move can wait for a lease that is about to arrive.</summary>
-    public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {SourceMasterTermGuard.NotServing}" : null;
+    public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {MoveSourceTermValidator.NotServing}" : null;
 
     /// <summary>Whether a slot is moving or queued to move.</summary>
     public bool IsMoving(int slot) =>
@@ -106,7 +106,7 @@ internal sealed class SlotMover
             }
             else
             {
-                _waiting.Add(new WaitingMove(new SlotMove(NewId(), Cluster.ShardName, shardName, slots), _host.NowMs, taskId));
+                _waiting.Add(new PendingSlotMove(new SlotMove(NewId(), Cluster.ShardName, shardName, slots), _host.NowMs, taskId));
             }
         }
 
@@ -144,7 +144,7 @@ internal sealed class SlotMover
     {
         if (Current is { } current && current.Move.Has(slot) && current.Cancel())
         {
-            _waiting.Insert(0, new WaitingMove(current.Move with { Id = NewId() }, _host.NowMs, TaskId: null));
+            _waiting.Insert(0, new PendingSlotMove(current.Move with { Id = NewId() }, _host.NowMs, TaskId: null));
         }
 
         var index = _waiting.FindIndex(waiting => waiting.Move.Has(slot));
@@ -243,12 +243,12 @@ internal sealed class SlotMover
         _askAt = Now + SlotChangeRequester.RepeatAfterMs;
         if (Cluster.MovesLeftBehind.FirstOrDefault() is { } left)
         {
-            _host.Ask(new SlotChange(map.Version, SlotChangeKind.Cancel, left), _attempt++);
+            _host.Ask(new SlotMapChangeRequest(map.Version, SlotChangeKind.Cancel, left), _attempt++);
         }
     }
 
-    private sealed record WaitingMove(SlotMove Move, long AskedAtMs, string? TaskId)
+    private sealed record PendingSlotMove(SlotMove Move, long AskedAtMs, string? TaskId)
     {
-        public WaitingMove With(IReadOnlyList<SlotRange> slots) => this with { Move = Move with { Slots = slots } };
+        public PendingSlotMove With(IReadOnlyList<SlotRange> slots) => this with { Move = Move with { Slots = slots } };
     }
 }

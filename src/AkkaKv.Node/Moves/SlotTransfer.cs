@@ -2,18 +2,18 @@ using AkkaKv.Commands.Host;
 using AkkaKv.Network;
 using AkkaKv.Node.DataNode;
 using AkkaKv.Slots;
-using static AkkaKv.Node.Moves.ExportStage;
+using static AkkaKv.Node.Moves.SlotExportStage;
 
 namespace AkkaKv.Node.Moves;
 
 /// <summary>
 /// One move of slots to another shard, inside the keyspace actor. It has the sentinels record the move, makes attempts until one has delivered all keys
-/// (<see cref="TransferAttempt"/>), and asks the sentinels to give the slots to the target. Until they decide, this shard owns the slots, so a failure before
-/// that changes nothing.
+/// (<see cref="SlotTransferAttempt"/>), and asks the sentinels to give the slots to the target. Until they decide, this shard owns the slots, so a failure
+/// before that changes nothing.
 /// </summary>
 /// <remarks>
 /// The slot move advances towards the transfer of ownership only while this node is a serving master, and has been since the move began
-/// (<see cref="SourceMasterTermGuard"/>). Cancelling the move is safe for any master.
+/// (<see cref="MoveSourceTermValidator"/>). Cancelling the move is safe for any master.
 /// </remarks>
 internal sealed class SlotTransfer
 {
@@ -28,12 +28,12 @@ internal sealed class SlotTransfer
     private readonly Action<SlotTransfer> _ended;
     private readonly long _createdAtMs;
     private readonly long _startedAt;
-    private readonly ExportState _state;
-    private readonly SourceMasterTermGuard _term = new();
+    private readonly SlotExportStateMachine _state;
+    private readonly MoveSourceTermValidator _term = new();
     private readonly SlotMoveRetryState _history = new();
     private readonly SlotChangeRequester _sentinels;
     private readonly TransferPacer _pacer;
-    private TransferAttempt? _attempt;
+    private SlotTransferAttempt? _attempt;
     private long? _connectAt;
     private long _pauseMs;
     private bool _isCancelWanted;
@@ -46,7 +46,7 @@ internal sealed class SlotTransfer
     {
         (_host, Move, _ended) = (host, move, ended);
         (_createdAtMs, _startedAt) = (host.NowMs, Now);
-        _state = new ExportState(_startedAt);
+        _state = new SlotExportStateMachine(_startedAt);
         _sentinels = new SlotChangeRequester(host, move);
         _pacer = new TransferPacer(host, _state, Step, Tick);
         _pacer.TickAfter(0);
@@ -70,7 +70,7 @@ internal sealed class SlotTransfer
         TaskId = TaskId,
     };
 
-    private ExportStage Stage => _state.Stage;
+    private SlotExportStage Stage => _state.Stage;
 
     private long Now => _host.Now;
 
@@ -222,7 +222,7 @@ internal sealed class SlotTransfer
         }
         else if (result.IsConnected)
         {
-            _attempt = new TransferAttempt(_host, Move, new MoveLink(result.Socket, _host.Traffic, _pacer.RequestTurn), _state, _history, _pacer);
+            _attempt = new SlotTransferAttempt(_host, Move, new MoveLink(result.Socket, _host.Traffic, _pacer.RequestTurn), _state, _history, _pacer);
         }
         else
         {
@@ -238,10 +238,10 @@ internal sealed class SlotTransfer
                 _state.Enter(Deciding, Now);
                 AskSentinels();
                 break;
-            case TransferAttemptResult.RetryableFailure retry:
+            case TransferAttemptResult.RetryableTransferFailure retry:
                 Retry(retry.Reason);
                 break;
-            case TransferAttemptResult.PermanentFailure refusal:
+            case TransferAttemptResult.PermanentTransferFailure refusal:
                 GiveUp(new MoveOutcome.MoveFailed(refusal.Reason));
                 break;
         }
@@ -331,7 +331,7 @@ internal sealed class SlotTransfer
         _attempt = null;
     }
 
-    private sealed record TargetConnectResult(SlotTransfer Transfer, ConnectResult Result) : IKeyspaceWork
+    private sealed record TargetConnectResult(SlotTransfer Transfer, ConnectResult Result) : IKeyspaceWorkItem
     {
         public void Execute(KeyspaceWorkContext turn) => Transfer.OnConnected(Result);
     }

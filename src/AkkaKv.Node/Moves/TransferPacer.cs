@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Moves;
 /// <param name="state">The slot move's state at its source.</param>
 /// <param name="step">Advances the current slot transfer attempt.</param>
 /// <param name="tick">Checks the slot move's timeouts, then advances the current attempt to transfer the slots.</param>
-internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Action step, Action tick) : IKeyspaceWork, IThreadPoolWorkItem
+internal sealed class TransferPacer(SlotMoveServices host, SlotExportStateMachine state, Action step, Action tick) : IKeyspaceWorkItem, IThreadPoolWorkItem
 {
     /// <summary>
     /// The pause between two pieces of a key copy, about as long as one piece takes. On a small machine, two masters copying at full speed would leave no
@@ -61,10 +61,10 @@ internal sealed class TransferPacer(SlotMoveServices host, ExportState state, Ac
 
     void IThreadPoolWorkItem.Execute() => Post();
 
-    void IKeyspaceWork.Execute(KeyspaceWorkContext turn)
+    void IKeyspaceWorkItem.Execute(KeyspaceWorkContext turn)
     {
         var commands = host.Engine.Statistics.CommandsProcessed;
-        (_rests, _commandsSeen) = (state.Stage is ExportStage.Measuring or ExportStage.Copying && commands != _commandsSeen, commands);
+        (_rests, _commandsSeen) = (state.Stage is SlotExportStage.Measuring or SlotExportStage.Copying && commands != _commandsSeen, commands);
         Volatile.Write(ref _isRequested, 0);
         step();
     }

@@ -31,7 +31,7 @@ public static class NodeHealth
             return null;
         }
 
-        var info = new InfoLines(data.Info);
+        var info = new ParsedInfoReply(data.Info);
         return info["loading"] != "0" ? "loads its data, or waits for the sentinels to name the master"
             : info["quorum_problem"] is { Length: > 0 } problem ? problem
             : info["quorum_serving"] == "0"

@@ -78,7 +78,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     {
         NowUnixMs = now.ToUnixTimeMilliseconds(),
         MapVersion = sentinel.Slots?.Version ?? 0,
-        IsInTilt = new InfoLines(sentinel.Info)["sentinel_tilt"] == "1",
+        IsInTilt = new ParsedInfoReply(sentinel.Info)["sentinel_tilt"] == "1",
         Moves = [.. (sentinel.Slots?.Moves ?? []).Select(move => new MoveOutlook(move.From, move.To, string.Join(' ', move.Slots)))],
         Masters = [.. sentinel.Masters.Select(master => Of(master, sentinel.Slots, now))],
         Events = [.. sentinel.Events.Select(happened => new EventOutlook(happened.At.ToUnixTimeMilliseconds(), happened.Channel, happened.Message))],
@@ -149,7 +149,7 @@ public sealed record PeerOutlook(string Address, bool IsDown, bool SeesMasterDow
     /// <summary>The sentinel's id.</summary>
     public string? Id { get; init; }
 
-    /// <inheritdoc cref="PeerReport.SilentMs"/>
+    /// <inheritdoc cref="PeerSentinelReport.SilentMs"/>
     public long SilentMs { get; init; }
 }
 

@@ -16,9 +16,9 @@ internal sealed class RespCall : IReplyListener
     private const int SilenceChecks = 8;
 
     private readonly Lock _gate = new();
-    private readonly IWorkers _workers;
+    private readonly IBackgroundWorkRunner _workers;
     private readonly RespRequest _request;
-    private readonly Action<RespOutcome> _done;
+    private readonly Action<RespCallResult> _done;
     private readonly TrafficCounters _traffic;
     private readonly List<byte[]> _replies = [];
     private readonly Queue<string[]> _logins;
@@ -29,7 +29,7 @@ internal sealed class RespCall : IReplyListener
     private long _expectedSentBytes;
     private bool _isOver;
 
-    private RespCall(IWorkers workers, RespRequest request, Action<RespOutcome> done)
+    private RespCall(IBackgroundWorkRunner workers, RespRequest request, Action<RespCallResult> done)
     {
         (_workers, _request, _done) = (workers, request, done);
         _logins = new(request.Logins);
@@ -39,10 +39,10 @@ internal sealed class RespCall : IReplyListener
     /// <summary>
     /// Starts a request to another server. <paramref name="done"/> is called exactly once, on any thread, after the connection has been closed.
     /// </summary>
-    public static RespCall Start(INetwork network, IWorkers workers, RespRequest request, Action<RespOutcome> done)
+    public static RespCall Start(INetwork network, IBackgroundWorkRunner workers, RespRequest request, Action<RespCallResult> done)
     {
         var call = new RespCall(workers, request, done);
-        if (request.TimeoutKind == TimeoutKind.WholeCall)
+        if (request.TimeoutKind == RequestTimeoutScope.WholeCall)
         {
             call.SetTimer(request.Timeout, call.TimeOut);
         }
@@ -136,11 +136,11 @@ internal sealed class RespCall : IReplyListener
         // Send before starting the timer and the receive, so that an already closed peer, or a short timeout on a busy machine, is reported as a failure to
         // receive rather than to send.
         connection.Send(first);
-        if (_request.TimeoutKind == TimeoutKind.AfterConnecting)
+        if (_request.TimeoutKind == RequestTimeoutScope.AfterConnecting)
         {
             SetTimer(_request.Timeout, TimeOut);
         }
-        else if (_request.TimeoutKind == TimeoutKind.Silence)
+        else if (_request.TimeoutKind == RequestTimeoutScope.Silence)
         {
             WatchSilence(bytes: 0, silentFor: TimeSpan.Zero);
         }
@@ -222,6 +222,6 @@ internal sealed class RespCall : IReplyListener
         _timer?.Dispose();
         _connection?.Close();
         _request.Commands.Clear();
-        _done(new RespOutcome(_stage, _replies, error));
+        _done(new RespCallResult(_stage, _replies, error));
     }
 }

@@ -20,7 +20,7 @@ internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands,
     public IReadOnlyList<string[]> Preamble { get; init; } = [];
 
     /// <summary>The period that <see cref="Timeout"/> applies to.</summary>
-    public TimeoutKind TimeoutKind { get; init; }
+    public RequestTimeoutScope TimeoutKind { get; init; }
 
     /// <summary>
     /// If set, replies are read as single lines that must be shorter than this length, as Redis's MIGRATE reads them. If null, replies are parsed as RESP
@@ -45,7 +45,7 @@ internal sealed record RespRequest(ConnectRequest Target, OutputBuffer Commands,
 }
 
 /// <summary>Selects which phase of a call is limited by the timeout of a <see cref="RespRequest"/>.</summary>
-internal enum TimeoutKind
+internal enum RequestTimeoutScope
 {
     /// <summary>The timeout covers the time from the established connection to the last reply. Connecting has limits of its own.</summary>
     AfterConnecting,

@@ -16,7 +16,7 @@ namespace AkkaKv.Node.Peers;
 /// <param name="rejoin">Holds the node's view of the shards.</param>
 /// <param name="clock">The node's clock.</param>
 internal sealed class NodeAnnouncer(
-    NodeAnnouncement self, LocalRoleMailboxes local, ClusterNodes members, NodeMessenger messenger, ClusterRecordKeeper? memory,
+    NodeAnnouncement self, LocalRoleMailboxes local, ClusterNodes members, NodeMessenger messenger, PersistedClusterState? memory,
     RejoinState rejoin, IClock clock)
 {
     /// <summary>How often a node repeats its announcement and its status, in case a message was lost.</summary>

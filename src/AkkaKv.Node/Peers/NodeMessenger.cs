@@ -7,14 +7,14 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Peers;
 
 /// <summary>Sends messages to the other nodes, chosen by role or by shard. A node of another cluster gets only announcements.</summary>
-internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, ClusterRecordKeeper? memory)
+internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, PersistedClusterState? memory)
 {
     /// <summary>Whether the given node has announced a cluster id that differs from this node's.</summary>
     public bool IsForeign(HostPort node) => memory?.Foreign.Has(node) == true;
 
     /// <summary>Whether a message comes from another cluster.</summary>
     public bool IsForeign(NodeMessage message, HostPort sender) =>
-        IsForeign(sender) || (message is SentinelNotice news && memory is not null && ClusterIds.Conflict(memory.Record.ClusterId, news.ClusterId));
+        IsForeign(sender) || (message is SentinelPushMessage news && memory is not null && ClusterIds.Conflict(memory.Record.ClusterId, news.ClusterId));
 
     /// <summary>Sends a message to one node.</summary>
     public void Tell(HostPort node, NodeMessage message)
@@ -22,7 +22,7 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, C
         if (message is NodeAnnouncement || !IsForeign(node))
         {
             links.At(node, ActorNames.Node)
-                .Post(message is SentinelNotice news && memory is not null ? news with { ClusterId = memory.Record.ClusterId } : message);
+                .Post(message is SentinelPushMessage news && memory is not null ? news with { ClusterId = memory.Record.ClusterId } : message);
         }
     }
 

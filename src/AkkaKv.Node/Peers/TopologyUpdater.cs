@@ -19,13 +19,13 @@ namespace AkkaKv.Node.Peers;
 /// Decides when this node accepts a master whose epoch is older than the one it knows, because the sentinels have forgotten a failover.
 /// </param>
 internal sealed class TopologyUpdater(
-    NodeAnnouncement self, LocalRoleMailboxes local, ClusterRecordKeeper? memory, RejoinState rejoin, SettingsExchange? settings,
+    NodeAnnouncement self, LocalRoleMailboxes local, PersistedClusterState? memory, RejoinState rejoin, ClusterSettingsExchange? settings,
     INetwork network, ForgottenFailoverDetector forgotten)
 {
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Handles a sentinel's update of the slot map or the shards.</summary>
-    public void OnShards(ShardsUpdate told, HostPort node, IMailbox sentinel)
+    public void OnShards(ShardLayoutUpdate told, HostPort node, IMailbox sentinel)
     {
         var known = rejoin.Shards;
         var view = (told.Map is { } map && memory?.Accept(map) != false ? known.With(map) : known).With(told.Shards);
@@ -55,7 +55,7 @@ internal sealed class TopologyUpdater(
         // this node would otherwise ignore all its updates.
         if (told.IsWhole && view.NewerThan(told.Shards) is { Count: > 0 } newer)
         {
-            sentinel.Post(new ShardsUpdate(null, newer));
+            sentinel.Post(new ShardLayoutUpdate(null, newer));
         }
     }
 
@@ -69,15 +69,15 @@ internal sealed class TopologyUpdater(
 
         if (change.Port != self.Port)
         {
-            keyspace.Post(new MasterNotice(change, IsSelf: false));
+            keyspace.Post(new MasterNamedBySentinel(change, IsSelf: false));
         }
         else if (change.Host == self.Host)
         {
-            keyspace.Post(new MasterNotice(change, IsSelf: true));
+            keyspace.Post(new MasterNamedBySentinel(change, IsSelf: true));
         }
         else
         {
-            network.AreSameHost(change.Host, self.Host, LookupTimeout, same => keyspace.Post(new MasterNotice(change, same)));
+            network.AreSameHost(change.Host, self.Host, LookupTimeout, same => keyspace.Post(new MasterNamedBySentinel(change, same)));
         }
     }
 }

@@ -6,11 +6,11 @@ namespace AkkaKv.Node.Placement;
 
 /// <summary>An operator's command that assigns this node to another shard, or releases it.</summary>
 /// <param name="Assignment">The shard assignment that the operator has chosen.</param>
-internal sealed record OperatorAssignment(ShardAssignmentNotice Assignment);
+internal sealed record ManualShardAssignment(ShardAssignmentNotice Assignment);
 
 /// <summary>A shard assignment from a sentinel that has been verified, by its cluster id, to belong to this node's cluster.</summary>
 /// <param name="Assignment">The shard assignment that the sentinel has sent.</param>
-internal sealed record VerifiedAssignment(ShardAssignmentNotice Assignment);
+internal sealed record VerifiedShardAssignment(ShardAssignmentNotice Assignment);
 
 /// <summary>
 /// Asks whether a stopping node may leave. Answered with a <see cref="NodeStopDecision"/> once it may; never with <see cref="NodeStopDecision.Stay"/>.

@@ -14,7 +14,8 @@ namespace AkkaKv.Node.Placement;
 /// </param>
 /// <param name="turns">Schedules timers that run inside the owning actor.</param>
 /// <param name="changed">Called when the node's shard assignment has changed, to restart the node with the new one.</param>
-internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMailbox keyspace, IActorWorkScheduler turns, Action<AssignmentChange> changed)
+internal sealed class ShardAssignment(
+    bool isSpare, LeavePermissionRequester departure, IMailbox keyspace, IActorWorkScheduler turns, Action<ShardAssignmentChange> changed)
 {
     /// <summary>Time for the user to get the command's reply before the node restarts.</summary>
     private static readonly TimeSpan ReplyTime = TimeSpan.FromMilliseconds(200);
@@ -32,7 +33,7 @@ internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMa
     }
 
     /// <summary>Handles an operator's command that assigns the node to a shard or releases it.</summary>
-    public void OnChosen(OperatorAssignment chosen) => turns.StartTimer(nameof(ShardAssignment), ReplyTime, () => Take(chosen.Assignment, isWanted: true));
+    public void OnChosen(ManualShardAssignment chosen) => turns.StartTimer(nameof(ShardAssignment), ReplyTime, () => Take(chosen.Assignment, isWanted: true));
 
     /// <summary>Handles the keyspace's answer to <see cref="ReleaseAssignment"/>.</summary>
     public void OnReleased(ReleaseAssignmentResult answer)
@@ -70,7 +71,7 @@ internal sealed class ShardAssignment(bool isSpare, NodeDeparture departure, IMa
     }
 
     private void Change(ShardAssignmentNotice told) =>
-        changed(new AssignmentChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => node.Address)]))
+        changed(new ShardAssignmentChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => node.Address)]))
         {
             IsByOperator = _isWanted,
         });

@@ -90,7 +90,7 @@ internal sealed class AttachedReplicas
     public int ObserverCount => _replicas.Count - Roster.Count;
 
     /// <summary>The attached replicas as INFO shows them, without observers.</summary>
-    public ReplicaRoster Roster { get; } = new();
+    public AttachedReplicaList Roster { get; } = new();
 
     /// <summary>The number of full resynchronisations that replicas have requested.</summary>
     public long FullSyncCount { get; private set; }
@@ -180,7 +180,7 @@ internal sealed class AttachedReplicas
     /// <param name="feed">The state of the Redis replica that was probed.</param>
     /// <param name="dialect">The commands and data types that the replica supports; null if the replica did not answer.</param>
     /// <param name="request">The PSYNC request that waited until the replica's supported commands were known.</param>
-    public void BeginInDialect(SharedReplicaLinkState feed, Dialect? dialect, PendingPsync request)
+    public void BeginInDialect(SharedReplicaLinkState feed, ReceiverFormatSupport? dialect, PendingPsync request)
     {
         if (Find(feed.Number) is not { } replica)
         {
@@ -353,16 +353,16 @@ internal sealed class AttachedReplicas
     /// Returns the error with which to refuse a replica's PSYNC, or null to accept it. Until it is known which commands the replica supports, only the quorum
     /// check can refuse the PSYNC.
     /// </summary>
-    private string? Refusal(string name, ReplicaHandshake handshake, Dialect? dialect, ReplicationId asked, long offset)
+    private string? Refusal(string name, ReplicaHandshake handshake, ReceiverFormatSupport? dialect, ReplicationId asked, long offset)
     {
-        var decision = Decide(name, handshake, dialect ?? Dialect.Current, asked, offset);
+        var decision = Decide(name, handshake, dialect ?? ReceiverFormatSupport.Current, asked, offset);
 
         // Run the quorum check first, because it must record every quorum member's replication position, even if that replica is then refused for not
         // supporting a command or data type.
-        return _quorum?.Refuses(handshake, decision) ?? Refusals.Refusal(name, dialect ?? Dialect.Current, decision);
+        return _quorum?.Refuses(handshake, decision) ?? Refusals.Refusal(name, dialect ?? ReceiverFormatSupport.Current, decision);
     }
 
-    private SyncDecision Decide(string name, ReplicaHandshake handshake, Dialect dialect, ReplicationId asked, long offset) =>
+    private PsyncDecision Decide(string name, ReplicaHandshake handshake, ReceiverFormatSupport dialect, ReplicationId asked, long offset) =>
         Refusals.Decide(name, dialect, handshake.Decide(_history.Decide(asked, offset), SeedMark));
 
     private void AskForDialect(SharedReplicaLinkState feed, ReplicationId asked, long offset, bool isTakeover)
@@ -403,7 +403,7 @@ internal sealed class AttachedReplicas
         }
     }
 
-    private void Count(SyncDecision decision, ReplicationId asked)
+    private void Count(PsyncDecision decision, ReplicationId asked)
     {
         if (decision.IsContinue)
         {
@@ -418,7 +418,7 @@ internal sealed class AttachedReplicas
         }
     }
 
-    private void Log(string replica, SyncDecision decision)
+    private void Log(string replica, PsyncDecision decision)
     {
         if (decision.IsContinue)
         {

@@ -16,7 +16,7 @@ internal sealed class FollowedMaster
     private readonly AttachedReplicas _replicas;
     private readonly ShardQuorum _quorum;
     private readonly IReplicationListener _listener;
-    private readonly OverwriteGuard _overwrite;
+    private readonly BackupBeforeResyncPolicy _overwrite;
     private readonly IMailbox _upstream;
 
     private UpstreamSettings? _settings;
@@ -33,9 +33,9 @@ internal sealed class FollowedMaster
         TrafficCounters traffic, IReplicationListener listener)
     {
         (_context, _history, _replicas, _quorum, _listener) = (context, history, replicas, quorum, listener);
-        _overwrite = new OverwriteGuard(quorum, history, listener.KeepAside);
+        _overwrite = new BackupBeforeResyncPolicy(quorum, history, listener.KeepAside);
         Offsets = new ConfirmableOffsets(quorum);
-        Session = new MasterSession(context, history, quorum, Offsets, GiveUp);
+        Session = new ReplicationStreamSession(context, history, quorum, Offsets, GiveUp);
         _upstream = context.Actors.StartUpstream(shell => new UpstreamClient(this, access, traffic, context, shell));
     }
 
@@ -43,7 +43,7 @@ internal sealed class FollowedMaster
     public event Action<bool>? FailoverAnswered;
 
     /// <summary>The client session in which this replica executes the commands from its master's replication stream.</summary>
-    public MasterSession Session { get; }
+    public ReplicationStreamSession Session { get; }
 
     /// <summary>The replication offsets that this replica may confirm to its master.</summary>
     public ConfirmableOffsets Offsets { get; }
@@ -136,7 +136,7 @@ internal sealed class FollowedMaster
         _upstream.Post(new UpstreamMessage.RetryConnectNow(_generation));
     }
 
-    /// <inheritdoc cref="UpstreamInput.EndBackOff"/>
+    /// <inheritdoc cref="UpstreamInput.CancelReconnectBackoff"/>
     public void EndBackOff()
     {
         if (!IsLinkUp)

@@ -16,7 +16,7 @@ internal sealed class FullSyncCoordinator(
     private readonly Queue<FullSyncEffect> _due = new();
     private readonly List<FullSyncEffect> _outbox = [];
 
-    private SnapshotDump? _snapshot;
+    private ChunkedRdbSnapshotWriter? _snapshot;
     private bool _isPerforming;
 
     /// <summary>The settings for full resynchronisations, which may change at any time.</summary>
@@ -36,7 +36,8 @@ internal sealed class FullSyncCoordinator(
     {
         var handshake = feed.Session.Handshake;
         _queue.Ask(
-            Now, feed.Number, isAlone: !handshake.UnderstandsEndMark || handshake.ExcludesData, _outbox, format: feed.Dialect == Dialect.Valkey9 ? 1 : 0);
+            Now, feed.Number, isAlone: !handshake.UnderstandsEndMark || handshake.ExcludesData, _outbox,
+            format: feed.Dialect == ReceiverFormatSupport.Valkey9 ? 1 : 0);
         Perform();
     }
 
@@ -69,11 +70,11 @@ internal sealed class FullSyncCoordinator(
     /// <summary>
     /// Runs one slice of the cleanup of a snapshot that is no longer needed. The next slice is posted from another thread, so that requests go first.
     /// </summary>
-    public void Clear(SnapshotDump snapshot)
+    public void Clear(ChunkedRdbSnapshotWriter snapshot)
     {
         if (!snapshot.Clear())
         {
-            context.Machine.Workers.Run(() => context.Actors.Keyspace.Post(new ReplicaKeyspaceWork.ClearSnapshot(replicas, snapshot)));
+            context.Machine.Workers.Run(() => context.Actors.Keyspace.Post(new ReplicaKeyspaceWork.CleanUpAbandonedSnapshot(replicas, snapshot)));
         }
     }
 
@@ -135,7 +136,7 @@ internal sealed class FullSyncCoordinator(
         // A replica that asks for a filtered snapshot (REPLCONF rdb-filter-only) never shares it with others, so only the first replica's handshake needs
         // checking for a filter.
         var handshake = replicas.Find(numbers[0])?.Feed.Session.Handshake;
-        var isForValkey = numbers.Any(number => replicas.Find(number)?.Feed.Dialect == Dialect.Valkey9);
+        var isForValkey = numbers.Any(number => replicas.Find(number)?.Feed.Dialect == ReceiverFormatSupport.Valkey9);
         if (handshake is { ExcludesData: true })
         {
             snapshot.Abandon();
@@ -153,9 +154,9 @@ internal sealed class FullSyncCoordinator(
             QuorumMembers = replicas.QuorumMembers,
         };
         var format = RdbFormat.Stream with { Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000), IsForValkey = isForValkey };
-        _snapshot = new SnapshotDump(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
+        _snapshot = new ChunkedRdbSnapshotWriter(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
         context.Log.Info("A snapshot begins for {0} replicas", numbers.Count);
-        var decided = new ReplicaInput.PsyncDecided(SyncDecision.Full(FullSyncReason.NothingInCommon), history.Id, history.Offset);
+        var decided = new ReplicaInput.PsyncDecided(PsyncDecision.Full(FullSyncReason.NothingInCommon), history.Id, history.Offset);
         foreach (var number in numbers)
         {
             if (replicas.Find(number) is not { } replica)
@@ -198,7 +199,7 @@ internal sealed class FullSyncCoordinator(
     /// Disconnects a replica that does not support some key in the snapshot, before that key is sent to it. The snapshot continues for the other replicas once
     /// the connection has closed.
     /// </summary>
-    private bool DropIfUnable(long number, SnapshotDump snapshot)
+    private bool DropIfUnable(long number, ChunkedRdbSnapshotWriter snapshot)
     {
         if (replicas.Find(number)?.Feed is not { } feed || snapshot.NewerKeys.FirstOrDefault(key => !feed.Dialect.Holds(key.Feature)) is not { } obstacle)
         {

@@ -7,10 +7,10 @@ internal interface IReplicationActors
     IMailbox Keyspace { get; }
 
     /// <summary>Starts the actor of the link to the master, which runs as long as the keyspace does.</summary>
-    IMailbox StartUpstream(Func<ILinkActor, UpstreamClient> createCore);
+    IMailbox StartUpstream(Func<IReplicationLinkActor, UpstreamClient> createCore);
 
     /// <summary>Starts the actor that feeds a replica.</summary>
-    IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicationStreamSender> createCore);
+    IReplicaMailbox StartReplica(string name, Func<IReplicationLinkActor, ReplicationStreamSender> createCore);
 }
 
 /// <summary>The actor that feeds a replica, as the keyspace sees it.</summary>

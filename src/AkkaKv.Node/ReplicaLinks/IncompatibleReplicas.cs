@@ -16,7 +16,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     private const long LineIntervalMs = 60_000;
     private const long ForgetAfterMs = 600_000;
 
-    private readonly Dictionary<(string Replica, Dialect Dialect), ReplicaRejection> _incidents = [];
+    private readonly Dictionary<(string Replica, ReceiverFormatSupport Dialect), IncompatibleReplicaIncident> _incidents = [];
 
     private long Now => context.MonotonicMs;
 
@@ -55,7 +55,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
                 + "It is refused if a key needs a newer server. "
             + "If it is newer, let this node reach its announced port at the address that it connects from, or set repl-assume-newest-redis",
             feed.Name,
-            feed.Dialect == Dialect.Redis70 ? "7.0" : "7.4");
+            feed.Dialect == ReceiverFormatSupport.Redis70 ? "7.0" : "7.4");
     }
 
     /// <summary>
@@ -73,10 +73,10 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     /// Returns the kind of resynchronisation chosen from the replica's offset (<paramref name="byHistory"/>), unless the backlog holds a command that the
     /// replica does not understand. In that case it returns a full resynchronisation.
     /// </summary>
-    public SyncDecision Decide(string replica, Dialect dialect, SyncDecision byHistory) =>
+    public PsyncDecision Decide(string replica, ReceiverFormatSupport dialect, PsyncDecision byHistory) =>
         byHistory.IsContinue && _incidents.TryGetValue((replica, dialect), out var incident) && incident.History == history.Id
             && byHistory.Offset <= incident.StreamEnd
-            ? SyncDecision.Full(FullSyncReason.UnknownCommandInBacklog)
+            ? PsyncDecision.Full(FullSyncReason.UnknownCommandInBacklog)
             : byHistory;
 
     /// <summary>
@@ -84,12 +84,12 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     /// per minute; otherwise null.
     /// </summary>
     /// <remarks>After NOMASTERLINK Redis and Valkey log the text and try again later. After ERR they would fall back to SYNC.</remarks>
-    public string? Refusal(string replica, Dialect dialect, SyncDecision decision)
+    public string? Refusal(string replica, ReceiverFormatSupport dialect, PsyncDecision decision)
     {
         // Check an older AkkaKv replica for search index support even on a partial resync: if it loaded files written by this release, its offset matches but
         // it lacks the indexes. A Redis replica is exempt, because it may be the former master from which the indexes came.
-        var lacksIndexes = dialect.Core() == Dialect.Current && context.Engine.Indexes.All.Count > 0;
-        if ((decision.IsContinue && !lacksIndexes) || dialect == Dialect.Current)
+        var lacksIndexes = dialect.Core() == ReceiverFormatSupport.Current && context.Engine.Indexes.All.Count > 0;
+        if ((decision.IsContinue && !lacksIndexes) || dialect == ReceiverFormatSupport.Current)
         {
             return null;
         }
@@ -101,7 +101,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
             if (Now - incident.SaidAtMs >= LineIntervalMs)
             {
                 incident.SaidAtMs = Now;
-                var remedy = obstacle.Feature == ValueFeature.SearchIndex ? "drop all indexes" : "change or delete such keys";
+                var remedy = obstacle.Feature == PostRedis70ValueFeature.SearchIndex ? "drop all indexes" : "change or delete such keys";
                 context.Log.Warning("Replica {0} is refused: {1}. Upgrade the replica, or {2}", replica, obstacle.Reason, remedy);
             }
 
@@ -118,14 +118,15 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     /// Finds a key that the replica's server version cannot store. Hashes with expiring fields are found through the database's expiry index. Other such keys,
     /// like streams, are found only during a snapshot, so only the last one found is rechecked here.
     /// </summary>
-    private IncompatibleKey? FindObstacle(Dialect dialect, IncompatibleKey? last)
+    private IncompatibleKey? FindObstacle(ReceiverFormatSupport dialect, IncompatibleKey? last)
     {
         if (IncompatibleKey.OfIndexes(context.Engine.Indexes.GetDefinitionRequests()) is { } definition)
         {
             return definition;
         }
 
-        if (!dialect.Holds(ValueFeature.ValkeyLibrary) && IncompatibleKey.OfLibraries(context.Engine.Definitions.GetFunctionLibraries()) is { } library)
+        if (!dialect.Holds(PostRedis70ValueFeature.ValkeyLibrary)
+            && IncompatibleKey.OfLibraries(context.Engine.Definitions.GetFunctionLibraries()) is { } library)
         {
             return library;
         }
@@ -134,9 +135,9 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         for (var index = 0; index < store.DatabaseCount; index++)
         {
             var database = store[index];
-            if (!dialect.Holds(ValueFeature.FieldExpiry) && database.ExpiringHashCount > 0)
+            if (!dialect.Holds(PostRedis70ValueFeature.FieldExpiry) && database.ExpiringHashCount > 0)
             {
-                return new IncompatibleKey(database.NextExpiringHash.ToArray(), ValueFeature.FieldExpiry);
+                return new IncompatibleKey(database.NextExpiringHash.ToArray(), PostRedis70ValueFeature.FieldExpiry);
             }
 
             if (last is not null && !dialect.Holds(last.Feature) && Has(database, last))
@@ -149,7 +150,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     }
 
     private static string NameOf(IncompatibleKey obstacle) =>
-        $"the {(obstacle.Feature == ValueFeature.SearchIndex ? "index" : "key")} {IncompatibleKey.Quote(obstacle.Key)}";
+        $"the {(obstacle.Feature == PostRedis70ValueFeature.SearchIndex ? "index" : "key")} {IncompatibleKey.Quote(obstacle.Key)}";
 
     private static bool Has(Database database, IncompatibleKey key)
     {
@@ -157,7 +158,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         return entry.Exists && DialectCapabilities.FeatureOf(entry) == key.Feature;
     }
 
-    private ReplicaRejection Note(string replica, Dialect dialect, IncompatibleKey obstacle)
+    private IncompatibleReplicaIncident Note(string replica, ReceiverFormatSupport dialect, IncompatibleKey obstacle)
     {
         if (!_incidents.TryGetValue((replica, dialect), out var incident))
         {
@@ -166,14 +167,14 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
                 _incidents.Remove(old.Key);
             }
 
-            _incidents[(replica, dialect)] = incident = new ReplicaRejection(obstacle);
+            _incidents[(replica, dialect)] = incident = new IncompatibleReplicaIncident(obstacle);
         }
 
         (incident.Obstacle, incident.NotedAtMs) = (obstacle, Now);
         return incident;
     }
 
-    private sealed class ReplicaRejection(IncompatibleKey obstacle)
+    private sealed class IncompatibleReplicaIncident(IncompatibleKey obstacle)
     {
         public IncompatibleKey Obstacle { get; set; } = obstacle;
 

@@ -12,7 +12,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// How this node connects to a master and introduces itself there. Used only inside the keyspace actor, except <see cref="OutgoingTls"/> and
 /// <see cref="Credentials"/>.
 /// </summary>
-internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings inForce, TlsContext tls, ClusterIdGuard guard, IRandomSource random)
+internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings inForce, TlsContext tls, ClusterIdConnectionFilter guard, IRandomSource random)
 {
     private GatewaySettings _gateway = settings.Gateway;
 
@@ -32,7 +32,7 @@ internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings
     public Credentials Credentials => new(
         inForce.Get(Setting.MasterUser), settings.IsFromFile(settings.Replication.MasterPassword)
             ? settings.Replication.MasterPassword.Value
-            : new SecretPair(inForce.Get(Setting.MasterPassword)));
+            : new CurrentAndPreviousSecret(inForce.Get(Setting.MasterPassword)));
 
     /// <summary>Turns TLS on or off for new connections. Returns why it cannot, or null.</summary>
     public string? UseTls(bool isOn)

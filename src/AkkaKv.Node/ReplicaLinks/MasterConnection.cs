@@ -14,13 +14,13 @@ namespace AkkaKv.Node.ReplicaLinks;
 internal sealed class MasterConnection : TcpConnection
 {
     private readonly IMailbox _owner;
-    private readonly Machine _machine;
+    private readonly MachineServices _machine;
     private readonly Action _announce;
     private readonly RequestParser _parser = new();
     private bool _isStreaming;
     private int _isResuming;
 
-    public MasterConnection(ConnectedSocket connected, TrafficCounters traffic, IMailbox owner, Machine machine)
+    public MasterConnection(ConnectedSocket connected, TrafficCounters traffic, IMailbox owner, MachineServices machine)
         : base(connected, traffic)
     {
         (_owner, _machine) = (owner, machine);

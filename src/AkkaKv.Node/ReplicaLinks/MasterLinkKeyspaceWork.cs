@@ -4,7 +4,7 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>A work item that the link to the master posts to the keyspace actor.</summary>
-internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int generation) : IKeyspaceWork
+internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int generation) : IKeyspaceWorkItem
 {
     protected FollowedMaster Master { get; } = master;
 
@@ -34,7 +34,7 @@ internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int genera
     }
 
     /// <summary>Reports that a planned failover's target has taken over, or has refused.</summary>
-    internal sealed class FailoverAnswered(FollowedMaster master, int generation, bool accepted) : MasterLinkKeyspaceWork(master, generation)
+    internal sealed class HandoverAnswerWork(FollowedMaster master, int generation, bool accepted) : MasterLinkKeyspaceWork(master, generation)
     {
         public override void Execute(KeyspaceWorkContext turn) => Master.AnswerFailover(Generation, accepted);
     }
@@ -50,7 +50,7 @@ internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int genera
 /// A batch of commands from the master's replication stream, to be executed by the keyspace actor. Each replication link reuses one instance for all its
 /// batches.
 /// </summary>
-internal sealed class MasterCommandBatch(FollowedMaster master, int generation, MasterConnection connection) : IKeyspaceWork
+internal sealed class MasterCommandBatch(FollowedMaster master, int generation, MasterConnection connection) : IKeyspaceWorkItem
 {
     /// <summary>The replication offset that the replica has reached after it has applied this batch of commands.</summary>
     public long Offset { get; set; }

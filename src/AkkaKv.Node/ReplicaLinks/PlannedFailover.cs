@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Implements the FAILOVER command by running a <see cref="FailoverCoordinator"/> inside the keyspace actor.</summary>
-internal sealed class PlannedFailover(ReplicationContext context, ReplicationHistory history, ReplicaRoster roster, ReplicationRole role,
+internal sealed class PlannedFailover(ReplicationContext context, ReplicationHistory history, AttachedReplicaList roster, ReplicationRole role,
     OutgoingReplicationStream stream, IReplicationListener listener)
 {
     private readonly FailoverCoordinator _core = new();

@@ -30,18 +30,18 @@ internal static class ReplicaCapabilityProbe
     ];
 
     /// <summary>Determines a replica's supported commands and data types from its handshake alone; null for a Redis server, which has to be probed.</summary>
-    public static Dialect? Of(ReplicaHandshake handshake) => handshake switch
+    public static ReceiverFormatSupport? Of(ReplicaHandshake handshake) => handshake switch
     {
-        { IsObserver: true } => Dialect.Current,
-        { UnderstandsSearchIndexes: true } => Dialect.Current,
-        { UnderstandsModuleTypes: true } => Dialect.CurrentWithoutSearch,
-        { UnderstandsStreamState: true } => Dialect.CurrentWithoutModules,
-        { HashSeedMark.Length: > 0 } => Dialect.Redis74,
-        { ValkeyMajorVersion: >= FirstValkeyWithFieldExpiry } => Dialect.Valkey9,
-        { ValkeyMajorVersion: > 0 } => Dialect.Redis70,
+        { IsObserver: true } => ReceiverFormatSupport.Current,
+        { UnderstandsSearchIndexes: true } => ReceiverFormatSupport.Current,
+        { UnderstandsModuleTypes: true } => ReceiverFormatSupport.CurrentWithoutSearch,
+        { UnderstandsStreamState: true } => ReceiverFormatSupport.CurrentWithoutModules,
+        { HashSeedMark.Length: > 0 } => ReceiverFormatSupport.Redis74,
+        { ValkeyMajorVersion: >= FirstValkeyWithFieldExpiry } => ReceiverFormatSupport.Valkey9,
+        { ValkeyMajorVersion: > 0 } => ReceiverFormatSupport.Redis70,
 
         // A tool such as redis-cli --rdb is assumed to support every data type, because a backup must contain every key.
-        { ListeningPort: 0 } or { WantsRdbOnly: true } => Dialect.Current,
+        { ListeningPort: 0 } or { WantsRdbOnly: true } => ReceiverFormatSupport.Current,
         _ => null,
     };
 
@@ -49,32 +49,32 @@ internal static class ReplicaCapabilityProbe
     /// The commands and data types assumed for a Redis replica that could not be probed. Modules are never assumed, because no Redis version guarantees them.
     /// Vector sets are assumed only if the replica is taken to be Redis 8.8.
     /// </summary>
-    public static Dialect Guess(ReplicaHandshake handshake, bool assumeNewest)
+    public static ReceiverFormatSupport Guess(ReplicaHandshake handshake, bool assumeNewest)
     {
         if (assumeNewest)
         {
-            return handshake.OffersRdbChannel ? Dialect.Redis88 : Dialect.Redis74;
+            return handshake.OffersRdbChannel ? ReceiverFormatSupport.Redis88 : ReceiverFormatSupport.Redis74;
         }
 
-        return handshake.OffersRdbChannel ? Dialect.Redis74 : Dialect.Redis70;
+        return handshake.OffersRdbChannel ? ReceiverFormatSupport.Redis74 : ReceiverFormatSupport.Redis70;
     }
 
     /// <summary>
     /// Probes a Redis for the commands and data types that it supports. <paramref name="answered"/> is called on any thread, with null if there is no usable
     /// answer.
     /// </summary>
-    public static void Ask(Machine machine, string host, int port, TlsContext? tls, Action<Dialect?> answered)
+    public static void Ask(MachineServices machine, string host, int port, TlsContext? tls, Action<ReceiverFormatSupport?> answered)
     {
         var request = RespRequest.Of(new ConnectRequest(host, port, tls) { Timeout = Timeout }, Timeout, Questions) with
         {
-            TimeoutKind = TimeoutKind.WholeCall,
+            TimeoutKind = RequestTimeoutScope.WholeCall,
             LineLengthMax = ReplyLengthMax,
         };
         RespCall.Start(machine.Network, machine.Workers, request, outcome => answered(OfReplies(outcome.Replies)));
     }
 
     /// <summary>The commands and data types that a Redis supports, judged by its replies to <see cref="Ask"/>; null if the replies are not usable.</summary>
-    public static Dialect? OfReplies(IReadOnlyList<byte[]> replies) =>
+    public static ReceiverFormatSupport? OfReplies(IReadOnlyList<byte[]> replies) =>
         replies.Count == Questions.Length && replies is [var fields, var streams, var foreign, var wait, var vectors, ..] && MayBeRedisReplica(foreign, wait)
             ? Of(Knows(fields), Knows(streams), KnowsModuleCommand(vectors), replies.TakeLast(LoadedModules.Length).All(reply => KnowsModuleCommand(reply)))
             : null;
@@ -85,15 +85,15 @@ internal static class ReplicaCapabilityProbe
     /// </summary>
     private static bool MayBeRedisReplica(ReadOnlySpan<byte> foreign, ReadOnlySpan<byte> wait) => Knows(foreign) == false && wait.StartsWith("-"u8);
 
-    private static Dialect? Of(bool? knowsFieldExpiry, bool? knowsStreamState, bool hasVectorSets, bool hasModules) =>
+    private static ReceiverFormatSupport? Of(bool? knowsFieldExpiry, bool? knowsStreamState, bool hasVectorSets, bool hasModules) =>
         (knowsFieldExpiry, knowsStreamState) switch
         {
-            (false, _) => hasModules ? Dialect.Redis70WithModules : Dialect.Redis70,
+            (false, _) => hasModules ? ReceiverFormatSupport.Redis70WithModules : ReceiverFormatSupport.Redis70,
 
             // Redis 8 can be built without vector sets. Such a replica is treated as Redis 7.4.
-            (true, not null) when !hasVectorSets => hasModules ? Dialect.Redis74WithModules : Dialect.Redis74,
-            (true, false) => hasModules ? Dialect.Redis80WithModules : Dialect.Redis80,
-            (true, true) => hasModules ? Dialect.Redis88WithModules : Dialect.Redis88,
+            (true, not null) when !hasVectorSets => hasModules ? ReceiverFormatSupport.Redis74WithModules : ReceiverFormatSupport.Redis74,
+            (true, false) => hasModules ? ReceiverFormatSupport.Redis80WithModules : ReceiverFormatSupport.Redis80,
+            (true, true) => hasModules ? ReceiverFormatSupport.Redis88WithModules : ReceiverFormatSupport.Redis88,
             _ => null,
         };
 

@@ -6,7 +6,7 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>A work item that a replica's actor posts to the keyspace actor.</summary>
-internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspaceWork
+internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspaceWorkItem
 {
     protected AttachedReplicas Replicas { get; } = replicas;
 
@@ -25,7 +25,7 @@ internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspa
     }
 
     /// <summary>Reports the result of probing which commands and data types a Redis replica supports.</summary>
-    internal sealed class CapabilityProbeFinished(AttachedReplicas replicas, SharedReplicaLinkState feed, Dialect? dialect, PendingPsync request)
+    internal sealed class CapabilityProbeFinished(AttachedReplicas replicas, SharedReplicaLinkState feed, ReceiverFormatSupport? dialect, PendingPsync request)
         : ReplicaKeyspaceWork(replicas)
     {
         public override void Execute(KeyspaceWorkContext turn) => Replicas.BeginInDialect(feed, dialect, request);
@@ -39,7 +39,7 @@ internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspa
     }
 
     /// <summary>Continues the cleanup of an abandoned snapshot.</summary>
-    internal sealed class ClearSnapshot(AttachedReplicas replicas, SnapshotDump snapshot) : ReplicaKeyspaceWork(replicas)
+    internal sealed class CleanUpAbandonedSnapshot(AttachedReplicas replicas, ChunkedRdbSnapshotWriter snapshot) : ReplicaKeyspaceWork(replicas)
     {
         public override void Execute(KeyspaceWorkContext turn) => Replicas.FullSyncs.Clear(snapshot);
     }

@@ -11,13 +11,13 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <param name="actors">Starts the actors of the replication links.</param>
 /// <param name="machine">The node's clock, disk and network.</param>
 /// <param name="log">The keyspace's log.</param>
-internal sealed class ReplicationContext(Func<CommandEngine> engine, IReplicationActors actors, Machine machine, ILog log)
+internal sealed class ReplicationContext(Func<CommandEngine> engine, IReplicationActors actors, MachineServices machine, ILog log)
 {
     public CommandEngine Engine => engine();
 
     public IReplicationActors Actors { get; } = actors;
 
-    public Machine Machine { get; } = machine;
+    public MachineServices Machine { get; } = machine;
 
     public ILog Log { get; } = log;
 

@@ -25,17 +25,17 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     private readonly IReplicationListener _listener;
     private readonly WriteFence? _fence;
     private readonly TrafficCounters _fromMaster;
-    private readonly ClusterIdGuard _guard;
+    private readonly ClusterIdConnectionFilter _guard;
     private readonly ReplicationHistory _history;
     private readonly MasterConnectOptions _access;
     private readonly AttachedReplicas _replicas;
     private readonly FollowedMaster _master;
-    private readonly MasterWriteGuard _right;
+    private readonly MasterServingPermission _right;
     private readonly ReplicationRole _role;
     private readonly OutgoingReplicationStream _stream;
     private readonly PlannedFailover _failover;
-    private readonly ReplicaRequests _requests;
-    private readonly ReplicationParameters _parameters;
+    private readonly ReplicaCommandHandler _requests;
+    private readonly ReplicationConfigApplier _parameters;
 
     /// <param name="settings">The node's settings.</param>
     /// <param name="inForce">The current settings, including changes by CONFIG SET.</param>
@@ -55,18 +55,18 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         var fullSync = new FullSyncSettings(DelayMs: (long)settings.Get(Setting.FullSyncDelay).TotalMilliseconds,
             ReplicasMax: settings.Get(Setting.FullSyncReplicas), KeptMax: output.HardBytes);
         var upkeep = new ReplicationStreamMaintenance((long)settings.Get(Setting.ReplPingPeriod).TotalMilliseconds);
-        _guard = new ClusterIdGuard(context.Log) { ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "" };
+        _guard = new ClusterIdConnectionFilter(context.Log) { ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "" };
         _history = new ReplicationHistory(new ReplicationBuffer { SizeMax = settings.Get(Setting.ReplBacklogSize) }, context.NewId());
         _access = new MasterConnectOptions(settings, inForce, tls, _guard, context.Machine.Random);
         Quorum = new ShardQuorum(settings, _history, fence, this, context.Machine, context.Log);
         _replicas = new AttachedReplicas(context, _history, Quorum, links, fullSync, settings.StateDirectory, DatabaseAfterSnapshot) { Access = _access };
         _master = new FollowedMaster(context, _history, _replicas, Quorum, _access, _fromMaster, listener);
-        _right = new MasterWriteGuard(fence, Quorum, () => context.Engine, _replicas.DropAll);
+        _right = new MasterServingPermission(fence, Quorum, () => context.Engine, _replicas.DropAll);
         _role = new ReplicationRole(context, _history, _master, _replicas, _access, _right, listener);
         _stream = new OutgoingReplicationStream(context, _history, _master, _replicas, Quorum, upkeep);
         _failover = new PlannedFailover(context, _history, _replicas.Roster, _role, _stream, listener);
-        _requests = new ReplicaRequests(context, _history, _replicas, _master, Quorum, _guard, _role, _failover);
-        _parameters = new ReplicationParameters(_history, upkeep, _replicas, _master, _access, Quorum);
+        _requests = new ReplicaCommandHandler(context, _history, _replicas, _master, Quorum, _guard, _role, _failover);
+        _parameters = new ReplicationConfigApplier(_history, upkeep, _replicas, _master, _access, Quorum);
         _master.FailoverAnswered += _failover.Answered;
     }
 
@@ -141,7 +141,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <summary>The replication id of the node's current history.</summary>
     public string HistoryId => _history.Id.ToString();
 
-    /// <inheritdoc cref="MasterWriteGuard.IsGranted"/>
+    /// <inheritdoc cref="MasterServingPermission.IsGranted"/>
     public bool MayServe => _right.IsGranted;
 
     /// <summary>Whether the replication stream is kept for replicas that are attached or may come back.</summary>
@@ -272,7 +272,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc cref="OutgoingReplicationStream.Resume"/>
     public void ResumeStream() => _stream.Resume();
 
-    /// <inheritdoc cref="MasterWriteGuard.ReturnLease"/>
+    /// <inheritdoc cref="MasterServingPermission.ReturnLease"/>
     public void GiveLeaseBack() => _right.ReturnLease();
 
     /// <summary>Records a clean shutdown. All data are on the disk.</summary>
@@ -286,10 +286,10 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// </summary>
     public AofPosition? GetAofPosition() => Quorum.IsOn && HasPosition ? new AofPosition(_history.Id.ToString(), _history.Offset, StreamDatabase) : null;
 
-    /// <inheritdoc cref="ReplicationParameters.AddEffects"/>
-    public void AddEffects(SettingEffects effects) => _parameters.AddEffects(effects);
+    /// <inheritdoc cref="ReplicationConfigApplier.AddEffects"/>
+    public void AddEffects(SettingChangeHandlers effects) => _parameters.AddEffects(effects);
 
-    /// <inheritdoc cref="ReplicationParameters.ApplyOutputLimit"/>
+    /// <inheritdoc cref="ReplicationConfigApplier.ApplyOutputLimit"/>
     public void ApplyOutputLimit(ClientOutputLimit limit) => _parameters.ApplyOutputLimit(limit);
 
     /// <inheritdoc/>
@@ -340,17 +340,17 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void EndBackOff() => _master.EndBackOff();
 
     /// <inheritdoc/>
-    public void BeginSync(ClientSession session, in Arguments request) => _requests.Synchronize(session, request);
+    public void BeginSync(ClientSession session, in RequestArguments request) => _requests.Synchronize(session, request);
 
     /// <inheritdoc/>
-    public void ReplicaConfiguration(ClientSession session, in Arguments request) => _requests.Configure(session, request);
+    public void ReplicaConfiguration(ClientSession session, in RequestArguments request) => _requests.Configure(session, request);
 
     /// <inheritdoc/>
     public void EndSync(ClientSession session) => _replicas.End(session);
 
     /// <inheritdoc/>
-    public ReplicationFacts GetFacts() =>
-        ReplicationReport.Create(_history, _replicas, _master.View(), MayDiffer, IsReplica ? null : _fence, _failover.State,
+    public ReplicationStatusInfo GetFacts() =>
+        ReplicationInfoBuilder.Create(_history, _replicas, _master.View(), MayDiffer, IsReplica ? null : _fence, _failover.State,
             _context.MonotonicMs) with
         { Quorum = Quorum.Facts, ClusterId = ClusterId };
 

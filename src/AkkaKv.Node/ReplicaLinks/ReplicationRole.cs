@@ -10,7 +10,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>Makes the node a master or a replica, and changes its history, links and right to write accordingly. Used only inside the keyspace actor.</summary>
 internal sealed class ReplicationRole(
     ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, MasterConnectOptions access,
-    MasterWriteGuard right, IReplicationListener listener)
+    MasterServingPermission right, IReplicationListener listener)
 {
     private bool _hasChanged;
     private bool _isReleased;

@@ -19,12 +19,12 @@ internal sealed class ReplicationStreamSender
 
     /// <summary>The lock that excludes <see cref="TrySendHere"/> while the replica's actor handles a message.</summary>
     private readonly Lock _gate = new();
-    private readonly Machine _machine;
+    private readonly MachineServices _machine;
     private readonly SharedReplicaLinkState _feed;
     private readonly string _directory;
     private readonly AttachedReplicas _replicas;
     private readonly IMailbox _keyspace;
-    private readonly ILinkActor _actor;
+    private readonly IReplicationLinkActor _actor;
     private readonly OutputBuffer _output = new();
     private readonly List<ReadOnlyMemory<byte>> _segments = [];
     private ReplicationCursor? _cursor;
@@ -44,7 +44,8 @@ internal sealed class ReplicationStreamSender
     /// <param name="directory">The directory for temporary files.</param>
     /// <param name="context">The data node's services that replication uses.</param>
     /// <param name="actor">The actor that runs the replica's feeder.</param>
-    public ReplicationStreamSender(SharedReplicaLinkState feed, AttachedReplicas replicas, string directory, ReplicationContext context, ILinkActor actor) =>
+    public ReplicationStreamSender(
+        SharedReplicaLinkState feed, AttachedReplicas replicas, string directory, ReplicationContext context, IReplicationLinkActor actor) =>
         (_feed, _replicas, _directory, _machine, _keyspace, _actor) = (feed, replicas, directory, context.Machine, context.Actors.Keyspace, actor);
 
     /// <summary>Called when the replica's actor has started.</summary>
@@ -140,7 +141,7 @@ internal sealed class ReplicationStreamSender
     private void OnBegin(ReplicaMessage.BeginReplicaSync begin)
     {
         _cursor = begin.Cursor;
-        _screen = _feed.Dialect == Dialect.Current ? null : new StreamCompatibilityFilter(_feed.Dialect);
+        _screen = _feed.Dialect == ReceiverFormatSupport.Current ? null : new StreamCompatibilityFilter(_feed.Dialect);
         Step(begin.Decided);
         if (!begin.Decided.Decision.IsContinue)
         {

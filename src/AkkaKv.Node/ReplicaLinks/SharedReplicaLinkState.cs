@@ -34,7 +34,7 @@ internal sealed class SharedReplicaLinkState(long number, IReplicaConnection con
     /// <summary>
     /// The set of commands and data types that the replica understands. The keyspace sets it before <see cref="ReplicaMessage.BeginReplicaSync"/>.
     /// </summary>
-    public Dialect Dialect { get; set; }
+    public ReceiverFormatSupport Dialect { get; set; }
 
     /// <summary>The delimiter, forty random characters, that marks the end of the snapshot sent to the replica.</summary>
     public string EndMark { get; } = endMark;

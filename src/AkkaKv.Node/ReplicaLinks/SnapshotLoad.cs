@@ -9,14 +9,14 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <summary>A snapshot from the master that is being loaded beside the node's data.</summary>
 internal sealed class SnapshotLoad : IDisposable
 {
-    private readonly StoreLoader _loader;
+    private readonly RdbKeyspaceLoader _loader;
     private readonly RdbReader _reader;
 
     public SnapshotLoad(ReplicationId id, long offset, int databaseCount, ulong hashSeed, KeySlotGrouping? grouping, AccessClockConverter use)
     {
         (Id, Offset) = (id, offset);
-        Store = new Store(databaseCount, hashSeed) { NewEntryClock = use.NewClock, Grouping = grouping };
-        _loader = new StoreLoader(Store, use: use);
+        Store = new KeyValueStore(databaseCount, hashSeed) { NewEntryClock = use.NewClock, Grouping = grouping };
+        _loader = new RdbKeyspaceLoader(Store, use: use);
         _reader = new RdbReader(_loader);
     }
 
@@ -30,7 +30,7 @@ internal sealed class SnapshotLoad : IDisposable
     public long MasterEpoch { get; init; }
 
     /// <summary>The store with the snapshot's keys loaded so far.</summary>
-    public Store Store { get; }
+    public KeyValueStore Store { get; }
 
     /// <summary>The database to which the replication stream's commands after the snapshot apply, until the next SELECT.</summary>
     public int StreamDatabase => Math.Max(_loader.StreamDatabase, 0);
@@ -44,10 +44,10 @@ internal sealed class SnapshotLoad : IDisposable
     /// <summary>The master's search indexes, once the snapshot is complete.</summary>
     public IndexDefinitionSet Indexes { get; private set; } = IndexDefinitionSet.Empty;
 
-    /// <inheritdoc cref="StoreLoader.SkippedModules"/>
+    /// <inheritdoc cref="RdbKeyspaceLoader.SkippedModules"/>
     public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
 
-    /// <inheritdoc cref="StoreLoader.IsFromRedis8"/>
+    /// <inheritdoc cref="RdbKeyspaceLoader.IsFromRedis8"/>
     public bool IsFromRedis8 => _loader.IsFromRedis8;
 
     /// <summary>After a failed load, whether the snapshot holds a data type that this server does not support.</summary>

@@ -14,7 +14,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// The filter does not buffer the replication stream. It detects an unsupported command before that command's last byte is sent. Closing the connection at that
 /// point is safe, because a replica never executes an incomplete command or transaction.
 /// </remarks>
-internal sealed class StreamCompatibilityFilter(Dialect dialect)
+internal sealed class StreamCompatibilityFilter(ReceiverFormatSupport dialect)
 {
     /// <summary>The maximum number of bytes reported of a key that the replica cannot handle; a longer key is truncated.</summary>
     private const int KeyLengthMax = 1024;
@@ -22,9 +22,9 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
     private const int LineEndLength = 2;
     private const int FooterLength = 10;
 
-    private readonly NewerSyntaxDetector _forms = new(dialect);
-    private readonly byte[] _name = new byte[NewerSyntaxDetector.WordLengthMax];
-    private readonly byte[] _word = new byte[NewerSyntaxDetector.WordLengthMax];
+    private readonly ReplicaUnsupportedCommandDetector _forms = new(dialect);
+    private readonly byte[] _name = new byte[ReplicaUnsupportedCommandDetector.WordLengthMax];
+    private readonly byte[] _word = new byte[ReplicaUnsupportedCommandDetector.WordLengthMax];
     private readonly byte[] _key = new byte[KeyLengthMax];
     private readonly byte[] _head = new byte[DialectCapabilities.PayloadHeadLength];
     private List<byte>? _libraries;
@@ -151,7 +151,7 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
         }
         else if (_index >= _forms.KeyIndex && _forms.UnknownOption is { } option)
         {
-            Stop(ValueFeature.None, $"{Encoding.ASCII.GetString(Name).ToUpperInvariant()} {option}".TrimEnd());
+            Stop(PostRedis70ValueFeature.None, $"{Encoding.ASCII.GetString(Name).ToUpperInvariant()} {option}".TrimEnd());
         }
 
         (_index, _wordLength) = (_index + 1, 0);
@@ -170,7 +170,7 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
         }
         else if (versionAt >= 0 && versionAt < content.Length && !dialect.ReadsVersion(content[(int)versionAt]))
         {
-            Stop(ValueFeature.None, $"RESTORE with RDB version {content[(int)versionAt]}");
+            Stop(PostRedis70ValueFeature.None, $"RESTORE with RDB version {content[(int)versionAt]}");
         }
     }
 
@@ -192,38 +192,41 @@ internal sealed class StreamCompatibilityFilter(Dialect dialect)
         }
         else if (!dialect.ReadsVersion(argument[^FooterLength]))
         {
-            Obstacle = new IncompatibleKey([.. "functions"u8], ValueFeature.None) { Form = $"FUNCTION RESTORE with RDB version {argument[^FooterLength]}" };
+            Obstacle = new IncompatibleKey([.. "functions"u8], PostRedis70ValueFeature.None)
+            {
+                Form = $"FUNCTION RESTORE with RDB version {argument[^FooterLength]}",
+            };
         }
 
-        if (!dialect.Holds(ValueFeature.ValkeyLibrary))
+        if (!dialect.Holds(PostRedis70ValueFeature.ValkeyLibrary))
         {
             Obstacle ??= IncompatibleKey.OfLibraries(sources);
         }
     }
 
-    private ValueFeature FeatureOfCommand()
+    private PostRedis70ValueFeature FeatureOfCommand()
     {
         if (ReplicatedSearchCommands.IsCommand(Name))
         {
-            return ValueFeature.SearchIndex;
+            return PostRedis70ValueFeature.SearchIndex;
         }
 
         if (CommandTable.Default.Find(Name)?.Module is { } module)
         {
-            return module == BuiltInModule.VectorSets ? ValueFeature.VectorSet : ValueFeature.ModuleType;
+            return module == BuiltInModule.VectorSets ? PostRedis70ValueFeature.VectorSet : PostRedis70ValueFeature.ModuleType;
         }
 
         if (Is("HPEXPIREAT"u8) || Is("HPERSIST"u8))
         {
-            return ValueFeature.FieldExpiry;
+            return PostRedis70ValueFeature.FieldExpiry;
         }
 
-        return Is("XIDMPRECORD"u8) || Is("XCFGSET"u8) || Is("XNACK"u8) ? ValueFeature.StreamState : ValueFeature.None;
+        return Is("XIDMPRECORD"u8) || Is("XCFGSET"u8) || Is("XNACK"u8) ? PostRedis70ValueFeature.StreamState : PostRedis70ValueFeature.None;
     }
 
     private bool Is(ReadOnlySpan<byte> name) => Ascii.EqualsIgnoreCase(Name, name);
 
-    private void Stop(ValueFeature feature, string? form = null) => Obstacle = new IncompatibleKey(_key[.._keyLength], feature) { Form = form };
+    private void Stop(PostRedis70ValueFeature feature, string? form = null) => Obstacle = new IncompatibleKey(_key[.._keyLength], feature) { Form = form };
 
     private static int Keep(ReadOnlySpan<byte> content, Span<byte> room)
     {

@@ -15,11 +15,12 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// <param name="traffic">Counts the bytes of the link to the master.</param>
 /// <param name="context">The data node's services that replication uses.</param>
 /// <param name="actor">The actor that runs the link to the master.</param>
-internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions access, TrafficCounters traffic, ReplicationContext context, ILinkActor actor)
+internal sealed class UpstreamClient(
+    FollowedMaster master, MasterConnectOptions access, TrafficCounters traffic, ReplicationContext context, IReplicationLinkActor actor)
 {
     private static readonly TimeSpan ViewPeriod = TimeSpan.FromMilliseconds(500);
 
-    private readonly Machine _machine = context.Machine;
+    private readonly MachineServices _machine = context.Machine;
     private readonly IMailbox _keyspace = context.Actors.Keyspace;
     private readonly OutputBuffer _output = new();
     private readonly ActorConnector _connects = new(context.Machine.Network);
@@ -62,7 +63,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
                 Step(UpstreamInput.ReconnectNow.Instance);
                 break;
             case UpstreamMessage.EndReconnectBackoff end when end.Generation == _generation:
-                Step(UpstreamInput.EndBackOff.Instance);
+                Step(UpstreamInput.CancelReconnectBackoff.Instance);
                 break;
             case UpstreamMessage.StopFollowingMaster:
                 Leave();
@@ -191,7 +192,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
             return;
         }
 
-        Step(UpstreamInput.LoadCompleted.Instance);
+        Step(UpstreamInput.SnapshotLoadCompleted.Instance);
 
         // During a receive, the buffer belongs to the socket's thread.
         if (_connection is { } connection && !_isReceiving)
@@ -352,8 +353,8 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
             case UpstreamEffect.ResumePartialResync continued:
                 _keyspace.Post(new MasterLinkKeyspaceWork.PartialResyncAccepted(master, _generation, continued.Id));
                 break;
-            case UpstreamEffect.FailoverAnswered answered:
-                _keyspace.Post(new MasterLinkKeyspaceWork.FailoverAnswered(master, _generation, answered.Accepted));
+            case UpstreamEffect.HandoverAnswered answered:
+                _keyspace.Post(new MasterLinkKeyspaceWork.HandoverAnswerWork(master, _generation, answered.Accepted));
                 break;
             case UpstreamEffect.LinkUp:
                 _keyspace.Post(new MasterLinkKeyspaceWork.MasterLinkStateChanged(master, _generation, isUp: true));
@@ -413,7 +414,7 @@ internal sealed class UpstreamClient(FollowedMaster master, MasterConnectOptions
             return false;
         }
 
-        Step(new UpstreamInput.LoadFailed(problem, _load is { HasUnsupportedType: true }));
+        Step(new UpstreamInput.SnapshotLoadFailed(problem, _load is { HasUnsupportedType: true }));
         return true;
     }
 

@@ -56,7 +56,7 @@ internal abstract record UpstreamMessage
     /// <summary>
     /// Reports that the replica's keyspace has replaced its data with the master's snapshot. The receiver of this message must free the old data.
     /// </summary>
-    internal sealed record SnapshotInstalled(int Generation, DetachedMemory Old) : UpstreamMessage;
+    internal sealed record SnapshotInstalled(int Generation, MemoryPendingFree Old) : UpstreamMessage;
 
     /// <summary>Tells the replication link to close its connection to the master, because the keyspace can no longer use that connection.</summary>
     internal sealed record DropMasterConnection(int Generation, string Reason) : UpstreamMessage;

@@ -36,11 +36,11 @@ internal sealed class RouterCore
     /// <param name="hasShards">Whether several masters share the keys.</param>
     /// <param name="secret">The cluster's secret; empty if it has none.</param>
     /// <param name="machine">The router's clock and network.</param>
-    /// <param name="self">The router's actor, which receives <see cref="StartOnDemandTimer"/> and <see cref="HostNameComparison"/>.</param>
+    /// <param name="self">The router's actor, which receives <see cref="StartOnDemandTimer"/> and <see cref="MasterAddressComparisonResult"/>.</param>
     /// <param name="log">The router's log.</param>
     /// <param name="status">Provides the cluster's status for operators.</param>
     public RouterCore(
-        RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, Machine machine, IMailbox self, ILog log, IStatusSource? status)
+        RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, MachineServices machine, IMailbox self, ILog log, IStatusSource? status)
     {
         (_settings, _tls, HasShards, _self, _log) = (settings, tls, hasShards, self, log);
         _context = new RouterContext(machine, self, settings.TlsLinks ? tls : null, log);
@@ -66,7 +66,7 @@ internal sealed class RouterCore
     private bool HasShards { get; }
 
     /// <summary>Opens the router's client ports.</summary>
-    /// <exception cref="PortException">A port cannot be opened.</exception>
+    /// <exception cref="PortOpenFailedException">A port cannot be opened.</exception>
     public PortsOpened Open()
     {
         _listener = _context.Machine.Network.Listen(_settings.Host, _settings.Port, _settings.TlsPort, Backlog, _tls, Accept);
@@ -154,7 +154,7 @@ internal sealed class RouterCore
         if (_choice.Current is { } known && known != named && known with { Host = named.Host } == named)
         {
             _context.Machine.Network.AreSameHost(
-                known.Host, named.Host, retryFor: TimeSpan.Zero, areSame => _self.Post(new HostNameComparison(known, named, areSame)));
+                known.Host, named.Host, retryFor: TimeSpan.Zero, areSame => _self.Post(new MasterAddressComparisonResult(known, named, areSame)));
         }
         else
         {
@@ -163,7 +163,7 @@ internal sealed class RouterCore
     }
 
     /// <summary>Handles the result of the host name lookup that <see cref="OnMasterChanged"/> began.</summary>
-    public void OnHostsCompared(HostNameComparison compared) => Hear(compared.AreSame ? compared.Known : compared.Heard);
+    public void OnHostsCompared(MasterAddressComparisonResult compared) => Hear(compared.AreSame ? compared.Known : compared.Heard);
 
     /// <summary>Handles a sentinel's notice that a master is about to give up its role.</summary>
     public void OnMasterLeaves(HandoverNotice leaves)
@@ -244,4 +244,4 @@ internal sealed class RouterCore
 }
 
 /// <summary>Notifies the router whether a newly reported master is the known master under another host name.</summary>
-internal sealed record HostNameComparison(MasterAddress Known, MasterAddress Heard, bool AreSame);
+internal sealed record MasterAddressComparisonResult(MasterAddress Known, MasterAddress Heard, bool AreSame);

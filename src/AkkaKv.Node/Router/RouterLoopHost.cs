@@ -9,13 +9,13 @@ namespace AkkaKv.Node.Router;
 /// <param name="Router">The router's actor, which runs the timers.</param>
 /// <param name="LinkTls">The certificates for connections to masters; null: without TLS.</param>
 /// <param name="Log">The router's log.</param>
-internal sealed record RouterContext(Machine Machine, IMailbox Router, TlsContext? LinkTls, ILog Log)
+internal sealed record RouterContext(MachineServices Machine, IMailbox Router, TlsContext? LinkTls, ILog Log)
 {
     /// <summary>Counts the bytes that the router exchanges with clients and masters.</summary>
     public TrafficCounters Traffic { get; } = new();
 
     /// <summary>Assigns ids to new clients.</summary>
-    public ClientIds Ids { get; } = new(Machine.Random);
+    public RouterClientIdAllocator Ids { get; } = new(Machine.Random);
 }
 
 /// <summary>

@@ -8,9 +8,9 @@ namespace AkkaKv.Node.Saving;
 /// One BGSAVE. It serialises pieces of the RDB inside the keyspace actor, between requests, and another thread writes them. It posts itself to the keyspace to
 /// continue.
 /// </summary>
-internal sealed class BackgroundSave : IKeyspaceWork
+internal sealed class BackgroundSave : IKeyspaceWorkItem
 {
-    private readonly SnapshotDump _dump;
+    private readonly ChunkedRdbSnapshotWriter _dump;
     private readonly IClock _clock;
     private readonly IMailbox _keyspace;
     private readonly RdbFileWriter _writer;
@@ -25,11 +25,12 @@ internal sealed class BackgroundSave : IKeyspaceWork
     /// <param name="keyspace">The keyspace's mailbox.</param>
     /// <param name="changes">The keyspace's change count when the snapshot began.</param>
     /// <param name="finished">Called inside the keyspace actor when the background save ends, with an error text or null.</param>
-    public BackgroundSave(Machine machine, SnapshotDump dump, RdbFile file, IMailbox keyspace, long changes, Action<BackgroundSave, string?> finished)
+    public BackgroundSave(
+        MachineServices machine, ChunkedRdbSnapshotWriter dump, RdbFile file, IMailbox keyspace, long changes, Action<BackgroundSave, string?> finished)
     {
         (_dump, _keyspace, Changes, _finished) = (dump, keyspace, changes, finished);
         (_clock, _startedAt) = (machine.Clock, machine.Clock.Nanoseconds);
-        _writer = new RdbFileWriter(machine.Workers, file, GoOn, error => keyspace.Post(new WriteFinished(this, error)));
+        _writer = new RdbFileWriter(machine.Workers, file, GoOn, error => keyspace.Post(new SnapshotWriteFinished(this, error)));
     }
 
     /// <summary>The keyspace's change count when the snapshot began.</summary>
@@ -114,7 +115,7 @@ internal sealed class BackgroundSave : IKeyspaceWork
         GoOn();
     }
 
-    private sealed class WriteFinished(BackgroundSave save, string? error) : IKeyspaceWork
+    private sealed class SnapshotWriteFinished(BackgroundSave save, string? error) : IKeyspaceWorkItem
     {
         public void Execute(KeyspaceWorkContext turn)
         {

@@ -15,7 +15,7 @@ namespace AkkaKv.Node.Saving;
 /// <param name="others">Asks the other quorum members for their replication state.</param>
 /// <param name="log">The log for messages about the damaged files.</param>
 internal sealed class DamagedFileHandler(
-    Machine machine, DataFiles files, QuorumReport? quorum, Func<OwnShardIdentity> shard, MemberInfoClient others, ILog log)
+    MachineServices machine, DataFiles files, QuorumReport? quorum, Func<StartingNodeShardIdentity> shard, PeerReplicationInfoClient others, ILog log)
 {
     private const string Repair = "Restore a backup. To keep the commands before the damage in the last increment instead, copy the files and truncate that "
         + "increment at the named offset.";
@@ -37,7 +37,7 @@ internal sealed class DamagedFileHandler(
         }
 
         log.Warning("{0}. Asking the other data nodes whether the shard has a complete copy.", damage);
-        new ShardCompletenessProbe(machine, quorum, shard, others, OnSearched, cancellation).Ask();
+        new ShardCompletenessPoller(machine, quorum, shard, others, OnSearched, cancellation).Ask();
 
         void OnSearched(bool isCopyComplete)
         {

@@ -17,7 +17,7 @@ internal sealed class NodePersistence
     /// <summary>The delay before the next save after a failed one, as in Redis.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
 
-    private readonly SavingContext _context;
+    private readonly SaveAndLoadServices _context;
     private readonly IClock _clock;
     private readonly ILog _log;
     private readonly bool _checksum;
@@ -39,7 +39,7 @@ internal sealed class NodePersistence
     private long _lastDurationSeconds = -1;
     private long _saves;
 
-    public NodePersistence(SavingContext context, SettingValues settings, string directory)
+    public NodePersistence(SaveAndLoadServices context, SettingValues settings, string directory)
     {
         (_context, _clock, _log) = (context, context.Machine.Clock, context.Log);
         (_settings, _nodeDirectory) = (settings, Path.GetFullPath(directory));
@@ -73,7 +73,7 @@ internal sealed class NodePersistence
     public bool RefusesWrites => !_lastSaveOk && _stopWritesOnError && _savePoints.Count > 0;
 
     /// <summary>The state of saving, for INFO.</summary>
-    public PersistenceFacts Facts => new()
+    public RdbSaveInfo Facts => new()
     {
         LastSaveSeconds = _lastSaveSeconds,
         ChangesAtLastSave = _changesAtLastSave,
@@ -193,7 +193,7 @@ internal sealed class NodePersistence
     /// Implements DEBUG RELOAD: saves the RDB file and loads it again, either replacing the current data or merging into it. Returns an error message, or null
     /// on success.
     /// </summary>
-    public string? Reload(ReloadOptions options)
+    public string? Reload(DebugReloadOptions options)
     {
         if (Running is not null)
         {
@@ -217,9 +217,9 @@ internal sealed class NodePersistence
     /// <summary>
     /// Creates an empty store to load data into. It has the engine's encoding limits, and new keys in it get the current time as their last access.
     /// </summary>
-    public Store NewStore()
+    public KeyValueStore NewStore()
     {
-        var store = new Store(Engine.Store.DatabaseCount, Engine.Store.HashSeed) { NewEntryClock = KeyUse.NewClock, Grouping = Engine.Store.Grouping };
+        var store = new KeyValueStore(Engine.Store.DatabaseCount, Engine.Store.HashSeed) { NewEntryClock = KeyUse.NewClock, Grouping = Engine.Store.Grouping };
         store.Limits.CopyFrom(Engine.Store.Limits);
         return store;
     }
@@ -268,7 +268,7 @@ internal sealed class NodePersistence
     }
 
     /// <summary>Registers the CONFIG SET handlers of the RDB settings.</summary>
-    public void AddEffects(SettingEffects effects)
+    public void AddEffects(SettingChangeHandlers effects)
     {
         effects.On(Setting.Save, points => SavePoints.TryParse(points, out _savePoints));
         effects.On(Setting.RdbCompression, isOn => _compress = isOn);
@@ -369,7 +369,7 @@ internal sealed class NodePersistence
     /// Whether the save happens in the middle of a command. That command is not in the replication stream yet, so the saved data correspond to no replication
     /// offset.
     /// </param>
-    private SnapshotDump Dump(StoreSnapshot snapshot, bool isInCommand = false)
+    private ChunkedRdbSnapshotWriter Dump(StoreSnapshot snapshot, bool isInCommand = false)
     {
         var preamble = new RdbPreamble(
             RdbPreamble.CompatibleVersion, _context.UnixMs / 1000, Engine.Store.UsedMemory,
@@ -378,7 +378,7 @@ internal sealed class NodePersistence
             FunctionLibraries = Engine.Definitions.GetFunctionLibraries(),
             IndexDefinitions = Engine.Indexes.GetDefinitionRequests(),
         };
-        return new SnapshotDump(snapshot, preamble, new RdbFormat(_compress, _checksum, KeyUse), _clock, _context.Machine.Workers);
+        return new ChunkedRdbSnapshotWriter(snapshot, preamble, new RdbFormat(_compress, _checksum, KeyUse), _clock, _context.Machine.Workers);
     }
 
     private void Saved(long changes)

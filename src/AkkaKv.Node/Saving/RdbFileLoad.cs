@@ -11,13 +11,13 @@ namespace AkkaKv.Node.Saving;
 /// <summary>
 /// Loads a node's RDB file when it starts, into a store of its own and on a thread of its own, so that the node answers meanwhile that it is loading.
 /// </summary>
-internal sealed class RdbFileLoad : IDataLoad
+internal sealed class RdbFileLoad : IStartupDataLoader
 {
     private const int ChunkSize = 1024 * 1024;
 
     private readonly IDisk _disk;
     private readonly string _path;
-    private readonly StoreLoader _loader;
+    private readonly RdbKeyspaceLoader _loader;
     private readonly RdbReader _reader;
     private readonly long _startedAtMs;
     private long _loadedBytes;
@@ -31,19 +31,19 @@ internal sealed class RdbFileLoad : IDataLoad
     /// <param name="dropExpired">
     /// Whether to skip expired keys, as a master does. Expired keys are still loaded if the file records a replication id and offset.
     /// </param>
-    public RdbFileLoad(Machine machine, RdbFile file, Store store, IAccessClockConverter use, bool verifyChecksum, bool dropExpired)
+    public RdbFileLoad(MachineServices machine, RdbFile file, KeyValueStore store, IAccessClockConverter use, bool verifyChecksum, bool dropExpired)
     {
         (_disk, _path, _startedAtMs) = (machine.Disk, file.FilePath, machine.Clock.UnixMs());
         Store = store;
-        _loader = new StoreLoader(store, dropExpired ? _startedAtMs : null, use);
+        _loader = new RdbKeyspaceLoader(store, dropExpired ? _startedAtMs : null, use);
         _reader = new RdbReader(_loader, RdbLimits.Default with { VerifyChecksum = verifyChecksum });
     }
 
     /// <summary>The store with the keys loaded so far.</summary>
-    public Store Store { get; }
+    public KeyValueStore Store { get; }
 
     /// <summary>The progress of the load, for INFO.</summary>
-    public LoadingFacts Facts => new(_startedAtMs, Interlocked.Read(ref _totalBytes), Interlocked.Read(ref _loadedBytes));
+    public LoadingProgressInfo Facts => new(_startedAtMs, Interlocked.Read(ref _totalBytes), Interlocked.Read(ref _loadedBytes));
 
     /// <summary>The number of keys loaded from the RDB file.</summary>
     public long KeyCount => _reader.KeyCount - _reader.EmptyKeyCount - _loader.ExpiredCount;

@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Saving;
 internal static class RdbReload
 {
     /// <summary>Loads the RDB file instead of the engine's data, or in addition to them. Returns the error reply, or null.</summary>
-    public static string? Run(RdbFileLoad load, CommandEngine engine, ReloadOptions options)
+    public static string? Run(RdbFileLoad load, CommandEngine engine, DebugReloadOptions options)
     {
         if (load.Load() is { } problem)
         {
@@ -36,7 +36,7 @@ internal static class RdbReload
     /// Copies the keys that are in memory but not in the RDB file into the newly loaded data set. Returns false if a key is in both and DEBUG RELOAD was not
     /// given MERGE.
     /// </summary>
-    private static bool TryKeepData(Store present, Store loaded, bool merges)
+    private static bool TryKeepData(KeyValueStore present, KeyValueStore loaded, bool merges)
     {
         for (var i = 0; i < loaded.DatabaseCount; i++)
         {
@@ -45,7 +45,7 @@ internal static class RdbReload
             var cursor = 0ul;
             do
             {
-                cursor = source.Scan(cursor, ref state, static (ref (Database Source, Database Target, bool Merges, bool Failed) it, Entry entry) =>
+                cursor = source.Scan(cursor, ref state, static (ref (Database Source, Database Target, bool Merges, bool Failed) it, KeyValueEntry entry) =>
                 {
                     if (!it.Target.Find(entry.Key).Exists)
                     {

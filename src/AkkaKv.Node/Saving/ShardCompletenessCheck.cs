@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Saving;
 /// <param name="ClusterId">The cluster id that the node reports.</param>
 /// <param name="Name">The shard's name.</param>
 /// <param name="Master">The master that the node is to follow, as <c>host:port</c>; null: none.</param>
-internal sealed record OwnShardIdentity(string ClusterId, string Name, string? Master);
+internal sealed record StartingNodeShardIdentity(string ClusterId, string Name, string? Master);
 
 /// <summary>Decides from the other members' <c>INFO replication</c> whether a shard has every acknowledged write without this node.</summary>
 internal static class ShardCompletenessCheck
@@ -49,7 +49,7 @@ internal static class ShardCompletenessCheck
     /// Whether an INFO reply comes from a serving master of the given shard. The member list is not checked, because the shard may have replaced this node and
     /// every member that this node knew.
     /// </summary>
-    public static bool IsServedBy(OwnShardIdentity shard, string answer)
+    public static bool IsServedBy(StartingNodeShardIdentity shard, string answer)
     {
         var lines = answer.Split("\r\n");
         return ClusterIds.IsId(shard.ClusterId) && lines.Contains($"cluster_id:{shard.ClusterId}") && lines.Contains($"quorum_shard:{shard.Name}")

@@ -5,7 +5,7 @@ namespace AkkaKv.Node.Saving;
 /// <summary>
 /// Keeps the last RDB file from before a FLUSHALL or FLUSHDB under one more name. It is a hard link, so nothing is copied while clients wait.
 /// </summary>
-internal sealed class SnapshotBeforeFlush(Machine machine, ILog log)
+internal sealed class SnapshotBeforeFlush(MachineServices machine, ILog log)
 {
     private const string Prefix = "before-flush-";
 

@@ -7,14 +7,14 @@ namespace AkkaKv.Node.Secrets;
 /// The file watcher compares contents, because Kubernetes swaps a symbolic link above the files, which neither timestamps nor inotify show reliably. A read may
 /// block on a network file system, so the watcher has its own thread, started with the first watch.
 /// </remarks>
-public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
+public sealed class FileWatcher(IDisk disk, IBackgroundWorkRunner workers) : IDisposable
 {
     private const int PeriodMs = 1000;
     private const int SecondReadAfterMs = 500;
 
     private readonly Lock _lock = new();
-    private readonly List<FileWatch> _watches = [];
-    private IWorker? _worker;
+    private readonly List<WatchedFileGroup> _watches = [];
+    private IBackgroundJobThread? _worker;
     private bool _isDisposed;
 
     /// <summary>Watches a group of files that belong together.</summary>
@@ -25,9 +25,9 @@ public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
     /// since the caller read them.
     /// </param>
     /// <param name="log">Receives reload failures.</param>
-    public FileWatch Watch(string what, Func<IEnumerable<string>> paths, Func<FileContents, string?> apply, ILog log)
+    public WatchedFileGroup Watch(string what, Func<IEnumerable<string>> paths, Func<FileGroupReadResult, string?> apply, ILog log)
     {
-        var watch = new FileWatch(what, () => FileContents.Read(disk, paths()), apply, log);
+        var watch = new WatchedFileGroup(what, () => FileGroupReadResult.Read(disk, paths()), apply, log);
         lock (_lock)
         {
             _watches.Add(watch);
@@ -52,7 +52,7 @@ public sealed class FileWatcher(IDisk disk, IWorkers workers) : IDisposable
 
     private WorkerNextStep Poll()
     {
-        FileWatch[] watches;
+        WatchedFileGroup[] watches;
         lock (_lock)
         {
             if (_isDisposed)

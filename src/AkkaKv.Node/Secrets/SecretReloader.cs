@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Secrets;
 /// <summary>Reloads a node's secrets when their files change. The passwords of private keys are reloaded with the certificates instead.</summary>
 public sealed class SecretReloader(IEnumerable<SecretFile> files, FileWatcher watcher, ILog log)
 {
-    private readonly FileWatch[] _watches =
+    private readonly WatchedFileGroup[] _watches =
     [
         .. files
             .Where(file => file is { IsKeyPassword: false, IsPipe: false })
@@ -16,7 +16,7 @@ public sealed class SecretReloader(IEnumerable<SecretFile> files, FileWatcher wa
     /// <summary>Whether one of the secret files is currently unusable. Safe from any thread.</summary>
     public bool HasFailed => _watches.Any(watch => watch.HasFailed);
 
-    private static string? Apply(SecretFile file, FileContents contents, ILog log)
+    private static string? Apply(SecretFile file, FileGroupReadResult contents, ILog log)
     {
         if (file.TryRead(contents, out var secret) is { } problem)
         {

@@ -16,7 +16,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="turns">The actor's timers.</param>
 /// <param name="clock">The sentinel's clock.</param>
 internal sealed class MasterMonitorDriver(
-    MasterMonitor monitor, MonitorLinks links, IMailbox sentinel, Func<long> slotMap, IActorWorkScheduler turns, IClock clock)
+    MasterMonitor monitor, MasterMonitorConnections links, IMailbox sentinel, Func<long> slotMap, IActorWorkScheduler turns, IClock clock)
 {
     /// <summary>
     /// How long all effects of a master's monitor wait for the sentinel's state to be saved. After this time, effects that reveal no unsaved state are
@@ -46,11 +46,11 @@ internal sealed class MasterMonitorDriver(
     {
         var output = new OutputBuffer();
         var reply = new ReplyWriter(output) { RespVersion = command.RespVersion };
-        MasterCommands.Execute(monitor, clock.SentinelMs(), command.Request, reply, _outbox);
+        PerMasterSentinelCommands.Execute(monitor, clock.SentinelMs(), command.Request, reply, _outbox);
         var isChange = _outbox.Any(effect => effect is PersistMasterState);
         TakeOver();
         var isVote = SentinelSubcommand.Find(command.Request[1]) is { Target: SentinelCommandTarget.MasterByAddress };
-        PerformOrKeep(new QueuedCommandReply(new CommandAnswered(command.Ticket, monitor.Name, output.ToArray()), isChange, isVote));
+        PerformOrKeep(new QueuedCommandReply(new MonitorCommandReply(command.Ticket, monitor.Name, output.ToArray()), isChange, isVote));
         output.Clear();
         Perform();
         ScheduleDeadline();
@@ -190,7 +190,7 @@ internal sealed class MasterMonitorDriver(
             case PersistMasterState persist:
                 _awaitedTicket = ++_lastTicket;
                 _awaitedSince = clock.SentinelMs();
-                sentinel.Post(new PersistState(TakeNewest(persist).State, _awaitedTicket));
+                sentinel.Post(new PersistMonitorState(TakeNewest(persist).State, _awaitedTicket));
                 break;
             case QueuedCommandReply answer:
                 sentinel.Post(answer.Answered);
@@ -249,5 +249,5 @@ internal sealed class MasterMonitorDriver(
     /// <param name="Answered">The monitor's reply to a client's command.</param>
     /// <param name="IsChange">Whether the command changed state that must be saved.</param>
     /// <param name="IsVote">Whether the reply may reveal this sentinel's vote, which must be durable before it is revealed.</param>
-    private sealed record QueuedCommandReply(CommandAnswered Answered, bool IsChange, bool IsVote);
+    private sealed record QueuedCommandReply(MonitorCommandReply Answered, bool IsChange, bool IsVote);
 }

@@ -12,7 +12,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="peers">The other sentinels.</param>
 /// <param name="shards">The sentinel's management of the shards; null if the cluster has no shards.</param>
 /// <param name="ownNode">This node's actor, which forwards messages to the other nodes.</param>
-internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers peers, SentinelShards? shards, IMailbox ownNode)
+internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers peers, SentinelShardCoordinator? shards, IMailbox ownNode)
 {
     /// <summary>
     /// Handles a node's announcement, and replies with the current master addresses in case the node missed a failover. In a sharded cluster the node is only
@@ -53,7 +53,7 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
     }
 
     /// <summary>Handles a report from a data node or router that knows of newer failovers than this sentinel does.</summary>
-    public void OnShardsRecalled(ShardsUpdate told)
+    public void OnShardsRecalled(ShardLayoutUpdate told)
     {
         foreach (var shard in told.Shards)
         {
@@ -78,7 +78,7 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
     }
 
     /// <summary>Handles a change in a monitor's summary of its master.</summary>
-    public void OnSummary(SummaryChanged changed)
+    public void OnSummary(MasterSummaryChanged changed)
     {
         masters.Update(changed.Summary);
         shards?.Hear(changed.Summary);

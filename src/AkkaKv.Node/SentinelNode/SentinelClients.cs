@@ -18,7 +18,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="access">The users that may log in on the sentinel's port.</param>
 /// <param name="clock">The sentinel's clock.</param>
 internal sealed class SentinelClients(
-    WatchedMasters masters, SentinelGlobalState directory, SentinelStatistics statistics, Action shutdown, PortAccessControl access, IClock clock)
+    WatchedMasters masters, SentinelGlobalState directory, SentinelStatistics statistics, Action shutdown, LocalCommandAccessControl access, IClock clock)
 {
     private readonly Dictionary<SentinelClientConnection, ConnectedClient> _clients = [];
     private readonly Dictionary<long, PendingMonitorRequest> _tickets = [];
@@ -97,7 +97,7 @@ internal sealed class SentinelClients(
     }
 
     /// <summary>Handles a monitor's answer to a client's command.</summary>
-    public void OnAnswer(CommandAnswered answer)
+    public void OnAnswer(MonitorCommandReply answer)
     {
         if (!_tickets.TryGetValue(answer.Ticket, out var ticket))
         {
@@ -350,7 +350,7 @@ internal sealed class SentinelClients(
         public bool IsAwaiting { get; set; }
     }
 
-    private sealed record PendingMonitorRequest(ConnectedClient Client, SentinelRoute Route)
+    private sealed record PendingMonitorRequest(ConnectedClient Client, SentinelSubcommandRoute Route)
     {
         /// <summary>
         /// The monitors to which the client's request was sent, each with the name of its master. A master's monitor may have been replaced since.

@@ -16,7 +16,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="path">The path of sentinel.conf.</param>
 /// <param name="workers">The worker threads that write sentinel.conf in the background.</param>
 /// <param name="log">The log, which gets one line if sentinel.conf cannot be written.</param>
-internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string path, IWorkers workers, ILog log)
+internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string path, IBackgroundWorkRunner workers, ILog log)
 {
     /// <summary>How long writes of sentinel.conf are delayed, because changes come in bursts.</summary>
     private static readonly TimeSpan Delay = TimeSpan.FromMilliseconds(100);

@@ -33,7 +33,7 @@ internal static class SentinelConfiguration
     }
 
     /// <summary>Creates this sentinel's participant in the consensus on the slot map; null if the cluster has no shards.</summary>
-    public static SlotMapConsensus? Agreement(NodeSettings settings, SentinelProfile profile, SentinelState state, Machine machine)
+    public static SlotMapConsensus? Agreement(NodeSettings settings, SentinelIdentityAndSettings profile, SentinelState state, MachineServices machine)
     {
         if (!settings.HasShards || profile.Voters is not { } voters)
         {
@@ -44,7 +44,7 @@ internal static class SentinelConfiguration
         return new SlotMapConsensus(
             profile.MyId, voters, state.Slots ?? SlotConsensusState.Empty, [.. settings.Shards.Select(shard => shard.Name)], machine.Clock.SentinelMs(), seed)
         {
-            Witnesses = new ClusterHistoryEvidenceSet(),
+            Witnesses = new ExistingClusterDetector(),
         };
     }
 
@@ -75,7 +75,8 @@ internal static class SentinelConfiguration
     }
 
     /// <summary>
-    /// Converts a watched master's configuration into the sentinel's settings for that master. <see cref="ConfiguredLogin"/> adds the password separately.
+    /// Converts a watched master's configuration into the sentinel's settings for that master. <see cref="ConfiguredMasterCredentials"/> adds the password
+    /// separately.
     /// </summary>
     public static MasterSettings Master(WatchedMasterSettings master) => new()
     {

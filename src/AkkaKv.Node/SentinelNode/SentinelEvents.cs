@@ -31,7 +31,7 @@ internal sealed class SentinelEvents(IClock clock, ILog log)
             _tiltSinceMs = null;
         }
 
-        if (happened.Level == EventLevel.Debug)
+        if (happened.Level == SentinelEventSeverity.Debug)
         {
             return false;
         }
@@ -49,18 +49,18 @@ internal sealed class SentinelEvents(IClock clock, ILog log)
     public void Log(FailoverTimeline timeline)
     {
         var to = timeline.To is { } address ? address.ToString() : "nobody";
-        Log(EventLevel.Notice,
+        Log(SentinelEventSeverity.Notice,
             $"Failover of {timeline.MasterName} in epoch {timeline.Epoch} from {timeline.From} to {to}: {timeline.Outcome}; ms: {timeline.Describe()}");
     }
 
     /// <summary>Writes a line to the sentinel's log at the given level.</summary>
-    public void Log(EventLevel level, string line)
+    public void Log(SentinelEventSeverity level, string line)
     {
-        if (level == EventLevel.Warning)
+        if (level == SentinelEventSeverity.Warning)
         {
             log.Warning("{0}", line);
         }
-        else if (level == EventLevel.Notice)
+        else if (level == SentinelEventSeverity.Notice)
         {
             log.Info("{0}", line);
         }

@@ -6,7 +6,8 @@ namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>The sentinel-wide state that SENTINEL commands read and change, as opposed to the state of a single master.</summary>
 internal sealed class SentinelGlobalState(
-    SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, IScriptRunner scripts, SentinelShards? shards, Machine machine)
+    SentinelIdentityAndSettings profile, WatchedMasters masters, SentinelStateJournal journal, IScriptRunner scripts, SentinelShardCoordinator? shards,
+    MachineServices machine)
     : ISentinelCommandHost
 {
     /// <inheritdoc/>
@@ -66,7 +67,7 @@ internal sealed class SentinelGlobalState(
 
         profile.Options = options;
         journal.Change(journal.State with { Options = options });
-        masters.TellAll(new IdentityChanged(profile.Identity));
+        masters.TellAll(new SentinelIdentityChanged(profile.Identity));
     }
 
     /// <inheritdoc/>
@@ -80,7 +81,7 @@ internal sealed class SentinelGlobalState(
     public string? Flush() => journal.Write();
 
     /// <inheritdoc/>
-    public bool CanExecute(string path) => ExecutableFiles.Has(machine.Disk, path);
+    public bool CanExecute(string path) => ExecutePermissionCheck.Has(machine.Disk, path);
 
     /// <inheritdoc/>
     /// <remarks>As in Redis, a command that names a host waits for the DNS lookup if host names are allowed.</remarks>

@@ -8,9 +8,9 @@ namespace AkkaKv.Node.SentinelNode;
 /// Forwards each master's lease messages to this sentinel's monitor for that master. Messages from masters that this sentinel does not watch are answered
 /// directly.
 /// </summary>
-internal sealed class SentinelLeases(SentinelProfile profile, WatchedMasters masters, bool hasShards, IClock clock)
+internal sealed class SentinelLeases(SentinelIdentityAndSettings profile, WatchedMasters masters, bool hasShards, IClock clock)
 {
-    private readonly UnwatchedLeaseGrantor? _unwatched = profile.Voters is { } voters ? new UnwatchedLeaseGrantor(profile.MyId, voters) : null;
+    private readonly UnmonitoredMasterLeaseGrantor? _unwatched = profile.Voters is { } voters ? new UnmonitoredMasterLeaseGrantor(profile.MyId, voters) : null;
 
     /// <summary>Handles a master's message about its lease.</summary>
     public void OnMessage(LeaseMessage message, IMailbox master)

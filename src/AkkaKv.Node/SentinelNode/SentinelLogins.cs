@@ -10,11 +10,11 @@ namespace AkkaKv.Node.SentinelNode;
 internal sealed class SentinelLogins(NodeSettings settings)
 {
     /// <summary>The configured login for a master and its replicas.</summary>
-    public ConfiguredLogin AtMaster(string name)
+    public ConfiguredMasterCredentials AtMaster(string name)
     {
         var declared = settings.Sentinel.Masters.FirstOrDefault(master => master.Name == name);
         var master = declared ?? settings.Sentinel.MasterDefaults;
-        return new ConfiguredLogin(master.User.Length > 0 ? master.User : null, master.Password.Value, settings.IsFromFile(master.Password),
+        return new ConfiguredMasterCredentials(master.User.Length > 0 ? master.User : null, master.Password.Value, settings.IsFromFile(master.Password),
             IsOnlyDefault: declared is null && !settings.HasShards);
     }
 
@@ -23,7 +23,7 @@ internal sealed class SentinelLogins(NodeSettings settings)
     {
         if (options.SentinelPassword.Length > 0)
         {
-            return new Credentials(options.SentinelUser, new SecretPair(options.SentinelPassword));
+            return new Credentials(options.SentinelUser, new CurrentAndPreviousSecret(options.SentinelPassword));
         }
 
         return settings.IsFromFile(settings.Sentinel.PeerPassword)

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>
 /// Sent by the monitor of a master to have the sentinel save the monitor's state. Answered with <see cref="StatePersisted"/> once the state is on disk.
 /// </summary>
-internal sealed record PersistState(MasterState State, long Ticket);
+internal sealed record PersistMonitorState(MasterState State, long Ticket);
 
 /// <summary>Tells a sentinel's master monitor that the state it submitted with the given ticket number, and all earlier states, are safely on disk.</summary>
 internal sealed record StatePersisted(long Ticket);
@@ -18,11 +18,11 @@ internal sealed record StatePersisted(long Ticket);
 /// </summary>
 internal sealed record StateNotPersisted(string Problem);
 
-/// <summary>A client's SENTINEL command, passed to the monitor of the master that it concerns. Answered with <see cref="CommandAnswered"/>.</summary>
+/// <summary>A client's SENTINEL command, passed to the monitor of the master that it concerns. Answered with <see cref="MonitorCommandReply"/>.</summary>
 internal sealed record ExecuteCommand(long Ticket, SentinelArguments Request, int RespVersion);
 
 /// <summary>A monitor's reply, encoded for the client.</summary>
-internal sealed record CommandAnswered(long Ticket, string MasterName, byte[] Reply);
+internal sealed record MonitorCommandReply(long Ticket, string MasterName, byte[] Reply);
 
 /// <summary>A master's message about its lease, on its way to the monitor.</summary>
 /// <param name="Message">The master's message about its lease.</param>

@@ -6,13 +6,14 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>Applies a sentinel's password files to its port and its outgoing logins. Connections that are already logged in stay open.</summary>
-internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMasters masters, SentinelStateJournal journal, IActorWorkScheduler turns, ILog log)
+internal sealed class SentinelPasswordFiles(
+    SentinelIdentityAndSettings profile, WatchedMasters masters, SentinelStateJournal journal, IActorWorkScheduler turns, ILog log)
     : IDisposable
 {
     private readonly List<IDisposable> _subscriptions = [];
 
     /// <summary>Applies the password files now, and after each change.</summary>
-    public void Start(NodeSettings settings, PortAccessControl port)
+    public void Start(NodeSettings settings, LocalCommandAccessControl port)
     {
         var sentinel = settings.Sentinel;
         var users = sentinel.UserPasswords.ToDictionary();
@@ -49,7 +50,7 @@ internal sealed class SentinelPasswordFiles(SentinelProfile profile, WatchedMast
             profile.Options = profile.Options with { SentinelPassword = options.SentinelPassword };
         }
 
-        masters.TellAll(new IdentityChanged(profile.Identity));
+        masters.TellAll(new SentinelIdentityChanged(profile.Identity));
         foreach (var master in masters.Masters)
         {
             masters.Find(master.Name)?.Post(profile.Logins.AtMaster(master.Name));

@@ -15,7 +15,7 @@ internal sealed class SentinelPort(
     private IListener? _listener;
 
     /// <summary>Opens the sentinel's port, but does not accept connections yet.</summary>
-    /// <exception cref="PortException">The port cannot be opened.</exception>
+    /// <exception cref="PortOpenFailedException">The port cannot be opened.</exception>
     public IPEndPoint Open()
     {
         _listener = network.Listen(settings.Host, settings.Port, settings.TlsPort, Backlog, tls, socket => sentinel.Post(new ClientAccepted(socket)));

@@ -9,10 +9,10 @@ namespace AkkaKv.Node.SentinelNode;
 /// sentinel's mailbox and must not wait for an fsync. A change is reported as durable only after the write that contains it has returned. Used only inside the
 /// sentinel actor.
 /// </summary>
-internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfFile? confFile, SentinelState state, IWorkers workers, ILog log)
+internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfFile? confFile, SentinelState state, IBackgroundWorkRunner workers, ILog log)
 {
     private readonly List<Action> _whenDurable = [];
-    private RunningWrite? _running;
+    private JournalWriteInProgress? _running;
     private bool _isFailing;
 
     /// <summary>The sentinel state that sentinel.json holds, or will hold after the next write.</summary>
@@ -23,7 +23,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
 
     /// <summary>Reads the sentinel's state. If the sentinel was started with a sentinel.conf, that file is kept up to date from now on.</summary>
     /// <exception cref="FormatException">The state file is damaged.</exception>
-    public static SentinelStateJournal Open(NodeSettings settings, Machine machine, ILog log)
+    public static SentinelStateJournal Open(NodeSettings settings, MachineServices machine, ILog log)
     {
         var file = new SentinelStateFile(machine.Disk, settings.StateDirectory);
         var state = new SentinelLogins(settings).Refresh(SentinelConfiguration.Identify(settings, file.Read(), machine.Random), log);
@@ -120,13 +120,13 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         confFile?.Write();
     }
 
-    private RunningWrite TakeChanges()
+    private JournalWriteInProgress TakeChanges()
     {
         IsDirty = false;
-        return _running = new RunningWrite(State, _whenDurable.Count, new WriteOutcome());
+        return _running = new JournalWriteInProgress(State, _whenDurable.Count, new JournalWriteResult());
     }
 
-    private void Perform(RunningWrite write)
+    private void Perform(JournalWriteInProgress write)
     {
         try
         {
@@ -143,9 +143,9 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
     /// <param name="State">The sentinel state being written.</param>
     /// <param name="CallbackCount">How many of the callbacks that wait for durability are due once this write of the state file has finished.</param>
     /// <param name="Outcome">The result of the write, set by the writing thread.</param>
-    private sealed record RunningWrite(SentinelState State, int CallbackCount, WriteOutcome Outcome);
+    private sealed record JournalWriteInProgress(SentinelState State, int CallbackCount, JournalWriteResult Outcome);
 
-    private sealed class WriteOutcome
+    private sealed class JournalWriteResult
     {
         private volatile bool _isKnown;
 

@@ -7,7 +7,8 @@ namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>Collects a sentinel's INFO figures.</summary>
 internal sealed class SentinelStatistics(
-    SentinelProfile profile, SentinelGlobalState directory, IScriptRunner scripts, SentinelEvents events, TrafficCounters traffic, Machine machine)
+    SentinelIdentityAndSettings profile, SentinelGlobalState directory, IScriptRunner scripts, SentinelEvents events, TrafficCounters traffic,
+    MachineServices machine)
 {
     private const int RunIdDigits = 40;
 

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>
 /// Builds the part of a sentinel's status that is not about masters: its identity, the voters and the spare nodes. It is only shown to operators.
 /// </summary>
-internal sealed class SentinelViewBuilder(NodeSettings settings, SentinelProfile profile, SentinelShards? shards)
+internal sealed class SentinelViewBuilder(NodeSettings settings, SentinelIdentityAndSettings profile, SentinelShardCoordinator? shards)
 {
     private readonly Dictionary<string, NodeAnnouncement> _voters = new(StringComparer.Ordinal);
 

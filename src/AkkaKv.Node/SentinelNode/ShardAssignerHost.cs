@@ -14,7 +14,8 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="slots">The slot map and the shards.</param>
 /// <param name="links">Provides the mailboxes of the other nodes.</param>
 /// <param name="log">The sentinel's log.</param>
-internal sealed class ShardAssignerHost(NodeSettings settings, AutoShardSettings wanted, SentinelProfile profile, WatchedMasters masters, SentinelSlots slots,
+internal sealed class ShardAssignerHost(
+    NodeSettings settings, AutoShardSettings wanted, SentinelIdentityAndSettings profile, WatchedMasters masters, SentinelSlotMapCoordinator slots,
     IClusterLinks links, ILog log) : IShardAssignerHost
 {
     private readonly Dictionary<ShardNode, HostPort> _nodes = [];

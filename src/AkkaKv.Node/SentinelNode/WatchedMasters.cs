@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>Runs each master's monitor in an actor of its own.</summary>
-internal interface IMonitorHost
+internal interface IMasterMonitorHost
 {
     /// <summary>Starts an actor for one master. The monitor is created inside that actor.</summary>
     IMailbox Start(string masterName, Func<MasterMonitor> create);
@@ -16,7 +16,8 @@ internal interface IMonitorHost
 }
 
 /// <summary>The masters that a sentinel watches, with their monitors and each monitor's last report.</summary>
-internal sealed class WatchedMasters(SentinelProfile profile, SentinelPeers peers, SentinelStateJournal journal, IMonitorHost host, Machine machine)
+internal sealed class WatchedMasters(
+    SentinelIdentityAndSettings profile, SentinelPeers peers, SentinelStateJournal journal, IMasterMonitorHost host, MachineServices machine)
 {
     private readonly SortedDictionary<string, WatchedMasterEntry> _entries = new(StringComparer.Ordinal);
     private readonly HashSet<string> _withoutMaster = new(StringComparer.Ordinal);

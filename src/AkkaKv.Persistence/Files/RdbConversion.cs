@@ -13,7 +13,7 @@ namespace AkkaKv.Persistence.Files;
 /// <param name="clock">Supplies the creation time of the converted file.</param>
 /// <param name="workers">The worker threads that free the loaded data.</param>
 /// <param name="databaseCount">How many databases the file may have.</param>
-public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, int databaseCount)
+public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunner workers, int databaseCount)
 {
     private const int ChunkSize = 1024 * 1024;
 
@@ -28,7 +28,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
     /// <param name="target">The new RDB file, or the new directory of an append-only file.</param>
     /// <param name="dialect">The kind of server that will load the converted file.</param>
     /// <param name="appendFileName">For an append-only file, that server's <c>appendfilename</c>; null for an RDB file.</param>
-    public string? Convert(string source, string target, Dialect dialect, string? appendFileName)
+    public string? Convert(string source, string target, ReceiverFormatSupport dialect, string? appendFileName)
     {
         try
         {
@@ -38,8 +38,8 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
                 return $"{target} exists already";
             }
 
-            using var store = new Store(databaseCount, hashSeed: 0);
-            var loader = new StoreLoader(store);
+            using var store = new KeyValueStore(databaseCount, hashSeed: 0);
+            var loader = new RdbKeyspaceLoader(store);
             Load(source, loader);
             if (loader.SkippedModules is [var module, ..])
             {
@@ -62,7 +62,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
                 return obstacle;
             }
 
-            if (!dialect.Holds(ValueFeature.ValkeyLibrary) && IncompatibleKey.OfLibraries(loader.FunctionLibraries) is { } library)
+            if (!dialect.Holds(PostRedis70ValueFeature.ValkeyLibrary) && IncompatibleKey.OfLibraries(loader.FunctionLibraries) is { } library)
             {
                 return library.Reason;
             }
@@ -74,8 +74,8 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
             };
             using var snapshot = store.TryBeginSnapshot(inParts: true) ?? throw new InvalidOperationException(
                 "A store that nobody uses has room for a snapshot.");
-            var format = new RdbFormat(Compress: true, Checksum: true) { IsForValkey = dialect == Dialect.Valkey9 };
-            Write(new SnapshotDump(snapshot, preamble, format, clock, workers), target, appendFileName);
+            var format = new RdbFormat(Compress: true, Checksum: true) { IsForValkey = dialect == ReceiverFormatSupport.Valkey9 };
+            Write(new ChunkedRdbSnapshotWriter(snapshot, preamble, format, clock, workers), target, appendFileName);
             return null;
         }
         catch (RdbFormatException e)
@@ -88,13 +88,13 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
         }
     }
 
-    private static string? FindObstacle(Store store, Dialect dialect)
+    private static string? FindObstacle(KeyValueStore store, ReceiverFormatSupport dialect)
     {
         for (var index = 0; index < store.DatabaseCount; index++)
         {
             for (var entries = store[index].Contents.Entries; entries.MoveNext();)
             {
-                var entry = new Entry(entries.Current);
+                var entry = new KeyValueEntry(entries.Current);
                 var feature = DialectCapabilities.FeatureOf(entry);
                 if (!dialect.Holds(feature))
                 {
@@ -106,7 +106,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
         return null;
     }
 
-    private void Load(string source, StoreLoader loader)
+    private void Load(string source, RdbKeyspaceLoader loader)
     {
         using var handle = disk.Open(source, FileMode.Open, FileAccess.Read, options: FileOptions.SequentialScan);
         var reader = new RdbReader(loader);
@@ -122,7 +122,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IWorkers workers, in
         reader.Complete();
     }
 
-    private void Write(SnapshotDump dump, string target, string? appendFileName)
+    private void Write(ChunkedRdbSnapshotWriter dump, string target, string? appendFileName)
     {
         var (parent, name) = (Path.GetDirectoryName(target)!, Path.GetFileName(target));
         var directory = appendFileName is null ? null : new AofDirectory(disk, parent, name, appendFileName);

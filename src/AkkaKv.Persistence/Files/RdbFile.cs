@@ -98,7 +98,7 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
     /// <exception cref="OperationCanceledException">The save was cancelled. The caller must call <see cref="Discard"/>.</exception>
     /// <exception cref="IOException">The disk is full, or broken; <see cref="Discard"/> is to be called.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied; <see cref="Discard"/> is to be called.</exception>
-    public void WriteAll(SnapshotDump dump, CancellationToken cancellation = default)
+    public void WriteAll(ChunkedRdbSnapshotWriter dump, CancellationToken cancellation = default)
     {
         Begin();
         while (!dump.IsComplete)

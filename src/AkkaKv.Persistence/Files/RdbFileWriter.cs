@@ -11,13 +11,13 @@ namespace AkkaKv.Persistence.Files;
 /// <param name="file">The RDB file to write.</param>
 /// <param name="wantMore">Called on the worker when the queue has room again, after <see cref="Add"/> has found it full.</param>
 /// <param name="finished">Called on the worker thread when writing ends, with the error or null.</param>
-public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMore, Action<string?> finished)
+public sealed class RdbFileWriter(IBackgroundWorkRunner workers, RdbFile file, Action wantMore, Action<string?> finished)
 {
     private const long WaitingBytesMax = 16 * 1024 * 1024;
 
     private readonly Lock _gate = new();
     private readonly Queue<OutputBuffer> _pieces = [];
-    private IWorker? _worker;
+    private IBackgroundJobThread? _worker;
     private long _waitingBytes;
     private bool _hasBegun;
     private bool _isStalled;
@@ -38,7 +38,9 @@ public sealed class RdbFileWriter(IWorkers workers, RdbFile file, Action wantMor
     /// </summary>
     /// <param name="piece">The next bytes of the RDB.</param>
     /// <param name="isLast">Whether these are the final bytes of the RDB file.</param>
-    /// <param name="needsNewestVersion">Whether the RDB's values need the newest format version; see <see cref="SnapshotDump.NeedsNewestVersion"/>.</param>
+    /// <param name="needsNewestVersion">
+    /// Whether the RDB's values need the newest format version; see <see cref="ChunkedRdbSnapshotWriter.NeedsNewestVersion"/>.
+    /// </param>
     public bool Add(OutputBuffer piece, bool isLast, bool needsNewestVersion = false)
     {
         lock (_gate)

@@ -8,15 +8,16 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Persistence.Files;
 
 /// <summary>
-/// Writes selected keys of a snapshot, in chunks, as commands that recreate them on another server. Like <see cref="SnapshotDump"/> it runs on the keyspace
-/// thread, and requests are executed between chunks.
+/// Writes selected keys of a snapshot, in chunks, as commands that recreate them on another server. Like <see cref="ChunkedRdbSnapshotWriter"/> it runs on the
+/// keyspace thread, and requests are executed between chunks.
 /// </summary>
 /// <param name="snapshot">A point-in-time snapshot of all keys.</param>
 /// <param name="isWanted">Selects the keys to write.</param>
 /// <param name="nowMs">The time in Unix milliseconds. Keys that had expired by then are left out.</param>
 /// <param name="clock">The clock that limits the time spent on each piece of output.</param>
 /// <param name="workers">The worker threads that free the snapshot.</param>
-public sealed class SnapshotCommandDump(StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bool> isWanted, long nowMs, IClock clock, IWorkers workers)
+public sealed class SnapshotCommandDump(
+    StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bool> isWanted, long nowMs, IClock clock, IBackgroundWorkRunner workers)
 {
     private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(1);
 
@@ -53,7 +54,7 @@ public sealed class SnapshotCommandDump(StoreSnapshot snapshot, Func<ReadOnlySpa
             IsComplete = snapshot.Continue(
                 StepsPerClockCheck,
                 ref dump,
-                static (ref SnapshotCommandDump it, int database, Entry entry) => it.Write(database, entry),
+                static (ref SnapshotCommandDump it, int database, KeyValueEntry entry) => it.Write(database, entry),
                 static (ref SnapshotCommandDump it, int database, in SnapshotPart part) => it.Write(database, part));
         }
 
@@ -67,9 +68,9 @@ public sealed class SnapshotCommandDump(StoreSnapshot snapshot, Func<ReadOnlySpa
     public void Abandon() => snapshot.Abandon();
 
     /// <summary>Runs one slice of the cleanup of an abandoned or completed snapshot. Returns true when it is done and its memory is being freed.</summary>
-    public bool Clear() => SnapshotDump.Clear(snapshot, clock, workers);
+    public bool Clear() => ChunkedRdbSnapshotWriter.Clear(snapshot, clock, workers);
 
-    private void Write(int database, Entry entry)
+    private void Write(int database, KeyValueEntry entry)
     {
         if (!isWanted(entry.Key) || entry.IsExpired(nowMs))
         {
@@ -87,7 +88,7 @@ public sealed class SnapshotCommandDump(StoreSnapshot snapshot, Func<ReadOnlySpa
             _commands.Write(entry);
         }
 
-        _commands.Attributes.AddKey(entry, ValueTypes.Of(entry.Type).IsExpanded(entry), CountsUses);
+        _commands.Attributes.AddKey(entry, ValueTypeRegistry.Of(entry.Type).IsExpanded(entry), CountsUses);
     }
 
     private void Write(int database, in SnapshotPart part)

@@ -22,11 +22,11 @@ public static class DumpPayload
     /// <param name="limits">
     /// The encoding limits that set the size from which a list element is stored in its own quicklist node; null for Redis's default.
     /// </param>
-    public static ReadOnlyMemory<byte> Create(Entry entry, bool compress, EncodingLimits? limits = null)
+    public static ReadOnlyMemory<byte> Create(KeyValueEntry entry, bool compress, EncodingLimits? limits = null)
     {
         var buffer = new ArrayBufferWriter<byte>();
         var output = new RdbOutput(buffer, checksum: true, compress);
-        var type = ValueWriter.TypeOf(entry);
+        var type = RdbValueWriter.TypeOf(entry);
         output.Byte(type);
         WriterOf(output, limits).Write(entry);
         Finish(output, buffer, VersionOf(type));
@@ -34,23 +34,23 @@ public static class DumpPayload
     }
 
     /// <summary>Creates the DUMP payload of a hash with expiring fields, in the format that only Valkey 9 and AkkaKv read.</summary>
-    public static ReadOnlyMemory<byte> CreateHashForValkey(Entry entry)
+    public static ReadOnlyMemory<byte> CreateHashForValkey(KeyValueEntry entry)
     {
         var buffer = new ArrayBufferWriter<byte>();
         var output = new RdbOutput(buffer, checksum: true, compress: true);
         output.Byte(ExpiringHashWriter.ValkeyType);
-        ExpiringHashWriter.WriteForValkey(entry, new ValueWriter(output));
+        ExpiringHashWriter.WriteForValkey(entry, new RdbValueWriter(output));
         Finish(output, buffer, ValkeyVersion);
         return buffer.WrittenMemory;
     }
 
     /// <summary>Writes a hash without the expiries of its fields, as every server reads it.</summary>
-    public static ReadOnlyMemory<byte> CreateHashWithoutExpiries(Entry entry)
+    public static ReadOnlyMemory<byte> CreateHashWithoutExpiries(KeyValueEntry entry)
     {
         var buffer = new ArrayBufferWriter<byte>();
         var output = new RdbOutput(buffer, checksum: true, compress: true);
         output.Byte(RdbValueType.Hash);
-        ExpiringHashWriter.WriteWithoutExpiries(entry, new ValueWriter(output));
+        ExpiringHashWriter.WriteWithoutExpiries(entry, new RdbValueWriter(output));
         Finish(output, buffer, RdbWriter.FormatVersion);
         return buffer.WrittenMemory;
     }
@@ -61,7 +61,7 @@ public static class DumpPayload
 
     /// <summary>The format version of a payload with this value type.</summary>
     internal static byte VersionOf(byte type) =>
-        (byte)(DialectCapabilities.FeatureOf(type) == ValueFeature.StreamState ? RdbWriter.NewestFormatVersion : RdbWriter.FormatVersion);
+        (byte)(DialectCapabilities.FeatureOf(type) == PostRedis70ValueFeature.StreamState ? RdbWriter.NewestFormatVersion : RdbWriter.FormatVersion);
 
     /// <summary>Writes a DUMP payload's footer: format version and checksum.</summary>
     /// <param name="output">The RDB output to which the type and the value were written.</param>
@@ -77,7 +77,7 @@ public static class DumpPayload
 
     /// <summary>The number of bytes that a key's value takes in an RDB file, without its type byte.</summary>
     /// <inheritdoc cref="Create"/>
-    public static long SizeOf(Entry entry, bool compress, EncodingLimits? limits = null)
+    public static long SizeOf(KeyValueEntry entry, bool compress, EncodingLimits? limits = null)
     {
         var output = new RdbOutput(new ArrayBufferWriter<byte>(), checksum: false, compress);
         WriterOf(output, limits).Write(entry);
@@ -127,7 +127,7 @@ public static class DumpPayload
         return false;
     }
 
-    private static ValueWriter WriterOf(RdbOutput output, EncodingLimits? limits) =>
+    private static RdbValueWriter WriterOf(RdbOutput output, EncodingLimits? limits) =>
         new(output, limits?.ListPlainLength ?? EncodingLimits.ListPlainLengthDefault);
 
     private static bool TryRest(RdbValueReader reader, ref RdbCursor cursor)

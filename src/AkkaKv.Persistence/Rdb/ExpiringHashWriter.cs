@@ -12,10 +12,10 @@ internal static class ExpiringHashWriter
     public const byte ValkeyType = RdbValueType.HashMetadataOld;
 
     /// <summary>Writes a hash with expiring fields in Valkey 9's format, <see cref="ValkeyType"/>.</summary>
-    public static void WriteForValkey(Entry entry, IValueOutput output) => Write(entry, output, withExpiries: true);
+    public static void WriteForValkey(KeyValueEntry entry, IRdbValueOutput output) => Write(entry, output, withExpiries: true);
 
     /// <summary>Writes a part of a large hash in Valkey 9's format, <see cref="ValkeyType"/>.</summary>
-    public static void WriteForValkey(in SnapshotPart part, IValueOutput output)
+    public static void WriteForValkey(in SnapshotPart part, IRdbValueOutput output)
     {
         if (part.Kind == SnapshotPartKind.Start)
         {
@@ -30,9 +30,9 @@ internal static class ExpiringHashWriter
     }
 
     /// <summary>Writes a hash without its field expiries, as <see cref="RdbValueType.Hash"/>.</summary>
-    public static void WriteWithoutExpiries(Entry entry, IValueOutput output) => Write(entry, output, withExpiries: false);
+    public static void WriteWithoutExpiries(KeyValueEntry entry, IRdbValueOutput output) => Write(entry, output, withExpiries: false);
 
-    private static void Write(Entry entry, IValueOutput output, bool withExpiries)
+    private static void Write(KeyValueEntry entry, IRdbValueOutput output, bool withExpiries)
     {
         var hash = new HashView(entry.Block, hasher: null);
         output.Number((ulong)hash.Count);

@@ -38,7 +38,7 @@ public static class FunctionPayload
     public static bool TryRead(ReadOnlySpan<byte> payload, List<byte[]> sources)
     {
         var cursor = new RdbCursor(payload[..^FooterSize]);
-        var reader = new StringReader(RdbLimits.Default);
+        var reader = new RdbStringReader(RdbLimits.Default);
         try
         {
             while (cursor.Position < payload.Length - FooterSize)

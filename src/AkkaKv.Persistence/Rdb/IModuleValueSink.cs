@@ -6,8 +6,8 @@ namespace AkkaKv.Persistence.Rdb;
 internal interface IModuleValueSink
 {
     /// <summary>The module type with this name in RDB files; null if the sink does not accept it.</summary>
-    ModuleOperations? FindModule(string name);
+    ModuleTypeOperations? FindModule(string name);
 
     /// <summary>Receives a key of a module type, with all the saved fields of its value.</summary>
-    void OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyMetadata facts);
+    void OnModuleValue(ModuleTypeOperations type, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields, in RdbKeyMetadata facts);
 }

@@ -11,7 +11,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// several commands and is complete after the last one.
 /// </summary>
 /// <param name="output">The buffer that receives the commands.</param>
-public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
+public sealed class KeyCommandWriter(OutputBuffer output) : IValueRewriteOutput
 {
     /// <summary>The limits on the arguments and bytes of one command that adds elements; further elements go into another command.</summary>
     private const int ArgumentsMax = 512;
@@ -22,12 +22,12 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
     private const int PayloadKept = 1024 * 1024;
 
     private readonly OutputBuffer _elements = new();
-    private readonly CommandWriter _commands = new(output);
-    private readonly CommandWriter _afterBatch = new(new OutputBuffer());
+    private readonly BufferedCommandWriter _commands = new(output);
+    private readonly BufferedCommandWriter _afterBatch = new(new OutputBuffer());
     private readonly OutputBuffer _strings = new();
     private ArrayBufferWriter<byte> _payload = new();
     private RdbOutput? _rdb;
-    private ValueWriter? _values;
+    private RdbValueWriter? _values;
     private byte[] _key = [];
     private byte[] _batchCommand = [];
     private int _argumentCount;
@@ -44,11 +44,11 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
     /// Collects the written keys' attributes that no Redis command can set, such as access time and encoding. They are sent with the next
     /// <see cref="FlushStrings"/>.
     /// </summary>
-    internal KeyAttributes Attributes { get; } = new();
+    internal CopiedKeyMetadataBatch Attributes { get; } = new();
 
-    ICommandWriter ICommandOutput.Commands => _commands;
+    ICommandWriter IValueRewriteOutput.Commands => _commands;
 
-    ICommandWriter ICommandOutput.AfterBatch => _afterBatch;
+    ICommandWriter IValueRewriteOutput.AfterBatch => _afterBatch;
 
     /// <summary>Selects the target database for the commands that follow.</summary>
     public void Select(int database)
@@ -66,7 +66,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
     }
 
     /// <summary>Writes a command unchanged.</summary>
-    public void Write(in Arguments request)
+    public void Write(in RequestArguments request)
     {
         _commands.Count++;
         RequestWriter.Write(output, request);
@@ -81,13 +81,13 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
     }
 
     /// <summary>Writes a key with its value and expiry. The key may already exist on the target with another value.</summary>
-    public void Write(Entry entry) => ValueTypes.Of(entry.Type).Rewrite(entry, this);
+    public void Write(KeyValueEntry entry) => ValueTypeRegistry.Of(entry.Type).Rewrite(entry, this);
 
     /// <summary>
     /// Writes a key, but batches short strings into one MSET, which halves the target's time. No other command may touch the key before
     /// <see cref="FlushStrings"/>.
     /// </summary>
-    public void Gather(Entry entry)
+    public void Gather(KeyValueEntry entry)
     {
         if (entry.Type != DataType.String || entry.ExpireAtMs != Database.NoExpiry || entry.Block.Value.Length > GatheredBytesMax)
         {
@@ -135,14 +135,14 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
         {
             case SnapshotPartKind.Start:
                 _key = part.Key.Key.ToArray();
-                _rewriter = ValueTypes.PartsOf(part.Key.Type).BeginRewrite(part, this);
+                _rewriter = ValueTypeRegistry.PartsOf(part.Key.Type).BeginRewrite(part, this);
                 if (_rewriter is not null)
                 {
                     break;
                 }
 
                 BeginPayload();
-                _rdb!.Byte(ValueWriter.TypeOf(part));
+                _rdb!.Byte(RdbValueWriter.TypeOf(part));
                 _values!.Write(part);
                 break;
             case SnapshotPartKind.End when _rewriter is null:
@@ -161,26 +161,26 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
         }
     }
 
-    void ICommandOutput.Restore(Entry entry)
+    void IValueRewriteOutput.Restore(KeyValueEntry entry)
     {
         BeginPayload();
-        _rdb!.Byte(ValueWriter.TypeOf(entry));
+        _rdb!.Byte(RdbValueWriter.TypeOf(entry));
         _values!.Write(entry);
         Restore(entry.Key, entry.ExpireAtMs);
     }
 
-    void ICommandOutput.BeginBatches(ReadOnlySpan<byte> command) => _batchCommand = command.ToArray();
+    void IValueRewriteOutput.BeginBatches(ReadOnlySpan<byte> command) => _batchCommand = command.ToArray();
 
-    void ICommandOutput.AddToBatch(ReadOnlySpan<byte> element) => EndElement(element);
+    void IValueRewriteOutput.AddToBatch(ReadOnlySpan<byte> element) => EndElement(element);
 
-    void ICommandOutput.AddToBatch(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
+    void IValueRewriteOutput.AddToBatch(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
     {
         RequestWriter.WriteArgument(_elements, first);
         _argumentCount++;
         EndElement(second);
     }
 
-    void ICommandOutput.ConsumerSeen(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs) =>
+    void IValueRewriteOutput.ConsumerSeen(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs) =>
         Attributes.AddConsumer(key, group, consumer, seenAtMs);
 
     private void Begin(int argumentCount) => _commands.Begin(argumentCount);
@@ -196,7 +196,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
         {
             _payload = new ArrayBufferWriter<byte>();
             _rdb = new RdbOutput(_payload, checksum: true, compress: false);
-            _values = new ValueWriter(_rdb);
+            _values = new RdbValueWriter(_rdb);
         }
 
         _payload.ResetWrittenCount();
@@ -240,7 +240,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : ICommandOutput
         _afterBatch.MoveTo(_commands);
     }
 
-    private void End(Entry key)
+    private void End(KeyValueEntry key)
     {
         FlushBatch();
         _rewriter = null;

@@ -56,9 +56,9 @@ internal sealed class ListpackDuplicateCheck
         return true;
     }
 
-    private static bool IsSound(Element element, long longest) => element.Length <= longest && (element.IsInteger || !element.TryGetInteger(out _));
+    private static bool IsSound(CollectionElement element, long longest) => element.Length <= longest && (element.IsInteger || !element.TryGetInteger(out _));
 
-    private static bool TryAdd(Span<int> buckets, ReadOnlySpan<byte> pack, int at, Element element)
+    private static bool TryAdd(Span<int> buckets, ReadOnlySpan<byte> pack, int at, CollectionElement element)
     {
         var mask = buckets.Length - 1;
         for (var position = (int)(HashOf(element) >> 32) & mask; ; position = (position + 1) & mask)
@@ -76,7 +76,7 @@ internal sealed class ListpackDuplicateCheck
         }
     }
 
-    private static ulong HashOf(Element element)
+    private static ulong HashOf(CollectionElement element)
     {
         const ulong Factor = 0x9E3779B97F4A7C15;
         if (element.IsInteger)

@@ -4,9 +4,10 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>Reads one value of a module type a field at a time, and hands it to the sink when it is complete.</summary>
-internal sealed class ModuleValueReader(IModuleValueSink sink, ModuleOperations type, byte[] key, RdbKeyMetadata facts, int version, StringReader strings)
+internal sealed class ModuleValueReader(
+    IModuleValueSink sink, ModuleTypeOperations type, byte[] key, RdbKeyMetadata facts, int version, RdbStringReader strings)
 {
-    private readonly ModuleFields _fields = new(version);
+    private readonly RdbModuleFieldBuffer _fields = new(version);
 
     /// <summary>Whether the whole module value has been read and passed to the sink.</summary>
     public bool IsComplete { get; private set; }
@@ -35,7 +36,7 @@ internal sealed class ModuleValueReader(IModuleValueSink sink, ModuleOperations 
     /// <summary>
     /// Reads one field of a module value in an RDB file, for any module. Outputs the field's kind, and either a number's raw bits or a string's bytes.
     /// </summary>
-    public static bool TryField(ref RdbCursor cursor, StringReader strings, out ModuleFieldKind kind, out ulong bits, out ReadOnlySpan<byte> text)
+    public static bool TryField(ref RdbCursor cursor, RdbStringReader strings, out ModuleFieldKind kind, out ulong bits, out ReadOnlySpan<byte> text)
     {
         bits = 0;
         text = default;

@@ -62,7 +62,7 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
 
         if (IndexDefinitions.Count > 0)
         {
-            writer.Aux(SavedIndexes.AuxName, IndexPayload.Create(IndexDefinitions));
+            writer.Aux(SavedIndexes.AuxName, IndexDefinitionsPayload.Create(IndexDefinitions));
         }
 
         foreach (var library in FunctionLibraries)

@@ -23,10 +23,10 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 
     private readonly RdbLimits _limits = limits ?? RdbLimits.Default;
     private readonly RdbValueReader _values = new(sink, limits ?? RdbLimits.Default);
-    private readonly KeyLookahead _lookahead = new(sink);
-    private readonly ModuleSkipper _module = new(limits ?? RdbLimits.Default);
-    private readonly StringReader _first = new(limits ?? RdbLimits.Default);
-    private readonly StringReader _second = new(limits ?? RdbLimits.Default);
+    private readonly RdbKeyPrefetcher _lookahead = new(sink);
+    private readonly RdbModuleDataSkipper _module = new(limits ?? RdbLimits.Default);
+    private readonly RdbStringReader _first = new(limits ?? RdbLimits.Default);
+    private readonly RdbStringReader _second = new(limits ?? RdbLimits.Default);
 
     private byte[] _carry = [];
     private int _carryLength;

@@ -19,8 +19,8 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     private const int PlainNode = 1;
     private const int PackedNode = 2;
 
-    private readonly StringReader _first = new(limits);
-    private readonly StringReader _second = new(limits);
+    private readonly RdbStringReader _first = new(limits);
+    private readonly RdbStringReader _second = new(limits);
     private readonly PackedValueReader _packed = new(sink);
     private readonly StreamValueReader _stream = new(sink, limits);
 

@@ -15,7 +15,7 @@ public sealed class StoreRdbWriter
 
     private readonly StoreSnapshot _snapshot;
     private readonly RdbWriter _writer;
-    private readonly ValueWriter _values;
+    private readonly RdbValueWriter _values;
     private readonly IAccessClockConverter? _use;
     private readonly HashSet<int> _begun = [];
     private readonly List<IncompatibleKey> _newerKeys = [];
@@ -37,7 +37,7 @@ public sealed class StoreRdbWriter
         format ??= RdbFormat.Stream;
         (_use, _isForValkey) = (format.Use, format.IsForValkey);
         _writer = new RdbWriter(output, format.Checksum, format.Compress);
-        _values = new ValueWriter(_writer.Output);
+        _values = new RdbValueWriter(_writer.Output);
         preamble.WriteTo(_writer, snapshot.HashSeed, _isForValkey);
         _writer.Flush();
         if (IncompatibleKey.OfLibraries(preamble.FunctionLibraries) is { } library)
@@ -57,7 +57,7 @@ public sealed class StoreRdbWriter
     /// <summary>The number of keys written to the RDB so far.</summary>
     public long KeyCount { get; private set; }
 
-    /// <summary>For each <see cref="ValueFeature"/> written so far, the first key that has it.</summary>
+    /// <summary>For each <see cref="PostRedis70ValueFeature"/> written so far, the first key that has it.</summary>
     public IReadOnlyList<IncompatibleKey> NewerKeys => _newerKeys;
 
     /// <summary>The number of RDB bytes written so far.</summary>
@@ -76,7 +76,7 @@ public sealed class StoreRdbWriter
             if (_snapshot.Continue(
                 1,
                 ref dump,
-                static (ref StoreRdbWriter it, int database, Entry entry) => it.Write(database, entry),
+                static (ref StoreRdbWriter it, int database, KeyValueEntry entry) => it.Write(database, entry),
                 static (ref StoreRdbWriter it, int database, in SnapshotPart part) => it.WritePart(database, part)))
             {
                 _writer.End();
@@ -89,7 +89,7 @@ public sealed class StoreRdbWriter
     }
 
     /// <summary>Whether the RDB written so far contains a value that uses the given feature, which some server versions cannot load.</summary>
-    internal bool HasWritten(ValueFeature feature)
+    internal bool HasWritten(PostRedis70ValueFeature feature)
     {
         foreach (var key in _newerKeys)
         {
@@ -102,9 +102,9 @@ public sealed class StoreRdbWriter
         return false;
     }
 
-    private void Write(int database, Entry entry)
+    private void Write(int database, KeyValueEntry entry)
     {
-        BeginKey(database, ValueWriter.TypeOf(entry), entry);
+        BeginKey(database, RdbValueWriter.TypeOf(entry), entry);
         if (_isInValkeyHash)
         {
             ExpiringHashWriter.WriteForValkey(entry, _values);
@@ -119,7 +119,7 @@ public sealed class StoreRdbWriter
     {
         if (part.Kind == SnapshotPartKind.Start)
         {
-            BeginKey(database, ValueWriter.TypeOf(part), part.Key);
+            BeginKey(database, RdbValueWriter.TypeOf(part), part.Key);
         }
 
         if (_isInValkeyHash)
@@ -132,7 +132,7 @@ public sealed class StoreRdbWriter
         }
     }
 
-    private void BeginKey(int database, byte type, Entry key)
+    private void BeginKey(int database, byte type, KeyValueEntry key)
     {
         // Readers accept the databases' keys in any order. Keys that were modified during the snapshot are written early.
         if (database != _database)
@@ -145,13 +145,13 @@ public sealed class StoreRdbWriter
             }
         }
 
-        var feature = key.Type == DataType.VectorSet ? ValueFeature.VectorSet : DialectCapabilities.FeatureOf(type);
-        if (feature != ValueFeature.None && !HasWritten(feature))
+        var feature = key.Type == DataType.VectorSet ? PostRedis70ValueFeature.VectorSet : DialectCapabilities.FeatureOf(type);
+        if (feature != PostRedis70ValueFeature.None && !HasWritten(feature))
         {
             _newerKeys.Add(new IncompatibleKey(key.Key.ToArray(), feature));
         }
 
-        _isInValkeyHash = _isForValkey && feature == ValueFeature.FieldExpiry;
+        _isInValkeyHash = _isForValkey && feature == PostRedis70ValueFeature.FieldExpiry;
         if (_isInValkeyHash)
         {
             type = ExpiringHashWriter.ValkeyType;

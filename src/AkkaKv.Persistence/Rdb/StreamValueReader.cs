@@ -12,11 +12,11 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 {
     private const int IdSize = 16;
 
-    private readonly StringReader _first = new(limits);
-    private readonly StringReader _second = new(limits);
+    private readonly RdbStringReader _first = new(limits);
+    private readonly RdbStringReader _second = new(limits);
 
     private byte[] _producer = [];
-    private StreamSection _unit;
+    private StreamReadPhase _unit;
     private bool _hasCounters;
     private bool _hasActiveTime;
     private bool _hasNacked;
@@ -33,7 +33,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private RdbStreamId? _lastEntry;
 
     /// <summary>The section of a Redis stream value that is read next from the RDB.</summary>
-    private enum StreamSection
+    private enum StreamReadPhase
     {
         Node,
         State,
@@ -52,7 +52,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     }
 
     /// <summary>True when the whole stream has been read.</summary>
-    public bool IsComplete => _unit == StreamSection.Nothing;
+    public bool IsComplete => _unit == StreamReadPhase.Nothing;
 
     public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
@@ -65,7 +65,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         _hasActiveTime = type >= RdbValueType.StreamListpacks3;
         _hasProducers = type >= RdbValueType.StreamListpacks4;
         _hasNacked = type >= RdbValueType.StreamListpacks5;
-        _unit = _nodes > 0 ? StreamSection.Node : StreamSection.State;
+        _unit = _nodes > 0 ? StreamReadPhase.Node : StreamReadPhase.State;
         _lastNode = _lastEntry = null;
         sink.BeginStream(key, facts);
         return true;
@@ -73,15 +73,15 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
     public bool TryContinue(ref RdbCursor cursor) => _unit switch
     {
-        StreamSection.Node => TryNode(ref cursor),
-        StreamSection.State => TryState(ref cursor),
-        StreamSection.Group => TryGroup(ref cursor),
-        StreamSection.Pending => TryPending(ref cursor),
-        StreamSection.ConsumerCount => TryConsumerCount(ref cursor),
-        StreamSection.Consumer => TryConsumer(ref cursor),
-        StreamSection.ConsumerPending => TryConsumerPending(ref cursor),
-        StreamSection.NackedCount => TryNackedCount(ref cursor),
-        StreamSection.Nacked => TryNacked(ref cursor),
+        StreamReadPhase.Node => TryNode(ref cursor),
+        StreamReadPhase.State => TryState(ref cursor),
+        StreamReadPhase.Group => TryGroup(ref cursor),
+        StreamReadPhase.Pending => TryPending(ref cursor),
+        StreamReadPhase.ConsumerCount => TryConsumerCount(ref cursor),
+        StreamReadPhase.Consumer => TryConsumer(ref cursor),
+        StreamReadPhase.ConsumerPending => TryConsumerPending(ref cursor),
+        StreamReadPhase.NackedCount => TryNackedCount(ref cursor),
+        StreamReadPhase.Nacked => TryNacked(ref cursor),
         _ => TryProducers(ref cursor),
     };
 
@@ -118,7 +118,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         _lastNode = master;
         if (--_nodes == 0)
         {
-            _unit = StreamSection.State;
+            _unit = StreamReadPhase.State;
         }
 
         return true;
@@ -168,7 +168,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
         _groups--;
         _pending = pending;
-        _unit = pending > 0 ? StreamSection.Pending : StreamSection.ConsumerCount;
+        _unit = pending > 0 ? StreamReadPhase.Pending : StreamReadPhase.ConsumerCount;
         sink.OnStreamGroup(name, last, _hasCounters ? (long)read : null);
         return true;
     }
@@ -183,7 +183,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         sink.OnStreamPending(Id(id), deliveredAtMs, deliveries);
         if (--_pending == 0)
         {
-            _unit = StreamSection.ConsumerCount;
+            _unit = StreamReadPhase.ConsumerCount;
         }
 
         return true;
@@ -216,7 +216,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
         _consumers--;
         _consumerPending = pending;
-        _unit = StreamSection.ConsumerPending;
+        _unit = StreamReadPhase.ConsumerPending;
         sink.OnStreamConsumer(name, seenAtMs, _hasActiveTime ? activeAtMs : null);
         if (pending == 0)
         {
@@ -246,11 +246,11 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         if (_consumers > 0)
         {
-            _unit = StreamSection.Consumer;
+            _unit = StreamReadPhase.Consumer;
         }
         else if (_hasNacked)
         {
-            _unit = StreamSection.NackedCount;
+            _unit = StreamReadPhase.NackedCount;
         }
         else
         {
@@ -258,7 +258,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         }
     }
 
-    private void NextGroup() => _unit = _groups > 0 ? StreamSection.Group : _hasProducers ? StreamSection.ProducerCount : StreamSection.Nothing;
+    private void NextGroup() => _unit = _groups > 0 ? StreamReadPhase.Group : _hasProducers ? StreamReadPhase.ProducerCount : StreamReadPhase.Nothing;
 
     private bool TryNackedCount(ref RdbCursor cursor)
     {
@@ -288,7 +288,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         if (_nacked > 0)
         {
-            _unit = StreamSection.Nacked;
+            _unit = StreamReadPhase.Nacked;
         }
         else
         {
@@ -301,7 +301,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         switch (_unit)
         {
-            case StreamSection.ProducerCount:
+            case StreamReadPhase.ProducerCount:
                 if (!cursor.TryNumber(out var durationSeconds) || !cursor.TryNumber(out var maxSize) || !cursor.TryNumber(out _producers))
                 {
                     return false;
@@ -310,7 +310,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
                 sink.OnStreamIdempotencyLimits(durationSeconds, maxSize);
                 NextProducer();
                 return true;
-            case StreamSection.Producer:
+            case StreamReadPhase.Producer:
                 if (!_first.TryRead(ref cursor, out var producer) || !cursor.TryNumber(out _sent))
                 {
                     return false;
@@ -320,7 +320,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
                 _producers--;
                 NextSent();
                 return true;
-            case StreamSection.Sent:
+            case StreamReadPhase.Sent:
                 if (!_first.TryRead(ref cursor, out var name) || !TryId(ref cursor, out var entryId))
                 {
                     return false;
@@ -338,18 +338,18 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
                 sink.OnStreamIdempotencyCounters(added, duplicates);
                 _producer = [];
-                _unit = StreamSection.Nothing;
+                _unit = StreamReadPhase.Nothing;
                 return true;
         }
     }
 
-    private void NextProducer() => _unit = _producers > 0 ? StreamSection.Producer : StreamSection.ProducerTotals;
+    private void NextProducer() => _unit = _producers > 0 ? StreamReadPhase.Producer : StreamReadPhase.ProducerTotals;
 
     private void NextSent()
     {
         if (_sent > 0)
         {
-            _unit = StreamSection.Sent;
+            _unit = StreamReadPhase.Sent;
         }
         else
         {

@@ -24,7 +24,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     private const long LargestReserve = 1 << 20;
 
     private readonly ListpackDuplicateCheck _duplicates = new();
-    private readonly StreamLoader _stream = new();
+    private readonly RdbStreamValueLoader _stream = new();
     private byte[] _key = [];
     private int _keyLength;
     private RdbKeyMetadata _facts;
@@ -107,7 +107,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     /// <inheritdoc/>
     public void OnMembers(ReadOnlySpan<byte> listpack)
     {
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         for (var at = Listpack.First(listpack); at >= 0; at = Listpack.Next(listpack, at))
         {
             OnMember(Listpack.Get(listpack, at).AsBytes(scratch));
@@ -131,7 +131,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         Create();
         for (var index = 0; index < _count; index++)
         {
-            new SetEditor(_location).Add(new Element(Intset.Get(intset, index)));
+            new SetEditor(_location).Add(new CollectionElement(Intset.Get(intset, index)));
         }
     }
 
@@ -167,8 +167,8 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
             return;
         }
 
-        Span<byte> fieldScratch = stackalloc byte[Element.ScratchSize];
-        Span<byte> valueScratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> fieldScratch = stackalloc byte[CollectionElement.ScratchSize];
+        Span<byte> valueScratch = stackalloc byte[CollectionElement.ScratchSize];
         for (var at = Listpack.First(listpack); at >= 0; at = Listpack.Next(listpack, at))
         {
             var field = Listpack.Get(listpack, at).AsBytes(fieldScratch);
@@ -204,8 +204,8 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
             return;
         }
 
-        Span<byte> fieldScratch = stackalloc byte[Element.ScratchSize];
-        Span<byte> valueScratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> fieldScratch = stackalloc byte[CollectionElement.ScratchSize];
+        Span<byte> valueScratch = stackalloc byte[CollectionElement.ScratchSize];
         for (var at = Listpack.First(listpack); at >= 0;)
         {
             var field = Listpack.Get(listpack, at).AsBytes(fieldScratch);
@@ -261,7 +261,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
             return;
         }
 
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         for (var at = Listpack.First(listpack); at >= 0; at = Listpack.Next(listpack, at))
         {
             var member = Listpack.Get(listpack, at).AsBytes(scratch);
@@ -395,9 +395,9 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         }
     }
 
-    ModuleOperations? IModuleValueSink.FindModule(string name) => ValueTypes.FindModule(name);
+    ModuleTypeOperations? IModuleValueSink.FindModule(string name) => ValueTypeRegistry.FindModule(name);
 
-    void IModuleValueSink.OnModuleValue(ModuleOperations type, ReadOnlySpan<byte> key, ModuleFields fields, in RdbKeyMetadata facts)
+    void IModuleValueSink.OnModuleValue(ModuleTypeOperations type, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields, in RdbKeyMetadata facts)
     {
         Begin(type.Type, key, 0, facts);
         if (_isSkipped)
@@ -428,7 +428,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     protected virtual bool Skips(in RdbKeyMetadata facts) => false;
 
     /// <summary>Called when a key and its value have been fully loaded.</summary>
-    protected virtual void OnLoaded(Entry entry, in RdbKeyMetadata facts)
+    protected virtual void OnLoaded(KeyValueEntry entry, in RdbKeyMetadata facts)
     {
     }
 
@@ -488,7 +488,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         }
 
         CheckIsNew();
-        var collection = (ICollectionOperations)ValueTypes.Of(_type);
+        var collection = (ICollectionOperations)ValueTypeRegistry.Of(_type);
         _location = collection.CreateEmpty(Database, Key);
         OnCreated();
         collection.Reserve(_location, _count, Math.Min(_count, LargestReserve), Limits);

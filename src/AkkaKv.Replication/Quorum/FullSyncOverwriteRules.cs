@@ -8,7 +8,7 @@ public static class FullSyncOverwriteRules
     /// <summary>The reason why this replica refuses to let a full resynchronisation replace its data; null if it accepts.</summary>
     /// <param name="own">The node's member state; null if it is not a member of a quorum.</param>
     /// <param name="master">The position of the master's snapshot. The epoch is 0 if the master leads no quorum.</param>
-    public static string? Refusal(QuorumMemberHello? own, DataPosition master)
+    public static string? Refusal(QuorumMemberHello? own, EpochAndOffset master)
     {
         // A master that leads the quorum has every acknowledged write of earlier epochs, and every write of its own epoch.
         if (own is not { HasKeys: true, Position: { Epoch: > 0 } position } || master >= position)

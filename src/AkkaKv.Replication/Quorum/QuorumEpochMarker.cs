@@ -31,7 +31,7 @@ public sealed record QuorumEpochMarker(long Epoch, IReadOnlyList<string> Members
     }
 
     /// <summary>Reads a master's epoch announcement from a command of the replication stream; null if the command is something else.</summary>
-    public static QuorumEpochMarker? TryRead(in Arguments command) =>
+    public static QuorumEpochMarker? TryRead(in RequestArguments command) =>
         command.Count == 3 && Ascii.EqualsIgnoreCase(command[0], "REPLCONF"u8) && Ascii.EqualsIgnoreCase(command[1], "capa"u8) ? TryRead(command[2]) : null;
 
     /// <summary>Parses a master's epoch announcement from a REPLCONF capability; null if the capability is something else.</summary>

@@ -37,7 +37,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// </summary>
     private const long ForgottenEpochs = 1_000;
 
-    private readonly MemberLiveness _contact = new();
+    private readonly MemberLastHeardTimes _contact = new();
     private readonly SortedSet<string> _superiors = new(StringComparer.Ordinal);
     private readonly Dictionary<long, QuorumFollower> _followers = [];
     private readonly Dictionary<string, bool> _votes = new(StringComparer.Ordinal);
@@ -185,7 +185,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <param name="handshake">The replica's handshake.</param>
     /// <param name="decision">The kind of resynchronisation that the replica would get.</param>
     /// <param name="offset">This master's replication offset.</param>
-    public void RecordPosition(ReplicaHandshake handshake, SyncDecision decision, long offset)
+    public void RecordPosition(ReplicaHandshake handshake, PsyncDecision decision, long offset)
     {
         if (handshake.Member is not { } member)
         {
@@ -224,7 +224,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// Whether a member has more data than this master. Without epochs, offsets may be of unrelated histories: a node with keys outranks an empty one, and keys
     /// loaded without an offset (a restored file) are outranked only by data with an epoch.
     /// </summary>
-    private bool HasMore(QuorumMemberHello member, DataPosition own)
+    private bool HasMore(QuorumMemberHello member, EpochAndOffset own)
     {
         if (member.Position.Epoch > 0 || own.Epoch > 0)
         {
@@ -243,7 +243,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// Whether a replica may now get the partial or full resynchronisation that was chosen for it. A master that may lack acknowledged writes never replaces a
     /// replica's data.
     /// </summary>
-    public bool Admits(ReplicaHandshake handshake, SyncDecision decision) => handshake.Member is null
+    public bool Admits(ReplicaHandshake handshake, PsyncDecision decision) => handshake.Member is null
         ? IsMarked
         : Epoch > 0 && handshake.HeardInEpoch == Epoch && (IsMarked || decision.IsContinue);
 
@@ -251,7 +251,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// The equivalent of <see cref="Admits"/> for a replica that serves replicas of its own. Because it may lag behind its master, it never gives a quorum
     /// member a full resynchronisation.
     /// </summary>
-    public static bool ReplicaAdmits(ReplicaHandshake handshake, SyncDecision decision) => handshake.Member is null || decision.IsContinue;
+    public static bool ReplicaAdmits(ReplicaHandshake handshake, PsyncDecision decision) => handshake.Member is null || decision.IsContinue;
 
     /// <summary>Registers a replica that starts to receive the replication stream.</summary>
     /// <param name="number">The number of the replica's connection.</param>

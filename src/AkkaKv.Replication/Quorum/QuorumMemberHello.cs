@@ -10,7 +10,7 @@ namespace AkkaKv.Replication;
 /// <param name="Token">
 /// A random id of this connection. If the node may have lost writes, the master readmits it to the quorum by writing this id to the replication stream.
 /// </param>
-public sealed record QuorumMemberHello(string Name, DataPosition Position, bool IsWhole, string Token)
+public sealed record QuorumMemberHello(string Name, EpochAndOffset Position, bool IsWhole, string Token)
 {
     private const string Prefix = "quorum-member:";
 
@@ -35,7 +35,7 @@ public sealed record QuorumMemberHello(string Name, DataPosition Position, bool 
 
         var words = Encoding.UTF8.GetString(ability[Prefix.Length..]).Split(':', 5);
         return words.Length == 5 && TryNumber(words[0], out var epoch) && TryNumber(words[1], out var offset)
-            ? new QuorumMemberHello(words[4], new DataPosition(epoch, offset), words[2] == "1", words[3]) { HasKeys = words[2] == "2" }
+            ? new QuorumMemberHello(words[4], new EpochAndOffset(epoch, offset), words[2] == "1", words[3]) { HasKeys = words[2] == "2" }
             : null;
     }
 

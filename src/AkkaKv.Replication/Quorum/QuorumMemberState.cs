@@ -38,7 +38,7 @@ public sealed class QuorumMemberState(string name)
     /// Returns the node's epoch paired with a replication offset, for comparing which node has the most data. The offset is capped at the one that was frozen
     /// when the node became master.
     /// </summary>
-    public DataPosition At(long offset) => new(Epoch, Math.Min(offset, _offsetMax));
+    public EpochAndOffset At(long offset) => new(Epoch, Math.Min(offset, _offsetMax));
 
     /// <summary>
     /// Freezes the replication offset that the node reports, when the node becomes a master. Otherwise bytes that it appends to its replication stream before

@@ -27,7 +27,7 @@ internal sealed class ClientLimits(RoutedClient client)
     /// <summary>A client's memory is added to the router's total in multiples of this size, so clients that use less never touch the shared counter.</summary>
     private const long CountedStep = 64 * 1024;
 
-    private OutputLimitGuard _output;
+    private OutputBufferLimitEnforcer _output;
     private int _window = WindowMin;
     private int _smallRepliesDue;
     private long _countedBytes;
@@ -51,7 +51,7 @@ internal sealed class ClientLimits(RoutedClient client)
         }
     }
 
-    public bool HasRoomOnShared(Request request) => client.Lanes.InFlight + request.Count <= _window;
+    public bool HasRoomOnShared(RoutedRequest request) => client.Lanes.InFlight + request.Count <= _window;
 
     /// <summary>Records the length of a client's reply, or of the longest reply to a group of requests.</summary>
     public void OnReply(int length, int count)

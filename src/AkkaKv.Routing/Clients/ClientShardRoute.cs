@@ -10,7 +10,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     private const long RefusalMs = 100;
 
     private SharedConnection? _shared;
-    private SharedConnectionIdentity? _sharedIdentity;
+    private ConnectionSharingKey? _sharedIdentity;
     private long _reconnectAtMs = long.MinValue;
     private MasterAddress? _failedMaster;
     private string? _refusal;
@@ -59,7 +59,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     /// Whether the client's next request to this shard must wait until in-flight requests are answered. Those are the client's own, or the ones with which the
     /// router restores the client's connection state at the master.
     /// </summary>
-    public bool MustDrain(Request request, bool mayShare) => Own is { IsChanging: true } || (InFlight > 0 && Current switch
+    public bool MustDrain(RoutedRequest request, bool mayShare) => Own is { IsChanging: true } || (InFlight > 0 && Current switch
     {
         { IsUsable: false } => true,
         SharedConnection shared => !mayShare || (request.Command.MayWrite && !shared.CarriesWrites) || !client.Limits.HasRoomOnShared(request),
@@ -121,7 +121,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         Own.Open();
     }
 
-    public void OnSent(MasterConnection connection, Request request)
+    public void OnSent(MasterConnection connection, RoutedRequest request)
     {
         (Current, WaitingSinceMs, request.Lane, request.State) = (connection, null, this, RequestState.Sent);
         InFlight += request.Count;
@@ -135,7 +135,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     }
 
     /// <summary>Records that an in-flight request to this shard was answered or lost.</summary>
-    public void OnSettled(Request request)
+    public void OnSettled(RoutedRequest request)
     {
         InFlight -= request.Count;
         client.Lanes.InFlight -= request.Count;

@@ -28,7 +28,7 @@ internal sealed class ClientShardRoutes(RoutedClient client)
 
     public List<ClientShardRoute> All => _lanes;
 
-    private ShardTable Shards => client.Loop.Shards;
+    private ShardRoutingTable Shards => client.Loop.Shards;
 
     public ClientShardRoute Of(RoutedShard shard)
     {

@@ -14,15 +14,15 @@ internal sealed class ClientState
     private static readonly string[] SubscribeCommands = ["subscribe", "psubscribe", "ssubscribe"];
 
     /// <summary>For each kind of command that sets connection state, the client's latest request that a master accepted.</summary>
-    private readonly Dictionary<string, OwnedArguments> _settings = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, OwnedRequestArguments> _settings = new(StringComparer.Ordinal);
 
     /// <summary>The client's accepted CLIENT TRACKING requests. All are kept, because with BCAST each CLIENT TRACKING ON adds prefixes.</summary>
-    private readonly List<OwnedArguments> _tracking = [];
+    private readonly List<OwnedRequestArguments> _tracking = [];
 
     /// <summary>The client's subscriptions: one set each for channels, patterns and shard channels.</summary>
     private readonly HashSet<string>[] _subscriptions = [new(StringComparer.Ordinal), new(StringComparer.Ordinal), new(StringComparer.Ordinal)];
 
-    private SharedConnectionIdentity? _identity;
+    private ConnectionSharingKey? _identity;
     private bool _isBroadcast;
 
     /// <summary>Whether a master that trusts the router has reported the client's user.</summary>
@@ -46,7 +46,7 @@ internal sealed class ClientState
     /// The client's last successful AUTH request, which the router replays to masters that do not trust the router to vouch for the user. It must never be
     /// printed.
     /// </summary>
-    public OwnedArguments? Auth { get; private set; }
+    public OwnedRequestArguments? Auth { get; private set; }
 
     public bool IsResp3 { get; private set; }
 
@@ -85,15 +85,15 @@ internal sealed class ClientState
     /// The connection state (user, protocol, database and CLIENT NO-TOUCH) that other clients must have too in order to share a connection to a master with
     /// this client. Null if the client needs dedicated connections.
     /// </summary>
-    public SharedConnectionIdentity? Identity => _identity ??= User is null || Listens || IsTracking || _settings.ContainsKey("client|import-source") ? null
-        : new SharedConnectionIdentity(User, HasPassword, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0",
+    public ConnectionSharingKey? Identity => _identity ??= User is null || Listens || IsTracking || _settings.ContainsKey("client|import-source") ? null
+        : new ConnectionSharingKey(User, HasPassword, IsResp3, _settings.GetValueOrDefault("select")?.View.Text(1) ?? "0",
             _settings.GetValueOrDefault("client|no-touch")?.View.Is(2, "ON"u8) == true);
 
     /// <summary>The requests that replay the client's connection state, except the login and the subscriptions.</summary>
-    public IEnumerable<OwnedArguments> Settings => _settings.Values.Concat(_tracking);
+    public IEnumerable<OwnedRequestArguments> Settings => _settings.Values.Concat(_tracking);
 
     /// <summary>The requests that replay the subscriptions.</summary>
-    public IEnumerable<OwnedArguments> Subscriptions =>
+    public IEnumerable<OwnedRequestArguments> Subscriptions =>
         _subscriptions.Zip(SubscribeCommands).Where(kind => kind.First.Count > 0).Select(kind => RouterRequestBuilder.Of([kind.Second, .. kind.First]));
 
     public void SetUser(string? user, bool hasPassword, long nowMs) =>
@@ -103,13 +103,14 @@ internal sealed class ClientState
     public void ForgetUser() => (IsUserKnown, User, _identity) = (false, null, null);
 
     /// <summary>How many confirmations answer a request that begins or ends subscriptions.</summary>
-    public int CountConfirmations(RoutedCommand command, in Arguments request) => Math.Max(1, request.Count > 1 ? request.Count - 1 : SetOf(command).Count);
+    public int CountConfirmations(RoutedCommand command, in RequestArguments request) =>
+        Math.Max(1, request.Count > 1 ? request.Count - 1 : SetOf(command).Count);
 
     /// <summary>Records an accepted request. Returns the requests that replay it on another connection, except for a login.</summary>
-    public List<OwnedArguments> Apply(RoutedCommand command, in Arguments request)
+    public List<OwnedRequestArguments> Apply(RoutedCommand command, in RequestArguments request)
     {
         _identity = null;
-        var copy = new OwnedArguments(request);
+        var copy = new OwnedRequestArguments(request);
         switch (command.Name)
         {
             case "auth":
@@ -157,7 +158,7 @@ internal sealed class ClientState
     /// Records a HELLO for replay, with its AUTH and SETNAME options as separate requests. That way a later AUTH or CLIENT SETNAME replaces them, and a later
     /// HELLO without these options keeps them.
     /// </summary>
-    private List<OwnedArguments> ApplyHello(in Arguments hello)
+    private List<OwnedRequestArguments> ApplyHello(in RequestArguments hello)
     {
         if (hello.Count == 1)
         {
@@ -165,7 +166,7 @@ internal sealed class ClientState
         }
 
         IsResp3 = hello.Is(1, "3"u8);
-        List<OwnedArguments> changes = [_settings["hello"] = RouterRequestBuilder.Of("HELLO", hello.Text(1))];
+        List<OwnedRequestArguments> changes = [_settings["hello"] = RouterRequestBuilder.Of("HELLO", hello.Text(1))];
         for (var i = 2; i + 1 < hello.Count; i += 2)
         {
             if (hello.Is(i, "AUTH"u8) && i + 2 < hello.Count)
@@ -181,7 +182,7 @@ internal sealed class ClientState
         return changes;
     }
 
-    private void ApplyTracking(OwnedArguments request)
+    private void ApplyTracking(OwnedRequestArguments request)
     {
         var words = request.View;
         (_isBroadcast, RedirectsTracking, CachingWord) = (false, false, null);
@@ -208,7 +209,7 @@ internal sealed class ClientState
         Bytes += request.Size;
     }
 
-    private void ApplySubscription(RoutedCommand command, in Arguments request)
+    private void ApplySubscription(RoutedCommand command, in RequestArguments request)
     {
         var (set, isAdding) = (SetOf(command), SubscribeCommands.Contains(command.Name));
         if (request.Count == 1)

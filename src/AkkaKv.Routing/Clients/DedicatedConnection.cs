@@ -15,8 +15,8 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
 {
     private const int LoadedScriptsMax = 1_000;
 
-    private HashSet<RouterScript>? _scripts;
-    private (Request Request, int Generation)? _lastAnswered;
+    private HashSet<CachedLuaScript>? _scripts;
+    private (RoutedRequest Request, int Generation)? _lastAnswered;
     private bool _isHome;
     private int _requiredCount;
 
@@ -34,7 +34,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     public bool IsTunnel { get; set; }
 
     /// <summary>The request that the master answered most recently on this connection; null once the router has passed the reply on to the client.</summary>
-    public Request? LastAnswered
+    public RoutedRequest? LastAnswered
     {
         get => _lastAnswered is var (request, generation) && request.Generation == generation ? request : null;
         set => _lastAnswered = value is null ? null : (value, value.Generation);
@@ -145,7 +145,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     /// Replays a request that sets connection state. A master that trusts the router skips the ACL check, except for subscriptions and MONITOR, for which the
     /// user may have lost permission.
     /// </summary>
-    public void Repeat(OwnedArguments request, int frames = 1)
+    public void Repeat(OwnedRequestArguments request, int frames = 1)
     {
         var command = RoutedCommand.Of(request.View);
         var needsRights = command.Action == RouterAction.Subscription || command.Name == "monitor";
@@ -153,7 +153,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     }
 
     /// <summary>Makes sure that the master has a script before the request that names it.</summary>
-    public void Load(RouterScript script)
+    public void Load(CachedLuaScript script)
     {
         if (!IsTrusted || !(_scripts ??= []).Add(script))
         {
@@ -165,7 +165,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
             _scripts = [script];
         }
 
-        Ask(RouterRequestBuilder.Routed("SCRIPT", new OwnedArguments(script.Text).View).View, reply =>
+        Ask(RouterRequestBuilder.Routed("SCRIPT", new OwnedRequestArguments(script.Text).View).View, reply =>
         {
             if (reply.IsError)
             {
@@ -259,7 +259,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     /// Sends the master a connection setup request, and closes the connection if it fails. Otherwise the client's requests would run with the wrong permissions
     /// or in the wrong database.
     /// </summary>
-    private void Require(OwnedArguments request, int frames = 1, Action<RespValue>? then = null)
+    private void Require(OwnedRequestArguments request, int frames = 1, Action<RespValue>? then = null)
     {
         _requiredCount++;
         Ask(request.View, frames: frames, onReply: reply =>

@@ -6,19 +6,19 @@ namespace AkkaKv.Routing.Clients;
 internal sealed class RequestQueue(RequestPool pool)
 {
     /// <summary>The request whose reply the client gets next.</summary>
-    public Request? Head { get; private set; }
+    public RoutedRequest? Head { get; private set; }
 
-    public Request? Tail { get; private set; }
+    public RoutedRequest? Tail { get; private set; }
 
     /// <summary>The client's first request that the router has yet to send, or must send again, to a master.</summary>
-    public Request? NextToSend { get; set; }
+    public RoutedRequest? NextToSend { get; set; }
 
     public long RequestBytes { get; private set; }
 
     /// <summary>Bytes of replies and push messages that wait behind earlier requests.</summary>
     public long ReplyBytes { get; private set; }
 
-    public void Add(Request request)
+    public void Add(RoutedRequest request)
     {
         if (Tail is null)
         {
@@ -38,7 +38,7 @@ internal sealed class RequestQueue(RequestPool pool)
     /// Splits a <see cref="PipelinedRequestGroup"/> into single requests in the same state; the given instance becomes the first. Does nothing to a single
     /// request.
     /// </summary>
-    public void Split(Request group)
+    public void Split(RoutedRequest group)
     {
         if (group.Count == 1)
         {
@@ -82,14 +82,14 @@ internal sealed class RequestQueue(RequestPool pool)
     }
 
     /// <summary>Drops a request and all later requests from the client's queue. None of the dropped requests may be in flight.</summary>
-    public void RemoveFrom(Request? first)
+    public void RemoveFrom(RoutedRequest? first)
     {
         if (first is null)
         {
             return;
         }
 
-        Request? last = null;
+        RoutedRequest? last = null;
         for (var request = Head; request != first; request = request.Next)
         {
             last = request ?? throw new InvalidOperationException("The request is not in the queue.");
@@ -118,28 +118,28 @@ internal sealed class RequestQueue(RequestPool pool)
         }
     }
 
-    public void AddReply(Request request, ReadOnlySpan<byte> bytes)
+    public void AddReply(RoutedRequest request, ReadOnlySpan<byte> bytes)
     {
         request.Reply.Write(bytes);
         ReplyBytes += bytes.Length;
     }
 
-    public void ClearReply(Request request)
+    public void ClearReply(RoutedRequest request)
     {
         ReplyBytes -= request.Reply.Length;
         request.Reply.Clear();
     }
 
-    public void AddPush(Request request, ReadOnlySpan<byte> bytes)
+    public void AddPush(RoutedRequest request, ReadOnlySpan<byte> bytes)
     {
         (request.EnsureDetails().Pushes ??= new ByteBuffer()).Write(bytes);
         ReplyBytes += bytes.Length;
     }
 
     /// <summary>Counts the memory of a per-shard sub-request, which may be much larger than the client's request.</summary>
-    public void CountPart(Request part) => RequestBytes += part.Details!.CountedBytes = part.Bytes.Length;
+    public void CountPart(RoutedRequest part) => RequestBytes += part.Details!.CountedBytes = part.Bytes.Length;
 
-    public void ReleasePart(Request part)
+    public void ReleasePart(RoutedRequest part)
     {
         RequestBytes -= part.Details!.CountedBytes;
         ClearReply(part);
@@ -157,7 +157,7 @@ internal sealed class RequestQueue(RequestPool pool)
         return count;
     }
 
-    private void Release(Request request)
+    private void Release(RoutedRequest request)
     {
         RequestBytes -= request.HeldBytes;
         ReplyBytes -= request.Reply.Length;

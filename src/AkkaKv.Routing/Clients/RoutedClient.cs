@@ -36,7 +36,7 @@ internal sealed class RoutedClient : RouterEndpoint
         Limits = new ClientLimits(this);
         Notices = new ClientFailoverNotifier(this);
         Replies = new ReplyHandler(this);
-        Forwarder = new Forwarder(this);
+        Forwarder = new ClientRequestForwarder(this);
         Turn = new IndexChangeQueueEntry(this);
     }
 
@@ -64,7 +64,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public ReplyHandler Replies { get; }
 
-    public Forwarder Forwarder { get; }
+    public ClientRequestForwarder Forwarder { get; }
 
     public IndexChangeQueueEntry Turn { get; }
 
@@ -251,7 +251,7 @@ internal sealed class RoutedClient : RouterEndpoint
     }
 
     /// <summary>Drops a request and all later input of the client. The connection closes after the earlier replies.</summary>
-    public void EndAt(Request? request)
+    public void EndAt(RoutedRequest? request)
     {
         Queue.RemoveFrom(request);
         _takesNoRequests = true;
@@ -300,14 +300,14 @@ internal sealed class RoutedClient : RouterEndpoint
         return taken;
     }
 
-    private void Add(Request request)
+    private void Add(RoutedRequest request)
     {
         request.ArrivedAtNanoseconds = Loop.NowNanoseconds;
         Queue.Add(request);
         HasWritesInInput |= request.Command.MayWrite;
     }
 
-    private void Take(in Arguments arguments)
+    private void Take(in RequestArguments arguments)
     {
         // Detect HTTP requests, so that a web page that posts to the router's port cannot execute commands.
         if (HttpRequestDetector.Begins(arguments[0]))

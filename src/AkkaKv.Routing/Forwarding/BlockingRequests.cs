@@ -9,17 +9,17 @@ namespace AkkaKv.Routing.Forwarding;
 internal static class BlockingRequests
 {
     /// <summary>Whether a request outside a transaction may block.</summary>
-    public static bool Blocks(RoutedClient client, Request request) =>
+    public static bool Blocks(RoutedClient client, RoutedRequest request) =>
         request.Command.MayBlock && (request.Command.Name[0] != 'x' || BlockingTimeout.HasBlock(client.Loop.Requests.Parse(request)));
 
     /// <summary>
     /// Whether a blocking request can be sent again with the same meaning. False for an XREAD whose <c>$</c> has not been replaced by a stream id, because
     /// <c>$</c> could by then refer to a later entry.
     /// </summary>
-    public static bool CanRepeat(RoutedClient client, Request request) =>
+    public static bool CanRepeat(RoutedClient client, RoutedRequest request) =>
         request.Command.Name != "xread" || request.Details?.Resolved is not null || FindLastEntryIds(client.Loop.Requests.Parse(request)).Count == 0;
 
-    public static void Write(RoutedClient client, Request request, DedicatedConnection connection)
+    public static void Write(RoutedClient client, RoutedRequest request, DedicatedConnection connection)
     {
         var (details, nowMs) = (request.EnsureDetails(), client.Loop.NowMs);
         var arguments = details.Resolved?.View ?? client.Loop.Requests.Parse(request);
@@ -49,7 +49,7 @@ internal static class BlockingRequests
     }
 
     /// <summary>Unblocks the request of a client that is disconnecting.</summary>
-    public static void End(RoutedClient client, Request request)
+    public static void End(RoutedClient client, RoutedRequest request)
     {
         foreach (var unit in request.Details?.Parts ?? [request])
         {
@@ -72,7 +72,7 @@ internal static class BlockingRequests
     /// <summary>
     /// Before an XREAD is sent, asks the master for the last id of each stream that is read from <c>$</c>, so that a retry can use the same ids.
     /// </summary>
-    private static void Resolve(OptionalRequestState details, in Arguments arguments, DedicatedConnection connection)
+    private static void Resolve(RarelyUsedRequestFields details, in RequestArguments arguments, DedicatedConnection connection)
     {
         var places = FindLastEntryIds(arguments);
         var (words, left) = (arguments.ToList(), places.Count);
@@ -88,13 +88,13 @@ internal static class BlockingRequests
                 words[id] = reply.Bytes;
                 if (--left == 0)
                 {
-                    details.Resolved = new OwnedArguments([.. words]);
+                    details.Resolved = new OwnedRequestArguments([.. words]);
                 }
             });
         }
     }
 
-    private static List<(int Key, int Id)> FindLastEntryIds(in Arguments arguments)
+    private static List<(int Key, int Id)> FindLastEntryIds(in RequestArguments arguments)
     {
         var first = 1;
         while (first < arguments.Count && !arguments.Is(first++, "STREAMS"u8))

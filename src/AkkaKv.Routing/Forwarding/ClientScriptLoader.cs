@@ -11,7 +11,7 @@ internal sealed class ClientScriptLoader(RoutedClient client)
     private RouterScriptCache Scripts => client.Loop.Common.Scripts;
 
     /// <summary>Whether a script request must wait for all earlier requests, because the script may publish or an earlier request may define it.</summary>
-    public bool MustWait(Request request, ClientShardRoute lane)
+    public bool MustWait(RoutedRequest request, ClientShardRoute lane)
     {
         if (client.Lanes.InFlight == lane.InFlight)
         {
@@ -25,7 +25,7 @@ internal sealed class ClientScriptLoader(RoutedClient client)
     }
 
     /// <summary>Makes sure that the master has the script that a request calls by digest. Call it before the request is written to the connection.</summary>
-    public void Prepare(DedicatedConnection connection, RoutedCommand command, in Arguments arguments)
+    public void Prepare(DedicatedConnection connection, RoutedCommand command, in RequestArguments arguments)
     {
         if (command.Action != RouterAction.NameScript)
         {
@@ -42,7 +42,7 @@ internal sealed class ClientScriptLoader(RoutedClient client)
         }
     }
 
-    public void OnAnswered(Request request)
+    public void OnAnswered(RoutedRequest request)
     {
         client.State.UsesScripts = true;
         var reply = request.Reply.Span;

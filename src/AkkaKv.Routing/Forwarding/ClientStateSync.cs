@@ -20,7 +20,7 @@ internal sealed class ClientStateSync(RoutedClient client)
     private bool _affectsMessages;
 
     /// <summary>The state-changing request whose reply is held until the other shards have the change.</summary>
-    public Request? Pending { get; private set; }
+    public RoutedRequest? Pending { get; private set; }
 
     /// <summary>
     /// Whether new push messages are delayed until the client has the reply to its pending state change. Not set when unsubscribing, because the last messages
@@ -29,10 +29,10 @@ internal sealed class ClientStateSync(RoutedClient client)
     public bool HoldsMessages { get; private set; }
 
     /// <summary>Handles the reply to a request that may have changed the client's connection state, or to the EXEC of such requests.</summary>
-    public void OnAnswered(Request request, DedicatedConnection origin)
+    public void OnAnswered(RoutedRequest request, DedicatedConnection origin)
     {
         (Pending, request.State, _sinceMs, _affectsMessages, HoldsMessages) = (request, RequestState.Syncing, client.Loop.NowMs, client.State.Listens, false);
-        var changes = new List<(OwnedArguments Request, int Frames)>();
+        var changes = new List<(OwnedRequestArguments Request, int Frames)>();
         var mayLogIn = false;
         foreach (var (arguments, isAccepted) in FindOutcomes(request))
         {
@@ -98,13 +98,14 @@ internal sealed class ClientStateSync(RoutedClient client)
     private static bool IsBehind(ClientShardRoute lane) => lane.Shard.IsUp
         && (lane.Own is { IsIntroduced: true } own ? own.HasOwnRequests : lane.Client.State.NeedsAllShards && lane.Shard.IsInUse && lane.Refusal is null);
 
-    private bool MustWaitForShards(Request request) => _affectsMessages || (request.Command.Name == "client|id" && client.Loop.NowMs - _sinceMs < IdWaitMaxMs);
+    private bool MustWaitForShards(RoutedRequest request) =>
+        _affectsMessages || (request.Command.Name == "client|id" && client.Loop.NowMs - _sinceMs < IdWaitMaxMs);
 
-    private List<(OwnedArguments Request, bool IsAccepted)> FindOutcomes(Request request)
+    private List<(OwnedRequestArguments Request, bool IsAccepted)> FindOutcomes(RoutedRequest request)
     {
         if (request.Transaction?.StateChanges is not { } queued)
         {
-            return [(new OwnedArguments(client.Loop.Requests.Parse(request)), !RouterErrors.IsError(request.Reply.Span))];
+            return [(new OwnedRequestArguments(client.Loop.Requests.Parse(request)), !RouterErrors.IsError(request.Reply.Span))];
         }
 
         var replies = request.Reply.Span[0] == '*' ? Merging.ReplyMerge.Elements(request.Reply.Span) : [];
@@ -112,7 +113,7 @@ internal sealed class ClientStateSync(RoutedClient client)
             .Select(change => (change.Request, !RouterErrors.IsError(request.Reply.Span[replies[change.Index]])))];
     }
 
-    private void Apply(RoutedCommand command, in Arguments arguments, DedicatedConnection origin, List<(OwnedArguments, int)> changes)
+    private void Apply(RoutedCommand command, in RequestArguments arguments, DedicatedConnection origin, List<(OwnedRequestArguments, int)> changes)
     {
         var frames = command.Action == RouterAction.Subscription ? client.State.CountConfirmations(command, arguments) : 1;
         changes.AddRange(client.State.Apply(command, arguments).Select(change => (change, frames)));
@@ -129,7 +130,7 @@ internal sealed class ClientStateSync(RoutedClient client)
         }
     }
 
-    private void Repeat(DedicatedConnection origin, List<(OwnedArguments Request, int Frames)> changes, bool withLogin)
+    private void Repeat(DedicatedConnection origin, List<(OwnedRequestArguments Request, int Frames)> changes, bool withLogin)
     {
         _asked = null;
         foreach (var lane in client.Lanes.All)

@@ -12,7 +12,7 @@ internal sealed class ClientTransactions(RoutedClient client)
     /// <summary>The client's open MULTI transaction, to which its next request would belong; null if there is none.</summary>
     public RoutedTransaction? Open { get; private set; }
 
-    public TransactionWatch? Watch { get; private set; }
+    public WatchedKeysConnection? Watch { get; private set; }
 
     /// <summary>
     /// Whether a master has accepted a MULTI from this client since it logged in. Until then, the router waits for MULTI's reply before it sends more, because
@@ -25,7 +25,7 @@ internal sealed class ClientTransactions(RoutedClient client)
     /// <summary>
     /// Records a request in the client's transaction state, in the client's order. Returns an error if the request cannot be part of the open transaction.
     /// </summary>
-    public RouterError? Plan(Request request)
+    public RouterError? Plan(RoutedRequest request)
     {
         var action = request.Command.Action;
         if (Open is not { } open)
@@ -35,7 +35,7 @@ internal sealed class ClientTransactions(RoutedClient client)
                 Add(request, Open = new RoutedTransaction(Watch) { ExpectedSlot = FindNextSlot(request) });
             }
 
-            return action == RouterAction.Watch && Crosses(Watch?.Slot ?? Request.NoSlot, request.Slot) ? RouterErrors.CrossSlot : null;
+            return action == RouterAction.Watch && Crosses(Watch?.Slot ?? RoutedRequest.NoSlot, request.Slot) ? RouterErrors.CrossSlot : null;
         }
 
         if (action is RouterAction.Reset or RouterAction.Quit)
@@ -61,10 +61,10 @@ internal sealed class ClientTransactions(RoutedClient client)
         }
 
         open.Slot = request.Slot >= 0 ? request.Slot : open.Slot;
-        open.Effects |= request.Command.MayWrite ? request.Command.Repeat.EffectsOf(arguments) : RequestEffects.Reads;
+        open.Effects |= request.Command.MayWrite ? request.Command.Repeat.EffectsOf(arguments) : RequestRetrySafety.Reads;
         if (request.Command.ChangesState)
         {
-            (open.StateChanges ??= []).Add((open.CommandCount, new OwnedArguments(arguments)));
+            (open.StateChanges ??= []).Add((open.CommandCount, new OwnedRequestArguments(arguments)));
         }
 
         open.CommandCount++;
@@ -73,7 +73,7 @@ internal sealed class ClientTransactions(RoutedClient client)
     }
 
     /// <summary>The slot of a request's first key or, for MULTI, of the first key among the transaction's commands that have arrived.</summary>
-    public static int FindNextSlot(Request request)
+    public static int FindNextSlot(RoutedRequest request)
     {
         var isInTransaction = request.Command.Action == RouterAction.Multi;
         for (var next = request; next is { Command.Action: not (RouterAction.Exec or RouterAction.Discard) }; next = next.Next)
@@ -84,7 +84,7 @@ internal sealed class ClientTransactions(RoutedClient client)
             }
         }
 
-        return Request.NoSlot;
+        return RoutedRequest.NoSlot;
     }
 
     public ClientShardRoute LaneOf(RoutedTransaction transaction) => (transaction.Slot >= 0 ? transaction.Slot : transaction.ExpectedSlot) is >= 0 and var slot
@@ -95,12 +95,12 @@ internal sealed class ClientTransactions(RoutedClient client)
     /// Whether a connection to a master is in the right transaction state for a request: it has queued exactly the earlier commands of the request's
     /// transaction, or has no open transaction if there are none.
     /// </summary>
-    public static bool Continues(Request request, DedicatedConnection connection) => connection.OpenTransaction is var (open, length)
+    public static bool Continues(RoutedRequest request, DedicatedConnection connection) => connection.OpenTransaction is var (open, length)
         ? open == request.Transaction && length == request.TransactionOffset
         : request.TransactionOffset == 0 || request.Transaction is null;
 
     /// <summary>Discards the open transaction on a connection to a master, unless the request is that transaction's next command.</summary>
-    public void DiscardOther(Request request, DedicatedConnection connection)
+    public void DiscardOther(RoutedRequest request, DedicatedConnection connection)
     {
         if (!Continues(request, connection) && request.Command.Action != RouterAction.Reset)
         {
@@ -109,7 +109,7 @@ internal sealed class ClientTransactions(RoutedClient client)
     }
 
     /// <summary>Replays the earlier commands of the request's transaction, unless the connection already has them.</summary>
-    public void Prepare(Request request, DedicatedConnection connection)
+    public void Prepare(RoutedRequest request, DedicatedConnection connection)
     {
         if (request.Transaction is not { } transaction || Continues(request, connection))
         {
@@ -125,7 +125,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         transaction.IsBrokenElsewhere |= transaction.IsBroken;
         var earlier = new RequestBatch();
         new RequestParser { BulkLengthMax = int.MaxValue }.Parse(transaction.Log.Array, 0, request.TransactionOffset, earlier, out _);
-        connection.Repeat(new OwnedArguments(earlier[0]));
+        connection.Repeat(new OwnedRequestArguments(earlier[0]));
         for (var i = 1; i < earlier.Count; i++)
         {
             client.Forwarder.Scripts.Prepare(connection, RoutedCommand.Of(earlier[i]), earlier[i]);
@@ -133,7 +133,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         }
     }
 
-    public static void OnSent(Request request, DedicatedConnection connection)
+    public static void OnSent(RoutedRequest request, DedicatedConnection connection)
     {
         if (request.Transaction is not { } transaction)
         {
@@ -150,7 +150,7 @@ internal sealed class ClientTransactions(RoutedClient client)
     /// Answers EXEC in the router if the transaction must not run, because a queued command failed or its WATCH was lost. Returns false if EXEC can be sent to
     /// the master.
     /// </summary>
-    public bool TryFailExec(Request exec, DedicatedConnection connection)
+    public bool TryFailExec(RoutedRequest exec, DedicatedConnection connection)
     {
         var transaction = exec.Transaction!;
         var continues = Continues(exec, connection);
@@ -172,7 +172,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         return true;
     }
 
-    public void OnAnswered(Request request, bool isError)
+    public void OnAnswered(RoutedRequest request, bool isError)
     {
         var (action, transaction) = (request.Command.Action, request.Transaction);
         if (transaction is null)
@@ -202,16 +202,16 @@ internal sealed class ClientTransactions(RoutedClient client)
         }
     }
 
-    private static bool Crosses(int slot, int next) => next == Request.SeveralSlots || (slot >= 0 && next >= 0 && slot != next);
+    private static bool Crosses(int slot, int next) => next == RoutedRequest.SeveralSlots || (slot >= 0 && next >= 0 && slot != next);
 
-    private static void Add(Request request, RoutedTransaction transaction)
+    private static void Add(RoutedRequest request, RoutedTransaction transaction)
     {
         request.Transaction = transaction;
         request.TransactionOffset = transaction.Log.Length;
         transaction.Log.Write(request.Bytes.Span);
     }
 
-    private RouterError? FindRefusal(RoutedTransaction open, Request request, in Arguments arguments)
+    private RouterError? FindRefusal(RoutedTransaction open, RoutedRequest request, in RequestArguments arguments)
     {
         // In a transaction, the router accepts a subscription command only with exactly one channel or pattern. With several confirmations, even Redis's reply
         // to EXEC is invalid RESP.
@@ -250,7 +250,7 @@ internal sealed class ClientTransactions(RoutedClient client)
         }
     }
 
-    private void OnAnsweredOutside(Request request, bool isError)
+    private void OnAnsweredOutside(RoutedRequest request, bool isError)
     {
         if (isError)
         {
@@ -262,7 +262,7 @@ internal sealed class ClientTransactions(RoutedClient client)
             case RouterAction.Watch when request.Lane?.Current is DedicatedConnection connection:
                 if (Watch?.Connection != connection)
                 {
-                    Watch = new TransactionWatch(connection, request.Slot) { IsLost = Unwatch(Watch) };
+                    Watch = new WatchedKeysConnection(connection, request.Slot) { IsLost = Unwatch(Watch) };
                 }
 
                 break;
@@ -303,7 +303,7 @@ internal sealed class ClientTransactions(RoutedClient client)
     }
 
     /// <summary>Ends a client's WATCH. Returns whether there was a watch to end.</summary>
-    private static bool Unwatch(TransactionWatch? watch)
+    private static bool Unwatch(WatchedKeysConnection? watch)
     {
         if (watch?.Connection is { State: ConnectionState.Ready, OpenTransaction: null } connection)
         {

@@ -22,7 +22,7 @@ internal sealed class ReplyHandler(RoutedClient client)
     private RequestQueue Queue => client.Queue;
 
     /// <summary>Handles a piece of a master's reply to a request.</summary>
-    public void OnReply(MasterConnection connection, Request request, ReadOnlySpan<byte> piece, bool isComplete)
+    public void OnReply(MasterConnection connection, RoutedRequest request, ReadOnlySpan<byte> piece, bool isComplete)
     {
         if (client.IsGone)
         {
@@ -69,7 +69,7 @@ internal sealed class ReplyHandler(RoutedClient client)
     /// Passes the client the replies to the group of pipelined requests at the head of its queue. The caller guarantees that no reply is an error or longer
     /// than <paramref name="longest"/>.
     /// </summary>
-    public void OnGroupReplies(MasterConnection connection, Request group, ReadOnlySpan<byte> replies, int longest)
+    public void OnGroupReplies(MasterConnection connection, RoutedRequest group, ReadOnlySpan<byte> replies, int longest)
     {
         if (client.IsGone)
         {
@@ -84,7 +84,7 @@ internal sealed class ReplyHandler(RoutedClient client)
     }
 
     /// <summary>Handles a request whose connection to the master ended before the whole reply arrived.</summary>
-    public void OnLost(Request request)
+    public void OnLost(RoutedRequest request)
     {
         if (client.IsGone)
         {
@@ -116,7 +116,7 @@ internal sealed class ReplyHandler(RoutedClient client)
     /// <summary>Queues a push message after all replies received so far.</summary>
     public void PushLast(ReadOnlySpan<byte> message)
     {
-        Request? last = null;
+        RoutedRequest? last = null;
         for (var request = Queue.Head; request is not null && request != Queue.NextToSend; request = request.Next)
         {
             last = request.State != RequestState.Sent || !request.Blocks ? request : last;
@@ -126,7 +126,7 @@ internal sealed class ReplyHandler(RoutedClient client)
     }
 
     /// <summary>Answers a request with a reply that the router has generated itself.</summary>
-    public void Answer(Request request, ReadOnlySpan<byte> reply)
+    public void Answer(RoutedRequest request, ReadOnlySpan<byte> reply)
     {
         Queue.ClearReply(request);
         Queue.AddReply(request, reply);
@@ -134,14 +134,14 @@ internal sealed class ReplyHandler(RoutedClient client)
         Finish(request, origin: null);
     }
 
-    public void Fail(Request request, RouterError error)
+    public void Fail(RoutedRequest request, RouterError error)
     {
         client.Loop.Statistics.Count(error.Kind);
         Answer(request, error.Reply);
     }
 
     /// <summary>Completes a request whose reply is final.</summary>
-    public void Finish(Request request, DedicatedConnection? origin)
+    public void Finish(RoutedRequest request, DedicatedConnection? origin)
     {
         request.State = RequestState.Answered;
         if (request.Root != request)
@@ -186,10 +186,10 @@ internal sealed class ReplyHandler(RoutedClient client)
         }
     }
 
-    private static bool ConcernsConnection(Request request) =>
+    private static bool ConcernsConnection(RoutedRequest request) =>
         request.Transaction is { } transaction ? request.IsQueued || transaction.StateChanges is not null : request.Command.Rule.To == RoutingTarget.Router;
 
-    private void Push(ReadOnlySpan<byte> message, Request? behind)
+    private void Push(ReadOnlySpan<byte> message, RoutedRequest? behind)
     {
         if (client.IsGone)
         {
@@ -226,7 +226,7 @@ internal sealed class ReplyHandler(RoutedClient client)
         Queue.RemoveHead();
     }
 
-    private void OnComplete(MasterConnection connection, Request request)
+    private void OnComplete(MasterConnection connection, RoutedRequest request)
     {
         var reply = request.IsStreaming ? default : request.Reply.Span;
         var own = connection as DedicatedConnection;
@@ -273,10 +273,10 @@ internal sealed class ReplyHandler(RoutedClient client)
         }
     }
 
-    private void OnExecuted(MasterConnection connection, Request request, int replyLength)
+    private void OnExecuted(MasterConnection connection, RoutedRequest request, int replyLength)
     {
         client.Limits.OnReply(replyLength, request.Count);
-        if (RequestRecovery.MayWrite(request))
+        if (RequestRetryHandler.MayWrite(request))
         {
             request.Lane!.OnWritten(connection);
         }

@@ -12,14 +12,14 @@ namespace AkkaKv.Routing.Forwarding;
 /// </summary>
 internal sealed class RequestPlanner(RoutedClient client, ClientTransactions transactions)
 {
-    private readonly ReplyFilter _filter = new();
+    private readonly ClientReplyModeFilter _filter = new();
     private bool _hasCaching;
     private bool _isReplica;
 
     public void ForgetCaching() => _hasCaching = false;
 
     /// <summary>Plans a request, and answers it if the router refuses it.</summary>
-    public void Plan(Request request)
+    public void Plan(RoutedRequest request)
     {
         if (!_filter.PassesAll || _hasCaching || transactions.Open is not null || client.State.IsSubscribed)
         {
@@ -38,14 +38,14 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
             _hasCaching = false;
         }
 
-        if (command.IsPlain && request.Slot != Request.SeveralSlots && transactions.Open is null && !client.State.IsSubscribed)
+        if (command.IsPlain && request.Slot != RoutedRequest.SeveralSlots && transactions.Open is null && !client.State.IsSubscribed)
         {
             return;
         }
 
         // A command that is not allowed while subscribed is forwarded like an unknown command: a master refuses it with Redis's error, and it has no effect in
         // the router.
-        if (IsBarredBySubscription(command) && request.Slot != Request.SeveralSlots && command.Action != RouterAction.Internal)
+        if (IsBarredBySubscription(command) && request.Slot != RoutedRequest.SeveralSlots && command.Action != RouterAction.Internal)
         {
             request.Command = RoutedCommand.Unknown;
             return;
@@ -82,7 +82,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
     /// <summary>
     /// Applies a CLIENT REPLY that has passed the ACL check. Masters keep answering, because the replies tell the router which requests were executed.
     /// </summary>
-    public void ObeyReplyMode(Request request)
+    public void ObeyReplyMode(RoutedRequest request)
     {
         var reply = _filter.Obey(client.Loop.Requests.Parse(request));
         request.IsMuted &= RouterErrors.IsError(reply);
@@ -91,7 +91,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
 
     private bool IsBarredBySubscription(RoutedCommand command) => client.State is { IsSubscribed: true, IsResp3: false } && !command.IsAllowedWhenSubscribed;
 
-    private RouterError? FindRefusal(Request request)
+    private RouterError? FindRefusal(RoutedRequest request)
     {
         var (command, hasSlots) = (request.Command, client.Loop.Shards.HasSlots);
         if (command.Action == RouterAction.Internal)
@@ -120,17 +120,17 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
             return FindDebugRefusal(request);
         }
 
-        return request.Slot == Request.SeveralSlots && !MaySplit(request) ? RouterErrors.CrossSlot : null;
+        return request.Slot == RoutedRequest.SeveralSlots && !MaySplit(request) ? RouterErrors.CrossSlot : null;
     }
 
-    private bool MaySplit(Request request) =>
+    private bool MaySplit(RoutedRequest request) =>
         request.Command.Rule.To == RoutingTarget.SplitKeys
             && (!MsetexArguments.Has(request.Command.Row!) || MsetexArguments.MaySplit(client.Loop.Requests.Parse(request)));
 
     /// <summary>
     /// Allows a client that only wants a snapshot, such as <c>redis-cli --rdb</c>. Refuses a real replica, which sends its listening port first.
     /// </summary>
-    private RouterError? FindReplicationRefusal(Request request)
+    private RouterError? FindReplicationRefusal(RoutedRequest request)
     {
         if (request.Command.Name != "replconf")
         {
@@ -147,7 +147,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
     }
 
     /// <summary>DEBUG subcommands for one key go to its shard, and toggles go to all shards. Those that describe or populate one node are refused.</summary>
-    private RouterError? FindDebugRefusal(Request request)
+    private RouterError? FindDebugRefusal(RoutedRequest request)
     {
         var arguments = client.Loop.Requests.Parse(request);
         switch (arguments.Text(1).ToUpperInvariant())

@@ -12,12 +12,12 @@ internal sealed class RequestSender(RoutedClient client)
 
     private ClientTransactions Transactions => client.Forwarder.Transactions;
 
-    public bool MustDrain(Request request, ClientShardRoute lane) => lane.MustDrain(request, MayShare(request));
+    public bool MustDrain(RoutedRequest request, ClientShardRoute lane) => lane.MustDrain(request, MayShare(request));
 
-    public MasterConnection? FindConnection(Request request, ClientShardRoute lane) => lane.FindConnection(MayShare(request), request.Command.MayWrite);
+    public MasterConnection? FindConnection(RoutedRequest request, ClientShardRoute lane) => lane.FindConnection(MayShare(request), request.Command.MayWrite);
 
     /// <summary>If the client has sent PSYNC, forwards its request to the master without expecting a reply. Otherwise does nothing and returns false.</summary>
-    public bool TryTunnel(Request request)
+    public bool TryTunnel(RoutedRequest request)
     {
         if (_tunnel is null)
         {
@@ -29,7 +29,7 @@ internal sealed class RequestSender(RoutedClient client)
     }
 
     /// <summary>Sends a request on a connection to its master. Returns false if the client's in-flight requests must be answered first.</summary>
-    public bool TrySend(Request request, ClientShardRoute lane, MasterConnection connection)
+    public bool TrySend(RoutedRequest request, ClientShardRoute lane, MasterConnection connection)
     {
         request.FramesLeft = 1;
         if (connection is DedicatedConnection own)
@@ -42,11 +42,11 @@ internal sealed class RequestSender(RoutedClient client)
         return true;
     }
 
-    private bool MayShare(Request request) =>
+    private bool MayShare(RoutedRequest request) =>
         request is { Command.IsPlain: true, Transaction: null, Bytes.Length: <= ClientLimits.SharedBytesMax } && client.Limits.MayShare
             && client.State.Identity is not null;
 
-    private bool TrySendOnOwn(Request request, ClientShardRoute lane, DedicatedConnection own)
+    private bool TrySendOnOwn(RoutedRequest request, ClientShardRoute lane, DedicatedConnection own)
     {
         client.Queue.Split(request);
         var command = request.Command;
@@ -114,11 +114,11 @@ internal sealed class RequestSender(RoutedClient client)
         return true;
     }
 
-    private bool ExpectsNoReply(Request request) =>
+    private bool ExpectsNoReply(RoutedRequest request) =>
         request.Command.Name != "replconf"
             || (client.Loop.Requests.Parse(request) is var arguments && (arguments.Is(1, "ack"u8) || arguments.Is(1, "getack"u8)));
 
-    private void PassOn(Request request, DedicatedConnection own)
+    private void PassOn(RoutedRequest request, DedicatedConnection own)
     {
         own.Output.Write(request.Bytes.Span);
         own.Schedule();
@@ -129,7 +129,7 @@ internal sealed class RequestSender(RoutedClient client)
     /// Sets or clears CLIENT CACHING on a master connection before a request is sent. The flag must apply to the client's next command, whichever shard gets
     /// it, and must not stay set for a later command.
     /// </summary>
-    private void SetCaching(Request request, DedicatedConnection own)
+    private void SetCaching(RoutedRequest request, DedicatedConnection own)
     {
         if (client.State.CachingWord is not { } word)
         {

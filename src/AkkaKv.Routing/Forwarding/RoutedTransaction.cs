@@ -5,7 +5,7 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Forwarding;
 
 /// <summary>A client's watched keys. Only the connection that was sent WATCH knows whether they have changed.</summary>
-internal sealed class TransactionWatch(DedicatedConnection connection, int slot)
+internal sealed class WatchedKeysConnection(DedicatedConnection connection, int slot)
 {
     public DedicatedConnection Connection => connection;
 
@@ -16,9 +16,9 @@ internal sealed class TransactionWatch(DedicatedConnection connection, int slot)
 }
 
 /// <summary>A transaction from its MULTI on. Nothing of it runs before EXEC, so it can be queued again on another connection.</summary>
-internal sealed class RoutedTransaction(TransactionWatch? watch)
+internal sealed class RoutedTransaction(WatchedKeysConnection? watch)
 {
-    public TransactionWatch? Watch => watch;
+    public WatchedKeysConnection? Watch => watch;
 
     /// <summary>The transaction's MULTI and queued commands, in RESP.</summary>
     public ByteBuffer Log { get; } = new();
@@ -26,15 +26,15 @@ internal sealed class RoutedTransaction(TransactionWatch? watch)
     public int CommandCount { get; set; }
 
     /// <summary>The commands that change the client's state, by their index in EXEC's reply.</summary>
-    public List<(int Index, OwnedArguments Request)>? StateChanges { get; set; }
+    public List<(int Index, OwnedRequestArguments Request)>? StateChanges { get; set; }
 
     /// <summary>The hash slot of the transaction's keys so far.</summary>
-    public int Slot { get; set; } = watch?.Slot ?? Request.NoSlot;
+    public int Slot { get; set; } = watch?.Slot ?? RoutedRequest.NoSlot;
 
     /// <summary>
     /// The hash slot of the first key among the transaction's commands that had already arrived at MULTI. It selects the shard until a key has been queued.
     /// </summary>
-    public int ExpectedSlot { get; set; } = Request.NoSlot;
+    public int ExpectedSlot { get; set; } = RoutedRequest.NoSlot;
 
     /// <summary>The connection to a master on which the transaction was last queued.</summary>
     public DedicatedConnection? Connection { get; set; }
@@ -42,7 +42,7 @@ internal sealed class RoutedTransaction(TransactionWatch? watch)
     /// <summary>Whether CLIENT CACHING was given before the transaction's MULTI.</summary>
     public bool HasCaching { get; set; }
 
-    public RequestEffects Effects { get; set; }
+    public RequestRetrySafety Effects { get; set; }
 
     /// <summary>Whether the client has read an error for one of the transaction's commands, so that EXEC must not run the transaction.</summary>
     public bool IsBroken { get; set; }

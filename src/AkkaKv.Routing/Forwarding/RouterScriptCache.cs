@@ -5,7 +5,7 @@ using System.Text;
 namespace AkkaKv.Routing.Forwarding;
 
 /// <summary>A script that a master has accepted.</summary>
-internal sealed class RouterScript(byte[] text, string digest)
+internal sealed class CachedLuaScript(byte[] text, string digest)
 {
     public byte[] Text => text;
 
@@ -15,7 +15,7 @@ internal sealed class RouterScript(byte[] text, string digest)
     public bool MayPublish { get; } = Encoding.Latin1.GetString(text).Contains("publish", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>The script's node in the LRU list of EVAL scripts; null after SCRIPT LOAD, whose scripts Redis never evicts either.</summary>
-    public LinkedListNode<RouterScript>? Use { get; set; }
+    public LinkedListNode<CachedLuaScript>? Use { get; set; }
 }
 
 /// <summary>The scripts that the router's clients have sent, so that EVALSHA works at every shard and after a failover. Thread-safe.</summary>
@@ -28,18 +28,18 @@ internal sealed class RouterScriptCache
     private const int DigestLength = 40;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, RouterScript> _byDigest = new(StringComparer.OrdinalIgnoreCase);
-    private readonly LinkedList<RouterScript> _evaluated = new();
+    private readonly Dictionary<string, CachedLuaScript> _byDigest = new(StringComparer.OrdinalIgnoreCase);
+    private readonly LinkedList<CachedLuaScript> _evaluated = new();
     private long _bytes;
 
-    public RouterScript? FindByText(ReadOnlySpan<byte> text)
+    public CachedLuaScript? FindByText(ReadOnlySpan<byte> text)
     {
         Span<char> digest = stackalloc char[DigestLength];
         WriteDigest(text, digest);
         return Find(digest);
     }
 
-    public RouterScript? FindByDigest(ReadOnlySpan<byte> digits)
+    public CachedLuaScript? FindByDigest(ReadOnlySpan<byte> digits)
     {
         Span<char> digest = stackalloc char[DigestLength];
         return digits.Length == DigestLength && Encoding.Latin1.TryGetChars(digits, digest, out _) ? Find(digest) : null;
@@ -63,7 +63,7 @@ internal sealed class RouterScriptCache
                     return;
                 }
 
-                script = new RouterScript(text.ToArray(), digest.ToString());
+                script = new CachedLuaScript(text.ToArray(), digest.ToString());
                 _byDigest[script.Digest] = script;
                 script.Use = _evaluated.AddLast(script);
                 _bytes += text.Length;
@@ -95,7 +95,7 @@ internal sealed class RouterScriptCache
         Convert.TryToHexStringLower(hash, digest, out _);
     }
 
-    private RouterScript? Find(ReadOnlySpan<char> digest)
+    private CachedLuaScript? Find(ReadOnlySpan<char> digest)
     {
         lock (_gate)
         {
@@ -109,7 +109,7 @@ internal sealed class RouterScriptCache
         }
     }
 
-    private void Remove(RouterScript script)
+    private void Remove(CachedLuaScript script)
     {
         _evaluated.Remove(script.Use!);
         _byDigest.Remove(script.Digest);

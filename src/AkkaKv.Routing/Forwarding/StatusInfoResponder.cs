@@ -14,7 +14,7 @@ internal static class StatusInfoResponder
     /// <summary>How long the router waits for a master to accept a new client before it answers that client's status request anyway.</summary>
     private const long AdmissionMs = 1_000;
 
-    public static bool Is(RoutedClient client, Request request) =>
+    public static bool Is(RoutedClient client, RoutedRequest request) =>
         request is { Command.Name: "info", Transaction: null }
             && client is { Loop.Common.Status: not null, Forwarder.Transactions.Open: null, State.IsSubscribed: false }
         && client.Loop.Requests.Parse(request) is { Count: 2 } arguments && Ascii.EqualsIgnoreCase(arguments[1], IStatusSource.Section);
@@ -22,7 +22,7 @@ internal static class StatusInfoResponder
     public static bool HasWaitedForMaster(RoutedClient client) =>
         client.Loop.NowMs - client.ConnectedAtMs >= AdmissionMs || client.Forwarder.HasWaitedTooLong(client.ConnectedAtMs);
 
-    public static void Answer(RoutedClient client, Request request, bool isChecked)
+    public static void Answer(RoutedClient client, RoutedRequest request, bool isChecked)
     {
         if (request.State != RequestState.Unsent)
         {

@@ -6,7 +6,7 @@ namespace AkkaKv.Routing.Masters;
 /// <summary>
 /// A request sent to a master that has not replied yet. It is either a client's request, or the router's own request with a callback for the reply.
 /// </summary>
-internal readonly record struct AwaitedReply(Request? Request, Action<RespValue>? OnReply, int Frames);
+internal readonly record struct AwaitedReply(RoutedRequest? Request, Action<RespValue>? OnReply, int Frames);
 
 /// <summary>The requests on a connection that the master has not answered, in order.</summary>
 internal sealed class AwaitedReplies

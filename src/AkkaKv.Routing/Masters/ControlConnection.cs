@@ -77,7 +77,7 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
 
     private void OnReport(RespValue reply)
     {
-        (Loop.Settings, _reportedAtMs) = (MasterSettings.Read(reply) ?? Loop.Settings, Loop.NowMs);
+        (Loop.Settings, _reportedAtMs) = (MasterReportedSettings.Read(reply) ?? Loop.Settings, Loop.NowMs);
         if (Shard.Control == this)
         {
             Shard.Condition = MasterServingState.Read(reply);

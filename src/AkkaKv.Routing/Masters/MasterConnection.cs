@@ -66,7 +66,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public bool IsIdle => _awaited.Count == 0;
 
     /// <summary>The client request that the master's next reply answers; null if that reply is for the router itself, or no reply is due.</summary>
-    public Request? NextAwaited => _awaited.TryPeek(out var next) ? next.Request : null;
+    public RoutedRequest? NextAwaited => _awaited.TryPeek(out var next) ? next.Request : null;
 
     /// <summary>The bytes to send with the next flush.</summary>
     public OutputBuffer Output { get; } = new();
@@ -94,7 +94,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     }
 
     /// <summary>Registers a client request that has been written to <see cref="Output"/>, so that the master's reply can be matched to it.</summary>
-    public void Await(Request request)
+    public void Await(RoutedRequest request)
     {
         _awaited.Enqueue(new AwaitedReply(request, null, 0));
         Schedule();
@@ -104,7 +104,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// <param name="request">The command and arguments to send to the master.</param>
     /// <param name="onReply">Gets the reply, or the last of its frames; it is not called if the connection ends first.</param>
     /// <param name="frames">The number of RESP values in the reply, unless the first is an error.</param>
-    public void Ask(in Arguments request, Action<RespValue>? onReply = null, int frames = 1)
+    public void Ask(in RequestArguments request, Action<RespValue>? onReply = null, int frames = 1)
     {
         RequestWriter.Write(Output, request);
         _awaited.Enqueue(new AwaitedReply(null, onReply, frames));
@@ -258,7 +258,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// Passes the master's replies for a group of pipelined requests to the client in one piece. Returns false and consumes no bytes unless the group is first
     /// in the client's queue and all its replies have arrived without an error.
     /// </summary>
-    private bool TryAnswerGroup(Request group, ReadOnlySpan<byte> bytes, ref int position)
+    private bool TryAnswerGroup(RoutedRequest group, ReadOnlySpan<byte> bytes, ref int position)
     {
         var client = group.Lane!.Client;
         if (client.Queue.Head != group)
@@ -375,9 +375,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
     }
 
-    private void Prove(SecretPair secret) => Ask(RouterRequestBuilder.Routed("CHALLENGE").View, challenge => OnChallenge(challenge, secret));
+    private void Prove(CurrentAndPreviousSecret secret) => Ask(RouterRequestBuilder.Routed("CHALLENGE").View, challenge => OnChallenge(challenge, secret));
 
-    private void OnChallenge(RespValue challenge, SecretPair secret)
+    private void OnChallenge(RespValue challenge, CurrentAndPreviousSecret secret)
     {
         RunId = challenge.IsError ? null : "";
         if (!challenge.IsError)
@@ -406,7 +406,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     {
         if (reply.IsError && reply.Text.StartsWith("WRONGPASS", StringComparison.Ordinal))
         {
-            Prove(new SecretPair(previous));
+            Prove(new CurrentAndPreviousSecret(previous));
             return;
         }
 

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Routing.Masters;
 
 /// <summary>
-/// The serving state that a master reports to a router, after its <see cref="MasterSettings"/> in the reply to CLIENT ROUTED REPORT. Masters of earlier
+/// The serving state that a master reports to a router, after its <see cref="MasterReportedSettings"/> in the reply to CLIENT ROUTED REPORT. Masters of earlier
 /// releases omit it, in which case all flags are false.
 /// </summary>
 /// <param name="RefusesAll">The master serves neither reads nor writes.</param>

@@ -26,7 +26,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     private const long ProofRetryMs = 5_000;
 
     private readonly HashSet<MasterConnection> _connections = [];
-    private readonly Dictionary<(SharedConnectionIdentity Identity, bool CarriesWrites), SharedConnection> _shared = [];
+    private readonly Dictionary<(ConnectionSharingKey Identity, bool CarriesWrites), SharedConnection> _shared = [];
     private readonly HashSet<RoutedClient> _waiters = [];
     private bool _isReportedDown;
     private bool _isUnreachable;
@@ -111,7 +111,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// Returns the connection to the master that clients with the given connection state (user, protocol, database and CLIENT NO-TOUCH) share. It may still be
     /// connecting; null if there can be none.
     /// </summary>
-    public SharedConnection? FindShared(SharedConnectionIdentity identity, bool carriesWrites)
+    public SharedConnection? FindShared(ConnectionSharingKey identity, bool carriesWrites)
     {
         if (_shared.TryGetValue((identity, carriesWrites), out var known) && !(known.State == ConnectionState.Closed && known.IsObsolete))
         {
@@ -246,10 +246,10 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         }
 
         if (RejectsProof && loop.NowMs >= _proofRetryAtMs && Control is { IsUsable: true }
-            && !_connections.Any(connection => connection is SecretRetryConnection))
+            && !_connections.Any(connection => connection is AuthenticationRetryConnection))
         {
             _proofRetryAtMs = loop.NowMs + ProofRetryMs;
-            new SecretRetryConnection(this, Control.Address).Open();
+            new AuthenticationRetryConnection(this, Control.Address).Open();
         }
 
         foreach (var (key, connection) in _shared.Where(entry => entry.Value.IsObsolete).ToArray())

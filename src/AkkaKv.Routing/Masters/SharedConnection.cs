@@ -12,13 +12,13 @@ namespace AkkaKv.Routing.Masters;
 /// <param name="IsResp3">Whether the clients use RESP3 rather than RESP2.</param>
 /// <param name="Database">The clients' selected database, as the argument of SELECT.</param>
 /// <param name="IsNoTouch">Whether the clients have turned on CLIENT NO-TOUCH.</param>
-internal sealed record SharedConnectionIdentity(string User, bool HasPassword, bool IsResp3, string Database, bool IsNoTouch);
+internal sealed record ConnectionSharingKey(string User, bool HasPassword, bool IsResp3, string Database, bool IsNoTouch);
 
 /// <summary>
 /// A connection to a master that carries the plain requests of many clients, so that the master reads and answers them in batches. Each client has logged in on
 /// a dedicated connection. Reads and writes use separate shared connections, because a write that the master holds back also holds all requests behind it.
 /// </summary>
-internal sealed class SharedConnection(RoutedShard shard, MasterAddress address, SharedConnectionIdentity identity, bool carriesWrites)
+internal sealed class SharedConnection(RoutedShard shard, MasterAddress address, ConnectionSharingKey identity, bool carriesWrites)
     : MasterConnection(shard, address)
 {
     /// <summary>After a shared connection's setup has failed, clients use their own connections for this long.</summary>
@@ -64,7 +64,7 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
 
     private void Require(params string[] words) => Require(RouterRequestBuilder.Routed(words));
 
-    private void Require(OwnedArguments request) => Ask(request.View, reply =>
+    private void Require(OwnedRequestArguments request) => Ask(request.View, reply =>
     {
         if (reply.IsError)
         {

@@ -19,7 +19,7 @@ internal static class ReplyMerge
     /// <param name="arguments">The arguments of the client's request.</param>
     /// <param name="shardCount">How many shards have slots.</param>
     /// <param name="output">Receives the merged reply.</param>
-    public static void Write(Request request, in Arguments arguments, int shardCount, ByteBuffer output)
+    public static void Write(RoutedRequest request, in RequestArguments arguments, int shardCount, ByteBuffer output)
     {
         var (parts, by) = (request.Details!.Parts!, request.Command.Rule.Merge);
         var replies = parts.ConvertAll(part => part.Reply);
@@ -78,7 +78,8 @@ internal static class ReplyMerge
             case (ReplyMergeMode.Info, '$' or '='):
                 var missing = shardCount - parts.Count(part => part.Lane?.Shard.HasSlots != false);
                 WriteText(
-                    replies[0], InfoMerge.Of(replies.ConvertAll(ReadText)) + (missing > 0 ? $"\r\n# Router\r\nshards_missing:{missing}\r\n" : ""), output);
+                    replies[0],
+                    InfoReplyMerger.Of(replies.ConvertAll(ReadText)) + (missing > 0 ? $"\r\n# Router\r\nshards_missing:{missing}\r\n" : ""), output);
                 break;
             case (ReplyMergeMode.Clients, '$' or '='):
                 WriteText(replies[0], ListClients(replies), output);

@@ -16,7 +16,7 @@ internal static class BlockingTimeout
     private const long LeftMinMs = 1;
 
     /// <summary>The deadline of a blocking request that is sent at <paramref name="now"/>, in milliseconds.</summary>
-    public static long EndOf(in Arguments request, long now)
+    public static long EndOf(in RequestArguments request, long now)
     {
         var position = TimeoutIndex(request, out var unitMs);
         if (position == 0 || !Utf8Parser.TryParse(request[position], out double time, out var used) || used != request[position].Length || !(time > 0))
@@ -29,10 +29,11 @@ internal static class BlockingTimeout
     }
 
     /// <summary>Writes the request with its remaining timeout.</summary>
-    public static void WriteRest(IBufferWriter<byte> output, in Arguments request, long leftMs) => RequestWriter.Write(output, WithRest(request, leftMs).View);
+    public static void WriteRest(IBufferWriter<byte> output, in RequestArguments request, long leftMs) =>
+        RequestWriter.Write(output, WithRest(request, leftMs).View);
 
     /// <summary>A copy of a blocking request with its timeout replaced by the remaining time.</summary>
-    public static OwnedArguments WithRest(in Arguments request, long leftMs)
+    public static OwnedRequestArguments WithRest(in RequestArguments request, long leftMs)
     {
         var position = TimeoutIndex(request, out var unitMs);
         var arguments = new byte[request.Count][];
@@ -43,13 +44,13 @@ internal static class BlockingTimeout
                 : request[i].ToArray();
         }
 
-        return new OwnedArguments(arguments);
+        return new OwnedRequestArguments(arguments);
     }
 
     /// <summary>Whether XREAD or XREADGROUP has the BLOCK option.</summary>
-    public static bool HasBlock(in Arguments request) => BlockTimeoutIndex(request) > 0;
+    public static bool HasBlock(in RequestArguments request) => BlockTimeoutIndex(request) > 0;
 
-    private static int TimeoutIndex(in Arguments request, out long unitMs)
+    private static int TimeoutIndex(in RequestArguments request, out long unitMs)
     {
         var name = request[0];
         var isStream = (name[0] | 0x20) == 'x';
@@ -63,7 +64,7 @@ internal static class BlockingTimeout
         return Ascii.EqualsIgnoreCase(name, "BLMPOP"u8) || Ascii.EqualsIgnoreCase(name, "BZMPOP"u8) ? Math.Min(1, request.Count - 1) : request.Count - 1;
     }
 
-    private static int BlockTimeoutIndex(in Arguments request)
+    private static int BlockTimeoutIndex(in RequestArguments request)
     {
         for (var i = 1; i + 1 < request.Count; i++)
         {

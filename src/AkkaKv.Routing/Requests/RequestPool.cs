@@ -15,30 +15,30 @@ internal sealed class RequestPool
     /// <summary>The position of the id in <c>FT.CURSOR READ index id</c>.</summary>
     private const int CursorIdAt = 3;
 
-    private readonly Stack<Request> _free = new();
-    private readonly Stack<Request> _freeGroups = new();
+    private readonly Stack<RoutedRequest> _free = new();
+    private readonly Stack<RoutedRequest> _freeGroups = new();
     private readonly RequestParser _parser = new() { BulkLengthMax = int.MaxValue };
     private readonly RequestBatch _batch = new();
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
 
-    public Request TakeEmpty()
+    public RoutedRequest TakeEmpty()
     {
-        var request = _free.TryPop(out var free) ? free : new Request();
-        (request.Command, request.Slot) = (RoutedCommand.Unknown, Request.NoSlot);
+        var request = _free.TryPop(out var free) ? free : new RoutedRequest();
+        (request.Command, request.Slot) = (RoutedCommand.Unknown, RoutedRequest.NoSlot);
         return request;
     }
 
     /// <summary>Takes a pooled request and copies into it the request group at the start of the input.</summary>
-    public Request Take(in PipelinedRequestGroup group, ReadOnlySpan<byte> input)
+    public RoutedRequest Take(in PipelinedRequestGroup group, ReadOnlySpan<byte> input)
     {
-        var request = _freeGroups.TryPop(out var free) ? free : new Request(isForGroups: true);
-        (request.Command, request.Slot, request.Count) = (group.Command, Request.NoSlot, group.Count);
+        var request = _freeGroups.TryPop(out var free) ? free : new RoutedRequest(isForGroups: true);
+        (request.Command, request.Slot, request.Count) = (group.Command, RoutedRequest.NoSlot, group.Count);
         request.Bytes.Write(input[..group.Length]);
         return request;
     }
 
     /// <summary>Copies a client's request into a pooled object, and looks up its command and, in a sharded cluster, its hash slot.</summary>
-    public Request Take(in Arguments arguments, bool hasSlots)
+    public RoutedRequest Take(in RequestArguments arguments, bool hasSlots)
     {
         var request = TakeEmpty();
         if (arguments.Raw.IsEmpty)
@@ -63,7 +63,7 @@ internal sealed class RequestPool
         return request;
     }
 
-    public void Return(Request request)
+    public void Return(RoutedRequest request)
     {
         request.Clear();
         var (free, keptMax) = request.IsForGroups ? (_freeGroups, GroupsKeptMax) : (_free, KeptMax);
@@ -74,10 +74,10 @@ internal sealed class RequestPool
     }
 
     /// <summary>Parses a stored request's arguments, which are valid until the next call.</summary>
-    public Arguments Parse(Request request) => ParseAll(request)[0];
+    public RequestArguments Parse(RoutedRequest request) => ParseAll(request)[0];
 
     /// <summary>Parses the requests of a stored request group, which are valid until the next call.</summary>
-    public RequestBatch ParseAll(Request request)
+    public RequestBatch ParseAll(RoutedRequest request)
     {
         _batch.Clear();
         _parser.Parse(request.Bytes.Array, 0, request.Bytes.Length, _batch, out _);
@@ -85,10 +85,10 @@ internal sealed class RequestPool
     }
 
     /// <summary>The argument positions of a request's keys. The list is valid until the next call.</summary>
-    public List<(int Position, KeySpec Spec)> FindKeys(CommandRow row, in Arguments arguments)
+    public List<(int Position, KeySpec Spec)> FindKeys(CommandRow row, in RequestArguments arguments)
     {
         _keys.Clear();
-        if (!KeyExtraction.TryFind(row, arguments, _keys, withChannels: true))
+        if (!CommandKeyExtractor.TryFind(row, arguments, _keys, withChannels: true))
         {
             _keys.Clear();
         }
@@ -97,18 +97,18 @@ internal sealed class RequestPool
     }
 
     /// <summary>The slot that an FT.CURSOR id belongs to. A non-numeric id gets no slot, because any master can produce the error.</summary>
-    private static int SlotOfCursor(in Arguments arguments) =>
-        arguments.Count > CursorIdAt && DecimalNumber.TryParse(arguments[CursorIdAt], out long id) ? (int)(id & (KeySlot.Count - 1)) : Request.NoSlot;
+    private static int SlotOfCursor(in RequestArguments arguments) =>
+        arguments.Count > CursorIdAt && DecimalNumber.TryParse(arguments[CursorIdAt], out long id) ? (int)(id & (KeySlot.Count - 1)) : RoutedRequest.NoSlot;
 
-    private int SlotOfKeys(CommandRow row, in Arguments arguments)
+    private int SlotOfKeys(CommandRow row, in RequestArguments arguments)
     {
-        var slot = Request.NoSlot;
+        var slot = RoutedRequest.NoSlot;
         foreach (var (position, _) in FindKeys(row, arguments))
         {
             var next = KeySlot.Of(arguments[position]);
-            if (slot != Request.NoSlot && next != slot)
+            if (slot != RoutedRequest.NoSlot && next != slot)
             {
-                return Request.SeveralSlots;
+                return RoutedRequest.SeveralSlots;
             }
 
             slot = next;

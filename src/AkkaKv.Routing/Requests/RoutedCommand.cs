@@ -28,7 +28,7 @@ internal sealed class RoutedCommand
             : Name is "ping" or "echo" or "time" or "publish";
         MayJoinGroup = IsPlain && Action == RouterAction.None && Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys;
         IsAllowedWhenSubscribed = row.Has(CommandFlags.SubscribedContext);
-        Repeat = RepeatableWrites.Rules.GetValueOrDefault(Name);
+        Repeat = RetrySafeWrites.Rules.GetValueOrDefault(Name);
     }
 
     private RoutedCommand() => (Name, Rule, MayWrite, IsAllowedWhenSubscribed) = ("", new RoutingRule(RoutingTarget.AnyShard), true, true);
@@ -62,7 +62,7 @@ internal sealed class RoutedCommand
 
     public bool IsAllowedWhenSubscribed { get; }
 
-    public WriteRepeatRule Repeat { get; }
+    public WriteRetrySafetyRule Repeat { get; }
 
     /// <summary>Whether the command, once accepted, changes the client state that the router keeps.</summary>
     public bool ChangesState => Action is RouterAction.Login or RouterAction.Remember or RouterAction.Subscription or RouterAction.Reset;
@@ -71,7 +71,7 @@ internal sealed class RoutedCommand
     public static RoutedCommand OfName(ReadOnlySpan<byte> name) =>
         CommandTable.Default.Find(name) is { IsServed: true, Subcommands.Count: 0 } row ? ById[row.Id] : Unknown;
 
-    public static RoutedCommand Of(in Arguments request)
+    public static RoutedCommand Of(in RequestArguments request)
     {
         // EXEC is recognized even with the wrong number of arguments, because a refused EXEC still ends its transaction.
         var row = CommandTable.Default.FindForCall(request);

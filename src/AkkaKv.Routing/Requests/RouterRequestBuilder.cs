@@ -7,27 +7,28 @@ namespace AkkaKv.Routing.Requests;
 /// <summary>Builds and reads the requests that the router makes itself. In text, each character stands for one byte.</summary>
 internal static class RouterRequestBuilder
 {
-    public static OwnedArguments Of(params IEnumerable<string> words) => new([.. words.Select(Encoding.Latin1.GetBytes)]);
+    public static OwnedRequestArguments Of(params IEnumerable<string> words) => new([.. words.Select(Encoding.Latin1.GetBytes)]);
 
     /// <summary>Builds a CLIENT ROUTED request with the given subcommand and arguments.</summary>
-    public static OwnedArguments Routed(params IEnumerable<string> words) => Of(["CLIENT", "ROUTED", .. words]);
+    public static OwnedRequestArguments Routed(params IEnumerable<string> words) => Of(["CLIENT", "ROUTED", .. words]);
 
     /// <summary>Builds a CLIENT ROUTED request that carries another request in its arguments.</summary>
-    public static OwnedArguments Routed(string verb, in Arguments request) => new([.. Routed(verb).View.ToList(), .. request.ToList()]);
+    public static OwnedRequestArguments Routed(string verb, in RequestArguments request) => new([.. Routed(verb).View.ToList(), .. request.ToList()]);
 
     /// <summary>
     /// Builds the request with which the router logs a connection in as a user that another master authenticated <paramref name="ageMs"/> milliseconds ago.
     /// </summary>
-    public static OwnedArguments LogIn(string user, bool hasPassword, long ageMs) => Routed("USER", user, Number(ageMs), hasPassword ? "PASSWORD" : "NOPASS");
+    public static OwnedRequestArguments LogIn(string user, bool hasPassword, long ageMs) =>
+        Routed("USER", user, Number(ageMs), hasPassword ? "PASSWORD" : "NOPASS");
 
     public static string Number(long number) => number.ToString(CultureInfo.InvariantCulture);
 
-    public static string Text(this in Arguments request, int index) => Encoding.Latin1.GetString(request[index]);
+    public static string Text(this in RequestArguments request, int index) => Encoding.Latin1.GetString(request[index]);
 
-    public static bool Is(this in Arguments request, int index, ReadOnlySpan<byte> word) =>
+    public static bool Is(this in RequestArguments request, int index, ReadOnlySpan<byte> word) =>
         index < request.Count && Ascii.EqualsIgnoreCase(request[index], word);
 
-    public static List<byte[]> ToList(this in Arguments request)
+    public static List<byte[]> ToList(this in RequestArguments request)
     {
         var arguments = new List<byte[]>(request.Count);
         for (var i = 0; i < request.Count; i++)

@@ -5,9 +5,9 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Searching;
 
 /// <summary>Runs FT.INFO over all shards. Like a query, it fails if the shards keep reporting different index definitions.</summary>
-internal sealed class DistributedIndexInfo(RoutedClient client, Request request) : MultiRoundRequest(client, request)
+internal sealed class DistributedIndexInfo(RoutedClient client, RoutedRequest request) : MultiRoundRequest(client, request)
 {
-    public override void OnAnswered(List<Request> parts)
+    public override void OnAnswered(List<RoutedRequest> parts)
     {
         var other = parts.Exists(part => RouterErrors.IsError(part.Reply.Span))
             ? -1

@@ -10,7 +10,7 @@ namespace AkkaKv.Routing.Searching;
 internal sealed class IndexChangeQueueEntry(RoutedClient client)
 {
     private LinkedListNode<DefinitionChangeQueue.QueuedDefinitionChange>? _node;
-    private Request? _request;
+    private RoutedRequest? _request;
     private int _generation;
     private long _joinedAtMs;
 
@@ -25,7 +25,7 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
     /// Returns whether the request may run now. Requests that change search index definitions run one at a time: while other clients are queued ahead, the
     /// request is checked again later, and fails if the queue stays stuck for too long.
     /// </summary>
-    public bool TryTake(Request request)
+    public bool TryTake(RoutedRequest request)
     {
         var isFlush = request.Command.Name is "flushall" or "flushdb";
         if (!isFlush && request.Command.Rule.To != RoutingTarget.IndexDefinitions)

@@ -22,7 +22,7 @@ namespace AkkaKv.Routing.Searching;
 /// them.
 /// </para>
 /// </remarks>
-internal sealed class IndexDefinitionChange(RoutedClient client, Request request) : MultiRoundRequest(client, request)
+internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest request) : MultiRoundRequest(client, request)
 {
     private readonly HashSet<RoutedShard> _done = [];
     private readonly BitArray _covered = new(KeySlot.Count);
@@ -53,7 +53,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
 
     private bool IsComplete => IsAccepted && Enumerable.Range(0, KeySlot.Count).All(slot => _covered[slot] || Shards.Map!.IndexOfOwner(slot) < 0);
 
-    public override void OnAnswered(List<Request> parts)
+    public override void OnAnswered(List<RoutedRequest> parts)
     {
         var errors = TakeReplies(parts);
         if (errors.Find(error => !RouterErrors.HidesReply(error)) is { } refusal)
@@ -88,7 +88,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
         }
     }
 
-    protected override void OnInterrupted(List<Request> parts) => TakeReplies(parts);
+    protected override void OnInterrupted(List<RoutedRequest> parts) => TakeReplies(parts);
 
     protected override void AddParts()
     {
@@ -101,7 +101,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, Request request
     }
 
     /// <summary>Records which shards have applied the index definition change, and returns the error replies of the others.</summary>
-    private List<byte[]> TakeReplies(List<Request> parts)
+    private List<byte[]> TakeReplies(List<RoutedRequest> parts)
     {
         var errors = new List<byte[]>();
         foreach (var (part, shard) in parts.Zip(Asked).Where(pair => pair.First.State == RequestState.Answered))

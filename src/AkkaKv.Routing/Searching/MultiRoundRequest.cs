@@ -8,7 +8,7 @@ namespace AkkaKv.Routing.Searching;
 /// A multi-round request to several shards, in which each round depends on the replies to the previous one. It runs alone, so the client has no other request
 /// in flight between rounds.
 /// </summary>
-internal abstract class MultiRoundRequest(RoutedClient client, Request request)
+internal abstract class MultiRoundRequest(RoutedClient client, RoutedRequest request)
 {
     /// <summary>
     /// How long to retry while shards disagree on an index definition: another client's FT.CREATE or FT.ALTER may still be on its way to some shards.
@@ -38,9 +38,9 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
 
     protected RoutedClient Client => client;
 
-    protected Request Request => request;
+    protected RoutedRequest Request => request;
 
-    protected ShardTable Shards => client.Loop.Shards;
+    protected ShardRoutingTable Shards => client.Loop.Shards;
 
     /// <summary>How long a multi-round request is retried: as long as any other refused request.</summary>
     protected long RetryTimeoutMs => Math.Max(client.Loop.Limits.ParkTimeoutMs, client.Loop.Limits.HandoverTimeoutMs);
@@ -55,7 +55,7 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     public void ReplaceParts()
     {
         var parts = request.Details!.Parts ??= [];
-        List<Request> former = [.. parts];
+        List<RoutedRequest> former = [.. parts];
         if (!IsRoundOver)
         {
             OnInterrupted(former);
@@ -70,10 +70,10 @@ internal abstract class MultiRoundRequest(RoutedClient client, Request request)
     }
 
     /// <summary>Called when all shards have answered their sub-requests. Either answers the client's request or sends further sub-requests.</summary>
-    public abstract void OnAnswered(List<Request> parts);
+    public abstract void OnAnswered(List<RoutedRequest> parts);
 
     /// <summary>Called when the slot map has changed while some per-shard sub-requests were waiting to be sent.</summary>
-    protected virtual void OnInterrupted(List<Request> parts)
+    protected virtual void OnInterrupted(List<RoutedRequest> parts)
     {
     }
 

@@ -7,7 +7,7 @@ namespace AkkaKv.Scripting.Compatibility;
 /// <param name="tokens">The tokens of the Lua chunk to translate.</param>
 /// <param name="edits">Collects the edits to the chunk.</param>
 /// <param name="functionBody">Translates the parameters and body of a function, given the line of its <c>function</c> keyword.</param>
-internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, Action<int> functionBody)
+internal sealed class ExpressionTranslator(TokenStream tokens, LuaSourceEdits edits, Action<int> functionBody)
 {
     /// <summary>The name, in translated code, of the function that prepares an operand of <c>..</c>.</summary>
     public const string OperandFunction = "__operand";
@@ -31,7 +31,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     public bool HasLengths { get; init; }
 
     /// <summary>The references to global variables found so far.</summary>
-    public List<Token> Globals { get; } = [];
+    public List<LuaToken> Globals { get; } = [];
 
     /// <summary>Whether the Lua source may define comparison metamethods, whose rules differ between Lua 5.1 and 5.4.</summary>
     public bool HasComparisons { get; init; }
@@ -59,9 +59,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         tokens.EnterLevel();
         int start = tokens.Current.Start;
         ParsedExpressionInfo left = default;
-        if (tokens.Current.Kind == TokenKind.Not || tokens.Current.Is('-') || tokens.Current.Is('#'))
+        if (tokens.Current.Kind == LuaTokenKind.Not || tokens.Current.Is('-') || tokens.Current.Is('#'))
         {
-            Token sign = tokens.Current;
+            LuaToken sign = tokens.Current;
             tokens.Advance();
             ParsedExpressionInfo operand = Subexpression(UnaryPriority);
             if (sign.Is('#') && HasLengths)
@@ -78,9 +78,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
 
         while (Priorities(tokens.Current.Kind) is ( > 0, _) priorities && priorities.Left > limit)
         {
-            bool isConcatenation = tokens.Current.Kind == TokenKind.Concatenation;
+            bool isConcatenation = tokens.Current.Kind == LuaTokenKind.Concatenation;
             bool isModulus = tokens.Current.Is('%');
-            Token comparison = HasComparisons && priorities.Left == ComparisonPriority ? tokens.Current : default;
+            LuaToken comparison = HasComparisons && priorities.Left == ComparisonPriority ? tokens.Current : default;
             if (isConcatenation)
             {
                 Wrap(start, tokens.LastEnd, left);
@@ -129,16 +129,16 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         edits.Insert(end, operand.Description is { } description ? $",\"{description}\")" : ")");
     }
 
-    private static (int Left, int Right) Priorities(TokenKind kind) => kind switch
+    private static (int Left, int Right) Priorities(LuaTokenKind kind) => kind switch
     {
-        (TokenKind)'+' or (TokenKind)'-' => (6, 6),
-        (TokenKind)'*' or (TokenKind)'/' or (TokenKind)'%' => (7, 7),
-        (TokenKind)'^' => (10, 9),
-        TokenKind.Concatenation => (5, 4),
-        TokenKind.Equal or TokenKind.NotEqual or TokenKind.LessOrEqual or TokenKind.GreaterOrEqual or (TokenKind)'<' or (TokenKind)'>' =>
+        (LuaTokenKind)'+' or (LuaTokenKind)'-' => (6, 6),
+        (LuaTokenKind)'*' or (LuaTokenKind)'/' or (LuaTokenKind)'%' => (7, 7),
+        (LuaTokenKind)'^' => (10, 9),
+        LuaTokenKind.Concatenation => (5, 4),
+        LuaTokenKind.Equal or LuaTokenKind.NotEqual or LuaTokenKind.LessOrEqual or LuaTokenKind.GreaterOrEqual or (LuaTokenKind)'<' or (LuaTokenKind)'>' =>
             (ComparisonPriority, ComparisonPriority),
-        TokenKind.And => (2, 2),
-        TokenKind.Or => (1, 1),
+        LuaTokenKind.And => (2, 2),
+        LuaTokenKind.Or => (1, 1),
         _ => (0, 0),
     };
 
@@ -146,13 +146,13 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     {
         switch (tokens.Current.Kind)
         {
-            case TokenKind.String:
+            case LuaTokenKind.String:
                 tokens.Advance();
                 return new ParsedExpressionInfo { IsString = true };
-            case TokenKind.Number or TokenKind.Nil or TokenKind.True or TokenKind.False:
+            case LuaTokenKind.Number or LuaTokenKind.Nil or LuaTokenKind.True or LuaTokenKind.False:
                 tokens.Advance();
                 return default;
-            case TokenKind.Dots:
+            case LuaTokenKind.Dots:
                 if (!Scope.IsVariadic)
                 {
                     throw tokens.Error("cannot use '...' outside a vararg function");
@@ -161,36 +161,36 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
                 Scope.UsesDots = true;
                 tokens.Advance();
                 return default;
-            case (TokenKind)'{':
+            case (LuaTokenKind)'{':
                 Constructor();
                 return default;
-            case TokenKind.Function:
+            case LuaTokenKind.Function:
                 int line = tokens.Current.Line;
                 tokens.Advance();
                 functionBody(line);
                 return default;
             default:
-                PrimaryExpressionInfo primary = PrimaryExpression();
+                ParsedLuaPrefixExpression primary = PrimaryExpression();
                 return new ParsedExpressionInfo { Description = primary.Description, IsCall = primary.IsCall, Root = primary.Root };
         }
     }
 
-    public PrimaryExpressionInfo PrimaryExpression()
+    public ParsedLuaPrefixExpression PrimaryExpression()
     {
-        PrimaryExpressionInfo primary;
+        ParsedLuaPrefixExpression primary;
         LuaLocalVariable? root = null;
         switch (tokens.Current.Kind)
         {
-            case (TokenKind)'(':
+            case (LuaTokenKind)'(':
                 int line = tokens.Current.Line;
                 tokens.Advance();
                 Expression();
-                tokens.RequireMatch((TokenKind)')', ")", "(", line);
+                tokens.RequireMatch((LuaTokenKind)')', ")", "(", line);
                 primary = default;
                 break;
-            case TokenKind.Name:
-                Token name = tokens.Current;
-                primary = new PrimaryExpressionInfo(IsCall: false, IsAssignable: true, Scope.Describe(Variable(), out root)) { Root = root };
+            case LuaTokenKind.Name:
+                LuaToken name = tokens.Current;
+                primary = new ParsedLuaPrefixExpression(IsCall: false, IsAssignable: true, Scope.Describe(Variable(), out root)) { Root = root };
                 if (root is null)
                 {
                     Globals.Add(name);
@@ -205,26 +205,26 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         {
             switch (tokens.Current.Kind)
             {
-                case (TokenKind)'.':
-                    primary = new PrimaryExpressionInfo(IsCall: false, IsAssignable: true, $"field '{Field()}'") { Root = root };
+                case (LuaTokenKind)'.':
+                    primary = new ParsedLuaPrefixExpression(IsCall: false, IsAssignable: true, $"field '{Field()}'") { Root = root };
                     break;
-                case (TokenKind)'[':
+                case (LuaTokenKind)'[':
                     tokens.Advance();
-                    Token key = tokens.Current;
+                    LuaToken key = tokens.Current;
                     Expression();
-                    string? constant = key.Kind == TokenKind.String && key.End == tokens.LastEnd ? PlainText(key) : null;
+                    string? constant = key.Kind == LuaTokenKind.String && key.End == tokens.LastEnd ? PlainText(key) : null;
                     tokens.Require(']');
-                    primary = new PrimaryExpressionInfo(IsCall: false, IsAssignable: true, constant is null ? null : $"field '{constant}'") { Root = root };
+                    primary = new ParsedLuaPrefixExpression(IsCall: false, IsAssignable: true, constant is null ? null : $"field '{constant}'") { Root = root };
                     break;
-                case (TokenKind)':':
+                case (LuaTokenKind)':':
                     tokens.Advance();
                     tokens.Name();
                     CallArguments();
-                    primary = new PrimaryExpressionInfo(IsCall: true, IsAssignable: false, null) { Root = root };
+                    primary = new ParsedLuaPrefixExpression(IsCall: true, IsAssignable: false, null) { Root = root };
                     break;
-                case (TokenKind)'(' or TokenKind.String or (TokenKind)'{':
+                case (LuaTokenKind)'(' or LuaTokenKind.String or (LuaTokenKind)'{':
                     CallArguments();
-                    primary = new PrimaryExpressionInfo(IsCall: true, IsAssignable: false, null) { Root = root };
+                    primary = new ParsedLuaPrefixExpression(IsCall: true, IsAssignable: false, null) { Root = root };
                     break;
                 default:
                     return primary;
@@ -233,7 +233,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     }
 
     /// <summary>The content of a quoted string without escapes, for use in an error message.</summary>
-    private string? PlainText(Token token)
+    private string? PlainText(LuaToken token)
     {
         string text = tokens.TextOf(token);
         return text[0] is '"' or '\'' && text.AsSpan(1, text.Length - 2).IndexOfAny('\\', '"', '\n') < 0 ? text[1..^1] : null;
@@ -257,7 +257,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     {
         switch (tokens.Current.Kind)
         {
-            case (TokenKind)'(':
+            case (LuaTokenKind)'(':
                 int line = tokens.Current.Line;
                 if (line != tokens.LastLine)
                 {
@@ -270,12 +270,12 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
                     ExpressionList();
                 }
 
-                tokens.RequireMatch((TokenKind)')', ")", "(", line);
+                tokens.RequireMatch((LuaTokenKind)')', ")", "(", line);
                 break;
-            case (TokenKind)'{':
+            case (LuaTokenKind)'{':
                 Constructor();
                 break;
-            case TokenKind.String:
+            case LuaTokenKind.String:
                 tokens.Advance();
                 break;
             default:
@@ -289,9 +289,9 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
         tokens.Advance();
         while (!tokens.Current.Is('}'))
         {
-            if (tokens.Current.Kind == TokenKind.Name && tokens.Ahead().Is('='))
+            if (tokens.Current.Kind == LuaTokenKind.Name && tokens.Ahead().Is('='))
             {
-                Token name = tokens.Current;
+                LuaToken name = tokens.Current;
                 if (tokens.Name() == "goto")
                 {
                     edits.Replace(name.Start, name.End, "[\"goto\"]");
@@ -319,13 +319,13 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
             }
         }
 
-        tokens.RequireMatch((TokenKind)'}', "}", "{", line);
+        tokens.RequireMatch((LuaTokenKind)'}', "}", "{", line);
     }
 
     /// <summary>Reads a variable's name, and renames it if it is special in Lua 5.4.</summary>
     public string Variable()
     {
-        Token token = tokens.Current;
+        LuaToken token = tokens.Current;
         string name = tokens.Name();
         if (name is "goto" or "_ENV")
         {
@@ -336,7 +336,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, TextEdits edits, 
     }
 
     /// <summary>The properties of a parsed prefix expression, which may be a call or an assignment target.</summary>
-    public readonly record struct PrimaryExpressionInfo(bool IsCall, bool IsAssignable, string? Description)
+    public readonly record struct ParsedLuaPrefixExpression(bool IsCall, bool IsAssignable, string? Description)
     {
         /// <summary>The local variable at the start of the Lua expression, such as <c>t</c> in <c>t.x[1]</c>; null if there is none.</summary>
         public LuaLocalVariable? Root { get; init; }

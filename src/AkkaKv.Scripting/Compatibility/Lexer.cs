@@ -4,36 +4,36 @@ using System.Text;
 namespace AkkaKv.Scripting.Compatibility;
 
 /// <summary>
-/// Tokenizes Lua 5.1, with its error messages, and records the edits for Lua 5.4 in <see cref="TextEdits"/>: all numbers become floating-point, and the
+/// Tokenizes Lua 5.1, with its error messages, and records the edits for Lua 5.4 in <see cref="LuaSourceEdits"/>: all numbers become floating-point, and the
 /// backslash of an unknown escape is dropped.
 /// </summary>
-internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
+internal sealed class Lexer(ReadOnlyMemory<byte> source, LuaSourceEdits edits)
 {
     private const int EndMark = -1;
 
-    private static readonly Dictionary<string, TokenKind> Keywords = new()
+    private static readonly Dictionary<string, LuaTokenKind> Keywords = new()
     {
-        ["and"] = TokenKind.And,
-        ["break"] = TokenKind.Break,
-        ["do"] = TokenKind.Do,
-        ["else"] = TokenKind.Else,
-        ["elseif"] = TokenKind.ElseIf,
-        ["end"] = TokenKind.End,
-        ["false"] = TokenKind.False,
-        ["for"] = TokenKind.For,
-        ["function"] = TokenKind.Function,
-        ["if"] = TokenKind.If,
-        ["in"] = TokenKind.In,
-        ["local"] = TokenKind.Local,
-        ["nil"] = TokenKind.Nil,
-        ["not"] = TokenKind.Not,
-        ["or"] = TokenKind.Or,
-        ["repeat"] = TokenKind.Repeat,
-        ["return"] = TokenKind.Return,
-        ["then"] = TokenKind.Then,
-        ["true"] = TokenKind.True,
-        ["until"] = TokenKind.Until,
-        ["while"] = TokenKind.While,
+        ["and"] = LuaTokenKind.And,
+        ["break"] = LuaTokenKind.Break,
+        ["do"] = LuaTokenKind.Do,
+        ["else"] = LuaTokenKind.Else,
+        ["elseif"] = LuaTokenKind.ElseIf,
+        ["end"] = LuaTokenKind.End,
+        ["false"] = LuaTokenKind.False,
+        ["for"] = LuaTokenKind.For,
+        ["function"] = LuaTokenKind.Function,
+        ["if"] = LuaTokenKind.If,
+        ["in"] = LuaTokenKind.In,
+        ["local"] = LuaTokenKind.Local,
+        ["nil"] = LuaTokenKind.Nil,
+        ["not"] = LuaTokenKind.Not,
+        ["or"] = LuaTokenKind.Or,
+        ["repeat"] = LuaTokenKind.Repeat,
+        ["return"] = LuaTokenKind.Return,
+        ["then"] = LuaTokenKind.Then,
+        ["true"] = LuaTokenKind.True,
+        ["until"] = LuaTokenKind.Until,
+        ["while"] = LuaTokenKind.While,
     };
 
     private int _position;
@@ -42,13 +42,13 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
     public int Line { get; private set; } = 1;
 
     /// <summary>The source text of a Lua token, decoded as Latin-1.</summary>
-    public string TextOf(Token token) => Encoding.Latin1.GetString(source.Span[token.Start..token.End]);
+    public string TextOf(LuaToken token) => Encoding.Latin1.GetString(source.Span[token.Start..token.End]);
 
     /// <summary>A token's text as shown in error messages.</summary>
-    public string Shown(Token token) => token.Kind == TokenKind.EndOfText ? "<eof>" : ShownText(token.Start, token.End);
+    public string Shown(LuaToken token) => token.Kind == LuaTokenKind.EndOfText ? "<eof>" : ShownText(token.Start, token.End);
 
     /// <summary>Reads the next token.</summary>
-    public Token Next()
+    public LuaToken Next()
     {
         while (true)
         {
@@ -57,7 +57,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
             switch (current)
             {
                 case EndMark:
-                    return Of(TokenKind.EndOfText, start);
+                    return Of(LuaTokenKind.EndOfText, start);
                 case '\n' or '\r':
                     SkipLineEnd();
                     continue;
@@ -68,7 +68,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
                     _position++;
                     if (Current != '-')
                     {
-                        return Of((TokenKind)'-', start);
+                        return Of((LuaTokenKind)'-', start);
                     }
 
                     SkipComment();
@@ -78,7 +78,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
                     if (level >= 0)
                     {
                         ReadLong(start, level, isComment: false);
-                        return Of(TokenKind.String, start);
+                        return Of(LuaTokenKind.String, start);
                     }
 
                     if (level < -1)
@@ -87,18 +87,18 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
                     }
 
                     _position = start + 1;
-                    return Of((TokenKind)'[', start);
+                    return Of((LuaTokenKind)'[', start);
                 case '=':
-                    return OneOrTwo(start, TokenKind.Equal);
+                    return OneOrTwo(start, LuaTokenKind.Equal);
                 case '<':
-                    return OneOrTwo(start, TokenKind.LessOrEqual);
+                    return OneOrTwo(start, LuaTokenKind.LessOrEqual);
                 case '>':
-                    return OneOrTwo(start, TokenKind.GreaterOrEqual);
+                    return OneOrTwo(start, LuaTokenKind.GreaterOrEqual);
                 case '~':
-                    return OneOrTwo(start, TokenKind.NotEqual);
+                    return OneOrTwo(start, LuaTokenKind.NotEqual);
                 case '"' or '\'':
                     ReadString(start);
-                    return Of(TokenKind.String, start);
+                    return Of(LuaTokenKind.String, start);
                 case '.':
                     return ReadDots(start);
                 default:
@@ -113,7 +113,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
                     }
 
                     _position++;
-                    return Of((TokenKind)current, start);
+                    return Of((LuaTokenKind)current, start);
             }
         }
     }
@@ -124,12 +124,12 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
 
     private static bool IsLetter(int value) => value is (>= 'a' and <= 'z') or (>= 'A' and <= 'Z') or '_';
 
-    private Token Of(TokenKind kind, int start) => new(kind, start, _position, Line);
+    private LuaToken Of(LuaTokenKind kind, int start) => new(kind, start, _position, Line);
 
-    private SyntaxException Error(string message, int tokenStart) =>
+    private LuaSyntaxException Error(string message, int tokenStart) =>
         new(message + " near '" + ShownText(tokenStart, _position) + "'", Line);
 
-    private SyntaxException ErrorAtEnd(string message) => new(message + " near '<eof>'", Line);
+    private LuaSyntaxException ErrorAtEnd(string message) => new(message + " near '<eof>'", Line);
 
     private string ShownText(int start, int end)
     {
@@ -137,9 +137,9 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
         return text.Length == 1 && char.IsControl(text[0]) ? $"char({(int)text[0]})" : text;
     }
 
-    private Token OneOrTwo(int start, TokenKind withEqual)
+    private LuaToken OneOrTwo(int start, LuaTokenKind withEqual)
     {
-        var single = (TokenKind)Current;
+        var single = (LuaTokenKind)Current;
         _position++;
         if (Current != '=')
         {
@@ -150,7 +150,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
         return Of(withEqual, start);
     }
 
-    private Token ReadDots(int start)
+    private LuaToken ReadDots(int start)
     {
         _position++;
         if (Current == '.')
@@ -159,16 +159,16 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
             if (Current == '.')
             {
                 _position++;
-                return Of(TokenKind.Dots, start);
+                return Of(LuaTokenKind.Dots, start);
             }
 
-            return Of(TokenKind.Concatenation, start);
+            return Of(LuaTokenKind.Concatenation, start);
         }
 
-        return IsDigit(Current) ? ReadNumber(start) : Of((TokenKind)'.', start);
+        return IsDigit(Current) ? ReadNumber(start) : Of((LuaTokenKind)'.', start);
     }
 
-    private Token ReadName(int start)
+    private LuaToken ReadName(int start)
     {
         while (IsLetter(Current) || IsDigit(Current))
         {
@@ -176,10 +176,10 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
         }
 
         string name = Encoding.Latin1.GetString(source.Span[start.._position]);
-        return Of(Keywords.GetValueOrDefault(name, TokenKind.Name), start);
+        return Of(Keywords.GetValueOrDefault(name, LuaTokenKind.Name), start);
     }
 
-    private Token ReadNumber(int start)
+    private LuaToken ReadNumber(int start)
     {
         while (IsDigit(Current) || Current == '.')
         {
@@ -207,7 +207,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, TextEdits edits)
         }
 
         edits.Replace(start, _position, LuaNumber.AsFloatLiteral(value));
-        return Of(TokenKind.Number, start);
+        return Of(LuaTokenKind.Number, start);
     }
 
     private void ReadString(int start)

@@ -24,7 +24,7 @@ internal sealed class Lua51To54Translator
     private static readonly SearchValues<string> Repeating = SearchValues.Create(["gsub", "sort", "foreach", "load", "coroutine"], StringComparison.Ordinal);
 
     private readonly List<(int Start, int End, LuaLocalVariable? Callee)> _returnedCalls = [];
-    private readonly TextEdits _edits = new();
+    private readonly LuaSourceEdits _edits = new();
     private readonly TokenStream _tokens;
     private readonly ExpressionTranslator _expressions;
     private bool _mayTakeLong;
@@ -48,12 +48,12 @@ internal sealed class Lua51To54Translator
     /// <param name="mayTakeLong">
     /// Whether the chunk has loops, functions, or calls of functions that loop. Without these, it runs each statement at most once.
     /// </param>
-    /// <exception cref="SyntaxException">The source is not valid Lua 5.1.</exception>
+    /// <exception cref="LuaSyntaxException">The source is not valid Lua 5.1.</exception>
     public static byte[] Translate(ReadOnlyMemory<byte> source, out bool mayTakeLong)
     {
         var translator = new Lua51To54Translator(source);
         translator.Chunk();
-        if (translator._tokens.Current.Kind != TokenKind.EndOfText)
+        if (translator._tokens.Current.Kind != LuaTokenKind.EndOfText)
         {
             throw translator._tokens.Expected("<eof>");
         }
@@ -67,8 +67,8 @@ internal sealed class Lua51To54Translator
     }
 
     /// <summary>Finds a chunk's references to global variables.</summary>
-    /// <exception cref="SyntaxException">The source is not valid Lua 5.1.</exception>
-    public static IReadOnlyList<Token> FindGlobals(ReadOnlyMemory<byte> source)
+    /// <exception cref="LuaSyntaxException">The source is not valid Lua 5.1.</exception>
+    public static IReadOnlyList<LuaToken> FindGlobals(ReadOnlyMemory<byte> source)
     {
         var translator = new Lua51To54Translator(source);
         translator.Chunk();
@@ -100,33 +100,33 @@ internal sealed class Lua51To54Translator
         int line = _tokens.Current.Line;
         switch (_tokens.Current.Kind)
         {
-            case TokenKind.If:
+            case LuaTokenKind.If:
                 If(line);
                 return false;
-            case TokenKind.While:
+            case LuaTokenKind.While:
                 _tokens.Advance();
                 _expressions.Expression();
-                _tokens.Require(TokenKind.Do, "do");
+                _tokens.Require(LuaTokenKind.Do, "do");
                 LoopBlock();
-                _tokens.RequireMatch(TokenKind.End, "end", "while", line);
+                _tokens.RequireMatch(LuaTokenKind.End, "end", "while", line);
                 return false;
-            case TokenKind.Do:
+            case LuaTokenKind.Do:
                 _tokens.Advance();
                 Block();
-                _tokens.RequireMatch(TokenKind.End, "end", "do", line);
+                _tokens.RequireMatch(LuaTokenKind.End, "end", "do", line);
                 return false;
-            case TokenKind.For:
+            case LuaTokenKind.For:
                 For(line);
                 return false;
-            case TokenKind.Repeat:
+            case LuaTokenKind.Repeat:
                 Repeat(line);
                 return false;
-            case TokenKind.Function:
+            case LuaTokenKind.Function:
                 FunctionStatement(line);
                 return false;
-            case TokenKind.Local:
+            case LuaTokenKind.Local:
                 _tokens.Advance();
-                if (_tokens.Skip(TokenKind.Function))
+                if (_tokens.Skip(LuaTokenKind.Function))
                 {
                     _expressions.Scope.Declare(_expressions.Variable()).IsDefinedByScript = true;
                     _expressions.Scope.Activate();
@@ -138,7 +138,7 @@ internal sealed class Lua51To54Translator
                 }
 
                 return false;
-            case TokenKind.Return:
+            case LuaTokenKind.Return:
                 _tokens.Advance();
                 if (!_tokens.IsBlockEnd && !_tokens.Current.Is(';'))
                 {
@@ -146,7 +146,7 @@ internal sealed class Lua51To54Translator
                 }
 
                 return true;
-            case TokenKind.Break:
+            case LuaTokenKind.Break:
                 _tokens.Advance();
                 if (_expressions.Scope.Loops == 0)
                 {
@@ -179,17 +179,17 @@ internal sealed class Lua51To54Translator
         {
             _tokens.Advance();
             _expressions.Expression();
-            _tokens.Require(TokenKind.Then, "then");
+            _tokens.Require(LuaTokenKind.Then, "then");
             Block();
         }
-        while (_tokens.Current.Kind == TokenKind.ElseIf);
+        while (_tokens.Current.Kind == LuaTokenKind.ElseIf);
 
-        if (_tokens.Skip(TokenKind.Else))
+        if (_tokens.Skip(LuaTokenKind.Else))
         {
             Block();
         }
 
-        _tokens.RequireMatch(TokenKind.End, "end", "if", line);
+        _tokens.RequireMatch(LuaTokenKind.End, "end", "if", line);
     }
 
     private void For(int line)
@@ -211,14 +211,14 @@ internal sealed class Lua51To54Translator
                 _edits.Insert(_tokens.LastEnd, ")");
             }
         }
-        else if (_tokens.Current.Is(',') || _tokens.Current.Kind == TokenKind.In)
+        else if (_tokens.Current.Is(',') || _tokens.Current.Kind == LuaTokenKind.In)
         {
             while (_tokens.Skip(','))
             {
                 _expressions.Scope.Declare(_expressions.Variable());
             }
 
-            _tokens.Require(TokenKind.In, "in");
+            _tokens.Require(LuaTokenKind.In, "in");
             _expressions.ExpressionList();
         }
         else
@@ -226,11 +226,11 @@ internal sealed class Lua51To54Translator
             throw _tokens.Error("'=' or 'in' expected");
         }
 
-        _tokens.Require(TokenKind.Do, "do");
+        _tokens.Require(LuaTokenKind.Do, "do");
         _expressions.Scope.Activate();
         LoopBlock();
         _expressions.Scope.Restore(mark);
-        _tokens.RequireMatch(TokenKind.End, "end", "for", line);
+        _tokens.RequireMatch(LuaTokenKind.End, "end", "for", line);
     }
 
     private void Repeat(int line)
@@ -240,7 +240,7 @@ internal sealed class Lua51To54Translator
         EnterLoop();
         Chunk();
         _expressions.Scope.Loops--;
-        _tokens.RequireMatch(TokenKind.Until, "until", "repeat", line);
+        _tokens.RequireMatch(LuaTokenKind.Until, "until", "repeat", line);
         _expressions.Expression();
         _expressions.Scope.Restore(mark);
     }
@@ -290,7 +290,7 @@ internal sealed class Lua51To54Translator
 
     private void ExpressionStatement()
     {
-        ExpressionTranslator.PrimaryExpressionInfo primary = _expressions.PrimaryExpression();
+        ExpressionTranslator.ParsedLuaPrefixExpression primary = _expressions.PrimaryExpression();
         if (primary.IsCall)
         {
             return;
@@ -324,7 +324,7 @@ internal sealed class Lua51To54Translator
     }
 
     /// <summary>Whether the current token starts a function literal or a table constructor.</summary>
-    private bool IsOwnValue => _tokens.Current.Kind is TokenKind.Function or (TokenKind)'{';
+    private bool IsOwnValue => _tokens.Current.Kind is LuaTokenKind.Function or (LuaTokenKind)'{';
 
     private static void NoteOwn(LuaLocalVariable? variable)
     {
@@ -378,11 +378,11 @@ internal sealed class Lua51To54Translator
         {
             do
             {
-                if (_tokens.Skip(TokenKind.Dots))
+                if (_tokens.Skip(LuaTokenKind.Dots))
                 {
                     isVariadic = true;
                 }
-                else if (_tokens.Current.Kind == TokenKind.Name)
+                else if (_tokens.Current.Kind == LuaTokenKind.Name)
                 {
                     names.Add(_expressions.Variable());
                 }
@@ -411,7 +411,7 @@ internal sealed class Lua51To54Translator
         scope.Activate();
         _expressions.Scope = scope;
         Chunk();
-        _tokens.RequireMatch(TokenKind.End, "end", "function", line);
+        _tokens.RequireMatch(LuaTokenKind.End, "end", "function", line);
         _expressions.Scope = scope.Outer!;
         if (scope.UsesArgumentTable)
         {

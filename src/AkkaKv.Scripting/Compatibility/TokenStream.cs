@@ -9,18 +9,18 @@ internal sealed class TokenStream
     private const int LevelsMax = 200;
 
     private readonly Lexer _lexer;
-    private Token _ahead;
+    private LuaToken _ahead;
     private bool _hasAhead;
     private int _levels;
 
-    public TokenStream(ReadOnlyMemory<byte> source, TextEdits edits)
+    public TokenStream(ReadOnlyMemory<byte> source, LuaSourceEdits edits)
     {
         _lexer = new Lexer(source, edits);
         Current = _lexer.Next();
     }
 
     /// <summary>The current token.</summary>
-    public Token Current { get; private set; }
+    public LuaToken Current { get; private set; }
 
     /// <summary>The line of the previous token.</summary>
     public int LastLine { get; private set; } = 1;
@@ -29,9 +29,9 @@ internal sealed class TokenStream
     public int LastEnd { get; private set; }
 
     /// <summary>Whether the current token ends a Lua block.</summary>
-    public bool IsBlockEnd => Current.Kind is TokenKind.Else or TokenKind.ElseIf or TokenKind.End or TokenKind.EndOfText or TokenKind.Until;
+    public bool IsBlockEnd => Current.Kind is LuaTokenKind.Else or LuaTokenKind.ElseIf or LuaTokenKind.End or LuaTokenKind.EndOfText or LuaTokenKind.Until;
 
-    public string TextOf(Token token) => _lexer.TextOf(token);
+    public string TextOf(LuaToken token) => _lexer.TextOf(token);
 
     /// <summary>Goes on to the next token.</summary>
     public void Advance()
@@ -43,7 +43,7 @@ internal sealed class TokenStream
     }
 
     /// <summary>The token after the present one.</summary>
-    public Token Ahead()
+    public LuaToken Ahead()
     {
         _ahead = _lexer.Next();
         _hasAhead = true;
@@ -51,17 +51,17 @@ internal sealed class TokenStream
     }
 
     /// <summary>Creates a syntax error at the current token, worded as in Lua 5.1.</summary>
-    public SyntaxException Error(string message)
+    public LuaSyntaxException Error(string message)
     {
         // As in Lua 5.1, the error message leaves out "near ..." if the offending token is a zero byte.
         var shown = _lexer.Shown(Current);
-        return new SyntaxException(shown == "char(0)" ? message : message + " near '" + shown + "'", Current.Line);
+        return new LuaSyntaxException(shown == "char(0)" ? message : message + " near '" + shown + "'", Current.Line);
     }
 
-    public SyntaxException Expected(string what) => Error("'" + what + "' expected");
+    public LuaSyntaxException Expected(string what) => Error("'" + what + "' expected");
 
     /// <summary>Consumes the current token if it is of this kind.</summary>
-    public bool Skip(TokenKind kind)
+    public bool Skip(LuaTokenKind kind)
     {
         if (Current.Kind != kind)
         {
@@ -72,10 +72,10 @@ internal sealed class TokenStream
         return true;
     }
 
-    public bool Skip(char character) => Skip((TokenKind)character);
+    public bool Skip(char character) => Skip((LuaTokenKind)character);
 
     /// <summary>Consumes a required token.</summary>
-    public void Require(TokenKind kind, string shown)
+    public void Require(LuaTokenKind kind, string shown)
     {
         if (!Skip(kind))
         {
@@ -83,10 +83,10 @@ internal sealed class TokenStream
         }
     }
 
-    public void Require(char character) => Require((TokenKind)character, character.ToString());
+    public void Require(char character) => Require((LuaTokenKind)character, character.ToString());
 
     /// <summary>Consumes a required closing token. The error names the opening token if that is on another line.</summary>
-    public void RequireMatch(TokenKind kind, string shown, string opener, int openedAtLine)
+    public void RequireMatch(LuaTokenKind kind, string shown, string opener, int openedAtLine)
     {
         if (Skip(kind))
         {
@@ -99,7 +99,7 @@ internal sealed class TokenStream
     /// <summary>Consumes a Lua identifier and returns its text.</summary>
     public string Name()
     {
-        if (Current.Kind != TokenKind.Name)
+        if (Current.Kind != LuaTokenKind.Name)
         {
             throw Error("'<name>' expected");
         }
@@ -110,12 +110,12 @@ internal sealed class TokenStream
     }
 
     /// <summary>Enters a nested expression or block.</summary>
-    /// <exception cref="SyntaxException">The nesting exceeds Lua 5.1's limit.</exception>
+    /// <exception cref="LuaSyntaxException">The nesting exceeds Lua 5.1's limit.</exception>
     public void EnterLevel()
     {
         if (++_levels > LevelsMax)
         {
-            throw new SyntaxException("chunk has too many syntax levels", Current.Line);
+            throw new LuaSyntaxException("chunk has too many syntax levels", Current.Line);
         }
     }
 

@@ -21,7 +21,7 @@ public static class ValkeyServerGlobalDetector
             return Lua51To54Translator.FindGlobals(code)
                 .Any(name => code.Span[name.Start..name.End].SequenceEqual("server"u8) && !code.Span[..name.Start].EndsWith("redis or "u8));
         }
-        catch (SyntaxException)
+        catch (LuaSyntaxException)
         {
             return false;
         }

@@ -8,7 +8,7 @@ namespace AkkaKv.Scripting.Libraries;
 /// Implements cjson.decode: parses a JSON text and pushes its value onto the Lua stack. It accepts the same input, and gives the same error messages, as
 /// lua-cjson 2.1.
 /// </summary>
-internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<byte> text, ByteBuilder scratch)
+internal ref struct JsonDecoder(nint state, LuaCjsonSettings settings, ReadOnlySpan<byte> text, ByteBuilder scratch)
 {
     /// <summary>The NaN that C parses from "nan". .NET's NaN has the sign bit set, which scripts can see.</summary>
     private static readonly double PositiveNaN = BitConverter.UInt64BitsToDouble(0x7FF8000000000000);
@@ -152,7 +152,7 @@ internal ref struct JsonDecoder(nint state, JsonSettings settings, ReadOnlySpan<
         {
             // Give each decoded array its own metatable, so that a script that modifies the metatable cannot affect other scripts.
             CreateTable(state, 0, 1);
-            PushBytes(state, JsonLibrary.ArrayMark);
+            PushBytes(state, LuaCjsonLibrary.ArrayMark);
             PushBoolean(state, 1);
             RawSet(state, -3);
             _ = SetMetatable(state, -2);

@@ -6,7 +6,7 @@ using static AkkaKv.Scripting.Native.LuaNative;
 namespace AkkaKv.Scripting.Libraries;
 
 /// <summary>Implements cjson.encode. Like lua-cjson 2.1, it escapes '/' and the DEL character, and writes numbers with 14 digits.</summary>
-internal readonly struct JsonEncoder(nint state, JsonSettings settings, ByteBuilder output)
+internal readonly struct JsonEncoder(nint state, LuaCjsonSettings settings, ByteBuilder output)
 {
     /// <summary>Encodes the value on top of the Lua stack as JSON, without popping it.</summary>
     public void Write(int depth = 0)
@@ -64,7 +64,7 @@ internal readonly struct JsonEncoder(nint state, JsonSettings settings, ByteBuil
             return false;
         }
 
-        PushBytes(state, JsonLibrary.ArrayMark);
+        PushBytes(state, LuaCjsonLibrary.ArrayMark);
         RawGet(state, -2);
         bool isMarked = ToBoolean(state, -1) != 0;
         Pop(state, 2);
@@ -155,9 +155,9 @@ internal readonly struct JsonEncoder(nint state, JsonSettings settings, ByteBuil
 
     private void WriteNumber(double value)
     {
-        if (!double.IsFinite(value) && settings.EncodeInvalidNumbers != JsonInvalidNumbers.Written)
+        if (!double.IsFinite(value) && settings.EncodeInvalidNumbers != NonFiniteNumberEncoding.Written)
         {
-            if (settings.EncodeInvalidNumbers == JsonInvalidNumbers.Refused)
+            if (settings.EncodeInvalidNumbers == NonFiniteNumberEncoding.Refused)
             {
                 throw new LuaErrorException("Cannot serialise number: must not be NaN or Inf");
             }

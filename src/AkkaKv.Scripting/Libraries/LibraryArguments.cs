@@ -14,13 +14,13 @@ internal readonly struct LibraryArguments(nint state, string function)
     public byte[] Bytes(int index) => Type(state, index) switch
     {
         LuaType.String => ToBytes(state, index).ToArray(),
-        LuaType.Number => Encoding.Latin1.GetBytes(HostFunctions.TextOf(state, index)),
+        LuaType.Number => Encoding.Latin1.GetBytes(LuaHostCallbacks.TextOf(state, index)),
         _ => throw WrongType(index, "string"),
     };
 
     public double Number(int index) => TryToNumber(state, index, out double value) ? value : throw WrongType(index, "number");
 
-    public long Integer(int index) => LuaToReply.Truncate(Number(index));
+    public long Integer(int index) => LuaToRespConverter.Truncate(Number(index));
 
     public long Integer(int index, long otherwise) => Type(state, index) is LuaType.None or LuaType.Nil ? otherwise : Integer(index);
 

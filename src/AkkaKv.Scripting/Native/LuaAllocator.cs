@@ -103,7 +103,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
         public bool IsLimited;
         public byte* Arena;
         private int _taken;
-        private FreeBlocks _free;
+        private FreeListHeads _free;
 
         public void* Move(void* block, nuint oldSize, nuint newSize)
         {
@@ -194,7 +194,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
 
     /// <summary>The heads of the free lists, one for each block size. Each free block holds the address of the next free block.</summary>
     [InlineArray((LargestSmall / Step) + 1)]
-    private struct FreeBlocks
+    private struct FreeListHeads
     {
         private nint _first;
     }

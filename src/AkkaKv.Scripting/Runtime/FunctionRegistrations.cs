@@ -50,7 +50,7 @@ internal sealed class FunctionRegistrations
             return "first argument to redis.register_function must be a string";
         }
 
-        string name = HostFunctions.TextOf(state, 1);
+        string name = LuaHostCallbacks.TextOf(state, 1);
         return Type(state, 2) != LuaType.Function
             ? "second argument to redis.register_function must be a function"
             : Add(state, 2, name, null, ScriptFlags.None);
@@ -92,7 +92,7 @@ internal sealed class FunctionRegistrations
                     }
 
                     PushValue(state, -1);
-                    name = HostFunctions.TextOf(state, -1);
+                    name = LuaHostCallbacks.TextOf(state, -1);
                     Pop(state, 1);
                     break;
                 case "description":
@@ -102,7 +102,7 @@ internal sealed class FunctionRegistrations
                     }
 
                     PushValue(state, -1);
-                    description = HostFunctions.TextOf(state, -1);
+                    description = LuaHostCallbacks.TextOf(state, -1);
                     Pop(state, 1);
                     break;
                 case "callback":

@@ -15,7 +15,7 @@ public interface IScriptHost
     /// Runs a command for a script, and returns its reply in RESP; a refused command gives an error reply. The reply is valid until the next call, and
     /// <paramref name="request"/> is not kept.
     /// </summary>
-    ReadOnlySpan<byte> Call(in Arguments request);
+    ReadOnlySpan<byte> Call(in RequestArguments request);
 
     /// <summary>Writes to the server's log; level 0 is debug, 3 a warning.</summary>
     void Log(int level, ReadOnlySpan<byte> message);
@@ -27,7 +27,7 @@ public interface IScriptHost
     void SetReplication(int flags);
 
     /// <summary>Whether the script's user may run the requested command; null if there is no such command.</summary>
-    bool? MayRun(in Arguments request);
+    bool? MayRun(in RequestArguments request);
 
     /// <summary>Called regularly while a script runs. Returns a reason to abort it, or null to continue.</summary>
     string? Tick();

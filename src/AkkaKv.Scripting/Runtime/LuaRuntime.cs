@@ -74,7 +74,7 @@ public sealed class LuaRuntime : IDisposable
 
     internal RequestBuilder Request { get; } = new();
 
-    internal JsonSettings Json { get; } = new();
+    internal LuaCjsonSettings Json { get; } = new();
 
     internal ByteBuilder Scratch { get; } = new();
 
@@ -116,7 +116,7 @@ public sealed class LuaRuntime : IDisposable
     /// <param name="firstKey">The first key's index.</param>
     /// <param name="keyCount">The number of keys passed to the script.</param>
     /// <param name="isWatched">Whether the host is asked regularly if the script may continue. This costs a check on every instruction.</param>
-    public ScriptResult RunScript(int reference, in Arguments arguments, int firstKey, int keyCount, bool isWatched)
+    public ScriptResult RunScript(int reference, in RequestArguments arguments, int firstKey, int keyCount, bool isWatched)
     {
         Begin(reference);
         RawGetIndex(_state, RegistryIndex, _globals);
@@ -137,7 +137,7 @@ public sealed class LuaRuntime : IDisposable
     }
 
     /// <summary>Calls a registered function with its keys and arguments; see <see cref="RunScript"/>.</summary>
-    public ScriptResult RunFunction(int reference, in Arguments arguments, int firstKey, int keyCount, bool isWatched)
+    public ScriptResult RunFunction(int reference, in RequestArguments arguments, int firstKey, int keyCount, bool isWatched)
     {
         Begin(reference);
         PushTable(arguments, firstKey, keyCount);
@@ -176,7 +176,7 @@ public sealed class LuaRuntime : IDisposable
     {
         int errorsBefore = reply.ErrorCount;
         bool isCounted = Type(_state, -1) == LuaType.Table && IsCountedError();
-        new LuaToReply(_state, reply, scriptRespVersion).Write();
+        new LuaToRespConverter(_state, reply, scriptRespVersion).Write();
         Debug.Assert(GetTop(_state) == 0, "Something was left on Lua's stack.");
         return isCounted && reply.ErrorCount > errorsBefore;
     }
@@ -199,9 +199,9 @@ public sealed class LuaRuntime : IDisposable
         {
             text = Lua51To54Translator.Translate(source, out mayTakeLong);
         }
-        catch (SyntaxException e)
+        catch (LuaSyntaxException e)
         {
-            return $"{ChunkName.Shown(chunkName)}:{e.Line}: {e.Message}";
+            return $"{LuaChunkNameFormatter.Shown(chunkName)}:{e.Line}: {e.Message}";
         }
 
         byte[] name = [.. chunkName, 0];
@@ -259,7 +259,7 @@ public sealed class LuaRuntime : IDisposable
     /// <summary>The random number generator for scripts.</summary>
     internal DeterministicRandom Random { get; } = new();
 
-    private void PushTable(in Arguments arguments, int first, int count)
+    private void PushTable(in RequestArguments arguments, int first, int count)
     {
         CreateTable(_state, count, 0);
         for (int i = 0; i < count; i++)
@@ -273,7 +273,7 @@ public sealed class LuaRuntime : IDisposable
     {
         if (isWatched)
         {
-            SetHook(_state, HostFunctions.Hook, HookCount, InstructionsPerTick);
+            SetHook(_state, LuaHostCallbacks.Hook, HookCount, InstructionsPerTick);
         }
 
         _allocator.IsLimited = true;
@@ -369,7 +369,7 @@ public sealed class LuaRuntime : IDisposable
         CreateTable(_state, 0, 16);
         SetField("version", () => PushBytes(_state, Encoding.ASCII.GetBytes(version)));
         SetField("version_number", () => PushNumber(_state, versionNumber));
-        SetField("host", () => HostFunctions.Push(_state));
+        SetField("host", () => LuaHostCallbacks.Push(_state));
         foreach (string file in PreludeFiles)
         {
             RunPreludeFile(file);

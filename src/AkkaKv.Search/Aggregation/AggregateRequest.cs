@@ -42,7 +42,7 @@ public sealed class AggregateRequest : IQueryRequest
     /// <inheritdoc/>
     public long? TimeoutMs { get; }
 
-    internal Pipeline Pipeline { get; }
+    internal AggregationPipeline Pipeline { get; }
 
     /// <summary>The maximum memory that one run of the aggregation may hold, in bytes.</summary>
     internal long BytesMax { get; set; } = AggregateLimits.QueryBytesMax;
@@ -53,11 +53,11 @@ public sealed class AggregateRequest : IQueryRequest
     /// <param name="defaultDialect">The dialect to use without DIALECT.</param>
     /// <param name="cursors">
     /// The table of open cursors, to which a query with WITHCURSOR adds its cursor. The cursor's id contains one of the hash slots in
-    /// <see cref="QueryScope.Slots"/>.
+    /// <see cref="QueryExecutionContext.Slots"/>.
     /// </param>
     /// <param name="user">The client's user name; only this user can read the query's cursor.</param>
     /// <exception cref="SearchException">The request is wrong, or has an option that is not supported.</exception>
-    public static AggregateRequest Parse(in Arguments arguments, IndexDefinition definition, int defaultDialect, CursorTable cursors, string user)
+    public static AggregateRequest Parse(in RequestArguments arguments, IndexDefinition definition, int defaultDialect, CursorTable cursors, string user)
     {
         if (arguments.Count <= AggregateParser.QueryPosition)
         {
@@ -76,28 +76,28 @@ public sealed class AggregateRequest : IQueryRequest
     }
 
     /// <inheritdoc/>
-    public IEnumerable<WorkStep> Answer(SearchIndex index, QueryScope scope) =>
+    public IEnumerable<WorkYieldPoint> Answer(SearchIndex index, QueryExecutionContext scope) =>
         Run(scope, run => run.Collect(index, Query, scope, _scorer), run => run.Finish(), run => Write(run, scope));
 
     /// <inheritdoc/>
-    public IEnumerable<WorkStep> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part) =>
+    public IEnumerable<WorkYieldPoint> AnswerPart(SearchIndex index, QueryExecutionContext scope, IBufferWriter<byte> part) =>
         Run(scope, run => run.Collect(index, Query, scope, _scorer), run => run.Export(part));
 
     /// <inheritdoc/>
-    public IEnumerable<WorkStep> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope) =>
+    public IEnumerable<WorkYieldPoint> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryExecutionContext scope) =>
         Run(scope, run => parts.SelectMany(run.Import), run => run.Finish(), run => Write(run, scope));
 
-    private IEnumerable<WorkStep> Run(QueryScope scope, params Func<PipelineRun, IEnumerable<WorkStep>>[] phases)
+    private IEnumerable<WorkYieldPoint> Run(QueryExecutionContext scope, params Func<PipelineRun, IEnumerable<WorkYieldPoint>>[] phases)
     {
-        using var memory = new QueryMemory.QueryMemoryReservation(scope.Memory);
+        using var memory = new SharedQueryMemoryBudget.QueryMemoryReservation(scope.Memory);
         var run = new PipelineRun(Pipeline, new AggregationBudget(BytesMax, memory));
-        foreach (WorkStep step in phases.SelectMany(phase => phase(run)))
+        foreach (WorkYieldPoint step in phases.SelectMany(phase => phase(run)))
         {
             yield return step;
         }
     }
 
-    private IEnumerable<WorkStep> Write(PipelineRun run, QueryScope scope)
+    private IEnumerable<WorkYieldPoint> Write(PipelineRun run, QueryExecutionContext scope)
     {
         var result = new AggregateResult(Pipeline, run.Rows, run.Total, _isCounted);
         return _cursor is null ? result.Write(scope.Reply, 0, result.Count) : _cursors.Open(result, _cursor, scope);

@@ -15,7 +15,7 @@ namespace AkkaKv.Search.Aggregation;
 /// Whether Redis would know the total number of results before it starts replying to this aggregation. If not, Redis streams the rows and reports as the total
 /// the number of rows seen so far, which in RESP2 is at most 1.
 /// </param>
-internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long total, bool isCounted)
+internal sealed class AggregateResult(AggregationPipeline pipeline, RowSorter rows, long total, bool isCounted)
 {
     private const int ValueUnits = 4;
 
@@ -27,7 +27,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
     public long Bytes { get; } = rows.Bytes + pipeline.Outputs.Sum(output => (output.Name?.Length ?? 0) + AggregationBudget.ArrayOverheadBytes);
 
     /// <summary>Writes the rows from <paramref name="start"/> up to <paramref name="end"/> as one reply.</summary>
-    public IEnumerable<WorkStep> Write(ReplyWriter reply, int start, int end)
+    public IEnumerable<WorkYieldPoint> Write(ReplyWriter reply, int start, int end)
     {
         bool hasMaps = reply.RespVersion >= 3;
         long reported = isCounted ? (start == 0 ? total : 0) : !hasMaps ? Math.Min(total, 1) : end - start == Count ? total : end - start;
@@ -44,7 +44,7 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
         }
 
         var meter = new QueryWorkMeter();
-        var row = new Value[_width];
+        var row = new ExpressionValue[_width];
         for (int position = start; position < end; position++)
         {
             rows.Read(position, row);
@@ -52,16 +52,16 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
             reply.Map(CountProperties(row));
             foreach (PipelineOutput output in _outputs)
             {
-                Value value = row[output.Column];
-                if (value.Kind != ValueKind.Missing && output.Name is not null)
+                ExpressionValue value = row[output.Column];
+                if (value.Kind != ExpressionValueKind.Missing && output.Name is not null)
                 {
                     meter.AddBytes(output.Name.Length);
                     reply.Bulk(output.Name);
                     WriteValue(reply, value, meter);
                 }
 
-                ValueReader items = value.Kind == ValueKind.List ? value.Items : default;
-                for (int i = 0; value.Kind == ValueKind.List && i < value.Number; i++)
+                ExpressionValueReader items = value.Kind == ExpressionValueKind.List ? value.Items : default;
+                for (int i = 0; value.Kind == ExpressionValueKind.List && i < value.Number; i++)
                 {
                     WriteValue(reply, items.ReadItem(), meter);
                     if (meter.EndsStep())
@@ -88,20 +88,20 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
     }
 
     /// <summary>Writes a result value to the reply. For a list, writes only the array header.</summary>
-    private static void WriteValue(ReplyWriter reply, in Value value, QueryWorkMeter meter)
+    private static void WriteValue(ReplyWriter reply, in ExpressionValue value, QueryWorkMeter meter)
     {
         meter.Add(ValueUnits);
         switch (value.Kind)
         {
-            case ValueKind.Number:
-                Span<byte> digits = stackalloc byte[NumberText.LengthMax];
-                reply.Bulk(digits[..NumberText.Format(value.Number, digits)]);
+            case ExpressionValueKind.Number:
+                Span<byte> digits = stackalloc byte[SearchNumberFormat.LengthMax];
+                reply.Bulk(digits[..SearchNumberFormat.Format(value.Number, digits)]);
                 break;
-            case ValueKind.Text:
+            case ExpressionValueKind.Text:
                 meter.AddBytes(value.Length);
                 reply.Bulk(value.Bytes);
                 break;
-            case ValueKind.List:
+            case ExpressionValueKind.List:
                 reply.Array((long)value.Number);
                 break;
             default:
@@ -110,17 +110,17 @@ internal sealed class AggregateResult(Pipeline pipeline, RowSorter rows, long to
         }
     }
 
-    private long CountProperties(Value[] row)
+    private long CountProperties(ExpressionValue[] row)
     {
         long properties = 0, bytes = 0;
         foreach (PipelineOutput output in _outputs)
         {
-            Value value = row[output.Column];
+            ExpressionValue value = row[output.Column];
             bytes += value.Length;
-            properties += value.Kind == ValueKind.Missing ? 0
+            properties += value.Kind == ExpressionValueKind.Missing ? 0
                 : output.Name is not null ? 1
-                : value.Kind == ValueKind.List && value.Number % 2 == 0 ? (long)value.Number / 2
-                : throw ValueReader.Damaged();
+                : value.Kind == ExpressionValueKind.List && value.Number % 2 == 0 ? (long)value.Number / 2
+                : throw ExpressionValueReader.Damaged();
         }
 
         // Check the row's size as it is written: several output names may refer to the same column, whose value then counts once for each name.

@@ -26,7 +26,7 @@ public sealed class CursorTable(ulong randomSeed)
     private const int SlotBits = 14;
     private const uint SerialMax = int.MaxValue >> SlotBits;
 
-    private readonly Dictionary<long, Cursor> _open = [];
+    private readonly Dictionary<long, AggregateResultCursor> _open = [];
     private uint _serial = (uint)(randomSeed % SerialMax);
 
     /// <summary>The number of open cursors.</summary>
@@ -50,7 +50,7 @@ public sealed class CursorTable(ulong randomSeed)
     /// <param name="user">The client's user name. A cursor can be accessed only by the user who opened it.</param>
     /// <param name="reply">The writer that receives the batch of rows.</param>
     /// <exception cref="SearchException">The request is invalid. If the cursor does not exist, the returned steps throw instead.</exception>
-    public IEnumerable<WorkStep> Read(in Arguments arguments, string indexName, string user, ReplyWriter reply)
+    public IEnumerable<WorkYieldPoint> Read(in RequestArguments arguments, string indexName, string user, ReplyWriter reply)
     {
         long id = ReadId(arguments), count = 0;
         if (arguments.Count > 4 && (arguments.Count != 6 || !Ascii.EqualsIgnoreCase(arguments[4], "COUNT"u8)))
@@ -65,7 +65,7 @@ public sealed class CursorTable(ulong randomSeed)
 
     /// <summary>FT.CURSOR DEL, whose reply is OK. The parameters are those of <see cref="Read"/>.</summary>
     /// <exception cref="SearchException">The request is wrong, or there is no such cursor.</exception>
-    public void Delete(in Arguments arguments, string indexName, string user)
+    public void Delete(in RequestArguments arguments, string indexName, string user)
     {
         long id = ReadId(arguments);
         if (arguments.Count > 4)
@@ -82,7 +82,7 @@ public sealed class CursorTable(ulong randomSeed)
     /// </summary>
     public void ExpireIdle(long nowMs)
     {
-        foreach (Cursor cursor in _open.Values)
+        foreach (AggregateResultCursor cursor in _open.Values)
         {
             // Never let a cursor's idle start lie in the future, or setting the clock back would delay the cursor's expiry.
             cursor.IdleSinceMs = cursor.Readers > 0 ? null : Math.Min(cursor.IdleSinceMs ?? nowMs, nowMs);
@@ -96,7 +96,7 @@ public sealed class CursorTable(ulong randomSeed)
     /// <summary>Closes the cursors of an index.</summary>
     public void DropOfIndex(string indexName)
     {
-        foreach (Cursor cursor in _open.Values.Where(cursor => cursor.Options.IndexName == indexName))
+        foreach (AggregateResultCursor cursor in _open.Values.Where(cursor => cursor.Options.IndexName == indexName))
         {
             Close(cursor);
         }
@@ -106,12 +106,12 @@ public sealed class CursorTable(ulong randomSeed)
     /// Writes the first batch of rows, and opens a cursor if more remain. The cursor is opened only at the very end, so an abandoned query leaves no cursor
     /// behind.
     /// </summary>
-    internal IEnumerable<WorkStep> Open(AggregateResult result, CursorOptions options, QueryScope scope)
+    internal IEnumerable<WorkYieldPoint> Open(AggregateResult result, CursorOptions options, QueryExecutionContext scope)
     {
         ReplyWriter reply = scope.Reply;
         int end = Math.Min(options.BatchSize, result.Count);
         reply.Array(2);
-        foreach (WorkStep step in result.Write(reply, 0, end))
+        foreach (WorkYieldPoint step in result.Write(reply, 0, end))
         {
             yield return step;
         }
@@ -119,7 +119,7 @@ public sealed class CursorTable(ulong randomSeed)
         reply.Integer(end < result.Count ? Add(result, options, end, ChooseSlot(scope.Slots)) : 0);
     }
 
-    private static long ReadId(in Arguments arguments) =>
+    private static long ReadId(in RequestArguments arguments) =>
         arguments.Count > 3 && DecimalNumber.TryParse(arguments[3], out long id) ? id : throw new SearchException("Bad cursor ID");
 
     private static int ChooseSlot(SlotFilter? slots) =>
@@ -140,14 +140,14 @@ public sealed class CursorTable(ulong randomSeed)
         }
         while (_open.ContainsKey(id));
 
-        _open.Add(id, new Cursor(id, result, options) { Position = position, BatchSize = options.BatchSize });
+        _open.Add(id, new AggregateResultCursor(id, result, options) { Position = position, BatchSize = options.BatchSize });
         BytesHeld += result.Bytes;
         return id;
     }
 
-    private IEnumerable<WorkStep> ReadBatch(long id, int count, string indexName, string user, ReplyWriter reply)
+    private IEnumerable<WorkYieldPoint> ReadBatch(long id, int count, string indexName, string user, ReplyWriter reply)
     {
-        Cursor cursor = Find(id, indexName, user) ?? throw new SearchException($"Cursor not found, id: {id}");
+        AggregateResultCursor cursor = Find(id, indexName, user) ?? throw new SearchException($"Cursor not found, id: {id}");
 
         // Advance the cursor before writing the rows, so that two clients reading at the same time get different rows.
         cursor.BatchSize = count > 0 ? count : cursor.BatchSize;
@@ -158,7 +158,7 @@ public sealed class CursorTable(ulong randomSeed)
         try
         {
             reply.Array(2);
-            foreach (WorkStep step in cursor.Result.Write(reply, start, end))
+            foreach (WorkYieldPoint step in cursor.Result.Write(reply, start, end))
             {
                 yield return step;
             }
@@ -177,10 +177,10 @@ public sealed class CursorTable(ulong randomSeed)
         }
     }
 
-    private Cursor? Find(long id, string indexName, string user) =>
+    private AggregateResultCursor? Find(long id, string indexName, string user) =>
         _open.GetValueOrDefault(id) is { } cursor && cursor.Options.IndexName == indexName && cursor.Options.User == user ? cursor : null;
 
-    private void Close(Cursor cursor)
+    private void Close(AggregateResultCursor cursor)
     {
         if (_open.GetValueOrDefault(cursor.Id) == cursor)
         {
@@ -189,7 +189,7 @@ public sealed class CursorTable(ulong randomSeed)
         }
     }
 
-    private sealed class Cursor(long id, AggregateResult result, CursorOptions options)
+    private sealed class AggregateResultCursor(long id, AggregateResult result, CursorOptions options)
     {
         public long Id => id;
 

@@ -40,7 +40,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
 
     private JsonPathEvaluator? _paths;
     private bool _hasBegunPaths;
-    private Entry _entry;
+    private KeyValueEntry _entry;
     private long _bytesLeft;
 
     /// <summary>Whether a reply contains all matches of a JSON path as an array, as in query dialect 3, instead of only the first match.</summary>
@@ -59,7 +59,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
     }
 
     /// <summary>Reads one field or path from the currently open key.</summary>
-    public FieldValue Read(FieldSource source)
+    public FieldValue Read(DocumentFieldLocation source)
     {
         meter?.Add(LookupUnits);
         if (source.IsKey)
@@ -88,7 +88,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
         }
 
         List<(byte[], byte[])> fields = [];
-        Span<byte> digits = stackalloc byte[Element.ScratchSize];
+        Span<byte> digits = stackalloc byte[CollectionElement.ScratchSize];
         foreach (HashField field in database.ReadHash(_entry, nowMs))
         {
             fields.Add((Copy(field.Name.AsBytes(digits)), Copy(field.Value.AsBytes(digits))));
@@ -103,14 +103,14 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
     private static SearchException TooManySteps() =>
         new("The JSON paths take too many steps or have too many matches in a document of the result: name fewer or simpler paths");
 
-    private FieldValue ReadHashField(FieldSource source)
+    private FieldValue ReadHashField(DocumentFieldLocation source)
     {
-        if (!database.ReadHash(_entry, nowMs).TryGet(source.Identifier, out Element element))
+        if (!database.ReadHash(_entry, nowMs).TryGet(source.Identifier, out CollectionElement element))
         {
             return default;
         }
 
-        ReadOnlySpan<byte> text = element.AsBytes(stackalloc byte[Element.ScratchSize]);
+        ReadOnlySpan<byte> text = element.AsBytes(stackalloc byte[CollectionElement.ScratchSize]);
         if (source.Field is NumericField)
         {
             if (DecimalNumber.TryParse(text, out long integer))
@@ -118,7 +118,7 @@ internal sealed class DocumentReader(Database database, IndexDefinition definiti
                 return FieldValue.OfInteger(integer);
             }
 
-            if (NumberText.TryParse(text, out double number))
+            if (SearchNumberFormat.TryParse(text, out double number))
             {
                 return FieldValue.Of(number);
             }

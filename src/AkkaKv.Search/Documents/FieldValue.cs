@@ -32,7 +32,7 @@ internal readonly record struct FieldValue(FieldValueKind Kind, double Number = 
     public static FieldValue Of(byte[] text) => new(FieldValueKind.Text, Text: text);
 
     /// <summary>The bytes of the value in a reply; null for a null or a missing value.</summary>
-    public byte[]? ToBytes() => Printed ?? (Kind == FieldValueKind.Number ? NumberText.ToBytes(Number) : Text);
+    public byte[]? ToBytes() => Printed ?? (Kind == FieldValueKind.Number ? SearchNumberFormat.ToBytes(Number) : Text);
 
     /// <summary>An integer that keeps all its digits in a reply. Redis rounds it to a double.</summary>
     public static FieldValue OfInteger(long integer)

@@ -11,7 +11,7 @@ internal static class IncrementalSort
     /// <param name="items">The list to sort in place.</param>
     /// <param name="compare">The comparison. When it compares long values, it adds their bytes to <paramref name="meter"/>.</param>
     /// <param name="meter">Counts the work done and decides when the sort yields; if null, a new meter is used.</param>
-    public static IEnumerable<WorkStep> Sort<T>(List<T> items, Comparison<T> compare, QueryWorkMeter? meter = null)
+    public static IEnumerable<WorkYieldPoint> Sort<T>(List<T> items, Comparison<T> compare, QueryWorkMeter? meter = null)
     {
         meter ??= new QueryWorkMeter();
         var firstRun = new List<T>();

@@ -18,12 +18,12 @@ public interface IQueryRequest
     /// <summary>The request's TIMEOUT in milliseconds; null to use the server's setting.</summary>
     long? TimeoutMs { get; }
 
-    /// <summary>Writes the whole reply to <see cref="QueryScope.Reply"/>.</summary>
-    IEnumerable<WorkStep> Answer(SearchIndex index, QueryScope scope);
+    /// <summary>Writes the whole reply to <see cref="QueryExecutionContext.Reply"/>.</summary>
+    IEnumerable<WorkYieldPoint> Answer(SearchIndex index, QueryExecutionContext scope);
 
     /// <summary>Writes one shard's share of the result, for <see cref="Merge"/>.</summary>
-    IEnumerable<WorkStep> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part);
+    IEnumerable<WorkYieldPoint> AnswerPart(SearchIndex index, QueryExecutionContext scope, IBufferWriter<byte> part);
 
     /// <summary>Writes the whole reply from the partial results of all shards.</summary>
-    IEnumerable<WorkStep> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope);
+    IEnumerable<WorkYieldPoint> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryExecutionContext scope);
 }

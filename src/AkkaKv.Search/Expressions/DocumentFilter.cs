@@ -17,11 +17,11 @@ internal sealed class DocumentFilter
     /// <summary>How many different properties the expression may name.</summary>
     public const int PropertiesMax = 1024;
 
-    private readonly List<FieldSource> _sources = [];
+    private readonly List<DocumentFieldLocation> _sources = [];
     private readonly RowExpressionContext _evaluation = new();
     private readonly JsonPathEvaluator? _paths;
-    private readonly Expression _expression;
-    private readonly Value[] _row;
+    private readonly AggregateRowExpression _expression;
+    private readonly ExpressionValue[] _row;
     private JsonWriter? _json;
 
     private DocumentFilter(IndexDefinition definition, string text)
@@ -32,13 +32,13 @@ internal sealed class DocumentFilter
             if (columns.TryAdd(name, _sources.Count))
             {
                 _sources.Add(_sources.Count < PropertiesMax
-                    ? new FieldSource(definition, name)
+                    ? new DocumentFieldLocation(definition, name)
                     : throw new SearchException($"FILTER names more than {PropertiesMax} properties"));
             }
 
             return columns[name];
         });
-        _row = new Value[_sources.Count];
+        _row = new ExpressionValue[_sources.Count];
         _paths = definition.On == DocumentType.Json ? new JsonPathEvaluator() : null;
     }
 
@@ -47,13 +47,13 @@ internal sealed class DocumentFilter
     public static DocumentFilter? Of(IndexDefinition definition) => definition.Filter is { } text ? new DocumentFilter(definition, text) : null;
 
     /// <summary>Whether a key passes the index's FILTER. A key fails if evaluation fails, as it does for a missing field outside of <c>exists</c>.</summary>
-    public bool Accepts(Database database, Entry entry, long nowMs)
+    public bool Accepts(Database database, KeyValueEntry entry, long nowMs)
     {
         _evaluation.Begin(_row);
         _paths?.Begin(database.ReadJson(entry));
         for (int i = 0; i < _row.Length; i++)
         {
-            FieldSource source = _sources[i];
+            DocumentFieldLocation source = _sources[i];
             _row[i] = source.IsKey ? Copy(entry.Key) : _paths is null ? ReadField(database.ReadHash(entry, nowMs), source) : ReadPath(_paths, source);
         }
 
@@ -66,18 +66,18 @@ internal sealed class DocumentFilter
         return accepts;
     }
 
-    private Value ReadField(HashView hash, FieldSource source)
+    private ExpressionValue ReadField(HashView hash, DocumentFieldLocation source)
     {
-        if (!hash.TryGet(source.Identifier, out Element element))
+        if (!hash.TryGet(source.Identifier, out CollectionElement element))
         {
             return default;
         }
 
-        ReadOnlySpan<byte> text = element.AsBytes(stackalloc byte[Element.ScratchSize]);
-        return source.Field is NumericField && NumberText.TryParse(text, out double number) ? Value.Of(number) : Copy(text);
+        ReadOnlySpan<byte> text = element.AsBytes(stackalloc byte[CollectionElement.ScratchSize]);
+        return source.Field is NumericField && SearchNumberFormat.TryParse(text, out double number) ? ExpressionValue.Of(number) : Copy(text);
     }
 
-    private Value ReadPath(JsonPathEvaluator paths, FieldSource source)
+    private ExpressionValue ReadPath(JsonPathEvaluator paths, DocumentFieldLocation source)
     {
         if (source.Path is null || !paths.TrySelect(source.Path, withLocations: false) || paths.Matches.Count == 0)
         {
@@ -87,14 +87,14 @@ internal sealed class DocumentFilter
         JsonValue value = paths.Matches[0];
         return value.Kind switch
         {
-            JsonKind.Null => Value.Null,
-            JsonKind.Boolean => Value.Of(value.Boolean),
+            JsonKind.Null => ExpressionValue.Null,
+            JsonKind.Boolean => ExpressionValue.Of(value.Boolean),
             JsonKind.String => Copy(value.Text),
-            _ => value.IsNumber ? Value.Of(value.Float) : Print(value),
+            _ => value.IsNumber ? ExpressionValue.Of(value.Float) : Print(value),
         };
     }
 
-    private Value Print(JsonValue container)
+    private ExpressionValue Print(JsonValue container)
     {
         _json ??= new JsonWriter();
         try
@@ -109,5 +109,5 @@ internal sealed class DocumentFilter
         }
     }
 
-    private Value Copy(ReadOnlySpan<byte> text) => _evaluation.TrySpend(text.Length) ? _evaluation.Texts.Copy(text) : Value.Null;
+    private ExpressionValue Copy(ReadOnlySpan<byte> text) => _evaluation.TrySpend(text.Length) ? _evaluation.Texts.Copy(text) : ExpressionValue.Null;
 }

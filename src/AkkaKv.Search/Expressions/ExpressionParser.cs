@@ -20,17 +20,18 @@ internal sealed class ExpressionParser
     private const int QuotedLengthMax = 32;
 
     // The operators of each precedence level. Within a level, a longer operator is listed before any operator that is its prefix.
-    private static readonly (string Sign, Operator Operator)[][] Levels =
+    private static readonly (string Sign, BinaryExpressionOperator Operator)[][] Levels =
     [
-        [("||", Operator.Or)],
-        [("&&", Operator.And)],
+        [("||", BinaryExpressionOperator.Or)],
+        [("&&", BinaryExpressionOperator.And)],
         [
-            ("==", Operator.Equal), ("!=", Operator.NotEqual), ("<=", Operator.LessOrEqual), (">=", Operator.GreaterOrEqual),
-            ("<", Operator.Less), (">", Operator.Greater),
+            ("==", BinaryExpressionOperator.Equal), ("!=", BinaryExpressionOperator.NotEqual), ("<=", BinaryExpressionOperator.LessOrEqual),
+            (">=", BinaryExpressionOperator.GreaterOrEqual),
+            ("<", BinaryExpressionOperator.Less), (">", BinaryExpressionOperator.Greater),
         ],
-        [("+", Operator.Add), ("-", Operator.Subtract)],
-        [("*", Operator.Multiply), ("/", Operator.Divide), ("%", Operator.Remainder)],
-        [("^", Operator.Power)],
+        [("+", BinaryExpressionOperator.Add), ("-", BinaryExpressionOperator.Subtract)],
+        [("*", BinaryExpressionOperator.Multiply), ("/", BinaryExpressionOperator.Divide), ("%", BinaryExpressionOperator.Remainder)],
+        [("^", BinaryExpressionOperator.Power)],
     ];
 
     private readonly string _text;
@@ -56,11 +57,11 @@ internal sealed class ExpressionParser
     /// <param name="text">The expression's text, with one character for each byte.</param>
     /// <param name="columnOf">Maps a property name to its column index in the row; throws if the property is unknown.</param>
     /// <param name="parameters">The query parameters that <c>$name</c> refers to.</param>
-    public static Expression Parse(string text, Func<string, int> columnOf, IReadOnlyDictionary<string, byte[]>? parameters = null)
+    public static AggregateRowExpression Parse(string text, Func<string, int> columnOf, IReadOnlyDictionary<string, byte[]>? parameters = null)
     {
         CheckLength(text.Length);
         var parser = new ExpressionParser(text, columnOf, parameters);
-        Expression expression = parser.Read(PrecedenceLevel.Or);
+        AggregateRowExpression expression = parser.Read(PrecedenceLevel.Or);
         return parser._position == text.Length ? expression : throw parser.ErrorAt(parser._position);
     }
 
@@ -76,50 +77,50 @@ internal sealed class ExpressionParser
 
     private static bool IsInName(char c) => char.IsAsciiLetterOrDigit(c) || c == '_' || c > '\x7f';
 
-    private Expression Read(PrecedenceLevel level)
+    private AggregateRowExpression Read(PrecedenceLevel level)
     {
         if (level == PrecedenceLevel.Operand)
         {
             return ReadOperand();
         }
 
-        Expression first = Read(level + 1);
-        List<(Operator, Expression)>? rest = null;
+        AggregateRowExpression first = Read(level + 1);
+        List<(BinaryExpressionOperator, AggregateRowExpression)>? rest = null;
 
         // Comparison operators cannot be chained. A second one is left unparsed, which then causes a syntax error.
-        while ((rest is null || level != PrecedenceLevel.Comparison) && TryTakeOperator(level, out Operator sign))
+        while ((rest is null || level != PrecedenceLevel.Comparison) && TryTakeOperator(level, out BinaryExpressionOperator sign))
         {
             (rest ??= []).Add((sign, level == PrecedenceLevel.Power ? ReadNested(PrecedenceLevel.Power) : Read(level + 1)));
         }
 
-        return rest is null ? first : new OperatorChain(first, [.. rest]);
+        return rest is null ? first : new BinaryOperatorChainExpression(first, [.. rest]);
     }
 
-    private Expression ReadNested(PrecedenceLevel level)
+    private AggregateRowExpression ReadNested(PrecedenceLevel level)
     {
         if (++_depth > DepthMax)
         {
             throw ErrorAt(_position, $"The expression is nested more than {DepthMax} levels deep");
         }
 
-        Expression expression = Read(level);
+        AggregateRowExpression expression = Read(level);
         _depth--;
         return expression;
     }
 
-    private Expression ReadOperand()
+    private AggregateRowExpression ReadOperand()
     {
         SkipWhile(IsBlank);
         int start = _position;
         if (TryTake("("))
         {
-            Expression inner = ReadNested(PrecedenceLevel.Or);
+            AggregateRowExpression inner = ReadNested(PrecedenceLevel.Or);
             return TryTake(")") ? inner : throw ErrorAt(_position);
         }
 
         if (TryTake("!"))
         {
-            return new Negation(ReadNested(PrecedenceLevel.Comparison));
+            return new NotExpression(ReadNested(PrecedenceLevel.Comparison));
         }
 
         if (TryTake("@"))
@@ -131,7 +132,7 @@ internal sealed class ExpressionParser
         if (TryTake("$"))
         {
             string name = ReadName(start);
-            return new Literal(Value.Of(_parameters?.GetValueOrDefault(name) ?? throw new SearchException($"No such parameter `{name}`")));
+            return new LiteralExpression(ExpressionValue.Of(_parameters?.GetValueOrDefault(name) ?? throw new SearchException($"No such parameter `{name}`")));
         }
 
         return Peek() switch
@@ -153,7 +154,7 @@ internal sealed class ExpressionParser
         return name.Length > 0 ? name.ToString() : throw ErrorAt(start);
     }
 
-    private Literal ReadString()
+    private LiteralExpression ReadString()
     {
         int start = _position++;
         var bytes = new List<byte>();
@@ -162,7 +163,7 @@ internal sealed class ExpressionParser
             if (!TrySkipEscape() && Peek() == _text[start])
             {
                 _position++;
-                return new Literal(Value.Of([.. bytes]));
+                return new LiteralExpression(ExpressionValue.Of([.. bytes]));
             }
 
             bytes.Add((byte)_text[_position++]);
@@ -171,7 +172,7 @@ internal sealed class ExpressionParser
         throw ErrorAt(start, "The string has no end");
     }
 
-    private Literal ReadNumber()
+    private LiteralExpression ReadNumber()
     {
         int start = _position;
         _position += Peek() is '+' or '-' ? 1 : 0;
@@ -182,12 +183,12 @@ internal sealed class ExpressionParser
             SkipWhile(char.IsAsciiDigit);
         }
 
-        return NumberText.TryParse(Encoding.Latin1.GetBytes(_text, start, _position - start), out double number)
-            ? new Literal(Value.Of(number))
+        return SearchNumberFormat.TryParse(Encoding.Latin1.GetBytes(_text, start, _position - start), out double number)
+            ? new LiteralExpression(ExpressionValue.Of(number))
             : throw ErrorAt(start);
     }
 
-    private Expression ReadSymbol()
+    private AggregateRowExpression ReadSymbol()
     {
         int start = _position;
         SkipWhile(IsInName);
@@ -196,25 +197,25 @@ internal sealed class ExpressionParser
         {
             return name switch
             {
-                "NULL" => new Literal(Value.Null),
-                "inf" => new Literal(Value.Of(double.PositiveInfinity)),
+                "NULL" => new LiteralExpression(ExpressionValue.Null),
+                "inf" => new LiteralExpression(ExpressionValue.Of(double.PositiveInfinity)),
                 _ => throw ErrorAt(start, $"Unknown symbol '{name}'"),
             };
         }
 
-        List<Expression> arguments = [];
+        List<AggregateRowExpression> arguments = [];
         while (!TryTake(")"))
         {
             arguments.Add(arguments.Count == 0 || TryTake(",") ? ReadNested(PrecedenceLevel.Or) : throw ErrorAt(_position));
         }
 
-        return FunctionTable.TryCall(name, [.. arguments], out string problem) ?? throw ErrorAt(start, problem);
+        return ExpressionFunctionTable.TryCall(name, [.. arguments], out string problem) ?? throw ErrorAt(start, problem);
     }
 
-    private bool TryTakeOperator(PrecedenceLevel level, out Operator found)
+    private bool TryTakeOperator(PrecedenceLevel level, out BinaryExpressionOperator found)
     {
         SkipWhile(IsBlank);
-        foreach ((string sign, Operator candidate) in Levels[(int)level])
+        foreach ((string sign, BinaryExpressionOperator candidate) in Levels[(int)level])
         {
             if (Peek() == sign[0] && TryTake(sign))
             {

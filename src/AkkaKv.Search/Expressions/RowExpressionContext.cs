@@ -18,10 +18,10 @@ internal sealed class RowExpressionContext
     private static readonly string TooMuchWork = $"The expressions read or build more than {RowWorkMaxBytes} bytes for one row";
 
     /// <summary>The current row's property values, by column.</summary>
-    public Value[] Row { get; private set; } = [];
+    public ExpressionValue[] Row { get; private set; } = [];
 
     /// <summary>The buffer for the strings that expressions build while they are evaluated for the current row.</summary>
-    public ValueWriter Texts { get; } = new();
+    public ExpressionValueWriter Texts { get; } = new();
 
     /// <summary>The first error that occurred while evaluating expressions for the current row, or null.</summary>
     public string? Failure { get; private set; }
@@ -30,16 +30,16 @@ internal sealed class RowExpressionContext
     public long WorkBytes { get; private set; }
 
     /// <summary>Starts evaluating expressions for a new row. The strings built for the previous row will be overwritten.</summary>
-    public void Begin(Value[] row)
+    public void Begin(ExpressionValue[] row)
     {
         (Row, Failure, WorkBytes) = (row, null, 0);
         Texts.Reset();
     }
 
-    public Value Fail(string message)
+    public ExpressionValue Fail(string message)
     {
         Failure ??= message;
-        return Value.Null;
+        return ExpressionValue.Null;
     }
 
     /// <summary>

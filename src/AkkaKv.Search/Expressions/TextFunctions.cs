@@ -11,28 +11,28 @@ internal static class TextFunctions
 
     private const int QuotedLengthMax = 64;
 
-    public static Value Lower(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation) => ChangeCase(arguments[0], 'A', evaluation);
+    public static ExpressionValue Lower(ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation) => ChangeCase(arguments[0], 'A', evaluation);
 
-    public static Value Upper(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation) => ChangeCase(arguments[0], 'a', evaluation);
+    public static ExpressionValue Upper(ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation) => ChangeCase(arguments[0], 'a', evaluation);
 
-    public static Value Length(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation) =>
-        AreTexts("strlen", arguments, evaluation) ? Value.Of(arguments[0].Length) : Value.Null;
+    public static ExpressionValue Length(ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation) =>
+        AreTexts("strlen", arguments, evaluation) ? ExpressionValue.Of(arguments[0].Length) : ExpressionValue.Null;
 
-    public static Value StartsWith(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation) =>
-        Value.Of(AreTexts("startswith", arguments, evaluation) && arguments[0].Bytes.StartsWith(arguments[1].Bytes));
+    public static ExpressionValue StartsWith(ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation) =>
+        ExpressionValue.Of(AreTexts("startswith", arguments, evaluation) && arguments[0].Bytes.StartsWith(arguments[1].Bytes));
 
     /// <summary><c>contains</c>: counts the occurrences of a substring, including overlapping ones.</summary>
-    public static Value Contains(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
+    public static ExpressionValue Contains(ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation)
     {
         ReadOnlySpan<byte> text = arguments[0].Bytes, sought = arguments[1].Bytes;
         if (!AreTexts("contains", arguments, evaluation) || !TrySpendOnSearch(text.Length, sought.Length, evaluation))
         {
-            return Value.Null;
+            return ExpressionValue.Null;
         }
 
         if (sought.IsEmpty)
         {
-            return Value.Of(text.Length + 1);
+            return ExpressionValue.Of(text.Length + 1);
         }
 
         int count = 0;
@@ -42,13 +42,13 @@ internal static class TextFunctions
             text = text[(found + 1)..];
         }
 
-        return Value.Of(count);
+        return ExpressionValue.Of(count);
     }
 
     /// <summary>Extracts a substring. A negative offset counts from the end, and a negative length omits that many bytes at the end.</summary>
-    public static Value Substring(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
+    public static ExpressionValue Substring(ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation)
     {
-        if (arguments[0].Kind != ValueKind.Text)
+        if (arguments[0].Kind != ExpressionValueKind.Text)
         {
             return evaluation.Fail("Invalid type for substr. Expected string");
         }
@@ -66,29 +66,29 @@ internal static class TextFunctions
         return arguments[0].Slice(size - left, Math.Clamp((int)count < 0 ? left + (int)count : (int)count, 0, left));
     }
 
-    public static Value ToNumber(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
+    public static ExpressionValue ToNumber(ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation)
     {
-        Value value = arguments[0];
+        ExpressionValue value = arguments[0];
         return value.TryGetNumber(out double number)
-            ? Value.Of(number)
-            : evaluation.Fail($"to_number: cannot convert string '{(value.Kind == ValueKind.Text ? Quote(value.Bytes) : "(null)")}'");
+            ? ExpressionValue.Of(number)
+            : evaluation.Fail($"to_number: cannot convert string '{(value.Kind == ExpressionValueKind.Text ? Quote(value.Bytes) : "(null)")}'");
     }
 
-    public static Value ToText(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
+    public static ExpressionValue ToText(ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation)
     {
         AppendText(arguments[0], evaluation.Texts);
         return evaluation.Texts.Finish();
     }
 
     /// <summary>The expression function <c>format</c>, which supports <c>%s</c> and <c>%%</c>.</summary>
-    public static Value Format(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
+    public static ExpressionValue Format(ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation)
     {
         if (!AreTexts("format", arguments[..1], evaluation))
         {
-            return Value.Null;
+            return ExpressionValue.Null;
         }
 
-        ValueWriter texts = evaluation.Texts;
+        ExpressionValueWriter texts = evaluation.Texts;
         ReadOnlySpan<byte> format = arguments[0].Bytes;
         int next = 1;
         while (format.IndexOf((byte)'%') is >= 0 and int found && evaluation.TrySpend(RowExpressionContext.OperationBytes))
@@ -119,14 +119,14 @@ internal static class TextFunctions
     }
 
     /// <summary><c>split</c>: splits a text at any byte of the second argument, trims the bytes of the third from each item, and drops empty items.</summary>
-    public static Value Split(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
+    public static ExpressionValue Split(ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation)
     {
         ReadOnlySpan<byte> separators = arguments.Length > 1 ? arguments[1].Bytes : ","u8;
         ReadOnlySpan<byte> trimmed = arguments.Length > 2 ? arguments[2].Bytes : " "u8;
-        Value text = arguments[0];
+        ExpressionValue text = arguments[0];
         if (!AreTexts("split", arguments, evaluation) || !evaluation.TrySpend((long)text.Length * (separators.Length + trimmed.Length)))
         {
-            return Value.Null;
+            return ExpressionValue.Null;
         }
 
         int count = 0;
@@ -150,11 +150,11 @@ internal static class TextFunctions
     /// <summary>
     /// Checks that all arguments of an expression function are strings. If one is not, records an error for the current result row and returns false.
     /// </summary>
-    public static bool AreTexts(string function, ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
+    public static bool AreTexts(string function, ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation)
     {
         for (int i = 0; i < arguments.Length; i++)
         {
-            if (arguments[i].Kind != ValueKind.Text)
+            if (arguments[i].Kind != ExpressionValueKind.Text)
             {
                 evaluation.Fail($"Invalid type for argument {i} in function '{function}'. Expected string");
                 return false;
@@ -171,24 +171,24 @@ internal static class TextFunctions
 
     private static string Quote(ReadOnlySpan<byte> text) => Encoding.Latin1.GetString(text[..Math.Min(text.Length, QuotedLengthMax)]);
 
-    private static void AppendText(in Value value, ValueWriter texts)
+    private static void AppendText(in ExpressionValue value, ExpressionValueWriter texts)
     {
-        if (value.Kind == ValueKind.Number)
+        if (value.Kind == ExpressionValueKind.Number)
         {
-            Span<byte> digits = stackalloc byte[NumberText.LengthMax];
-            texts.Append(digits[..NumberText.Format(value.Number, digits)]);
+            Span<byte> digits = stackalloc byte[SearchNumberFormat.LengthMax];
+            texts.Append(digits[..SearchNumberFormat.Format(value.Number, digits)]);
         }
-        else if (value.Kind == ValueKind.Text)
+        else if (value.Kind == ExpressionValueKind.Text)
         {
             texts.Append(value.Bytes);
         }
     }
 
-    private static Value ChangeCase(in Value value, char firstLetter, RowExpressionContext evaluation)
+    private static ExpressionValue ChangeCase(in ExpressionValue value, char firstLetter, RowExpressionContext evaluation)
     {
-        if (value.Kind != ValueKind.Text)
+        if (value.Kind != ExpressionValueKind.Text)
         {
-            return Value.Null;
+            return ExpressionValue.Null;
         }
 
         ReadOnlySpan<byte> text = value.Bytes;

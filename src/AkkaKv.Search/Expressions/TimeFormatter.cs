@@ -6,20 +6,20 @@ namespace AkkaKv.Search.Expressions;
 /// <summary><c>timefmt</c>: C's strftime, with glibc's flags <c>-</c>, <c>_</c> and <c>0</c> for the padding.</summary>
 internal static class TimeFormatter
 {
-    public static Value Format(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
+    public static ExpressionValue Format(ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation)
     {
         ReadOnlySpan<byte> format = arguments.Length > 1 ? arguments[1].Bytes : "%FT%TZ"u8;
         if (!TextFunctions.AreTexts("timefmt", arguments[1..], evaluation) || format.IsEmpty
             || !evaluation.TrySpend((long)format.Length * RowExpressionContext.OperationBytes) || !UnixTime.TryRead(arguments[0], out DateTime time))
         {
-            return Value.Null;
+            return ExpressionValue.Null;
         }
 
         Write(format, time, evaluation.Texts);
         return evaluation.Texts.Finish();
     }
 
-    private static void Write(ReadOnlySpan<byte> format, DateTime time, ValueWriter texts)
+    private static void Write(ReadOnlySpan<byte> format, DateTime time, ExpressionValueWriter texts)
     {
         while (format.IndexOf((byte)'%') is >= 0 and int found && found + 1 < format.Length)
         {
@@ -90,7 +90,7 @@ internal static class TimeFormatter
 
     private static int DaysSinceMonday(DateTime time) => ((int)time.DayOfWeek + 6) % 7;
 
-    private static void WriteNumber(long number, int width, char padding, ValueWriter texts)
+    private static void WriteNumber(long number, int width, char padding, ExpressionValueWriter texts)
     {
         Span<byte> digits = stackalloc byte[Protocol.DecimalNumber.MaxLength];
         number.TryFormat(digits, out int length, default, CultureInfo.InvariantCulture);

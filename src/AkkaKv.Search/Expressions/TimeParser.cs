@@ -22,13 +22,13 @@ internal ref struct TimeParser
 
     private static ReadOnlySpan<byte> Blanks => " \t\n\v\f\r"u8;
 
-    public static Value Parse(ReadOnlySpan<Value> arguments, RowExpressionContext evaluation)
+    public static ExpressionValue Parse(ReadOnlySpan<ExpressionValue> arguments, RowExpressionContext evaluation)
     {
         var parser = new TimeParser(arguments[0].Bytes);
         return TextFunctions.AreTexts("parsetime", arguments, evaluation)
             && evaluation.TrySpend((long)arguments[1].Length * RowExpressionContext.OperationBytes) && parser.TryRead(arguments[1].Bytes)
-            ? Value.Of(parser.ToSeconds())
-            : Value.Null;
+            ? ExpressionValue.Of(parser.ToSeconds())
+            : ExpressionValue.Null;
     }
 
     // If the text gives no day of the month, C's strptime leaves it at 0, which means the last day of the previous month.

@@ -8,7 +8,7 @@ internal static class UnixTime
     public static readonly string[] MonthNames =
         ["January", "February", "March", "April", "May", "June", "July", "August", "September", "October", "November", "December"];
 
-    public static bool TryRead(in Value value, out DateTime time)
+    public static bool TryRead(in ExpressionValue value, out DateTime time)
     {
         bool isTime = value.TryGetNumber(out double seconds) && seconds >= ToSeconds(DateTime.MinValue) && seconds <= ToSeconds(DateTime.MaxValue);
         time = isTime ? DateTime.UnixEpoch.AddTicks((long)seconds * TimeSpan.TicksPerSecond) : default;

@@ -19,7 +19,7 @@ public sealed unsafe class DocumentTable
 {
     private const int None = -1;
 
-    private readonly NameTable<DocumentTableRow> _rows;
+    private readonly InternedNameTable<DocumentTableRow> _rows;
 
     // The running queries, oldest first.
     private readonly LinkedList<RunningQueryRegistration> _readers = [];
@@ -29,7 +29,7 @@ public sealed unsafe class DocumentTable
     private long _lastReaderOfClosedBatch;
     private uint _lastVersion;
 
-    internal DocumentTable(NativeHeap heap, KeyHasher hasher) => _rows = new NameTable<DocumentTableRow>(heap, hasher);
+    internal DocumentTable(NativeHeap heap, KeyHasher hasher) => _rows = new InternedNameTable<DocumentTableRow>(heap, hasher);
 
     /// <summary>The number of indexed documents.</summary>
     public int Count { get; private set; }
@@ -37,7 +37,7 @@ public sealed unsafe class DocumentTable
     /// <summary>Whether removed documents wait to be freed by <see cref="SearchIndex.MaintainSome"/>.</summary>
     public bool HasRetired => _openBatch != None || _closedBatch != None;
 
-    /// <summary>The sum of the documents' <see cref="TermSummary.Length"/>.</summary>
+    /// <summary>The sum of the documents' <see cref="DocumentTermStatistics.Length"/>.</summary>
     internal long TotalLength { get; private set; }
 
     /// <summary>One more than the highest document id in use.</summary>
@@ -50,14 +50,14 @@ public sealed unsafe class DocumentTable
     public uint VersionOf(int document) => _rows.Ids[document] == null ? 0 : _rows[document].Version;
 
     /// <summary>Whether a document is still indexed, has not expired, and is in one of the hash slots that the query searches.</summary>
-    public bool IsVisible(int document, QueryScope scope) => VisibleRecordOf(document, scope).Exists;
+    public bool IsVisible(int document, QueryExecutionContext scope) => VisibleRecordOf(document, scope).Exists;
 
     /// <summary>
     /// Gets a document's first value for a NUMERIC field, sortable or not. Returns false if the document has no value for it, or the hash field has expired.
     /// </summary>
     public bool TryGetNumber(int document, FieldDefinition field, long nowMs, out double number)
     {
-        DocumentRecord record = RecordOf(document);
+        DocumentForwardIndex record = RecordOf(document);
         ReadOnlySpan<double> numbers = record.NumbersOf(field.Number);
         number = numbers.IsEmpty ? 0 : numbers[0];
         return !numbers.IsEmpty && !record.HasExpired(field.Number, nowMs);
@@ -69,7 +69,7 @@ public sealed unsafe class DocumentTable
     /// </summary>
     public bool TryGetSortText(int document, FieldDefinition field, long nowMs, out ReadOnlySpan<byte> text)
     {
-        DocumentRecord record = RecordOf(document);
+        DocumentForwardIndex record = RecordOf(document);
         return record.TryGet(field.Number, IndexedFieldDataKind.SortText, out text) && !record.HasExpired(field.Number, nowMs);
     }
 
@@ -79,9 +79,9 @@ public sealed unsafe class DocumentTable
     /// <summary>Returns the lowest document id in use that is at least <paramref name="document"/>, or -1 if there is none.</summary>
     internal int Next(int document) => _rows.Ids.Next(document);
 
-    internal DocumentRecord RecordOf(int document) => _rows.Ids[document] == null ? default : _rows[document].Record;
+    internal DocumentForwardIndex RecordOf(int document) => _rows.Ids[document] == null ? default : _rows[document].Record;
 
-    internal DocumentRecord VisibleRecordOf(int document, QueryScope scope)
+    internal DocumentForwardIndex VisibleRecordOf(int document, QueryExecutionContext scope)
     {
         if (_rows.Ids[document] == null)
         {
@@ -102,7 +102,7 @@ public sealed unsafe class DocumentTable
     internal int Add(ReadOnlySpan<byte> key) => _rows.Add(key);
 
     /// <summary>Stores a document's new indexed field data. The caller must free the previous data.</summary>
-    internal void Set(int document, DocumentRecord record, long expireAtMs, bool hasExpiringFields)
+    internal void Set(int document, DocumentForwardIndex record, long expireAtMs, bool hasExpiringFields)
     {
         ref DocumentTableRow row = ref _rows[document];
         Tally(row.Record, -1);
@@ -110,7 +110,7 @@ public sealed unsafe class DocumentTable
         (row.Record, row.ExpireAtMs, row.HasExpiringFields, row.Version) = (record, expireAtMs, hasExpiringFields, ++_lastVersion);
     }
 
-    /// <summary>Removes a document from the table. The caller must free the document's indexed field data (its <c>DocumentRecord</c>).</summary>
+    /// <summary>Removes a document from the table. The caller must free the document's indexed field data (its <c>DocumentForwardIndex</c>).</summary>
     internal void Remove(int document)
     {
         Set(document, default, Database.NoExpiry, hasExpiringFields: false);
@@ -133,7 +133,7 @@ public sealed unsafe class DocumentTable
     /// Registers a running query. Until <see cref="EndReading"/>, all document ids and keys are retained, and written documents are added to
     /// <paramref name="written"/>.
     /// </summary>
-    internal LinkedListNode<RunningQueryRegistration> BeginReading(DocumentSet written) =>
+    internal LinkedListNode<RunningQueryRegistration> BeginReading(DocumentIdSet written) =>
         _readers.AddLast(new RunningQueryRegistration(++_lastReader, written));
 
     /// <summary>Tells the running queries that a document is about to be written.</summary>
@@ -199,7 +199,7 @@ public sealed unsafe class DocumentTable
         (row.Retirement, row.NextRetired, _openBatch) = (DocumentRetirementState.Waiting, _openBatch, document);
     }
 
-    private void Tally(DocumentRecord record, int sign)
+    private void Tally(DocumentForwardIndex record, int sign)
     {
         if (record.Exists)
         {
@@ -209,7 +209,7 @@ public sealed unsafe class DocumentTable
     }
 
     /// <summary>A running query.</summary>
-    internal readonly record struct RunningQueryRegistration(long Number, DocumentSet Written);
+    internal readonly record struct RunningQueryRegistration(long Number, DocumentIdSet Written);
 
     private enum DocumentRetirementState : byte
     {
@@ -231,7 +231,7 @@ public sealed unsafe class DocumentTable
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
     private struct DocumentTableRow
     {
-        public DocumentRecord Record;
+        public DocumentForwardIndex Record;
         public long ExpireAtMs;
         public uint Version;
         public int NextRetired;

@@ -10,7 +10,7 @@ namespace AkkaKv.Search.Indexes;
 /// Validates single field values of hashes and JSON documents, and adds them to <see cref="Values"/>. When a method returns false, <see cref="Reason"/> says
 /// why.
 /// </summary>
-internal sealed class FieldValueValidator(DocumentValues values)
+internal sealed class FieldValueValidator(IndexedFieldValueBuffer values)
 {
     /// <summary>
     /// The maximum number of bytes that one document may add to a search index; the limit exists because a write indexes the document synchronously. Each
@@ -25,7 +25,7 @@ internal sealed class FieldValueValidator(DocumentValues values)
     private int _reasonLength;
     private long _bytes;
 
-    public DocumentValues Values => values;
+    public IndexedFieldValueBuffer Values => values;
 
     public ReadOnlySpan<byte> Reason => _reason.AsSpan(0, _reasonLength);
 

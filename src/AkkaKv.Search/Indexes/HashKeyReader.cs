@@ -17,15 +17,15 @@ internal sealed class HashKeyReader(IndexDefinition definition) : IndexedFieldRe
 
     public override DataType KeyType => DataType.Hash;
 
-    public override FieldDefinition? Read(Database database, Entry entry, long nowMs)
+    public override FieldDefinition? Read(Database database, KeyValueEntry entry, long nowMs)
     {
         HashView hash = database.ReadHash(entry, nowMs);
-        Span<byte> digits = stackalloc byte[Element.ScratchSize];
-        Values.Score = _scoreName is not null && hash.TryGet(_scoreName, out Element element)
+        Span<byte> digits = stackalloc byte[CollectionElement.ScratchSize];
+        Values.Score = _scoreName is not null && hash.TryGet(_scoreName, out CollectionElement element)
             && DoubleReader.TryParse(element.AsBytes(digits), out double score) && float.IsFinite((float)score) ? (float)score : DefaultScore;
         foreach (FieldDefinition field in Fields)
         {
-            bool exists = hash.TryGet(_names[field.Number], out Element value, out long expireAtMs);
+            bool exists = hash.TryGet(_names[field.Number], out CollectionElement value, out long expireAtMs);
             if (field.IndexesMissing && (!exists || expireAtMs != Database.NoExpiry))
             {
                 Values.AddMissing(field);

@@ -37,8 +37,8 @@ public sealed record IndexStatistics
     public string? LastErrorKey { get; init; }
 
     /// <summary>The failures of each field, by <see cref="Schema.FieldDefinition.Number"/>.</summary>
-    public IReadOnlyList<FieldFailures> Fields { get; init; } = [];
+    public IReadOnlyList<FieldIndexingFailures> Fields { get; init; } = [];
 }
 
 /// <summary>How often a field's value prevented a key from being indexed, with the reason and key of the last failure.</summary>
-public readonly record struct FieldFailures(long Count, string? LastError, string? LastErrorKey);
+public readonly record struct FieldIndexingFailures(long Count, string? LastError, string? LastErrorKey);

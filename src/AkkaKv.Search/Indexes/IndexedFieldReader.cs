@@ -6,13 +6,13 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>Reads the values of a schema's fields from a key. As in Redis, the first value that does not suit its field keeps the whole document out.</summary>
 internal abstract class IndexedFieldReader(IndexDefinition definition)
 {
-    public FieldValueValidator Checker { get; } = new(new DocumentValues(definition));
+    public FieldValueValidator Checker { get; } = new(new IndexedFieldValueBuffer(definition));
 
     public abstract DataType KeyType { get; }
 
     protected FieldDefinition[] Fields { get; } = [.. definition.Fields];
 
-    protected DocumentValues Values => Checker.Values;
+    protected IndexedFieldValueBuffer Values => Checker.Values;
 
     protected float DefaultScore { get; } = (float)definition.DefaultScore;
 
@@ -23,5 +23,5 @@ internal abstract class IndexedFieldReader(IndexDefinition definition)
     /// Reads a document's indexed fields into <see cref="Checker"/>, which must have been reset. Returns the first field whose value cannot be indexed, or null
     /// if there is none.
     /// </summary>
-    public abstract FieldDefinition? Read(Database database, Entry entry, long nowMs);
+    public abstract FieldDefinition? Read(Database database, KeyValueEntry entry, long nowMs);
 }

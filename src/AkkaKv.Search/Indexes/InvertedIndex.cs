@@ -11,21 +11,22 @@ namespace AkkaKv.Search.Indexes;
 /// </summary>
 internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap, KeyHasher hasher)
 {
-    private readonly OrderedTree<NumberEntry>?[] _numbers =
-        [.. definition.Fields.Select(field => field is { IsNotIndexed: false } and (NumericField or GeoField) ? new OrderedTree<NumberEntry>(heap) : null)];
+    private readonly OrderedTree<NumericIndexEntry>?[] _numbers =
+        [.. definition.Fields.Select(
+            field => field is { IsNotIndexed: false } and (NumericField or GeoField) ? new OrderedTree<NumericIndexEntry>(heap) : null)];
 
     public TermIndex Terms { get; } = new(heap, hasher);
 
     public long EntryCount => Terms.Postings.Count + _numbers.Sum(tree => tree?.Count ?? 0);
 
     /// <summary>The sorted tree of a field's numeric values; null for a field with NOINDEX.</summary>
-    public OrderedTree<NumberEntry>? NumbersOf(FieldDefinition field) => _numbers[field.Number];
+    public OrderedTree<NumericIndexEntry>? NumbersOf(FieldDefinition field) => _numbers[field.Number];
 
     /// <summary>
     /// Updates the inverted index for a document whose indexed data changed from <c>before</c> to <c>after</c>; <c>default</c> means no data. Removing a
     /// document allocates nothing, and works even if it was only partly indexed.
     /// </summary>
-    public void Replace(int document, DocumentRecord before, DocumentRecord after)
+    public void Replace(int document, DocumentForwardIndex before, DocumentForwardIndex after)
     {
         ReplaceTerms(document, before.Occurrences, after.Occurrences);
         for (int field = 0; field < _numbers.Length; field++)
@@ -37,12 +38,12 @@ internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap,
 
             foreach (double number in before.NumbersOf(field))
             {
-                tree.Remove(new NumberEntry(number, document));
+                tree.Remove(new NumericIndexEntry(number, document));
             }
 
             foreach (double number in after.NumbersOf(field))
             {
-                tree.Add(new NumberEntry(number, document), new NumberEntry(number, document));
+                tree.Add(new NumericIndexEntry(number, document), new NumericIndexEntry(number, document));
             }
         }
     }

@@ -22,7 +22,7 @@ internal sealed class JsonKeyReader(IndexDefinition definition) : IndexedFieldRe
 
     public override DataType KeyType => DataType.Json;
 
-    public override FieldDefinition? Read(Database database, Entry entry, long nowMs)
+    public override FieldDefinition? Read(Database database, KeyValueEntry entry, long nowMs)
     {
         _evaluator.Begin(database.ReadJson(entry));
         Values.Score = _scorePath is not null && _evaluator.TrySelect(_scorePath, withLocations: false) && _evaluator.Matches.Count > 0
@@ -131,7 +131,7 @@ internal sealed class JsonKeyReader(IndexDefinition definition) : IndexedFieldRe
         }
 
         _first = array;
-        return Checker.TryCharge(field.VectorBytes) && (VectorBytes.FromJson(array, field, Values.AddVector(field))
+        return Checker.TryCharge(field.VectorBytes) && (VectorFormatConverter.FromJson(array, field, Values.AddVector(field))
             || (array.Count == field.Dimensions ? Checker.Fail("Invalid vector element"u8) : Checker.FailForVectorLength(field, array.Count)));
     }
 }

@@ -18,7 +18,7 @@ public sealed class SearchIndex : IDisposable
     private const int RetiredFreedPerWrite = 2;
     private const int RetiredFreedPerStep = 256;
 
-    private readonly Store _store;
+    private readonly KeyValueStore _store;
     private readonly KeyHasher _hasher;
     private readonly byte[][] _prefixes;
     private readonly DocumentFilter? _filter;
@@ -33,7 +33,7 @@ public sealed class SearchIndex : IDisposable
 
     /// <summary>Creates an empty search index.</summary>
     /// <exception cref="SearchException">The index's FILTER expression is invalid.</exception>
-    public SearchIndex(IndexDefinition definition, Store store)
+    public SearchIndex(IndexDefinition definition, KeyValueStore store)
     {
         Definition = definition;
         _store = store;
@@ -42,7 +42,7 @@ public sealed class SearchIndex : IDisposable
         _filter = DocumentFilter.Of(definition);
         _reader = IndexedFieldReader.Of(definition);
         _failures = new IndexingFailures?[definition.Fields.Count];
-        TextFields = new TextFields(definition);
+        TextFields = new TextFieldLookup(definition);
         Heap = store.CreateDerivedHeap();
         try
         {
@@ -73,7 +73,7 @@ public sealed class SearchIndex : IDisposable
     {
         get
         {
-            FieldFailures[] failures = [.. _failures.Select(ofField => ofField?.Figures ?? default)];
+            FieldIndexingFailures[] failures = [.. _failures.Select(ofField => ofField?.Figures ?? default)];
             return new IndexStatistics
             {
                 Documents = Documents.Count,
@@ -96,7 +96,7 @@ public sealed class SearchIndex : IDisposable
 
     internal InvertedIndex Inverted { get; }
 
-    internal TextFields TextFields { get; }
+    internal TextFieldLookup TextFields { get; }
 
     /// <summary>Whether a key starts with one of the index's prefixes.</summary>
     public bool Covers(ReadOnlySpan<byte> key)
@@ -122,7 +122,7 @@ public sealed class SearchIndex : IDisposable
         int document = Documents.Find(key);
         try
         {
-            Entry entry = Database.Find(key);
+            KeyValueEntry entry = Database.Find(key);
             if (TryRead(entry, nowMs))
             {
                 document = document < 0 ? Documents.Add(key) : document;
@@ -180,14 +180,15 @@ public sealed class SearchIndex : IDisposable
     /// <summary>Whether a hash is empty, or fails the index's FILTER, once its expired but not yet removed fields are ignored.</summary>
     internal bool HasLapsed(int document, long nowMs)
     {
-        Entry entry = Database.Find(Documents.KeyOf(document));
+        KeyValueEntry entry = Database.Find(Documents.KeyOf(document));
         return NextFieldExpiryOf(entry) is not Database.NoExpiry and long expireAtMs && nowMs > expireAtMs
             && (Database.ReadHash(entry, nowMs).Count == 0 || _filter?.Accepts(Database, entry, nowMs) == false);
     }
 
-    private long NextFieldExpiryOf(Entry entry) => entry.Exists && entry.Type == DataType.Hash ? Database.ReadHash(entry).NextFieldExpiryMs : Database.NoExpiry;
+    private long NextFieldExpiryOf(KeyValueEntry entry) =>
+        entry.Exists && entry.Type == DataType.Hash ? Database.ReadHash(entry).NextFieldExpiryMs : Database.NoExpiry;
 
-    private bool TryRead(Entry entry, long nowMs)
+    private bool TryRead(KeyValueEntry entry, long nowMs)
     {
         if (!entry.Exists || entry.Type != _reader.KeyType || !Covers(entry.Key) || _filter?.Accepts(Database, entry, nowMs) == false)
         {
@@ -204,11 +205,11 @@ public sealed class SearchIndex : IDisposable
         return false;
     }
 
-    private void Update(int document, Entry entry)
+    private void Update(int document, KeyValueEntry entry)
     {
         bool hasExpiringFields = NextFieldExpiryOf(entry) != Database.NoExpiry;
-        DocumentValues values = _reader.Checker.Values;
-        DocumentRecord before = Documents.RecordOf(document);
+        IndexedFieldValueBuffer values = _reader.Checker.Values;
+        DocumentForwardIndex before = Documents.RecordOf(document);
         ulong hash = _hasher.Hash(values.Texts);
         bool hasSameTerms = before.Exists && before.Summary.Hash == hash;
         if (hasSameTerms && before.HasPartsOf(values))
@@ -228,15 +229,15 @@ public sealed class SearchIndex : IDisposable
     /// Builds a document's new index record and updates the inverted index to match. If memory runs out, the inverted index keeps only some of the document's
     /// former entries.
     /// </summary>
-    private DocumentRecord Reindex(int document, DocumentRecord before, bool hasSameTerms, ulong hash)
+    private DocumentForwardIndex Reindex(int document, DocumentForwardIndex before, bool hasSameTerms, ulong hash)
     {
-        DocumentValues values = _reader.Checker.Values;
-        DocumentRecord after = default;
+        IndexedFieldValueBuffer values = _reader.Checker.Values;
+        DocumentForwardIndex after = default;
         long usedBytes = Heap.UsedBytes;
         try
         {
-            TermSummary summary = hasSameTerms ? before.Summary : _collector.Collect(values.Texts, hash);
-            after = DocumentRecord.Create(Heap, values, hasSameTerms ? before.Occurrences : _collector.Occurrences, summary);
+            DocumentTermStatistics summary = hasSameTerms ? before.Summary : _collector.Collect(values.Texts, hash);
+            after = DocumentForwardIndex.Create(Heap, values, hasSameTerms ? before.Occurrences : _collector.Occurrences, summary);
             Inverted.Replace(document, before, after);
             _invertedBytes += Heap.UsedBytes - usedBytes - after.Bytes;
             return after;
@@ -257,7 +258,7 @@ public sealed class SearchIndex : IDisposable
 
     private void Remove(int document)
     {
-        DocumentRecord record = Documents.RecordOf(document);
+        DocumentForwardIndex record = Documents.RecordOf(document);
         long usedBytes = Heap.UsedBytes;
         Inverted.Replace(document, record, default);
         _invertedBytes += Heap.UsedBytes - usedBytes;
@@ -266,7 +267,7 @@ public sealed class SearchIndex : IDisposable
         record.Free(Heap);
     }
 
-    private void SetVectors(int document, DocumentValues? values)
+    private void SetVectors(int document, IndexedFieldValueBuffer? values)
     {
         foreach (VectorIndex vectors in _vectors)
         {

@@ -6,7 +6,7 @@ using AkkaKv.Search.Text;
 namespace AkkaKv.Search.Indexes;
 
 /// <summary>Turns the texts and tags of a document into the sorted occurrences of terms.</summary>
-internal sealed unsafe class TermCollector(IndexDefinition definition, TextFields textFields, TermIndex terms)
+internal sealed unsafe class TermCollector(IndexDefinition definition, TextFieldLookup textFields, TermIndex terms)
 {
     /// <summary>
     /// The gap in word positions between two values of one text field, so that no phrase matches across them. Redis calls it MULTI_TEXT_SLOP.
@@ -18,7 +18,7 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
 
     private readonly StopWords _stopWords = StopWords.Of(definition);
     private readonly ScratchBuffer _occurrences = new();
-    private readonly byte[] _name = new byte[TermName.LengthMax];
+    private readonly byte[] _name = new byte[IndexTermEncoding.LengthMax];
     private readonly byte[] _token = new byte[TagSplitter.TagLengthMax];
     private readonly byte[] _stem = new byte[Tokenizer.WordLengthMax];
     private int _position;
@@ -28,16 +28,16 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
 
     public void Reset() => _occurrences.Reset();
 
-    /// <param name="texts">The document's texts and tags; see <see cref="DocumentValues.Texts"/>.</param>
+    /// <param name="texts">The document's texts and tags; see <see cref="IndexedFieldValueBuffer.Texts"/>.</param>
     /// <param name="hash">The hash of the document's texts and tags.</param>
-    public TermSummary Collect(ReadOnlySpan<byte> texts, ulong hash)
+    public DocumentTermStatistics Collect(ReadOnlySpan<byte> texts, ulong hash)
     {
         _position = 0;
         long length = 0;
         int lastTextField = -1;
         while (!texts.IsEmpty)
         {
-            if (!DocumentValues.TakeText(ref texts, out int number, out ReadOnlySpan<byte> text))
+            if (!IndexedFieldValueBuffer.TakeText(ref texts, out int number, out ReadOnlySpan<byte> text))
             {
                 Add(TermKind.Missing, number, default);
             }
@@ -57,7 +57,7 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
         }
 
         Occurrences.Sort();
-        return new TermSummary(hash, int.CreateSaturating(length), FrequencyMax());
+        return new DocumentTermStatistics(hash, int.CreateSaturating(length), FrequencyMax());
     }
 
     /// <summary>Collects the words of a text, and returns their contribution to the document's length.</summary>
@@ -98,7 +98,7 @@ internal sealed unsafe class TermCollector(IndexDefinition definition, TextField
         // Reserve space for the occurrence before adding the term to the index. Otherwise running out of memory could leave a new term that no document refers
         // to.
         byte* room = _occurrences.Reserve(sizeof(ulong));
-        Unsafe.WriteUnaligned(room, TermOccurrence.Of(terms.Intern(TermName.Write(kind, field, text, _name)), position, textField));
+        Unsafe.WriteUnaligned(room, TermOccurrence.Of(terms.Intern(IndexTermEncoding.Write(kind, field, text, _name)), position, textField));
         _occurrences.Length += sizeof(ulong);
     }
 

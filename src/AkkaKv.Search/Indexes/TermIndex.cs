@@ -12,7 +12,7 @@ namespace AkkaKv.Search.Indexes;
 internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
 {
     // The terms by name and id, each with the number of documents that contain it.
-    private readonly NameTable<int> _names = new(heap, hasher);
+    private readonly InternedNameTable<int> _names = new(heap, hasher);
 
     // Pointers to the indexed words and tags, sorted by name, for queries that match terms against a pattern.
     private readonly OrderedTree<nint> _order = new(heap);
@@ -47,9 +47,9 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
         Version++;
         try
         {
-            if (TermName.KindOf(name) is TermKind.Word or TermKind.Tag)
+            if (IndexTermEncoding.KindOf(name) is TermKind.Word or TermKind.Tag)
             {
-                _order.Add((nint)_names.Ids[term], new NameProbe(name));
+                _order.Add((nint)_names.Ids[term], new TermBinarySearchKey(name));
             }
         }
         catch (OutOfMemoryException)
@@ -58,7 +58,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
             throw;
         }
 
-        WordCount += TermName.KindOf(name) is TermKind.Word or TermKind.Stem ? 1 : 0;
+        WordCount += IndexTermEncoding.KindOf(name) is TermKind.Word or TermKind.Stem ? 1 : 0;
         return term;
     }
 
@@ -87,8 +87,8 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
         }
 
         ReadOnlySpan<byte> name = NameOf(term);
-        WordCount -= TermName.KindOf(name) is TermKind.Word or TermKind.Stem ? 1 : 0;
-        _order.Remove(new NameProbe(name));
+        WordCount -= IndexTermEncoding.KindOf(name) is TermKind.Word or TermKind.Stem ? 1 : 0;
+        _order.Remove(new TermBinarySearchKey(name));
         _names.Remove(term);
         Version++;
     }
@@ -100,10 +100,10 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
     public int ReadTerms(ReadOnlySpan<byte> from, Span<int> terms)
     {
         Span<nint> blocks = stackalloc nint[terms.Length];
-        int count = _order.Read(new NameProbe(from), blocks);
+        int count = _order.Read(new TermBinarySearchKey(from), blocks);
         for (int i = 0; i < count; i++)
         {
-            terms[i] = NameTable<int>.IdOf(new EntryBlock((byte*)blocks[i]));
+            terms[i] = InternedNameTable<int>.IdOf(new EntryBlock((byte*)blocks[i]));
         }
 
         return count;
@@ -111,7 +111,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
 
     public bool MaintainSome() => _names.ResizeSome();
 
-    private readonly ref struct NameProbe(ReadOnlySpan<byte> name) : IComparable<nint>
+    private readonly ref struct TermBinarySearchKey(ReadOnlySpan<byte> name) : IComparable<nint>
     {
         private readonly ReadOnlySpan<byte> _name = name;
 

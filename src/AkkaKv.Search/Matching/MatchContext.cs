@@ -16,8 +16,8 @@ internal sealed class MatchContext
     {
         Index = index;
         NowMs = nowMs;
-        Statistics = new TextStatistics(index);
-        Scoring = new Scoring(scorer, Statistics);
+        Statistics = new IndexScoringStatistics(index);
+        Scoring = new RelevanceScoreCalculator(scorer, Statistics);
     }
 
     public SearchIndex Index { get; }
@@ -26,21 +26,21 @@ internal sealed class MatchContext
 
     public long NowMs { get; }
 
-    public TextStatistics Statistics { get; }
+    public IndexScoringStatistics Statistics { get; }
 
-    public Scoring Scoring { get; }
+    public RelevanceScoreCalculator Scoring { get; }
 
     public QueryWorkMeter Meter { get; } = new();
 
     public int Document { get; private set; }
 
     /// <summary>The indexed data of the document being matched, valid only until the query next yields to other requests.</summary>
-    public DocumentRecord Record { get; private set; }
+    public DocumentForwardIndex Record { get; private set; }
 
     /// <summary>The work spent so far on matching the current document, in the units of the per-document work limit.</summary>
     public long Units { get; private set; }
 
-    public void TurnTo(int document, DocumentRecord record) => (Document, Record, Units) = (document, record, 0);
+    public void TurnTo(int document, DocumentForwardIndex record) => (Document, Record, Units) = (document, record, 0);
 
     public void Spend(long units)
     {

@@ -28,29 +28,29 @@ public sealed class QueryMatcher : IDisposable
 
     private readonly DocumentTable _documents;
     private readonly Query _query;
-    private readonly QueryScope _scope;
+    private readonly QueryExecutionContext _scope;
     private readonly MatchContext _context;
-    private readonly Condition _filter;
+    private readonly QueryMatchCondition _filter;
     private readonly VectorQuery? _vector;
     private readonly string[] _distanceNames;
-    private readonly DocumentSet _written = new();
+    private readonly DocumentIdSet _written = new();
     private readonly LinkedListNode<DocumentTable.RunningQueryRegistration> _reader;
     private bool _hasStatistics;
 
     /// <summary>Prepares the matcher for one query on an index.</summary>
-    public QueryMatcher(SearchIndex index, Query query, QueryScope scope, Scorer scorer)
+    public QueryMatcher(SearchIndex index, Query query, QueryExecutionContext scope, Scorer scorer)
     {
         _documents = index.Documents;
         _query = query;
         _scope = scope;
         _context = new MatchContext(index, scope.NowMs, scorer);
-        _filter = Condition.Of(query.Filter, _context);
+        _filter = QueryMatchCondition.Of(query.Filter, _context);
         _vector = query.Nearest is { } nearest ? new VectorQuery(index.VectorsOf(nearest.Field), nearest.Vector) : null;
         _distanceNames = [.. DistanceNamesOf(query)];
         _reader = _documents.BeginReading(_written);
     }
 
-    /// <summary>The names of the query's vector distances, in the same order as the values in <see cref="Match.Distances"/>.</summary>
+    /// <summary>The names of the query's vector distances, in the same order as the values in <see cref="ScoredDocumentMatch.Distances"/>.</summary>
     public IReadOnlyList<string> DistanceNames => _distanceNames;
 
     private QueryWorkMeter Meter => _context.Meter;
@@ -71,20 +71,22 @@ public sealed class QueryMatcher : IDisposable
     /// documents come by distance and then by key; otherwise there is no order. A caller that needs more than a microsecond per match reports it with
     /// <see cref="Charge"/>.
     /// </summary>
-    public IEnumerable<WorkStep> Run(Func<Match, bool> accept)
+    public IEnumerable<WorkYieldPoint> Run(Func<ScoredDocumentMatch, bool> accept)
     {
-        IEnumerable<WorkStep> statistics = _hasStatistics || _context.Scoring.Scorer == Scorer.None ? [] : _context.Statistics.Read(_scope.Statistics, Meter);
+        IEnumerable<WorkYieldPoint> statistics = _hasStatistics || _context.Scoring.Scorer == Scorer.None
+            ? []
+            : _context.Statistics.Read(_scope.Statistics, Meter);
         _hasStatistics = true;
-        foreach (WorkStep step in statistics.Concat(_filter.Plan(long.MaxValue)))
+        foreach (WorkYieldPoint step in statistics.Concat(_filter.Plan(long.MaxValue)))
         {
             yield return step;
         }
 
-        CandidateSource candidates = _filter.Candidates ?? CandidateSource.Everything(_documents);
-        IEnumerable<WorkStep> search = _query.Nearest is { } nearest
+        CandidateDocuments candidates = _filter.Candidates ?? CandidateDocuments.Everything(_documents);
+        IEnumerable<WorkYieldPoint> search = _query.Nearest is { } nearest
             ? RunNearest(nearest, candidates, accept)
-            : Scan(candidates, document => !Recheck(document, out Match match) || Deliver(match, accept));
-        foreach (WorkStep step in search)
+            : Scan(candidates, document => !Recheck(document, out ScoredDocumentMatch match) || Deliver(match, accept));
+        foreach (WorkYieldPoint step in search)
         {
             yield return step;
         }
@@ -99,7 +101,7 @@ public sealed class QueryMatcher : IDisposable
     /// Checks whether a document is currently visible and matches the query's filter, and recomputes its score and distances. Call it only after
     /// <see cref="Run"/>.
     /// </summary>
-    public bool Recheck(int document, out Match match)
+    public bool Recheck(int document, out ScoredDocumentMatch match)
     {
         match = default;
         if (!Passes(document))
@@ -121,7 +123,7 @@ public sealed class QueryMatcher : IDisposable
             distances[0] = _vector.DistanceTo(document);
         }
 
-        match = new Match(document, Score(), distances);
+        match = new ScoredDocumentMatch(document, Score(), distances);
         Meter.Add(_context.Units - units);
         return true;
     }
@@ -131,17 +133,17 @@ public sealed class QueryMatcher : IDisposable
 
     private static void AddDistanceNames(QueryNode node, List<string> names)
     {
-        if (node is VectorRangeNode { DistanceName: { } name } && !names.Contains(name))
+        if (node is VectorRangeQueryNode { DistanceName: { } name } && !names.Contains(name))
         {
             names.Add(name);
         }
 
         IReadOnlyList<QueryNode> children = node switch
         {
-            AndNode and => and.Children,
-            OrNode or => or.Children,
-            NotNode not => [not.Child],
-            OptionalNode optional => [optional.Child],
+            AndQueryNode and => and.Children,
+            OrQueryNode or => or.Children,
+            NotQueryNode not => [not.Child],
+            OptionalQueryNode optional => [optional.Child],
             _ => [],
         };
         foreach (QueryNode child in children)
@@ -173,35 +175,35 @@ public sealed class QueryMatcher : IDisposable
 
     private double Score()
     {
-        Scoring scoring = _context.Scoring;
+        RelevanceScoreCalculator scoring = _context.Scoring;
         if (scoring.Scorer == Scorer.None)
         {
             return 0;
         }
 
         // As in Redis, a KNN search without a filter starts from a text score of 0, because the query has no terms.
-        double sum = _vector is not null && _query.Filter is MatchAllNode ? 0 : _filter.Score();
+        double sum = _vector is not null && _query.Filter is MatchAllQueryNode ? 0 : _filter.Score();
         return scoring.OfDocument(sum, scoring.UsesDistance ? _filter.WordDistance() : 1, _context.Record);
     }
 
-    private bool Deliver(Match match, Func<Match, bool> accept)
+    private bool Deliver(ScoredDocumentMatch match, Func<ScoredDocumentMatch, bool> accept)
     {
         Meter.Add(UnitsPerMicrosecond / 2);
         return accept(match);
     }
 
     /// <summary>Visits each candidate and each document written during the query once, until <paramref name="visit"/> returns false.</summary>
-    private IEnumerable<WorkStep> Scan(CandidateSource candidates, Func<int, bool> visit)
+    private IEnumerable<WorkYieldPoint> Scan(CandidateDocuments candidates, Func<int, bool> visit)
     {
-        DocumentSet? seen = candidates.IsEverything ? null : new DocumentSet();
+        DocumentIdSet? seen = candidates.IsEverything ? null : new DocumentIdSet();
         foreach (int document in candidates.IsEverything ? candidates.Documents : candidates.Documents.Concat(_written.Members()))
         {
-            if (document != CandidateSource.Pause && seen?.Add(document) != false && !visit(document))
+            if (document != CandidateDocuments.Pause && seen?.Add(document) != false && !visit(document))
             {
                 yield break;
             }
 
-            if (Meter.EndsStep(UnitsPerCandidate) || document == CandidateSource.Pause)
+            if (Meter.EndsStep(UnitsPerCandidate) || document == CandidateDocuments.Pause)
             {
                 yield return default;
             }
@@ -212,25 +214,26 @@ public sealed class QueryMatcher : IDisposable
     /// Delivers the results of a KNN search. If a found document no longer matches the query by the time it is to be delivered, the search is repeated to find
     /// a replacement.
     /// </summary>
-    private IEnumerable<WorkStep> RunNearest(NearestClause clause, CandidateSource candidates, Func<Match, bool> accept)
+    private IEnumerable<WorkYieldPoint> RunNearest(KnnClause clause, CandidateDocuments candidates, Func<ScoredDocumentMatch, bool> accept)
     {
-        var delivered = new DocumentSet();
+        var delivered = new DocumentIdSet();
         List<int> hits = [];
         for (int wanted = clause.Count; wanted > 0;)
         {
-            var request = new KnnSearchOptions(wanted, (a, b) => KeyOrder.Compare(_documents.KeyOf(a), _documents.KeyOf(b)), clause.EfRuntime, clause.IsExact)
+            var request = new KnnSearchOptions(
+                wanted, (a, b) => ResultKeyTieBreaker.Compare(_documents.KeyOf(a), _documents.KeyOf(b)), clause.EfRuntime, clause.IsExact)
             {
                 Written = _written.Members(),
             };
             hits.Clear();
-            foreach (WorkStep step in FindNearest(request, candidates, document => !delivered.Contains(document) && Passes(document), hits))
+            foreach (WorkYieldPoint step in FindNearest(request, candidates, document => !delivered.Contains(document) && Passes(document), hits))
             {
                 yield return step;
             }
 
             foreach (int document in hits)
             {
-                if (Recheck(document, out Match match))
+                if (Recheck(document, out ScoredDocumentMatch match))
                 {
                     wanted--;
                     delivered.Add(document);
@@ -257,7 +260,7 @@ public sealed class QueryMatcher : IDisposable
     /// Finds the nearest documents that pass the filter. A cheap filter that leaves many documents is tested inside the vector search; any other filter is
     /// evaluated first.
     /// </summary>
-    private IEnumerable<WorkStep> FindNearest(KnnSearchOptions request, CandidateSource candidates, Func<int, bool> passes, List<int> hits)
+    private IEnumerable<WorkYieldPoint> FindNearest(KnnSearchOptions request, CandidateDocuments candidates, Func<int, bool> passes, List<int> hits)
     {
         VectorQuery query = _vector!;
         bool Collect(VectorHit hit)
@@ -276,7 +279,7 @@ public sealed class QueryMatcher : IDisposable
                 return isMatch;
             }
 
-            foreach (WorkStep step in query.Nearest(request, PassesInTime, Collect).TakeWhile(_ => units <= FilterUnitsPerStepMax))
+            foreach (WorkYieldPoint step in query.Nearest(request, PassesInTime, Collect).TakeWhile(_ => units <= FilterUnitsPerStepMax))
             {
                 units = 0;
                 yield return step;
@@ -291,7 +294,7 @@ public sealed class QueryMatcher : IDisposable
             yield return default;
         }
 
-        var passed = new DocumentSet();
+        var passed = new DocumentIdSet();
         List<int> few = [];
         bool Note(int document)
         {
@@ -303,13 +306,13 @@ public sealed class QueryMatcher : IDisposable
             return true;
         }
 
-        foreach (WorkStep step in Scan(candidates, Note))
+        foreach (WorkYieldPoint step in Scan(candidates, Note))
         {
             yield return step;
         }
 
         bool areFew = few.Count <= FewCandidatesMax && query.Index.PrefersCandidates(few.Count, request);
-        foreach (WorkStep step in areFew ? query.NearestAmong(request, few, Collect) : query.Nearest(request, passed.Contains, Collect))
+        foreach (WorkYieldPoint step in areFew ? query.NearestAmong(request, few, Collect) : query.Nearest(request, passed.Contains, Collect))
         {
             yield return step;
         }

@@ -25,10 +25,10 @@ internal sealed class TermExpansion
             PatternKind.Wildcard => pattern.Text.AsSpan().IndexOfAny("*?\\"u8) is >= 0 and int first ? first : pattern.Text.Length,
             _ => 0,
         };
-        _prefix = TermName.Of(kind, field, pattern.Text.AsSpan(0, fixedLength));
+        _prefix = IndexTermEncoding.Of(kind, field, pattern.Text.AsSpan(0, fixedLength));
     }
 
-    public bool Selects(ReadOnlySpan<byte> name) => name.StartsWith(_prefix) && TermMatcher.Matches(_pattern, name[TermName.HeadLength..]);
+    public bool Selects(ReadOnlySpan<byte> name) => name.StartsWith(_prefix) && TermMatcher.Matches(_pattern, name[IndexTermEncoding.HeadLength..]);
 
     /// <summary>The cost of matching a term against the pattern with <see cref="Selects"/>, in the work units that decide when a query yields.</summary>
     public int UnitsOf(ReadOnlySpan<byte> name) => _pattern.Kind switch
@@ -39,7 +39,7 @@ internal sealed class TermExpansion
     };
 
     /// <summary>Calls <paramref name="visit"/> with each term that might match the pattern and whether it does, until the callback returns false.</summary>
-    public IEnumerable<WorkStep> Run(TermIndex terms, QueryWorkMeter meter, Func<int, bool, bool> visit)
+    public IEnumerable<WorkYieldPoint> Run(TermIndex terms, QueryWorkMeter meter, Func<int, bool, bool> visit)
     {
         for (byte[]? from = _prefix; from is not null;)
         {

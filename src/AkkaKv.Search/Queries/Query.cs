@@ -5,7 +5,7 @@ namespace AkkaKv.Search.Queries;
 /// <summary>A parsed query, with its parameters filled in and its fields looked up in the schema.</summary>
 /// <param name="Filter">The condition that a document must match.</param>
 /// <param name="Nearest">The KNN clause, which chooses among the documents that match.</param>
-public sealed record Query(QueryNode Filter, NearestClause? Nearest);
+public sealed record Query(QueryNode Filter, KnnClause? Nearest);
 
 /// <summary>A parsed KNN clause, written <c>=>[KNN k @field $vector]</c>.</summary>
 /// <param name="Field">The vector field to search.</param>
@@ -14,7 +14,7 @@ public sealed record Query(QueryNode Filter, NearestClause? Nearest);
 /// <param name="DistanceName">The name of the result field that holds each document's distance from the query vector.</param>
 /// <param name="EfRuntime">The query's EF_RUNTIME, which overrides the field's setting.</param>
 /// <param name="IsExact">HYBRID_POLICY ADHOC_BF: compare with every document that matches.</param>
-public sealed record NearestClause(VectorField Field, int Count, byte[] Vector, string DistanceName, int? EfRuntime, bool IsExact);
+public sealed record KnnClause(VectorField Field, int Count, byte[] Vector, string DistanceName, int? EfRuntime, bool IsExact);
 
 /// <summary>The options of FT.SEARCH and FT.AGGREGATE that decide how their query is read.</summary>
 public sealed record QueryOptions

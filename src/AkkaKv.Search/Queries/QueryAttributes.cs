@@ -43,7 +43,7 @@ internal static class QueryAttributes
     }
 
     /// <summary>Parses an attribute list such as <c>=>{$weight: 2}</c>, and applies it to the search query clause that precedes it.</summary>
-    public static QueryNode? Apply(QueryReader reader, QueryNode? node, VectorClauses vectors)
+    public static QueryNode? Apply(QueryReader reader, QueryNode? node, VectorClauseParser vectors)
     {
         foreach (QueryAttribute attribute in Read(reader))
         {
@@ -53,7 +53,7 @@ internal static class QueryAttributes
                 "slop" => WithPositions(reader, node, SlopOf(attribute), null),
                 "inorder" => WithPositions(reader, node, null, BooleanOf(attribute)),
                 "phonetic" => BooleanOf(attribute) ? throw SearchErrors.NotSupported("$phonetic") : node,
-                _ => node is VectorRangeNode range ? vectors.Apply(range, attribute) : throw Unknown(attribute),
+                _ => node is VectorRangeQueryNode range ? vectors.Apply(range, attribute) : throw Unknown(attribute),
             };
         }
 
@@ -62,14 +62,14 @@ internal static class QueryAttributes
 
     /// <summary>The value of <c>$weight</c>.</summary>
     public static double WeightOf(QueryAttribute attribute) =>
-        NumberText.TryParse(attribute.Value, out double weight) && weight is >= 0 and <= float.MaxValue ? weight : throw Invalid(attribute);
+        SearchNumberFormat.TryParse(attribute.Value, out double weight) && weight is >= 0 and <= float.MaxValue ? weight : throw Invalid(attribute);
 
     /// <summary>The error for an attribute that its clause does not have.</summary>
     public static SearchException Unknown(QueryAttribute attribute) => new($"Invalid attribute {attribute.Name}");
 
     // Applies $slop and $inorder to a search query clause. They affect only a clause of several words. A slop of -1 means the whole query's slop.
     private static QueryNode WithPositions(QueryReader reader, QueryNode node, int? slop, bool? isInOrder) =>
-        node is AndNode words && !reader.Index.NoOffsets
+        node is AndQueryNode words && !reader.Index.NoOffsets
             ? words with { Slop = slop >= 0 ? slop : words.Slop, IsInOrder = (isInOrder ?? words.IsInOrder) || reader.Options.IsInOrder }
             : node;
 

@@ -10,44 +10,44 @@ public abstract record QueryNode
 }
 
 /// <summary>The query <c>*</c>, which matches every document.</summary>
-public sealed record MatchAllNode : QueryNode;
+public sealed record MatchAllQueryNode : QueryNode;
 
 /// <summary>A query node that matches no document, such as a query of only stop words.</summary>
-public sealed record MatchNothingNode : QueryNode;
+public sealed record MatchNothingQueryNode : QueryNode;
 
 /// <summary>A query node that matches if all its children match. A phrase has a slop of 0 and is in order.</summary>
 /// <param name="Children">The conditions that must all match.</param>
 /// <param name="Slop">How many other words may lie between the children's words; null for any number.</param>
 /// <param name="IsInOrder">Whether the words must come in the order of the children.</param>
-public sealed record AndNode(IReadOnlyList<QueryNode> Children, int? Slop = null, bool IsInOrder = false) : QueryNode
+public sealed record AndQueryNode(IReadOnlyList<QueryNode> Children, int? Slop = null, bool IsInOrder = false) : QueryNode
 {
     /// <summary>Whether the child query nodes are the words of a phrase. If so, each must match at a different word position in the document.</summary>
     public bool IsPhrase { get; init; }
 }
 
 /// <summary>A query node that matches if any of its children matches.</summary>
-public sealed record OrNode(IReadOnlyList<QueryNode> Children) : QueryNode;
+public sealed record OrQueryNode(IReadOnlyList<QueryNode> Children) : QueryNode;
 
 /// <summary>A negation, written <c>-child</c>.</summary>
-public sealed record NotNode(QueryNode Child) : QueryNode;
+public sealed record NotQueryNode(QueryNode Child) : QueryNode;
 
 /// <summary><c>~child</c>: matches every document, and adds to the score of those that match the child.</summary>
-public sealed record OptionalNode(QueryNode Child) : QueryNode;
+public sealed record OptionalQueryNode(QueryNode Child) : QueryNode;
 
 /// <summary>A query node that matches a word in one of the given text fields.</summary>
 /// <param name="Fields">A bit for each text field, by its position among the text fields of the schema.</param>
 /// <param name="Pattern">The word or word pattern to search for.</param>
 /// <param name="Stem">The word's stem, or null. Words with the same stem match too, in fields without NOSTEM.</param>
-public sealed record WordNode(UInt128 Fields, TermPattern Pattern, byte[]? Stem) : QueryNode;
+public sealed record WordQueryNode(UInt128 Fields, TermPattern Pattern, byte[]? Stem) : QueryNode;
 
 /// <summary>A tag query, written <c>@field:{a | b*}</c>.</summary>
-public sealed record TagNode(TagField Field, IReadOnlyList<TermPattern> Patterns) : QueryNode;
+public sealed record TagQueryNode(TagField Field, IReadOnlyList<TermPattern> Patterns) : QueryNode;
 
 /// <summary>A numeric range query, written <c>@field:[min max]</c>.</summary>
-public sealed record RangeNode(NumericField Field, double Min, bool ExcludesMin, double Max, bool ExcludesMax) : QueryNode;
+public sealed record NumericRangeQueryNode(NumericField Field, double Min, bool ExcludesMin, double Max, bool ExcludesMax) : QueryNode;
 
 /// <summary>A geographic radius query, written <c>@field:[longitude latitude radius unit]</c>.</summary>
-public sealed record CircleNode(GeoField Field, double Longitude, double Latitude, double RadiusMeters) : QueryNode;
+public sealed record GeoRadiusQueryNode(GeoField Field, double Longitude, double Latitude, double RadiusMeters) : QueryNode;
 
 /// <summary>A vector range query, written <c>@field:[VECTOR_RANGE radius $vector]</c>.</summary>
 /// <param name="Field">The vector field to search.</param>
@@ -55,10 +55,10 @@ public sealed record CircleNode(GeoField Field, double Longitude, double Latitud
 /// <param name="Vector">The query vector, <see cref="VectorField.VectorBytes"/> long.</param>
 /// <param name="DistanceName">The name of the distance in the results; null if the distance is not returned.</param>
 /// <param name="Epsilon">The query's EPSILON, which overrides the field's setting.</param>
-public sealed record VectorRangeNode(VectorField Field, double Radius, byte[] Vector, string? DistanceName, double? Epsilon) : QueryNode;
+public sealed record VectorRangeQueryNode(VectorField Field, double Radius, byte[] Vector, string? DistanceName, double? Epsilon) : QueryNode;
 
 /// <summary>A query for documents that lack a field, written <c>ismissing(@field)</c>.</summary>
-public sealed record MissingFieldNode(FieldDefinition Field) : QueryNode;
+public sealed record MissingFieldQueryNode(FieldDefinition Field) : QueryNode;
 
 /// <summary>INKEYS: the document has one of these keys.</summary>
-public sealed record KeysNode(IReadOnlyList<byte[]> Keys) : QueryNode;
+public sealed record KeysQueryNode(IReadOnlyList<byte[]> Keys) : QueryNode;

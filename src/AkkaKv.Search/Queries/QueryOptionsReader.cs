@@ -24,7 +24,7 @@ internal sealed class QueryOptionsReader(int defaultDialect)
     /// Parses the option at <paramref name="position"/> and moves past it. Returns false and changes nothing unless both FT.SEARCH and FT.AGGREGATE have the
     /// option.
     /// </summary>
-    public bool TryRead(in Arguments arguments, ref int position)
+    public bool TryRead(in RequestArguments arguments, ref int position)
     {
         var cursor = new ArgumentCursor(arguments, position);
         string? option = cursor.AcceptAny("DIALECT", "PARAMS", "VERBATIM", "NOSTOPWORDS", "SLOP", "INORDER", "INFIELDS", "LANGUAGE", "TIMEOUT", "SCORER");

@@ -4,22 +4,22 @@ namespace AkkaKv.Search.Queries;
 
 /// <summary>Parses the query of FT.SEARCH and FT.AGGREGATE.</summary>
 /// <remarks>
-/// The parser represents a query part of only stop words as a null node. Unlike a <see cref="MatchNothingNode"/>, it is dropped from its parent.
+/// The parser represents a query part of only stop words as a null node. Unlike a <see cref="MatchNothingQueryNode"/>, it is dropped from its parent.
 /// </remarks>
 public sealed class QueryParser
 {
     private readonly QueryReader _reader;
     private readonly QueryPrecedence _ranks;
-    private readonly TextClauses _text;
-    private readonly VectorClauses _vectors;
+    private readonly TextClauseParser _text;
+    private readonly VectorClauseParser _vectors;
     private int _depth;
 
     private QueryParser(QueryReader reader)
     {
         _reader = reader;
         _ranks = reader.IsDialect1 ? QueryPrecedence.Dialect1 : QueryPrecedence.Dialect2;
-        _text = new TextClauses(reader);
-        _vectors = new VectorClauses(reader);
+        _text = new TextClauseParser(reader);
+        _vectors = new VectorClauseParser(reader);
     }
 
     /// <summary>Parses <paramref name="text"/>, or throws a <see cref="SearchException"/>.</summary>
@@ -28,10 +28,10 @@ public sealed class QueryParser
 
     private Query ReadQuery()
     {
-        QueryNode? filter = AcceptStar() ? new MatchAllNode() : _reader.Next.Kind == TokenKind.End ? null : ReadExpression(QueryPrecedence.Lowest, null);
+        QueryNode? filter = AcceptStar() ? new MatchAllQueryNode() : _reader.Next.Kind == TokenKind.End ? null : ReadExpression(QueryPrecedence.Lowest, null);
         Query query = !_reader.IsDialect1 && _reader.IsAtArrow('[')
-            ? _vectors.ReadNearest(filter ?? new MatchAllNode())
-            : new Query(filter ?? new MatchNothingNode(), null);
+            ? _vectors.ReadNearest(filter ?? new MatchAllQueryNode())
+            : new Query(filter ?? new MatchNothingQueryNode(), null);
         if (_reader.Next.Kind == TokenKind.Arrow)
         {
             // Skip the query's misplaced arrow (=>), so that the syntax error points at the token after it.
@@ -100,7 +100,7 @@ public sealed class QueryParser
 
     private QueryNode? ReadUnion(QueryNode? first, UInt128? fields)
     {
-        List<QueryNode> children = first is OrNode { Weight: 1 } union ? [.. union.Children] : first is null ? [] : [first];
+        List<QueryNode> children = first is OrQueryNode { Weight: 1 } union ? [.. union.Children] : first is null ? [] : [first];
         while (_reader.Accept('|'))
         {
             if (ReadExpression(_ranks.Or, fields) is { } child)
@@ -109,12 +109,12 @@ public sealed class QueryParser
             }
         }
 
-        return children.Count > 1 ? new OrNode(children) : children.FirstOrDefault();
+        return children.Count > 1 ? new OrQueryNode(children) : children.FirstOrDefault();
     }
 
     private QueryNode? ReadIntersection(QueryNode? first, int rank, UInt128? fields)
     {
-        List<QueryNode> children = first is AndNode inner && _text.IsPlain(inner) ? [.. inner.Children] : first is null ? [] : [first];
+        List<QueryNode> children = first is AndQueryNode inner && _text.IsPlain(inner) ? [.. inner.Children] : first is null ? [] : [first];
         while (_ranks.Of(_reader.Next) > rank)
         {
             if (ReadExpression(_ranks.And, fields) is { } child)
@@ -133,18 +133,18 @@ public sealed class QueryParser
         {
             // In query dialect 2 and later, a clause for a text field ("@field:") may contain only text, not another field clause or ismissing().
             return fields is not null && !_reader.IsDialect1 ? throw _reader.SyntaxError()
-                : isMissing ? FieldClauses.ReadMissing(_reader)
+                : isMissing ? NonTextClauseParser.ReadMissing(_reader)
                 : ReadFieldClause(fields);
         }
 
         if (_reader.Accept('-'))
         {
-            return ReadNested(_ranks.Not, fields) is { } child ? new NotNode(child) : null;
+            return ReadNested(_ranks.Not, fields) is { } child ? new NotQueryNode(child) : null;
         }
 
         if (_reader.Accept('~'))
         {
-            return ReadNested(_ranks.Optional, fields) is { } child ? new OptionalNode(child) : null;
+            return ReadNested(_ranks.Optional, fields) is { } child ? new OptionalQueryNode(child) : null;
         }
 
         if (!_reader.Accept('('))
@@ -175,7 +175,7 @@ public sealed class QueryParser
         QueryToken name = _reader.Take();
         if (_reader.Next.Kind == TokenKind.Comparison)
         {
-            return FieldClauses.ReadComparison(_reader, name);
+            return NonTextClauseParser.ReadComparison(_reader, name);
         }
 
         UInt128? others = null;
@@ -187,12 +187,12 @@ public sealed class QueryParser
         _reader.Expect(':');
         if (others is null && _reader.Accept('{'))
         {
-            return FieldClauses.ReadTags(_reader, name);
+            return NonTextClauseParser.ReadTags(_reader, name);
         }
 
         if (others is null && _reader.Accept('['))
         {
-            return !_reader.IsDialect1 && _reader.Next.Kind == TokenKind.Word ? _vectors.ReadRange(name) : FieldClauses.ReadRange(_reader, name);
+            return !_reader.IsDialect1 && _reader.Next.Kind == TokenKind.Word ? _vectors.ReadRange(name) : NonTextClauseParser.ReadRange(_reader, name);
         }
 
         return ReadNested(_ranks.Field, (_text.MaskOf(name) | (others ?? 0)) & (outer ?? UInt128.MaxValue));

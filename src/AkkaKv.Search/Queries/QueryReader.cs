@@ -111,7 +111,7 @@ internal sealed class QueryReader
         QueryToken token = Next.Kind is TokenKind.Number or TokenKind.Parameter ? Take() : throw SyntaxError();
         ReadOnlySpan<byte> text = ValueOf(token);
         isExclusive = text.StartsWith((byte)'(');
-        return NumberText.TryParse(isExclusive ? text[1..] : text, out double value) ? sign * value : throw InvalidNumber(token);
+        return SearchNumberFormat.TryParse(isExclusive ? text[1..] : text, out double value) ? sign * value : throw InvalidNumber(token);
     }
 
     /// <summary>The error for a token whose value is not the number that it must be.</summary>

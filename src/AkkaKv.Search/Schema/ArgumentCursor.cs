@@ -5,7 +5,7 @@ using AkkaKv.Search.Documents;
 namespace AkkaKv.Search.Schema;
 
 /// <summary>Reads a search command's arguments from left to right. A missing or invalid value is rejected with Redis's error text.</summary>
-internal sealed class ArgumentCursor(Arguments arguments, int position)
+internal sealed class ArgumentCursor(RequestArguments arguments, int position)
 {
     /// <summary>The index of the next argument.</summary>
     public int Position { get; private set; } = position;
@@ -68,7 +68,7 @@ internal sealed class ArgumentCursor(Arguments arguments, int position)
 
     /// <summary>Reads a numeric argument between two inclusive bounds.</summary>
     public double ReadNumber(string option, double min, double max) =>
-        !NumberText.TryParse(Read(option), out double value) ? throw Bad(option, "Could not convert argument to expected type")
+        !SearchNumberFormat.TryParse(Read(option), out double value) ? throw Bad(option, "Could not convert argument to expected type")
         : value < min || value > max ? throw Bad(option, "Value is outside acceptable bounds")
         : value;
 

@@ -10,7 +10,7 @@ namespace AkkaKv.Search.Schema;
 /// <param name="Cursors">The open cursors of the index.</param>
 /// <param name="CursorsMax">The maximum number of open cursors for the index.</param>
 /// <param name="ServerCursors">The open cursors of all indexes.</param>
-public readonly record struct IndexUsage(long Queries, int Cursors, int CursorsMax, int ServerCursors);
+public readonly record struct IndexQueryStatistics(long Queries, int Cursors, int CursorsMax, int ServerCursors);
 
 /// <summary>The reply of FT.INFO.</summary>
 /// <remarks>
@@ -42,7 +42,7 @@ public static class IndexInfoReply
     /// <param name="figures">The index's counts and sizes.</param>
     /// <param name="builtShare">How much of the index is built, from 0 to 1.</param>
     /// <param name="usage">The index's query and cursor counts.</param>
-    public static void Write(ReplyWriter reply, IndexDefinition index, IndexStatistics figures, double builtShare, IndexUsage usage = default) =>
+    public static void Write(ReplyWriter reply, IndexDefinition index, IndexStatistics figures, double builtShare, IndexQueryStatistics usage = default) =>
         WriteValue(reply, new IndexInfoMap(
         [
             ("index_name", index.Name),
@@ -131,7 +131,7 @@ public static class IndexInfoReply
         [("identifier", field.Identifier), ("attribute", field.Name),
             ("Index Errors", new IndexInfoMap(Errors(figures.Fields.ElementAtOrDefault(field.Number))))]);
 
-    private static (string, object?)[] Errors(FieldFailures failures) =>
+    private static (string, object?)[] Errors(FieldIndexingFailures failures) =>
         [("indexing failures", failures.Count), ("last indexing error", failures.LastError ?? "N/A"),
             ("last indexing error key", failures.LastErrorKey ?? "N/A")];
 

@@ -5,15 +5,15 @@ using AkkaKv.Search.Matching;
 namespace AkkaKv.Search.Searching;
 
 /// <summary>A matching document whose fields are not loaded yet, with the version that the document had when it matched.</summary>
-internal readonly record struct SearchCandidate(ResultRow Row, Match Match, uint Version);
+internal readonly record struct SearchCandidate(ResultRow Row, ScoredDocumentMatch Match, uint Version);
 
 /// <summary>Keeps the best <paramref name="capacity"/> matches in result order, in a heap with the worst on top.</summary>
-internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.QueryMemoryReservation memory)
+internal sealed class BestMatches(int capacity, ResultOrder order, SharedQueryMemoryBudget.QueryMemoryReservation memory)
 {
     // The estimated bytes of one search result row and its priority queue entry, excluding the document's key and the text by which it is sorted.
     private const int RowOverheadBytes = 200;
 
-    private readonly PriorityQueue<(Match Match, uint Version), ResultRow> _heap =
+    private readonly PriorityQueue<(ScoredDocumentMatch Match, uint Version), ResultRow> _heap =
         new(Comparer<ResultRow>.Create((left, right) => order.Compare(right, left)));
 
     private long _bytes;
@@ -23,7 +23,7 @@ internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.Q
         _heap.Count < capacity || (_heap.TryPeek(out _, out ResultRow? last) && order.Compare(rank, last.Rank) < 0);
 
     /// <summary>Adds a match that <see cref="Admits"/> has admitted.</summary>
-    public void Add(in ResultSortKey rank, Match match, uint version)
+    public void Add(in ResultSortKey rank, ScoredDocumentMatch match, uint version)
     {
         if (_heap.Count == capacity && _heap.TryDequeue(out _, out ResultRow? last))
         {
@@ -41,9 +41,9 @@ internal sealed class BestMatches(int capacity, ResultOrder order, QueryMemory.Q
     /// Moves the best search matches to <paramref name="target"/>, leaving out the first <paramref name="skipped"/>. Popping the stack then yields the matches
     /// in result order.
     /// </summary>
-    public IEnumerable<WorkStep> MoveTo(Stack<SearchCandidate> target, int skipped, QueryWorkMeter meter)
+    public IEnumerable<WorkYieldPoint> MoveTo(Stack<SearchCandidate> target, int skipped, QueryWorkMeter meter)
     {
-        while (_heap.Count > skipped && _heap.TryDequeue(out (Match Match, uint Version) found, out ResultRow? row))
+        while (_heap.Count > skipped && _heap.TryDequeue(out (ScoredDocumentMatch Match, uint Version) found, out ResultRow? row))
         {
             target.Push(new SearchCandidate(row, found.Match, found.Version));
             if (meter.EndsStep())

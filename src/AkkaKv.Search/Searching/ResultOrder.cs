@@ -54,6 +54,6 @@ internal sealed class ResultOrder(SearchPlan plan, QueryWorkMeter meter)
     private int CompareKeys(ReadOnlySpan<byte> left, ReadOnlySpan<byte> right)
     {
         meter.AddBytes(Math.Min(left.Length, right.Length));
-        return KeyOrder.Compare(left, right);
+        return ResultKeyTieBreaker.Compare(left, right);
     }
 }

@@ -28,16 +28,16 @@ internal sealed class ResultPageSearch
     private readonly QueryWorkMeter _meter = new();
     private readonly SearchPlan _plan;
     private readonly SearchIndex _index;
-    private readonly QueryScope _scope;
-    private readonly QueryMemory.QueryMemoryReservation _memory;
+    private readonly QueryExecutionContext _scope;
+    private readonly SharedQueryMemoryBudget.QueryMemoryReservation _memory;
     private readonly ResultOrder _order;
-    private readonly RowLoader _loader;
+    private readonly SearchResultFieldLoader _loader;
 
-    public ResultPageSearch(SearchPlan plan, SearchIndex index, QueryScope scope, QueryMemory.QueryMemoryReservation memory)
+    public ResultPageSearch(SearchPlan plan, SearchIndex index, QueryExecutionContext scope, SharedQueryMemoryBudget.QueryMemoryReservation memory)
     {
         (_plan, _index, _scope, _memory) = (plan, index, scope, memory);
         _order = new ResultOrder(plan, _meter);
-        _loader = new RowLoader(plan, index, scope.NowMs, _meter);
+        _loader = new SearchResultFieldLoader(plan, index, scope.NowMs, _meter);
     }
 
     /// <summary>The number of all matches.</summary>
@@ -46,7 +46,7 @@ internal sealed class ResultPageSearch
     /// <summary>The rows of the requested page, in result order.</summary>
     public List<ResultRow> Rows { get; } = [];
 
-    public IEnumerable<WorkStep> Run(int offset, int count)
+    public IEnumerable<WorkYieldPoint> Run(int offset, int count)
     {
         for (int attempt = 1; attempt <= AttemptsMax; attempt++)
         {
@@ -55,13 +55,13 @@ internal sealed class ResultPageSearch
             _memory.Clear();
             using var matcher = new QueryMatcher(_index, _plan.Query, _scope, _plan.Scorer);
             var candidates = new Stack<SearchCandidate>();
-            foreach (WorkStep step in count == 0 ? matcher.Run(CountMatch) : Choose(matcher, offset, count, candidates))
+            foreach (WorkYieldPoint step in count == 0 ? matcher.Run(CountMatch) : Choose(matcher, offset, count, candidates))
             {
                 yield return step;
             }
 
             long matches = Total;
-            foreach (WorkStep step in Load(matcher, candidates, count))
+            foreach (WorkYieldPoint step in Load(matcher, candidates, count))
             {
                 yield return step;
             }
@@ -76,18 +76,18 @@ internal sealed class ResultPageSearch
         }
     }
 
-    private bool CountMatch(Match match)
+    private bool CountMatch(ScoredDocumentMatch match)
     {
         Total++;
         return true;
     }
 
-    private IEnumerable<WorkStep> Choose(QueryMatcher matcher, int offset, int count, Stack<SearchCandidate> candidates)
+    private IEnumerable<WorkYieldPoint> Choose(QueryMatcher matcher, int offset, int count, Stack<SearchCandidate> candidates)
     {
         var best = new BestMatches((int)Math.Min((long)offset + count + Spares, int.MaxValue), _order, _memory);
         return matcher.Run(Offer).Concat(best.MoveTo(candidates, offset, _meter));
 
-        bool Offer(Match match)
+        bool Offer(ScoredDocumentMatch match)
         {
             Total++;
             ResultSortKey rank = _loader.RankOf(match);
@@ -106,7 +106,7 @@ internal sealed class ResultPageSearch
         }
     }
 
-    private IEnumerable<WorkStep> Load(QueryMatcher matcher, Stack<SearchCandidate> candidates, int count)
+    private IEnumerable<WorkYieldPoint> Load(QueryMatcher matcher, Stack<SearchCandidate> candidates, int count)
     {
         long bytes = 0;
         bool hasChanges = false;
@@ -116,7 +116,7 @@ internal sealed class ResultPageSearch
         int fallen = 0;
         while (Rows.Count - fallen < count && candidates.TryPop(out SearchCandidate candidate))
         {
-            (ResultRow row, Match match, uint version) = candidate;
+            (ResultRow row, ScoredDocumentMatch match, uint version) = candidate;
             bool isChanged = _index.Documents.VersionOf(match.Document) != version;
             bool isMatch = !isChanged || matcher.Recheck(match.Document, out match);
             if (isMatch && isChanged)
@@ -147,7 +147,7 @@ internal sealed class ResultPageSearch
 
         if (hasChanges)
         {
-            foreach (WorkStep step in IncrementalSort.Sort(Rows, _order.Compare, _meter))
+            foreach (WorkYieldPoint step in IncrementalSort.Sort(Rows, _order.Compare, _meter))
             {
                 yield return step;
             }

@@ -11,7 +11,7 @@ namespace AkkaKv.Search.Searching;
 internal sealed class SearchFilters(IndexDefinition definition)
 {
     private readonly List<QueryNode> _conditions = [];
-    private KeysNode? _keys;
+    private KeysQueryNode? _keys;
 
     // An error in a FILTER or GEOFILTER option that counts only in query dialect 2 and later. It is saved until parsing ends, because the DIALECT option may
     // come last.
@@ -25,7 +25,7 @@ internal sealed class SearchFilters(IndexDefinition definition)
         (double max, bool excludesMax) = ReadBound(cursor.Read("FILTER"), "upper");
         FieldDefinition? field = definition.FindField(name);
         _conditions.Add(field is NumericField numeric
-            ? new RangeNode(numeric, min, excludesMin, max, excludesMax)
+            ? new NumericRangeQueryNode(numeric, min, excludesMin, max, excludesMax)
             : Mistake(field is null ? $"Unknown Field '{name}'" : $"Field is not a numeric field, field: {name}"));
     }
 
@@ -36,10 +36,10 @@ internal sealed class SearchFilters(IndexDefinition definition)
         double longitude = ReadNumber(cursor.Read("GEOFILTER"), "lon");
         double latitude = ReadNumber(cursor.Read("GEOFILTER"), "lat");
         double radius = ReadNumber(cursor.Read("GEOFILTER"), "radius");
-        double meters = FieldClauses.RadiusMeters(longitude, latitude, radius, cursor.Read("GEOFILTER"));
+        double meters = NonTextClauseParser.RadiusMeters(longitude, latitude, radius, cursor.Read("GEOFILTER"));
         FieldDefinition? field = definition.FindField(name);
         _conditions.Add(field is GeoField geo
-            ? new CircleNode(geo, longitude, latitude, meters)
+            ? new GeoRadiusQueryNode(geo, longitude, latitude, meters)
             : Mistake($"{(field is null ? "Unknown Field" : "Field is not a geo field")}, field: {name}"));
     }
 
@@ -55,7 +55,7 @@ internal sealed class SearchFilters(IndexDefinition definition)
             keys[i] = bytes <= SearchLimits.KeyBytesMax ? key.ToArray() : throw new SearchException($"INKEYS is limited to {SearchLimits.KeyBytesMax} bytes");
         }
 
-        _keys = new KeysNode(keys);
+        _keys = new KeysQueryNode(keys);
     }
 
     public Query AddTo(Query query, int dialect)
@@ -66,7 +66,7 @@ internal sealed class SearchFilters(IndexDefinition definition)
         }
 
         List<QueryNode> conditions = _keys is null ? _conditions : [.. _conditions, _keys];
-        return conditions.Count == 0 ? query : query with { Filter = new AndNode([query.Filter, .. conditions]) };
+        return conditions.Count == 0 ? query : query with { Filter = new AndQueryNode([query.Filter, .. conditions]) };
     }
 
     private string TakeField(ArgumentCursor cursor, string option, int values)
@@ -100,12 +100,12 @@ internal sealed class SearchFilters(IndexDefinition definition)
             _errorOfDialect2 ??= "Numeric/Geo filter value/s cannot be empty";
         }
 
-        return NumberText.TryParse(text.IsEmpty ? "0"u8 : text, out value);
+        return SearchNumberFormat.TryParse(text.IsEmpty ? "0"u8 : text, out value);
     }
 
-    private MatchNothingNode Mistake(string error)
+    private MatchNothingQueryNode Mistake(string error)
     {
         _errorOfDialect2 ??= error;
-        return new MatchNothingNode();
+        return new MatchNothingQueryNode();
     }
 }

@@ -25,7 +25,7 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
     private bool _withSortKeys;
     private bool _withContent = true;
 
-    public SearchPlan Parse(in Arguments arguments)
+    public SearchPlan Parse(in RequestArguments arguments)
     {
         if (arguments.Count <= QueryPosition)
         {
@@ -51,7 +51,7 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
         }
 
         // Without SORTBY, results are sorted by relevance score, except for an unfiltered KNN search, which has no such score.
-        bool isByScore = _sortName is null && query is not { Filter: MatchAllNode, Nearest: not null };
+        bool isByScore = _sortName is null && query is not { Filter: MatchAllQueryNode, Nearest: not null };
         return new SearchPlan
         {
             Definition = definition,
@@ -204,6 +204,6 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
     private ResultColumn ColumnOf(string source, string name, List<string> distances)
     {
         int distance = distances.IndexOf(source);
-        return new ResultColumn(Encoding.Latin1.GetBytes(name), distance < 0 ? new FieldSource(definition, source) : null, distance);
+        return new ResultColumn(Encoding.Latin1.GetBytes(name), distance < 0 ? new DocumentFieldLocation(definition, source) : null, distance);
     }
 }

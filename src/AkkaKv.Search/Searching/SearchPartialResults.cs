@@ -11,7 +11,7 @@ internal static class SearchPartialResults
     private const int Layout = 1;
     private const int RowUnits = 8;
 
-    public static IEnumerable<WorkStep> Write(IBufferWriter<byte> part, long total, List<ResultRow> rows)
+    public static IEnumerable<WorkYieldPoint> Write(IBufferWriter<byte> part, long total, List<ResultRow> rows)
     {
         var meter = new QueryWorkMeter();
         part.WriteCount(Layout);
@@ -35,7 +35,7 @@ internal static class SearchPartialResults
         }
     }
 
-    public static IEnumerable<WorkStep> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, SearchPlan plan, QueryScope scope)
+    public static IEnumerable<WorkYieldPoint> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, SearchPlan plan, QueryExecutionContext scope)
     {
         var meter = new QueryWorkMeter();
         var order = new ResultOrder(plan, meter);
@@ -63,7 +63,7 @@ internal static class SearchPartialResults
 
         if (plan.Query.Nearest is { Count: int k })
         {
-            foreach (WorkStep step in IncrementalSort.Sort(rows, order.CompareNearness, meter))
+            foreach (WorkYieldPoint step in IncrementalSort.Sort(rows, order.CompareNearness, meter))
             {
                 yield return step;
             }
@@ -72,7 +72,7 @@ internal static class SearchPartialResults
             KeepRange(rows, 0, k);
         }
 
-        foreach (WorkStep step in IncrementalSort.Sort(rows, order.Compare, meter))
+        foreach (WorkYieldPoint step in IncrementalSort.Sort(rows, order.Compare, meter))
         {
             yield return step;
         }
@@ -88,7 +88,7 @@ internal static class SearchPartialResults
             }
         }
 
-        foreach (WorkStep step in SearchReply.Write(scope.Reply, plan, total, rows))
+        foreach (WorkYieldPoint step in SearchReply.Write(scope.Reply, plan, total, rows))
         {
             yield return step;
         }

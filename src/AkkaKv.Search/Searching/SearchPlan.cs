@@ -8,8 +8,10 @@ namespace AkkaKv.Search.Searching;
 /// <summary>A named value in each FT.SEARCH result row: either a field of the document or a vector distance that the query computes.</summary>
 /// <param name="Name">The column's name in the reply.</param>
 /// <param name="Source">The document field or path that holds the value; null for a distance.</param>
-/// <param name="Distance">The index of the column's vector distance in <see cref="Match.Distances"/>; -1 if the column is a document field.</param>
-internal sealed record ResultColumn(byte[] Name, FieldSource? Source, int Distance = -1);
+/// <param name="Distance">
+/// The index of the column's vector distance in <see cref="ScoredDocumentMatch.Distances"/>; -1 if the column is a document field.
+/// </param>
+internal sealed record ResultColumn(byte[] Name, DocumentFieldLocation? Source, int Distance = -1);
 
 /// <summary>A parsed FT.SEARCH with all names resolved.</summary>
 internal sealed record SearchPlan

@@ -9,7 +9,7 @@ internal static class SearchReply
 {
     private const int FieldUnits = 2;
 
-    public static IEnumerable<WorkStep> Write(ReplyWriter reply, SearchPlan plan, long total, List<ResultRow> rows)
+    public static IEnumerable<WorkYieldPoint> Write(ReplyWriter reply, SearchPlan plan, long total, List<ResultRow> rows)
     {
         var meter = new QueryWorkMeter();
         bool hasMaps = reply.RespVersion >= 3;

@@ -26,30 +26,32 @@ public sealed class SearchRequest : IQueryRequest
 
     /// <summary>Reads a whole request, from the command's name on. The result keeps nothing of <paramref name="arguments"/>.</summary>
     /// <exception cref="SearchException">The request is wrong, or has an option that is not supported.</exception>
-    public static IQueryRequest Parse(in Arguments arguments, IndexDefinition definition, int defaultDialect) =>
+    public static IQueryRequest Parse(in RequestArguments arguments, IndexDefinition definition, int defaultDialect) =>
         new SearchRequest(new SearchParser(definition, defaultDialect).Parse(arguments));
 
     /// <inheritdoc/>
-    public IEnumerable<WorkStep> Answer(SearchIndex index, QueryScope scope) =>
+    public IEnumerable<WorkYieldPoint> Answer(SearchIndex index, QueryExecutionContext scope) =>
         Search(index, scope, _plan.Offset, _plan.Count, page => SearchReply.Write(scope.Reply, _plan, page.Total, page.Rows));
 
     /// <inheritdoc/>
-    public IEnumerable<WorkStep> AnswerPart(SearchIndex index, QueryScope scope, IBufferWriter<byte> part) =>
+    public IEnumerable<WorkYieldPoint> AnswerPart(SearchIndex index, QueryExecutionContext scope, IBufferWriter<byte> part) =>
         Search(index, scope, 0, _plan.RowsOfPart, page => SearchPartialResults.Write(part, page.Total, page.Rows));
 
     /// <inheritdoc/>
-    public IEnumerable<WorkStep> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryScope scope) => SearchPartialResults.Merge(parts, _plan, scope);
+    public IEnumerable<WorkYieldPoint> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryExecutionContext scope) =>
+        SearchPartialResults.Merge(parts, _plan, scope);
 
-    private IEnumerable<WorkStep> Search(SearchIndex index, QueryScope scope, int offset, int count, Func<ResultPageSearch, IEnumerable<WorkStep>> write)
+    private IEnumerable<WorkYieldPoint> Search(
+        SearchIndex index, QueryExecutionContext scope, int offset, int count, Func<ResultPageSearch, IEnumerable<WorkYieldPoint>> write)
     {
-        using var memory = new QueryMemory.QueryMemoryReservation(scope.Memory);
+        using var memory = new SharedQueryMemoryBudget.QueryMemoryReservation(scope.Memory);
         var page = new ResultPageSearch(_plan, index, scope, memory);
-        foreach (WorkStep step in page.Run(offset, count))
+        foreach (WorkYieldPoint step in page.Run(offset, count))
         {
             yield return step;
         }
 
-        foreach (WorkStep step in write(page))
+        foreach (WorkYieldPoint step in write(page))
         {
             yield return step;
         }

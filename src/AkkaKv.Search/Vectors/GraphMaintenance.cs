@@ -13,16 +13,16 @@ internal sealed unsafe class GraphMaintenance
     // yielding.
     private const int EfMax = 4096;
 
-    private readonly GraphRoot* _graph;
+    private readonly HnswGraphHeader* _graph;
     private readonly GraphEditor _editor;
     private readonly DuplicateVectorGroups _copies;
     private readonly int _ef;
     private readonly IncrementalGraphSearch _walk = new();
-    private readonly int[] _orphans = new int[GraphRoot.LinksMax];
+    private readonly int[] _orphans = new int[HnswGraphHeader.LinksMax];
     private readonly long[] _candidates;
 
     // A single endless iterator performs all insertions into and removals from the HNSW graph, so that they allocate nothing.
-    private readonly IEnumerator<WorkStep> _work;
+    private readonly IEnumerator<WorkYieldPoint> _work;
     private bool _isRemoval;
     private int _budget;
     private int _layer;
@@ -33,13 +33,13 @@ internal sealed unsafe class GraphMaintenance
     private int _candidateCount;
     private int _triedCount;
 
-    public GraphMaintenance(GraphRoot* graph, GraphEditor editor, DuplicateVectorGroups copies, int ef)
+    public GraphMaintenance(HnswGraphHeader* graph, GraphEditor editor, DuplicateVectorGroups copies, int ef)
     {
         _graph = graph;
         _editor = editor;
         _copies = copies;
         _ef = Math.Clamp(ef, graph->RoomIn(1), EfMax);
-        _candidates = new long[Math.Max(_ef, GraphRoot.LinksMax)];
+        _candidates = new long[Math.Max(_ef, HnswGraphHeader.LinksMax)];
         _work = Work();
     }
 
@@ -48,7 +48,7 @@ internal sealed unsafe class GraphMaintenance
 
     public bool IsBusy => Node != null;
 
-    private LayerLinker Linker => new(_graph, _layer);
+    private HnswNeighborSelector Linker => new(_graph, _layer);
 
     /// <summary>The highest layer of the HNSW graph in which the node being inserted or removed has, or can get, links.</summary>
     private int TopLayer => _graph->Entry == null ? -1 : _isRemoval ? Node->Level : Math.Min(Node->Level, _graph->Entry->Level);
@@ -78,7 +78,7 @@ internal sealed unsafe class GraphMaintenance
         budget = _budget;
     }
 
-    private IEnumerator<WorkStep> Work()
+    private IEnumerator<WorkYieldPoint> Work()
     {
         while (true)
         {
@@ -149,7 +149,8 @@ internal sealed unsafe class GraphMaintenance
         var count = 0;
         for (var index = 0; index < _candidateCount && count < DuplicateVectorGroups.LinkedMax; index++)
         {
-            if (GraphCandidate.DistanceOf(_candidates[index]) == distance && _graph->VectorOf(_graph->Nodes[GraphCandidate.IdOf(_candidates[index])])
+            if (PackedNeighborCandidate.DistanceOf(_candidates[index]) == distance
+                && _graph->VectorOf(_graph->Nodes[PackedNeighborCandidate.IdOf(_candidates[index])])
                 .SequenceEqual(_graph->VectorOf(Node)))
             {
                 count++;
@@ -179,14 +180,14 @@ internal sealed unsafe class GraphMaintenance
             return false;
         }
 
-        _walk.Begin(_subject->Links(_layer).Count > 0 ? _subject : _graph->Entry, _layer, LayerLinker.RepairEf);
+        _walk.Begin(_subject->Links(_layer).Count > 0 ? _subject : _graph->Entry, _layer, HnswNeighborSelector.RepairEf);
         return true;
     }
 
     /// <summary>Continues searching the HNSW graph for candidate neighbours of one node. Returns true when the search is complete.</summary>
     private bool Search()
     {
-        if (!_walk.Advance(_graph, _subject, default(NodeIdLabels), ref _budget))
+        if (!_walk.Advance(_graph, _subject, default(GraphNodeIdLabeler), ref _budget))
         {
             return false;
         }
@@ -236,8 +237,8 @@ internal sealed unsafe class GraphMaintenance
         Node = null;
     }
 
-    private readonly struct NodeIdLabels : IGraphNodeLabeler
+    private readonly struct GraphNodeIdLabeler : IGraphNodeLabeler
     {
-        public int LabelOf(GraphRoot* graph, GraphNode* node, float distance) => node->Id;
+        public int LabelOf(HnswGraphHeader* graph, GraphNode* node, float distance) => node->Id;
     }
 }

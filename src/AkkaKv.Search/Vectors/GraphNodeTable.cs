@@ -12,7 +12,7 @@ internal sealed unsafe class GraphNodeTable(NativeHeap heap)
     private const int PageBits = 8;
     private const int PageSlots = 1 << PageBits;
 
-    private NodeTablePage* _pages;
+    private GraphNodeTablePage* _pages;
     private int _pageCount;
     private byte _pagesSizeClass;
 
@@ -89,9 +89,9 @@ internal sealed unsafe class GraphNodeTable(NativeHeap heap)
 
     private void Grow(int pageCount)
     {
-        var pages = (NodeTablePage*)heap.Allocate((long)pageCount * sizeof(NodeTablePage), out var sizeClass);
-        new Span<NodeTablePage>(_pages, _pageCount).CopyTo(new Span<NodeTablePage>(pages, pageCount));
-        new Span<NodeTablePage>(pages + _pageCount, pageCount - _pageCount).Clear();
+        var pages = (GraphNodeTablePage*)heap.Allocate((long)pageCount * sizeof(GraphNodeTablePage), out var sizeClass);
+        new Span<GraphNodeTablePage>(_pages, _pageCount).CopyTo(new Span<GraphNodeTablePage>(pages, pageCount));
+        new Span<GraphNodeTablePage>(pages + _pageCount, pageCount - _pageCount).Clear();
         if (_pages != null)
         {
             heap.Free((byte*)_pages, _pagesSizeClass);
@@ -101,7 +101,7 @@ internal sealed unsafe class GraphNodeTable(NativeHeap heap)
         (_pageCount, _pagesSizeClass) = (pageCount, sizeClass);
     }
 
-    private struct NodeTablePage
+    private struct GraphNodeTablePage
     {
         public GraphNode** Slots;
         public int Count;

@@ -31,10 +31,10 @@ internal sealed unsafe class VectorIndex
         _byDocument = new GraphNodeTable(heap);
         _backlog = new GraphNodeTable(heap);
         Copies = new DuplicateVectorGroups(heap);
-        Graph = (GraphRoot*)heap.Allocate(sizeof(GraphRoot), out _);
+        Graph = (HnswGraphHeader*)heap.Allocate(sizeof(HnswGraphHeader), out _);
 
         // Use at least 4 for the HNSW parameter M, because with fewer links per node the graph becomes disconnected.
-        *Graph = new GraphRoot { Format = VectorBytes.FormatOf(field), M = HasGraph ? Math.Max(field.M, 4) : 0 };
+        *Graph = new HnswGraphHeader { Format = VectorFormatConverter.FormatOf(field), M = HasGraph ? Math.Max(field.M, 4) : 0 };
         ComparisonsPerStep = IncrementalGraphSearch.ComparisonsPerStep(Graph->Format);
     }
 
@@ -57,7 +57,7 @@ internal sealed unsafe class VectorIndex
 
     public int ComparisonsPerStep { get; }
 
-    public GraphRoot* Graph { get; }
+    public HnswGraphHeader* Graph { get; }
 
     /// <summary>
     /// The groups of identical vectors. A vector waiting for insertion into the HNSW graph may be moved to such a group instead, so a search must read the
@@ -98,7 +98,7 @@ internal sealed unsafe class VectorIndex
         ArgumentOutOfRangeException.ThrowIfNegative(document);
         ArgumentOutOfRangeException.ThrowIfNotEqual(vector.Length, Field.VectorBytes);
         var node = Editor.Allocate(HasGraph ? GraphEditor.LevelOf(Mix(document)) : 0);
-        VectorBytes.Store(Field, vector, Graph->VectorOf(node));
+        VectorFormatConverter.Store(Field, vector, Graph->VectorOf(node));
         var old = _byDocument[document];
         if (old != null && Graph->VectorOf(old).SequenceEqual(Graph->VectorOf(node)))
         {

@@ -20,7 +20,7 @@ internal sealed unsafe class VectorQuery
         ArgumentOutOfRangeException.ThrowIfNotEqual(vector.Length, index.Field.VectorBytes);
         Index = index;
         _node = new byte[sizeof(GraphNode) + vector.Length];
-        VectorBytes.Store(index.Field, vector, _node.AsSpan(sizeof(GraphNode)));
+        VectorFormatConverter.Store(index.Field, vector, _node.AsSpan(sizeof(GraphNode)));
     }
 
     public VectorIndex Index { get; }
@@ -38,7 +38,7 @@ internal sealed unsafe class VectorQuery
 
         fixed (byte* query = _node)
         {
-            return FloatDistances.Between(Index.Graph->Format, ((GraphNode*)query)->Vector, node->Vector);
+            return FloatVectorDistanceFunctions.Between(Index.Graph->Format, ((GraphNode*)query)->Vector, node->Vector);
         }
     }
 
@@ -46,19 +46,19 @@ internal sealed unsafe class VectorQuery
     /// Finds the k nearest documents that pass the filter, nearest first. It finds fewer only if fewer pass the filter. The result is approximate if the HNSW
     /// graph is used.
     /// </summary>
-    public IEnumerable<WorkStep> Nearest(KnnSearchOptions request, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
-        new NearestSearch(this, request, filter, candidates: null).Run(accept);
+    public IEnumerable<WorkYieldPoint> Nearest(KnnSearchOptions request, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
+        new KnnVectorSearch(this, request, filter, candidates: null).Run(accept);
 
     /// <summary>Finds the exact k nearest documents among the given candidates, nearest first. See <see cref="VectorIndex.PrefersCandidates"/>.</summary>
-    public IEnumerable<WorkStep> NearestAmong(KnnSearchOptions request, IReadOnlyList<int> candidates, Func<VectorHit, bool> accept) =>
-        new NearestSearch(this, request, filter: null, candidates).Run(accept);
+    public IEnumerable<WorkYieldPoint> NearestAmong(KnnSearchOptions request, IReadOnlyList<int> candidates, Func<VectorHit, bool> accept) =>
+        new KnnVectorSearch(this, request, filter: null, candidates).Run(accept);
 
     /// <summary>
     /// Finds the documents within a radius of the query vector that pass the filter, in no particular order. The result is approximate if the HNSW graph is
     /// used. If epsilon is null, the vector field's own EPSILON applies.
     /// </summary>
-    public IEnumerable<WorkStep> Within(double radius, double? epsilon, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
-        new RangeSearch(this, radius, filter, accept).Run(epsilon ?? Index.Field.Epsilon);
+    public IEnumerable<WorkYieldPoint> Within(double radius, double? epsilon, Func<int, bool>? filter, Func<VectorHit, bool> accept) =>
+        new VectorRadiusSearch(this, radius, filter, accept).Run(epsilon ?? Index.Field.Epsilon);
 
     /// <summary>
     /// Enumerates the documents that share an identical vector (<see cref="VectorIndex.Copies"/>), for each such vector within a maximum distance of the query.
@@ -85,7 +85,7 @@ internal sealed unsafe class VectorQuery
     /// Traverses the HNSW graph. If it finds fewer than <paramref name="ef"/> nodes, the caller must compare all documents instead. That happens if too few
     /// nodes are reachable, or if the traversal gave up because few nodes pass the filter or too many are within the radius.
     /// </summary>
-    public IEnumerable<WorkStep> Walk(IncrementalGraphSearch walk, int ef, float radius, IGraphNodeLabeler labels)
+    public IEnumerable<WorkYieldPoint> Walk(IncrementalGraphSearch walk, int ef, float radius, IGraphNodeLabeler labels)
     {
         const long comparisonsPerKeptNodeMax = 32;
         for (Begin(walk, ef, radius); !Advance(walk, labels);)

@@ -9,7 +9,7 @@ namespace AkkaKv.Sentinel;
 /// Mean latency is useless here: nearly all replies are prompt, and a few take a thousand times as long. So the worst delay of each second is recorded, and the
 /// usual delay is the one reached in several seconds of the last minute. A single pause of one process does not raise it.
 /// </remarks>
-internal sealed class AdaptiveDownTimeout(MonitorState monitor)
+internal sealed class AdaptiveDownTimeout(MasterMonitorState monitor)
 {
     /// <summary>The down timeout is this multiple of the usual reply delay.</summary>
     private const int Factor = 3;

@@ -4,7 +4,7 @@ namespace AkkaKv.Sentinel;
 /// Detects ODOWN (objectively down): this sentinel and enough of its peers see the master down. Peers send their own verdict when it changes, and repeat it
 /// periodically.
 /// </summary>
-internal sealed class ObjectiveDownDetector(MonitorState monitor)
+internal sealed class ObjectiveDownDetector(MasterMonitorState monitor)
 {
     public void Check()
     {
@@ -23,12 +23,12 @@ internal sealed class ObjectiveDownDetector(MonitorState monitor)
         {
             master.IsObjectivelyDown = true;
             master.ObjectivelyDownSince = monitor.Now;
-            monitor.Event(EventLevel.Warning, "+odown", $"{master.Details} #quorum {agreeing}/{monitor.Settings.Quorum}");
+            monitor.Event(SentinelEventSeverity.Warning, "+odown", $"{master.Details} #quorum {agreeing}/{monitor.Settings.Quorum}");
         }
         else if (!isDown && master.IsObjectivelyDown)
         {
             master.IsObjectivelyDown = false;
-            monitor.Event(EventLevel.Warning, "-odown", master.Details);
+            monitor.Event(SentinelEventSeverity.Warning, "-odown", master.Details);
         }
     }
 

@@ -6,7 +6,7 @@ namespace AkkaKv.Sentinel;
 /// and reconnecting is refused (hard evidence of a dead process). A master is also down if it has handed over its role, reports itself as a replica for too
 /// long, or loads for too long after a restart.
 /// </remarks>
-internal sealed class SubjectiveDownDetector(MonitorState monitor, ElectionSchedule schedule)
+internal sealed class SubjectiveDownDetector(MasterMonitorState monitor, ElectionSchedule schedule)
 {
     private readonly UnfitMasterDetector _unfit = new(monitor);
 

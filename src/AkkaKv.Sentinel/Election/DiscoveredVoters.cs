@@ -4,7 +4,7 @@ namespace AkkaKv.Sentinel;
 /// Voters as in Redis Sentinel: this sentinel and all others known to watch the same master. A known sentinel counts until SENTINEL RESET, even if it is dead.
 /// Sentinels that do not know each other yet can elect two leaders in one epoch. All are reached over RESP, because some may be Redis Sentinels.
 /// </summary>
-internal sealed class DiscoveredVoters(MonitorState monitor) : IVoters
+internal sealed class DiscoveredVoters(MasterMonitorState monitor) : IVoters
 {
     public int Count => monitor.Peers.Count + 1;
 

@@ -1,7 +1,7 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>The candidate's side of an election (state wait_start): ask for votes, count them, win or lose as soon as that is certain.</summary>
-internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule)
+internal sealed class ElectionCampaign(MasterMonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule)
 {
     private readonly Dictionary<string, bool> _answers = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _votesForOthers = new(StringComparer.Ordinal);
@@ -48,7 +48,7 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
 
         if (reply.Leader.Length > 0 && reply.LeaderEpoch == failover.Epoch)
         {
-            monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"{reply.SenderId} voted for {reply.Leader} {reply.LeaderEpoch}"));
+            monitor.Outbox.Add(new WriteLog(SentinelEventSeverity.Warning, $"{reply.SenderId} voted for {reply.Leader} {reply.LeaderEpoch}"));
         }
 
         _answers[reply.SenderId] = isGranted;
@@ -65,10 +65,10 @@ internal sealed class ElectionCampaign(MonitorState monitor, VoterState votes, F
         else if (won >= monitor.NeededVotes || IsOverriddenByUser())
         {
             failover.Clock.ElectedAt = monitor.Now;
-            monitor.Event(EventLevel.Warning, "+elected-leader", monitor.Master.Details);
+            monitor.Event(SentinelEventSeverity.Warning, "+elected-leader", monitor.Master.Details);
             monitor.CrashIfSimulated(1);
             failover.Enter(FailoverState.SelectReplica);
-            monitor.Event(EventLevel.Warning, "+failover-state-select-slave", monitor.Master.Details);
+            monitor.Event(SentinelEventSeverity.Warning, "+failover-state-select-slave", monitor.Master.Details);
         }
         else if (IsLost(won) || monitor.Now - failover.StateSince >= schedule.Pacing.TimeoutMs)
         {

@@ -4,7 +4,7 @@ namespace AkkaKv.Sentinel;
 /// Adapts the timing of elections to slow disks and networks. Every vote is fsynced before it is sent. If that takes longer than the configured election
 /// timeout, or than the delay between two candidacies, every election would time out or split the vote, however often it is repeated.
 /// </summary>
-internal sealed class ElectionPacing(MonitorState monitor)
+internal sealed class ElectionPacing(MasterMonitorState monitor)
 {
     /// <summary>The limit to which the election timeout and the delay between candidacies may grow.</summary>
     private const long GrownMaxMs = 4_000;

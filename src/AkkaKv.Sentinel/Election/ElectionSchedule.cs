@@ -4,7 +4,7 @@ namespace AkkaKv.Sentinel;
 /// Decides when this sentinel becomes a candidate. Redis waits a random second to avoid split votes. Here the live voters are ranked by id: the smallest starts
 /// at once, each next one a stagger interval later, and none while another leads. A lost election is retried with a short, growing back-off.
 /// </summary>
-internal sealed class ElectionSchedule(MonitorState monitor, VoterState votes)
+internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState votes)
 {
     private long? _candidateAt;
     private long _notBefore;

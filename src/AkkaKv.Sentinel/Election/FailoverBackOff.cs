@@ -5,7 +5,7 @@ namespace AkkaKv.Sentinel;
 /// dying leaders are transient. After that the pause grows, up to the length that Redis uses from the first failure on, because each attempt runs an election
 /// and notification scripts on every sentinel. The pause ends early if conditions improve.
 /// </summary>
-internal sealed class FailoverBackOff(MonitorState monitor)
+internal sealed class FailoverBackOff(MasterMonitorState monitor)
 {
     /// <summary>The number of consecutive failed failovers that are retried quickly.</summary>
     private const int QuickRetriesMax = 5;

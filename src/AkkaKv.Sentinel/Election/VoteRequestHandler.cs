@@ -1,7 +1,8 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>Answers vote requests, which arrive as messages or as SENTINEL IS-MASTER-DOWN-BY-ADDR.</summary>
-internal sealed class VoteRequestHandler(MonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, LeaseGrantor leases)
+internal sealed class VoteRequestHandler(
+    MasterMonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, LeaseGrantor leases)
 {
     private (VoteRequest Request, long Until)? _postponed;
 

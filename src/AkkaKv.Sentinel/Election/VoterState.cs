@@ -7,7 +7,7 @@ namespace AkkaKv.Sentinel;
 /// every voter; it then assumes that it voted in the newest epoch seen, and votes only in later ones. If some voter stays unreachable, the sentinel instead
 /// skips ahead by more epochs than it and that voter could plausibly have started without the other voters noticing.
 /// </remarks>
-internal sealed class VoterState(MonitorState monitor)
+internal sealed class VoterState(MasterMonitorState monitor)
 {
     /// <summary>Whether this sentinel may vote, for others or for itself.</summary>
     public bool MayVote => !monitor.MayHaveForgotten;
@@ -50,15 +50,15 @@ internal sealed class VoterState(MonitorState monitor)
         }
 
         monitor.Persist();
-        monitor.Event(EventLevel.Warning, "+new-epoch", $"{epoch}");
+        monitor.Event(SentinelEventSeverity.Warning, "+new-epoch", $"{epoch}");
     }
 
     /// <summary>Opens a new election epoch in which this sentinel is the candidate and votes for itself. Returns the epoch.</summary>
     public long OpenEpoch()
     {
         monitor.CurrentEpoch++;
-        monitor.Event(EventLevel.Warning, "+new-epoch", $"{monitor.CurrentEpoch}");
-        monitor.Event(EventLevel.Warning, "+try-failover", monitor.Master.Details);
+        monitor.Event(SentinelEventSeverity.Warning, "+new-epoch", $"{monitor.CurrentEpoch}");
+        monitor.Event(SentinelEventSeverity.Warning, "+try-failover", monitor.Master.Details);
         Grant(monitor.Identity.Id, monitor.CurrentEpoch);
         return monitor.CurrentEpoch;
     }
@@ -77,7 +77,7 @@ internal sealed class VoterState(MonitorState monitor)
         var isNew = TryRaise(epoch);
         if (isNew)
         {
-            monitor.Event(EventLevel.Warning, "+new-epoch", $"{epoch}");
+            monitor.Event(SentinelEventSeverity.Warning, "+new-epoch", $"{epoch}");
         }
 
         if (monitor.LeaderEpoch >= epoch || monitor.CurrentEpoch > epoch)
@@ -109,7 +109,7 @@ internal sealed class VoterState(MonitorState monitor)
         monitor.Leader = candidate;
         monitor.LeaderEpoch = epoch;
         monitor.Persist();
-        monitor.Event(EventLevel.Warning, "+vote-for-leader", $"{candidate} {epoch}");
+        monitor.Event(SentinelEventSeverity.Warning, "+vote-for-leader", $"{candidate} {epoch}");
     }
 
     /// <summary>

@@ -6,14 +6,14 @@ namespace AkkaKv.Sentinel;
 /// </summary>
 internal sealed class FailoverStateMachine
 {
-    private readonly MonitorState _monitor;
+    private readonly MasterMonitorState _monitor;
     private readonly ElectionSchedule _schedule;
     private readonly ElectionCampaign _campaign;
     private readonly ReplicaPromotion _promotion;
     private readonly ReplicaReconfigurator _reconfigurator;
-    private readonly ConfigurationSwitch _configuration;
+    private readonly MasterAddressSwitcher _configuration;
 
-    public FailoverStateMachine(MonitorState monitor, VoterState votes, ElectionSchedule schedule, ConfigurationSwitch configuration)
+    public FailoverStateMachine(MasterMonitorState monitor, VoterState votes, ElectionSchedule schedule, MasterAddressSwitcher configuration)
     {
         _monitor = monitor;
         _schedule = schedule;
@@ -153,7 +153,7 @@ internal sealed class FailoverStateMachine
             return;
         }
 
-        _monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"The master '{_monitor.Settings.Name}' refuses the handover: {error}"));
+        _monitor.Outbox.Add(new WriteLog(SentinelEventSeverity.Warning, $"The master '{_monitor.Settings.Name}' refuses the handover: {error}"));
         Abort("-failover-abort-handover-refused");
     }
 
@@ -172,7 +172,7 @@ internal sealed class FailoverStateMachine
     /// <summary>Aborts the failover and publishes an event with the reason. The election schedule decides when the next attempt is due.</summary>
     public void Abort(string eventName, bool forWantOfReplica = false)
     {
-        _monitor.Event(EventLevel.Warning, eventName, _monitor.Master.Details);
+        _monitor.Event(SentinelEventSeverity.Warning, eventName, _monitor.Master.Details);
         Record(eventName);
         End();
         _schedule.Failed(forWantOfReplica);

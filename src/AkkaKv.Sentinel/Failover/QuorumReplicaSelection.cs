@@ -14,7 +14,7 @@ internal static class QuorumReplicaSelection
     /// Whether the shard uses quorum writes, which a majority of its nodes must confirm. Sentinels that lost their state can tell because a data node reports a
     /// master epoch.
     /// </summary>
-    public static bool IsNeeded(MonitorState monitor) =>
+    public static bool IsNeeded(MasterMonitorState monitor) =>
         monitor.MasterEpoch.IsEstablished || (Newest(monitor) is { } newest && (monitor.MasterEpoch.Number > 0 || newest.Epoch > 0));
 
     /// <summary>The data node report with the most recent list of quorum members; null if no data node has reported.</summary>
@@ -22,7 +22,7 @@ internal static class QuorumReplicaSelection
     /// The report comes from the node with the most data, because the quorum's members can change within an epoch, and a node that lags or has restarted from
     /// an old snapshot reports an outdated list. Replication offsets are compared only between nodes whose data have an epoch.
     /// </remarks>
-    public static QuorumReport? Newest(MonitorState monitor) => monitor.Instances
+    public static QuorumReport? Newest(MasterMonitorState monitor) => monitor.Instances
         .Where(instance => instance.Quorum is not null)
         .MaxBy(instance => AmountOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;
 
@@ -30,7 +30,7 @@ internal static class QuorumReplicaSelection
     /// The nodes that may re-establish the shard's quorum: those in the most recent member list, plus those in the master's own list. The latter are included
     /// because the master waits for any of them that has more data.
     /// </summary>
-    public static IReadOnlyList<string> BootstrapMembers(MonitorState monitor) =>
+    public static IReadOnlyList<string> BootstrapMembers(MasterMonitorState monitor) =>
         [.. (Newest(monitor)?.Members ?? []).Union(monitor.Master.Quorum?.Members ?? [])];
 
     /// <summary>
@@ -40,7 +40,7 @@ internal static class QuorumReplicaSelection
     /// <param name="monitor">This sentinel's state for the master.</param>
     /// <param name="since">Reports requested before this time are ignored as stale.</param>
     /// <param name="problem">Receives the reason if no node can be promoted.</param>
-    public static WatchedInstance? Choose(MonitorState monitor, long since, out string problem)
+    public static WatchedInstance? Choose(MasterMonitorState monitor, long since, out string problem)
     {
         var newest = Newest(monitor);
 
@@ -59,7 +59,7 @@ internal static class QuorumReplicaSelection
             problem = newest is null
                 ? "no data node has reported its quorum state"
                 : $"{heard.Count} of {members.Count} data nodes say that they have everything they ever confirmed, and {needed} are needed to find a node with "
-                    + $"every acknowledged write. {DataLossPlan.Advice(monitor)}";
+                    + $"every acknowledged write. {AcceptDataLossPlan.Advice(monitor)}";
             return null;
         }
 
@@ -81,16 +81,16 @@ internal static class QuorumReplicaSelection
     }
 
     /// <summary>The preferred node to promote among the nodes with the most data.</summary>
-    public static WatchedInstance WithMost(MonitorState monitor, List<WatchedInstance> nodes) => Prefer(monitor, nodes, nodes.Max(AmountOf));
+    public static WatchedInstance WithMost(MasterMonitorState monitor, List<WatchedInstance> nodes) => Prefer(monitor, nodes, nodes.Max(AmountOf));
 
     /// <summary>A sort key that orders the members of a quorum by how up to date their data is.</summary>
     public static (long Epoch, bool HasUnmarkedKeys, long Offset) AmountOf(WatchedInstance instance) =>
         (instance.Quorum!.Epoch, instance.Quorum.HasUnmarkedKeys, instance is WatchedReplica replica ? replica.Offset : ((WatchedMaster)instance).Offset);
 
     /// <summary>Why the master could not be replaced if it failed now, judged by the data nodes' last reports; null if it could.</summary>
-    public static string? Shortage(MonitorState monitor)
+    public static string? Shortage(MasterMonitorState monitor)
     {
-        if (!monitor.MasterEpoch.IsEstablished && !(Newest(monitor) is { Epoch: > 0 } marked && !DataLossPlan.Covers(monitor, marked)))
+        if (!monitor.MasterEpoch.IsEstablished && !(Newest(monitor) is { Epoch: > 0 } marked && !AcceptDataLossPlan.Covers(monitor, marked)))
         {
             return null;
         }
@@ -104,13 +104,13 @@ internal static class QuorumReplicaSelection
         var whole = reports.Where(report => report.IsWhole && newest.Members.Contains(report.Name)).DistinctBy(report => report.Name).Count();
         return whole >= newest.Majority ? null
             : $"{whole} replicas of {newest.Members.Count} data nodes say that they have everything they ever confirmed, and {newest.Majority} are needed. "
-                + $"{DataLossPlan.Advice(monitor)}";
+                + $"{AcceptDataLossPlan.Advice(monitor)}";
     }
 
     /// <summary>Whether a node has answered an INFO request sent since the given time, even if it is marked down for another reason.</summary>
     private static bool IsHeard(WatchedInstance instance, long since) => instance.Link.IsUp && instance.RefreshAskedAt >= since;
 
-    private static WatchedInstance Prefer(MonitorState monitor, List<WatchedInstance> nodes, (long, bool, long) amountMin) => nodes
+    private static WatchedInstance Prefer(MasterMonitorState monitor, List<WatchedInstance> nodes, (long, bool, long) amountMin) => nodes
         .Where(instance => AmountOf(instance).CompareTo(amountMin) >= 0)
         .OrderByDescending(instance => instance is WatchedReplica replica ? ReplicaSelection.RankOfRole(monitor.Master, replica) : 0)
         .ThenBy(instance => instance is WatchedMaster)

@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Sentinel;
 
 /// <summary>The states that make one replica the master: select_slave, send_slaveof_noone, wait_promotion.</summary>
-internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachine failover)
+internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverStateMachine failover)
 {
     private string _askedProcess = "";
     private long? _masterGoneSince;
@@ -65,7 +65,7 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
             var best = QuorumReplicaSelection.Choose(monitor, failover.StartedAt, out var problem);
             if (best is null)
             {
-                monitor.Outbox.Add(new WriteLog(EventLevel.Warning, $"No replica of '{monitor.Settings.Name}' is promoted: {problem}"));
+                monitor.Outbox.Add(new WriteLog(SentinelEventSeverity.Warning, $"No replica of '{monitor.Settings.Name}' is promoted: {problem}"));
             }
 
             if (best is WatchedMaster { ReportedRole: InstanceRole.Replica } master)
@@ -90,12 +90,13 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
 
             return;
         }
-        monitor.Event(EventLevel.Warning, "+selected-slave", chosen.Details);
+        monitor.Event(SentinelEventSeverity.Warning, "+selected-slave", chosen.Details);
         chosen.IsPromoted = true;
         failover.Promoted = chosen;
         failover.Clock.SelectedAt = monitor.Now;
         failover.Enter(FailoverState.SendReplicaOfNoOne);
-        monitor.Event(EventLevel.Notice, failover.IsCoordinated ? "+failover-state-send-failover" : "+failover-state-send-slaveof-noone", chosen.Details);
+        monitor.Event(
+            SentinelEventSeverity.Notice, failover.IsCoordinated ? "+failover-state-send-failover" : "+failover-state-send-slaveof-noone", chosen.Details);
         if (failover.IsCoordinated)
         {
             monitor.Outbox.Add(new AnnounceHandover(monitor.Settings.Name));
@@ -139,7 +140,7 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
         {
             RoleChangeCommands.BecomeMaster(addressee);
         }
-        monitor.Event(EventLevel.Notice, "+failover-state-wait-promotion", promoted.Details);
+        monitor.Event(SentinelEventSeverity.Notice, "+failover-state-wait-promotion", promoted.Details);
         failover.Enter(FailoverState.WaitPromotion);
     }
 
@@ -178,10 +179,10 @@ internal sealed class ReplicaPromotion(MonitorState monitor, FailoverStateMachin
         failover.Clock.PromotedAt = monitor.Now;
         failover.Enter(FailoverState.ReconfigureReplicas);
         monitor.Persist();
-        monitor.Event(EventLevel.Warning, "+promoted-slave", promoted.Details);
+        monitor.Event(SentinelEventSeverity.Warning, "+promoted-slave", promoted.Details);
         monitor.CrashIfSimulated(2);
         monitor.RunClientReconfigScript(isLeader: true, monitor.Master.Address, promoted.Address);
-        monitor.Event(EventLevel.Warning, "+failover-state-reconf-slaves", monitor.Master.Details);
+        monitor.Event(SentinelEventSeverity.Warning, "+failover-state-reconf-slaves", monitor.Master.Details);
         monitor.Announce(promoted.Address);
         // Disconnect the old master's clients only if it does not push its status to the sentinels. A node that does so disconnects its clients by itself,
         // after answering them.

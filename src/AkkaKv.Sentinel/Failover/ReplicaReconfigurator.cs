@@ -6,7 +6,7 @@ namespace AkkaKv.Sentinel;
 /// State reconf_slaves: points the other replicas at the new master, not more than parallel-syncs of them at a time, until all that are
 /// alive follow it or failover-timeout is over.
 /// </summary>
-internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverStateMachine failover)
+internal sealed class ReplicaReconfigurator(MasterMonitorState monitor, FailoverStateMachine failover)
 {
     public void Advance()
     {
@@ -24,12 +24,12 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverStateM
 
         if (isTimedOut)
         {
-            monitor.Event(EventLevel.Warning, "+failover-end-for-timeout", monitor.Master.Details);
+            monitor.Event(SentinelEventSeverity.Warning, "+failover-end-for-timeout", monitor.Master.Details);
         }
 
         if (isTimedOut || isCutShort || !monitor.Replicas.Exists(IsAwaited))
         {
-            monitor.Event(EventLevel.Warning, "+failover-end", monitor.Master.Details);
+            monitor.Event(SentinelEventSeverity.Warning, "+failover-end", monitor.Master.Details);
             failover.Enter(FailoverState.UpdateConfiguration);
         }
         if (isTimedOut)
@@ -66,7 +66,7 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverStateM
             {
                 continue;
             }
-            monitor.Event(EventLevel.Notice, "-slave-reconf-sent-timeout", replica.Details);
+            monitor.Event(SentinelEventSeverity.Notice, "-slave-reconf-sent-timeout", replica.Details);
             replica.Reconfiguration = ReplicaReconfigurationState.Done;
         }
     }
@@ -83,13 +83,13 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverStateM
             if (replica.Reconfiguration == ReplicaReconfigurationState.Sent)
             {
                 replica.Reconfiguration = ReplicaReconfigurationState.InProgress;
-                monitor.Event(EventLevel.Notice, "+slave-reconf-inprog", replica.Details);
+                monitor.Event(SentinelEventSeverity.Notice, "+slave-reconf-inprog", replica.Details);
             }
             if (replica.Reconfiguration == ReplicaReconfigurationState.InProgress && replica.MasterLinkUp)
             {
                 replica.Reconfiguration = ReplicaReconfigurationState.Done;
                 failover.Clock.LastReconfiguredAt = monitor.Now;
-                monitor.Event(EventLevel.Notice, "+slave-reconf-done", replica.Details);
+                monitor.Event(SentinelEventSeverity.Notice, "+slave-reconf-done", replica.Details);
             }
         }
     }
@@ -131,6 +131,6 @@ internal sealed class ReplicaReconfigurator(MonitorState monitor, FailoverStateM
         RoleChangeCommands.Follow(replica.Link, newMaster);
         replica.Reconfiguration = ReplicaReconfigurationState.Sent;
         replica.ReconfigurationSentAt = monitor.Now;
-        monitor.Event(EventLevel.Notice, eventName, replica.Details);
+        monitor.Event(SentinelEventSeverity.Notice, eventName, replica.Details);
     }
 }

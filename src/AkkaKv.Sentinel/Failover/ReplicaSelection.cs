@@ -13,10 +13,10 @@ namespace AkkaKv.Sentinel;
 internal static class ReplicaSelection
 {
     /// <summary>Whether any replica could be promoted now.</summary>
-    public static bool IsAnyEligible(MonitorState monitor) => monitor.Replicas.Exists(replica => IsEligible(monitor, replica));
+    public static bool IsAnyEligible(MasterMonitorState monitor) => monitor.Replicas.Exists(replica => IsEligible(monitor, replica));
 
     /// <summary>The replicas that are eligible for promotion, best first.</summary>
-    public static List<WatchedReplica> Rank(MonitorState monitor)
+    public static List<WatchedReplica> Rank(MasterMonitorState monitor)
     {
         var eligible = monitor.Replicas.FindAll(replica => IsEligible(monitor, replica));
         eligible.Sort((left, right) => Compare(monitor.Master, left, right));
@@ -30,7 +30,7 @@ internal static class ReplicaSelection
     public static bool IsFresh(WatchedReplica replica, long since) => replica.RefreshAskedAt >= since;
 
     /// <summary>Whether this replica could be promoted now.</summary>
-    public static bool IsEligible(MonitorState monitor, WatchedReplica replica)
+    public static bool IsEligible(MasterMonitorState monitor, WatchedReplica replica)
     {
         var now = monitor.Now;
         var master = monitor.Master;

@@ -111,8 +111,8 @@ public sealed class SentinelFailoverWarmUp
         }
 
         return send.Tag != SentCommandPurpose.Info
-            ? new ReplyArrived(send.Link, send.Tag, ReplyKind.Status, "PONG")
-            : new ReplyArrived(send.Link, send.Tag, ReplyKind.Text, $"""
+            ? new ReplyArrived(send.Link, send.Tag, InstanceReplyKind.Status, "PONG")
+            : new ReplyArrived(send.Link, send.Tag, InstanceReplyKind.Text, $"""
             run_id:{port}
             role:{(port == _masterPort ? "master" : "slave")}
             master_host:{Name}

@@ -7,7 +7,7 @@ namespace AkkaKv.Sentinel;
 /// <remarks>
 /// A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, further attempts back off exponentially.
 /// </remarks>
-internal sealed class UnfitMasterDetector(MonitorState monitor)
+internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
 {
     /// <summary>
     /// The minimum time that a master must be unable to serve before it counts as down. It lets replicas that have just come back reconnect, and the master
@@ -46,7 +46,7 @@ internal sealed class UnfitMasterDetector(MonitorState monitor)
         if (reason is not null && !master.IsDeposed)
         {
             monitor.Outbox.Add(
-                new WriteLog(EventLevel.Warning, $"The master '{monitor.Settings.Name}' at {master.Address} answers, but counts as down: {reason}"));
+                new WriteLog(SentinelEventSeverity.Warning, $"The master '{monitor.Settings.Name}' at {master.Address} answers, but counts as down: {reason}"));
         }
 
         _hasTried |= obstacle is not null;
@@ -58,7 +58,7 @@ internal sealed class UnfitMasterDetector(MonitorState monitor)
     private string Departure() => "it does not belong to this shard any more, and has probably lost its disk. "
         + $"If no node has the shard's data, send each sentinel SENTINEL REMOVE {monitor.Settings.Name} to let empty nodes take its slots";
 
-    private string? Rivalry() => DataLossPlan.FindRival(monitor) is not { } rival ? null
+    private string? Rivalry() => AcceptDataLossPlan.FindRival(monitor) is not { } rival ? null
         : rival.Quorum!.IsLoading ? $"{rival.Address} is still loading its files, and may have more data"
         : $"{rival.Address} has more data, and leads after the accepted loss";
 

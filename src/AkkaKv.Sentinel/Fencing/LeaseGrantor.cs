@@ -14,7 +14,7 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 internal sealed class LeaseGrantor
 {
-    private readonly MonitorState _monitor;
+    private readonly MasterMonitorState _monitor;
     private readonly VoterState _votes;
     private readonly FailoverStateMachine _failover;
     private readonly ElectionSchedule _schedule;
@@ -28,7 +28,7 @@ internal sealed class LeaseGrantor
     private string _lastHolder = "";
     private (bool IsDead, long Until)? _replacement;
 
-    public LeaseGrantor(MonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, MasterState? restored)
+    public LeaseGrantor(MasterMonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, MasterState? restored)
     {
         (_monitor, _votes, _failover, _schedule) = (monitor, votes, failover, schedule);
         _witness = new ProcessExitDetector(monitor);
@@ -104,7 +104,8 @@ internal sealed class LeaseGrantor
 
         Release();
         _monitor.Outbox.Add(
-            new WriteLog(EventLevel.Notice, $"The process of the master {holder.Address} has exited, so the failover need not wait for its lease to expire"));
+            new WriteLog(
+                SentinelEventSeverity.Notice, $"The process of the master {holder.Address} has exited, so the failover need not wait for its lease to expire"));
         if (_monitor.Master.RunId == holder.RunId)
         {
             _monitor.Master.Link.ProcessEnded();

@@ -9,7 +9,7 @@ namespace AkkaKv.Sentinel;
 /// Absence alone proves nothing, because every beacon of another machine is absent. A run id belongs to one process, so the proof stays valid however late it
 /// arrives, and one sentinel's observation is enough for all sentinels.
 /// </remarks>
-internal sealed class ProcessExitDetector(MonitorState monitor)
+internal sealed class ProcessExitDetector(MasterMonitorState monitor)
 {
     /// <summary>
     /// How often to check whether the master's process still holds its beacon, a kernel-held name that vanishes when the process exits. One check is not

@@ -99,7 +99,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
 
         // Align lease renewals to the shared timer period. If the next request were simply scheduled relative to now, renewals would drift off that period
         // whenever the renewal interval equals the retry interval.
-        _askAt = now < HeldUntil ? AlignedPeriod.After(now, RetryMs) : now + RetryMs;
+        _askAt = now < HeldUntil ? PeriodicWorkAligner.After(now, RetryMs) : now + RetryMs;
         return new LeaseRequest(masterName, runId, term, now, address, IsDirect) { Epoch = Epoch, Establishes = Establishes };
     }
 
@@ -151,7 +151,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
 
         (HeldUntil, _confirmedFrom) = (end, null);
         RefusesFrom = long.MaxValue;
-        _askAt = Math.Max(_askAt, Math.Min(AlignedPeriod.After(grant.AskedAt, Math.Max(1, grant.LengthMs / 4)), HeldUntil));
+        _askAt = Math.Max(_askAt, Math.Min(PeriodicWorkAligner.After(grant.AskedAt, Math.Max(1, grant.LengthMs / 4)), HeldUntil));
     }
 
     /// <summary>

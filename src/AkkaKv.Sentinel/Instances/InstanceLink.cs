@@ -19,7 +19,7 @@ internal sealed class InstanceLink
     /// </summary>
     private const long PendingMaxMs = 5_000;
 
-    private readonly MonitorState _monitor;
+    private readonly MasterMonitorState _monitor;
     private LinkState _state = LinkState.Closed;
     private long _stateSince;
     private long _connectAt;
@@ -34,7 +34,7 @@ internal sealed class InstanceLink
     private bool _isForeign;
     private readonly Queue<long> _infoAsked = new();
 
-    public InstanceLink(MonitorState monitor, HostPort address)
+    public InstanceLink(MasterMonitorState monitor, HostPort address)
     {
         _monitor = monitor;
         Address = address;
@@ -178,7 +178,7 @@ internal sealed class InstanceLink
         {
             PingPendingSince ??= _monitor.Now;
             _monitor.Outbox.Add(new WriteLog(
-                EventLevel.Warning,
+                SentinelEventSeverity.Warning,
                 $"The node at {Address} has the cluster id '{clusterId}' and this sentinel '{own}': it counts as down and gets no orders. "
                 + (clusterId == ClusterIds.Pending
                     ? "It is new, has lost its files or is changing its shard. If this lasts, check its cluster.seeds and cluster.secret"
@@ -267,7 +267,7 @@ internal sealed class InstanceLink
         }
 
         LastReplyAt = _monitor.Now;
-        _lastError = reply.Kind == ReplyKind.Error ? reply.Text : "";
+        _lastError = reply.Kind == InstanceReplyKind.Error ? reply.Text : "";
         if (_isForeign || !IsSignOfLife(reply))
         {
             return;
@@ -302,7 +302,7 @@ internal sealed class InstanceLink
     /// <summary>An instance that is loading its data, or has lost its master, is still alive.</summary>
     private static bool IsSignOfLife(ReplyArrived reply) => reply.Kind switch
     {
-        ReplyKind.Status or ReplyKind.Error => reply.Text.StartsWith("PONG", StringComparison.Ordinal)
+        InstanceReplyKind.Status or InstanceReplyKind.Error => reply.Text.StartsWith("PONG", StringComparison.Ordinal)
             || reply.Text.StartsWith("LOADING", StringComparison.Ordinal)
             || reply.Text.StartsWith("MASTERDOWN", StringComparison.Ordinal),
         _ => false,

@@ -8,9 +8,9 @@ internal sealed class PeerSentinel
     /// <summary>The interval between a Redis Sentinel's hellos, in milliseconds. Redis has no setting for it.</summary>
     public const long RedisHelloPeriodMs = 2_000;
 
-    private readonly MonitorState _monitor;
+    private readonly MasterMonitorState _monitor;
 
-    public PeerSentinel(MonitorState monitor, string id, HostPort address)
+    public PeerSentinel(MasterMonitorState monitor, string id, HostPort address)
     {
         _monitor = monitor;
         Id = id;
@@ -68,12 +68,12 @@ internal sealed class PeerSentinel
     {
         IsDown = true;
         DownSince = _monitor.Now;
-        _monitor.Event(EventLevel.Warning, "+sdown", Details);
+        _monitor.Event(SentinelEventSeverity.Warning, "+sdown", Details);
     }
 
     public void MarkUp()
     {
         IsDown = false;
-        _monitor.Event(EventLevel.Warning, "-sdown", Details);
+        _monitor.Event(SentinelEventSeverity.Warning, "-sdown", Details);
     }
 }

@@ -7,7 +7,7 @@ namespace AkkaKv.Sentinel;
 /// </summary>
 internal abstract class WatchedInstance
 {
-    protected WatchedInstance(MonitorState monitor, InstanceLink link, InstanceRole expectedRole)
+    protected WatchedInstance(MasterMonitorState monitor, InstanceLink link, InstanceRole expectedRole)
     {
         Monitor = monitor;
         Link = link;
@@ -16,7 +16,7 @@ internal abstract class WatchedInstance
         RoleReportedSince = monitor.Now;
     }
 
-    protected MonitorState Monitor { get; }
+    protected MasterMonitorState Monitor { get; }
 
     public InstanceLink Link { get; }
 
@@ -91,7 +91,7 @@ internal abstract class WatchedInstance
         RoleReportedSince = Monitor.Now;
         var isExpected = role == ExpectedRole;
         Monitor.Event(
-            EventLevel.Verbose,
+            SentinelEventSeverity.Verbose,
             isExpected ? "+role-change" : "-role-change",
             $"{Details} new reported role is {(role == InstanceRole.Master ? "master" : "slave")}");
     }
@@ -101,7 +101,7 @@ internal abstract class WatchedInstance
         IsDown = true;
         DownSince = Monitor.Now;
         CameBack = true;
-        Monitor.Event(EventLevel.Warning, "+sdown", Details);
+        Monitor.Event(SentinelEventSeverity.Warning, "+sdown", Details);
         if (Link.IsUp)
         {
             KillBusyScript();
@@ -112,7 +112,7 @@ internal abstract class WatchedInstance
     {
         IsDown = false;
         ScriptKillSentAt = null;
-        Monitor.Event(EventLevel.Warning, "-sdown", Details);
+        Monitor.Event(SentinelEventSeverity.Warning, "-sdown", Details);
     }
 
     /// <summary>Sends SCRIPT KILL, once, to an instance that is down because of a long script.</summary>

@@ -5,7 +5,7 @@ namespace AkkaKv.Sentinel;
 /// <summary>The instance that this sentinel considers the master.</summary>
 internal sealed class WatchedMaster : WatchedInstance
 {
-    public WatchedMaster(MonitorState monitor, HostPort address)
+    public WatchedMaster(MasterMonitorState monitor, HostPort address)
         : base(monitor, new InstanceLink(monitor, address), InstanceRole.Master)
     {
     }
@@ -13,7 +13,7 @@ internal sealed class WatchedMaster : WatchedInstance
     /// <summary>
     /// Creates the sentinel's state for a new master from its state for the promoted replica, keeping the process identity and the connection.
     /// </summary>
-    public WatchedMaster(MonitorState monitor, WatchedReplica promoted)
+    public WatchedMaster(MasterMonitorState monitor, WatchedReplica promoted)
         : base(monitor, promoted.Link, InstanceRole.Master)
     {
         Inherit(promoted);

@@ -21,13 +21,13 @@ internal enum ReplicaReconfigurationState
 /// <summary>A known replica of the watched master.</summary>
 internal sealed class WatchedReplica : WatchedInstance
 {
-    public WatchedReplica(MonitorState monitor, HostPort address)
+    public WatchedReplica(MasterMonitorState monitor, HostPort address)
         : base(monitor, new InstanceLink(monitor, address), InstanceRole.Replica)
     {
     }
 
     /// <summary>Turns the former master into a replica entry: same process, same connection.</summary>
-    public WatchedReplica(MonitorState monitor, WatchedMaster former)
+    public WatchedReplica(MasterMonitorState monitor, WatchedMaster former)
         : base(monitor, former.Link, InstanceRole.Replica)
     {
         Inherit(former);
@@ -37,7 +37,7 @@ internal sealed class WatchedReplica : WatchedInstance
     }
 
     /// <summary>Copies the sentinel's state for a replica that stays a replica under a new master, leaving out its failover progress.</summary>
-    public WatchedReplica(MonitorState monitor, WatchedReplica former)
+    public WatchedReplica(MasterMonitorState monitor, WatchedReplica former)
         : base(monitor, former.Link, InstanceRole.Replica)
     {
         Inherit(former);

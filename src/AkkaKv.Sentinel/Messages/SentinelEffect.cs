@@ -52,7 +52,7 @@ public sealed record BroadcastToSentinels(PeerMessage Message) : SentinelEffect;
 public sealed record GrantLease(HostPort Address, LeaseGrant Grant) : SentinelEffect;
 
 /// <summary>The severity of an event, as in Redis's log.</summary>
-public enum EventLevel
+public enum SentinelEventSeverity
 {
     /// <summary>The debug level, with log mark <c>.</c>; such events are not published.</summary>
     Debug,
@@ -68,10 +68,10 @@ public enum EventLevel
 }
 
 /// <summary>Log <c>channel message</c> and publish the message on the channel to the subscribers of the sentinel's RESP port.</summary>
-public sealed record PublishEvent(EventLevel Level, string Channel, string Message) : SentinelEffect;
+public sealed record PublishEvent(SentinelEventSeverity Level, string Channel, string Message) : SentinelEffect;
 
 /// <summary>Write a line to the log without publishing an event.</summary>
-public sealed record WriteLog(EventLevel Level, string Line) : SentinelEffect;
+public sealed record WriteLog(SentinelEventSeverity Level, string Line) : SentinelEffect;
 
 /// <summary>Announce a new master to routers and data nodes. This happens as soon as it is decided, before the leader's +switch-master event.</summary>
 public sealed record AnnounceMaster(string MasterName, HostPort Address, long ConfigEpoch) : SentinelEffect;
@@ -83,15 +83,15 @@ public sealed record AnnounceMaster(string MasterName, HostPort Address, long Co
 public sealed record AnnounceHandover(string MasterName) : SentinelEffect;
 
 /// <summary>The data shown by INFO sentinel and SENTINEL GET-MASTER-ADDR-BY-NAME has changed.</summary>
-public sealed record SummaryChanged(MasterSummary Summary) : SentinelEffect;
+public sealed record MasterSummaryChanged(MasterSummary Summary) : SentinelEffect;
 
 /// <summary>Record the timeline of a failover that has succeeded or failed.</summary>
-public sealed record RecordTimeline(FailoverTimeline Timeline) : SentinelEffect;
+public sealed record RecordFailoverTimeline(FailoverTimeline Timeline) : SentinelEffect;
 
 /// <summary>
 /// Run a user's notification-script or client-reconfig-script. The first argument is its path. <see cref="ScriptQueue"/> decides when it runs.
 /// </summary>
-public sealed record RunScript(IReadOnlyList<string> Arguments) : SentinelEffect;
+public sealed record RunUserScript(IReadOnlyList<string> Arguments) : SentinelEffect;
 
 /// <summary>End this process at once, with exit code 99: the user asked for it by SENTINEL SIMULATE-FAILURE.</summary>
 public sealed record CrashProcess : SentinelEffect;

@@ -39,7 +39,7 @@ public enum LinkFailure
 public sealed record LinkLost(int Link, LinkFailure Reason) : SentinelInput;
 
 /// <summary>The reply types that sentinels distinguish.</summary>
-public enum ReplyKind
+public enum InstanceReplyKind
 {
     /// <summary>A RESP simple string reply, such as <c>+OK</c>.</summary>
     Status,
@@ -55,7 +55,7 @@ public enum ReplyKind
 }
 
 /// <summary>An instance has replied to the oldest unanswered <see cref="SendCommand"/> on one of the sentinel's connections.</summary>
-public sealed record ReplyArrived(int Link, SentCommandPurpose Tag, ReplyKind Kind, string Text) : SentinelInput;
+public sealed record ReplyArrived(int Link, SentCommandPurpose Tag, InstanceReplyKind Kind, string Text) : SentinelInput;
 
 /// <summary>A peer's message arrived.</summary>
 public sealed record PeerMessageArrived(PeerMessage Message) : SentinelInput;
@@ -130,7 +130,7 @@ public sealed record SettingsChanged(MasterSettings Settings, string Option, str
 public sealed record TimingsChanged(SentinelTimings Timings) : SentinelInput;
 
 /// <summary>SENTINEL CONFIG SET changed the address under which this sentinel is shown.</summary>
-public sealed record IdentityChanged(SentinelIdentity Identity) : SentinelInput;
+public sealed record SentinelIdentityChanged(SentinelIdentity Identity) : SentinelInput;
 
 /// <summary>SENTINEL SIMULATE-FAILURE: 1 crash after being elected, 2 crash after the promotion, 3 both.</summary>
 public sealed record SimulateFailureRequested(int Flags) : SentinelInput;

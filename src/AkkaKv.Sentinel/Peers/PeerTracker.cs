@@ -7,7 +7,8 @@ namespace AkkaKv.Sentinel;
 /// and periodically.
 /// </summary>
 internal sealed class PeerTracker(
-    MonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, ConfigurationSwitch configuration, LeaseGrantor leases)
+    MasterMonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, MasterAddressSwitcher configuration,
+    LeaseGrantor leases)
 {
     /// <summary>The interval between an elected leader's hellos, in milliseconds. Its peers start no election while they receive them.</summary>
     public const long LeadingHelloPeriodMs = 100;
@@ -38,7 +39,7 @@ internal sealed class PeerTracker(
             {
                 known.Address = address;
                 monitor.Event(
-                    EventLevel.Notice, "+sentinel-address-switch", $"{monitor.Master.Details} ip {address.Host} port {address.Port} for {id}");
+                    SentinelEventSeverity.Notice, "+sentinel-address-switch", $"{monitor.Master.Details} ip {address.Host} port {address.Port} for {id}");
                 monitor.Persist();
             }
             return known;
@@ -54,7 +55,7 @@ internal sealed class PeerTracker(
 
         var peer = new PeerSentinel(monitor, id, address);
         monitor.Peers.Add(peer);
-        monitor.Event(EventLevel.Notice, "+sentinel", peer.Details);
+        monitor.Event(SentinelEventSeverity.Notice, "+sentinel", peer.Details);
         monitor.Persist();
         // Send the newly discovered sentinel our hello message right away.
         monitor.Outbox.Add(new SendToPeerSentinel(id, Hello()));
@@ -227,7 +228,7 @@ internal sealed class PeerTracker(
             monitor.Persist();
             return;
         }
-        monitor.Event(EventLevel.Warning, "+config-update-from", peer.Details);
+        monitor.Event(SentinelEventSeverity.Warning, "+config-update-from", peer.Details);
         schedule.Reset();
         monitor.RunClientReconfigScript(isLeader: false, monitor.Master.Address, hello.MasterAddress);
         configuration.SwitchTo(hello.MasterAddress, keepsFormer: isShared);
@@ -271,7 +272,7 @@ internal sealed class PeerTracker(
 
         _disputeLoggedAt = monitor.Now;
         monitor.Outbox.Add(new WriteLog(
-            EventLevel.Warning,
+            SentinelEventSeverity.Warning,
             $"Sentinel {peer.Id} takes {hello.MasterAddress} for the master of '{monitor.Settings.Name}', this one "
             + $"{monitor.CurrentAddress}, both in config epoch {hello.ConfigEpoch}: compare the declared addresses."));
     }
@@ -297,7 +298,7 @@ internal sealed class PeerTracker(
         while (monitor.Peers.Find(peer => peer.Address == address) is { } former)
         {
             monitor.Peers.Remove(former);
-            monitor.Event(EventLevel.Notice, "+sentinel-invalid-addr", former.Details);
+            monitor.Event(SentinelEventSeverity.Notice, "+sentinel-invalid-addr", former.Details);
         }
     }
 
@@ -308,7 +309,7 @@ internal sealed class PeerTracker(
         {
             monitor.Peers.Remove(gone);
             monitor.Event(
-                EventLevel.Notice, "-dup-sentinel", $"{monitor.Master.Details} #duplicate of {address.Host}:{address.Port} or {id}");
+                SentinelEventSeverity.Notice, "-dup-sentinel", $"{monitor.Master.Details} #duplicate of {address.Host}:{address.Port} or {id}");
         }
     }
 

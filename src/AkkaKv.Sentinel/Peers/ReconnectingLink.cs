@@ -5,7 +5,7 @@ namespace AkkaKv.Sentinel;
 /// <summary>
 /// A bare, reconnecting RESP connection, to a Redis Sentinel or for subscribing at an instance. Its owner decides what to send and when it times out.
 /// </summary>
-internal sealed class ReconnectingLink(MonitorState monitor, HostPort address)
+internal sealed class ReconnectingLink(MasterMonitorState monitor, HostPort address)
 {
     private const long ReconnectPauseMs = 1_000;
 

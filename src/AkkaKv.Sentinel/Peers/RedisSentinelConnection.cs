@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel;
 
 /// <summary>The connection to one Redis Sentinel, which carries PINGs, hellos, down queries and vote requests.</summary>
-internal sealed class RedisSentinelConnection(MonitorState monitor, string id, HostPort address)
+internal sealed class RedisSentinelConnection(MasterMonitorState monitor, string id, HostPort address)
 {
     /// <summary>The epochs of the unanswered vote requests, in order; 0 for a plain down query.</summary>
     private readonly Queue<long> _asked = new();

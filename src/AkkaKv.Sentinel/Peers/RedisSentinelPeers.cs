@@ -7,7 +7,7 @@ namespace AkkaKv.Sentinel;
 /// channel, get hellos there and directly, and are queried by SENTINEL IS-MASTER-DOWN-BY-ADDR. Their messages are translated into ordinary peer messages.
 /// Without such voters, no connection is opened.
 /// </summary>
-internal sealed class RedisSentinelPeers(MonitorState monitor, PeerTracker peers, FailoverStateMachine failover)
+internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker peers, FailoverStateMachine failover)
 {
     private readonly Dictionary<string, RedisSentinelConnection> _sentinels = new(StringComparer.Ordinal);
     private readonly Dictionary<HostPort, ReconnectingLink> _listening = [];
@@ -94,7 +94,7 @@ internal sealed class RedisSentinelPeers(MonitorState monitor, PeerTracker peers
             return FindListening(reply.Link) is not null;
         }
 
-        if (reply is { Tag: SentCommandPurpose.Ping, Kind: ReplyKind.Status })
+        if (reply is { Tag: SentCommandPurpose.Ping, Kind: InstanceReplyKind.Status })
         {
             sentinel.Link.Heard();
             if (monitor.FindPeer(sentinel.Id) is { } peer)
@@ -292,7 +292,7 @@ internal sealed class RedisSentinelPeers(MonitorState monitor, PeerTracker peers
         }
 
         monitor.Outbox.Add(new WriteLog(
-            EventLevel.Warning,
+            SentinelEventSeverity.Warning,
             $"Sentinel {greeting.SenderId} at {greeting.SenderAddress} watches '{greeting.MasterName}' too and is no declared voter: "
                 + $"it can fail over by itself."));
     }
@@ -306,7 +306,7 @@ internal sealed class RedisSentinelPeers(MonitorState monitor, PeerTracker peers
         }
 
         monitor.Outbox.Add(new WriteLog(
-            EventLevel.Warning,
+            SentinelEventSeverity.Warning,
             $"Another sentinel of '{greeting.MasterName}', at {greeting.SenderAddress}, has the id of this one: start one of them without its data directory, "
                 + $"and without a declared id."));
     }

@@ -6,7 +6,7 @@ namespace AkkaKv.Sentinel;
 /// The address that this sentinel announces to Redis Sentinels. If it listens on all interfaces and has no announce address, it uses the local address of its
 /// outgoing connections, as Redis does; loopback only if there is no other.
 /// </summary>
-internal sealed class SentinelAnnounceAddress(MonitorState monitor)
+internal sealed class SentinelAnnounceAddress(MasterMonitorState monitor)
 {
     private readonly HashSet<HostPort> _told = [];
     private string _localHost = "";

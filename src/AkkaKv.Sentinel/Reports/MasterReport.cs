@@ -26,7 +26,7 @@ public sealed record MasterReport(
     int ParallelSyncs,
     string QuorumProblem,
     IReadOnlyList<InstanceReport> Instances,
-    IReadOnlyList<PeerReport> Sentinels,
+    IReadOnlyList<PeerSentinelReport> Sentinels,
     IReadOnlyList<FailoverReport> Failovers)
 {
     /// <summary>The number of quorum members, of which a majority confirms each write; 0 without a quorum.</summary>
@@ -57,12 +57,13 @@ public sealed record MasterReport(
             string.Join(". ", problems),
             [InstanceReport.Of(state, master, now),
                 .. state.Replicas.Where(replica => replica.IsAnnounced).Select(replica => InstanceReport.Of(state, replica, now))],
-            [new PeerReport(state.Identity.Id, state.Identity.Address, IsDown: false, master.IsDown),
-                .. state.Peers.Select(peer => PeerReport.Of(peer) with { SilentMs = state.Now - peer.HeardAt })],
+            [new PeerSentinelReport(state.Identity.Id, state.Identity.Address, IsDown: false, master.IsDown),
+                .. state.Peers.Select(peer => PeerSentinelReport.Of(peer) with { SilentMs = state.Now - peer.HeardAt })],
             [.. Enumerable.Reverse(state.Timelines).Select(timeline => FailoverReport.Of(timeline, now))])
         {
             DataNodesCounting = master.Quorum?.Members.Count ?? 0,
-            HasPast = state.MasterEpoch.IsEstablished || (QuorumReplicaSelection.Newest(state) is { Epoch: > 0 } marked && !DataLossPlan.Covers(state, marked)),
+            HasPast = state.MasterEpoch.IsEstablished
+                || (QuorumReplicaSelection.Newest(state) is { Epoch: > 0 } marked && !AcceptDataLossPlan.Covers(state, marked)),
         };
     }
 }
@@ -83,7 +84,7 @@ public sealed record InstanceReport(HostPort Address, bool IsMaster, bool IsDown
     /// <summary>Whether a failover in a shard without a quorum could promote the node.</summary>
     public bool IsPromotable { get; init; }
 
-    internal static InstanceReport Of(MonitorState state, WatchedInstance instance, long now) => Of(instance, now) with
+    internal static InstanceReport Of(MasterMonitorState state, WatchedInstance instance, long now) => Of(instance, now) with
     {
         Contact = new InstanceConnectionReport(
             instance.InfoText ?? "", state.Now - instance.InfoAt, instance.Link.IsUp, RefusesLogin: instance.Link is { IsUp: true, IsLoginRefused: true },
@@ -109,12 +110,12 @@ public sealed record InstanceConnectionReport(string Info, long InfoAgeMs, bool 
 /// <param name="Address">The address of the sentinel's RESP port.</param>
 /// <param name="IsDown">Whether the sentinel has been silent for so long that it counts as down.</param>
 /// <param name="SeesMasterDown">Whether the sentinel sees the master as down.</param>
-public sealed record PeerReport(string Id, HostPort Address, bool IsDown, bool SeesMasterDown)
+public sealed record PeerSentinelReport(string Id, HostPort Address, bool IsDown, bool SeesMasterDown)
 {
     /// <summary>Time since the peer's last message.</summary>
     public long SilentMs { get; init; }
 
-    internal static PeerReport Of(PeerSentinel peer) => new(peer.Id, peer.Address, peer.IsDown, peer.SeesMasterDown);
+    internal static PeerSentinelReport Of(PeerSentinel peer) => new(peer.Id, peer.Address, peer.IsDown, peer.SeesMasterDown);
 }
 
 /// <summary>A report on one failover. Its times are relative, so that they can be read without the sentinel's monotonic clock.</summary>

@@ -4,7 +4,7 @@ namespace AkkaKv.Sentinel;
 internal static class QuorumCheck
 {
     /// <summary>The number of usable sentinels, and the obstacles to a failover in Redis's wording; none if a failover is possible.</summary>
-    public static (int Usable, IReadOnlyList<string> Problems) Of(MonitorState state)
+    public static (int Usable, IReadOnlyList<string> Problems) Of(MasterMonitorState state)
     {
         var voting = (state.Voters.Includes(state.Identity.Id) ? 1 : 0) + state.LiveVotingPeers;
         var problems = new List<string>();

@@ -13,7 +13,7 @@ public sealed class SentinelArguments
     private readonly string[] _items;
 
     /// <summary>Copies a request's arguments out of the input buffer.</summary>
-    public SentinelArguments(in Arguments request)
+    public SentinelArguments(in RequestArguments request)
     {
         _items = new string[request.Count];
         for (var index = 0; index < _items.Length; index++)
@@ -38,7 +38,7 @@ public sealed class SentinelArguments
     public ReadOnlySpan<string> From(int index) => _items.AsSpan(index);
 
     /// <summary>The request as bytes, for the command handlers shared with data nodes.</summary>
-    public Arguments ToBytes()
+    public RequestArguments ToBytes()
     {
         var items = new byte[_items.Length][];
         for (var index = 0; index < items.Length; index++)
@@ -46,7 +46,7 @@ public sealed class SentinelArguments
             items[index] = Encoding.UTF8.GetBytes(_items[index]);
         }
 
-        return new OwnedArguments(items).View;
+        return new OwnedRequestArguments(items).View;
     }
 
     /// <summary>Whether the argument at an index equals the word, ignoring case.</summary>

@@ -44,7 +44,7 @@ public static class SentinelClientFilter
     /// <summary>
     /// Parses CLIENT KILL's filters ID, ADDR, LADDR, TYPE, USER and SKIPME, which must all match. Returns the error text, or null if the arguments are valid.
     /// </summary>
-    public static string? ForKill(SentinelArguments request, SentinelSession killer, PortAccessControl users, out Func<SentinelSession, bool> matches)
+    public static string? ForKill(SentinelArguments request, SentinelSession killer, LocalCommandAccessControl users, out Func<SentinelSession, bool> matches)
     {
         var conditions = new List<Func<SentinelSession, bool>>();
         var skipsMe = true;

@@ -9,9 +9,9 @@ public static class SentinelCommands
 
     /// <summary>
     /// Executes or routes a subcommand. If the request is invalid or answered here, writes the reply and returns null. Otherwise returns the subcommand and the
-    /// masters whose monitors answer it with <see cref="MasterCommands"/>.
+    /// masters whose monitors answer it with <see cref="PerMasterSentinelCommands"/>.
     /// </summary>
-    public static SentinelRoute? ExecuteOrRoute(ISentinelCommandHost directory, SentinelArguments request, ReplyWriter reply)
+    public static SentinelSubcommandRoute? ExecuteOrRoute(ISentinelCommandHost directory, SentinelArguments request, ReplyWriter reply)
     {
         if (request.Count < 2)
         {
@@ -31,14 +31,14 @@ public static class SentinelCommands
         switch (row.Target)
         {
             case SentinelCommandTarget.Master when directory.Masters.Any(master => master.Name == request[2]):
-                return row.Name == "set" && !ScriptOptions.Allow(directory, request, reply) ? null : new SentinelRoute(row, [request[2]]);
+                return row.Name == "set" && !ScriptSettingValidator.Allow(directory, request, reply) ? null : new SentinelSubcommandRoute(row, [request[2]]);
             case SentinelCommandTarget.Master:
                 reply.Error(NoSuchMaster);
                 return null;
             case SentinelCommandTarget.MasterByAddress:
                 return RouteByAddress(directory, row, request, reply);
             case SentinelCommandTarget.EveryMaster:
-                return new SentinelRoute(row, [.. directory.Masters.Select(master => master.Name).Where(name => IsAsked(row, request, name))]);
+                return new SentinelSubcommandRoute(row, [.. directory.Masters.Select(master => master.Name).Where(name => IsAsked(row, request, name))]);
             default:
                 Execute(directory, row, request, reply);
                 return null;
@@ -49,7 +49,7 @@ public static class SentinelCommands
     private static bool IsAsked(SentinelSubcommand row, SentinelArguments request, string name) =>
         row.Name is "masters" or "primaries" || request.From(2).Contains(name);
 
-    private static SentinelRoute? RouteByAddress(
+    private static SentinelSubcommandRoute? RouteByAddress(
         ISentinelCommandHost directory, SentinelSubcommand row, SentinelArguments request, ReplyWriter reply)
     {
         if (!request.TryNumber(3, out var port) || !request.TryNumber(4, out _))
@@ -60,10 +60,10 @@ public static class SentinelCommands
         var master = directory.Masters.FirstOrDefault(known => known.Address.Host == request[2] && known.Address.Port == port);
         if (master is not null)
         {
-            return new SentinelRoute(row, [master.Name]);
+            return new SentinelSubcommandRoute(row, [master.Name]);
         }
 
-        MasterCommands.WriteOpinion(reply, isDown: false, "*", 0);
+        PerMasterSentinelCommands.WriteOpinion(reply, isDown: false, "*", 0);
         return null;
     }
 

@@ -22,8 +22,8 @@ public enum SentinelRequestOutcome
 /// <summary>One client of the sentinel's RESP port: its protocol version, name, user and subscriptions.</summary>
 public sealed class SentinelSession
 {
-    private readonly PortAccessControl _access;
-    private readonly PortLoginState _login;
+    private readonly LocalCommandAccessControl _access;
+    private readonly ConnectionAuthenticationState _login;
     private readonly SentinelSubscriptions _subscriptions;
 
     /// <summary>Creates the session of a new client connection to the sentinel.</summary>
@@ -33,7 +33,7 @@ public sealed class SentinelSession
     /// <param name="connectedAt">When the client connected, in monotonic milliseconds.</param>
     /// <param name="access">The ACL users of the sentinel's port.</param>
     /// <param name="output">The buffer that receives the client's replies and events.</param>
-    public SentinelSession(long id, string address, string localAddress, long connectedAt, PortAccessControl access, OutputBuffer output)
+    public SentinelSession(long id, string address, string localAddress, long connectedAt, LocalCommandAccessControl access, OutputBuffer output)
     {
         Id = id;
         Address = address;
@@ -76,7 +76,7 @@ public sealed class SentinelSession
     /// <summary>Whether the client listens to events.</summary>
     public bool IsSubscribed => _subscriptions.IsAny;
 
-    /// <inheritdoc cref="PortAccessControl.LogInByCertificate"/>
+    /// <inheritdoc cref="LocalCommandAccessControl.LogInByCertificate"/>
     public void LogInByCertificate(IReadOnlyList<string> names, long now) => _access.LogInByCertificate(_login, names, Describe(now), now);
 
     /// <summary>
@@ -103,7 +103,7 @@ public sealed class SentinelSession
             Reply.Error(UnknownCommand(request));
             return SentinelRequestOutcome.Replied;
         }
-        if (PortCommandLookup.Find(SentinelPortCommandTable.Value, bytes, out var mistake) is not { } row)
+        if (LocalCommandLookup.Find(SentinelPortCommandTable.Value, bytes, out var mistake) is not { } row)
         {
             Reply.Error(mistake);
             return SentinelRequestOutcome.Replied;
@@ -164,7 +164,7 @@ public sealed class SentinelSession
             case "client":
                 return ExecuteClient(row, request, now);
             case "command":
-                PortCommandLookup.Describe(SentinelPortCommandTable.Value, row, request.ToBytes(), Reply);
+                LocalCommandLookup.Describe(SentinelPortCommandTable.Value, row, request.ToBytes(), Reply);
                 break;
             case "subscribe" or "psubscribe":
                 _subscriptions.Subscribe(request.From(1), row.Name == "psubscribe");
@@ -373,7 +373,7 @@ public sealed class SentinelSession
                 Reply.Array(0);
                 break;
             case "help":
-                PortCommandLookup.Help(row, Reply);
+                LocalCommandLookup.Help(row, Reply);
                 break;
             default:
                 return SentinelRequestOutcome.Forward;

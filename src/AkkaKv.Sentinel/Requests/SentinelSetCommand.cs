@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel;
 
 /// <summary>SENTINEL SET: applies a master's options in order. As in Redis, options before an invalid one stay set.</summary>
-/// <remarks>The options that name notification or reconfiguration scripts are validated earlier, by <see cref="ScriptOptions"/>.</remarks>
+/// <remarks>The options that name notification or reconfiguration scripts are validated earlier, by <see cref="ScriptSettingValidator"/>.</remarks>
 internal static class SentinelSetCommand
 {
     public static void Set(MasterMonitor monitor, long now, SentinelArguments request, ReplyWriter reply, SentinelOutbox outbox)

@@ -9,7 +9,7 @@ namespace AkkaKv.Sentinel;
 /// with the reported address is kept rather than the one with the configured name, because it would be rediscovered anyway, and because all sentinels get the
 /// same reports.
 /// </remarks>
-internal sealed class DuplicateInstanceRemover(MonitorState monitor)
+internal sealed class DuplicateInstanceRemover(MasterMonitorState monitor)
 {
     /// <summary>
     /// Removes duplicate entries from the master's list of replicas. Call only while no failover runs, because a failover may have chosen one of those entries
@@ -21,7 +21,7 @@ internal sealed class DuplicateInstanceRemover(MonitorState monitor)
         {
             second.Link.Close();
             monitor.Replicas.Remove(second);
-            monitor.Event(EventLevel.Notice, "-slave", second.Details);
+            monitor.Event(SentinelEventSeverity.Notice, "-slave", second.Details);
             monitor.Persist();
         }
     }

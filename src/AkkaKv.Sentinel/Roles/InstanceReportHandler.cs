@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel;
 
 /// <summary>Processes an instance's reports about itself: INFO replies and pushed status messages.</summary>
-internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateMachine failover)
+internal sealed class InstanceReportHandler(MasterMonitorState monitor, FailoverStateMachine failover)
 {
     private const long RefreshPeriodMs = 500;
 
@@ -126,7 +126,7 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateM
         }
 
         monitor.Settings = monitor.Settings with { DownAfterMs = timeoutMs };
-        monitor.Event(EventLevel.Warning, "+set", $"{monitor.Master.Details} down-after-milliseconds {timeoutMs}");
+        monitor.Event(SentinelEventSeverity.Warning, "+set", $"{monitor.Master.Details} down-after-milliseconds {timeoutMs}");
     }
 
     private void MeetReplica(HostPort address)
@@ -194,7 +194,7 @@ internal sealed class InstanceReportHandler(MonitorState monitor, FailoverStateM
             master.RestartedAt = monitor.Now;
         }
 
-        monitor.Event(EventLevel.Notice, "+reboot", instance.Details);
+        monitor.Event(SentinelEventSeverity.Notice, "+reboot", instance.Details);
     }
 
     private void ApplyTo(WatchedReplica replica, InfoReport report)

@@ -11,7 +11,7 @@ namespace AkkaKv.Sentinel;
 /// has a newer configuration or leads a failover. Redis instead waits eight seconds (or failover-timeout). Only an instance that was down or restarted, and so
 /// cannot have been promoted since, is corrected without further delay: it must not accept writes.
 /// </remarks>
-internal sealed class RoleCorrection(MonitorState monitor, FailoverStateMachine failover, ConfigurationSwitch configuration)
+internal sealed class RoleCorrection(MasterMonitorState monitor, FailoverStateMachine failover, MasterAddressSwitcher configuration)
 {
     private const long RepeatMs = 1_000;
     private readonly Dictionary<HostPort, long> _orderedAt = [];
@@ -83,7 +83,7 @@ internal sealed class RoleCorrection(MonitorState monitor, FailoverStateMachine 
 
         _orderedAt[replica.Address] = monitor.Now;
         RoleChangeCommands.Follow(replica.Link, monitor.Master.Address);
-        monitor.Event(EventLevel.Notice, isMaster ? "+convert-to-slave" : "+fix-slave-config", replica.Details);
+        monitor.Event(SentinelEventSeverity.Notice, isMaster ? "+convert-to-slave" : "+fix-slave-config", replica.Details);
     }
 
     /// <summary>

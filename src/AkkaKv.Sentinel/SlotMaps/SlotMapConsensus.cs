@@ -102,7 +102,7 @@ public sealed class SlotMapConsensus
     /// The data nodes' reports on whether the cluster has existed before; call <see cref="WitnessesChanged"/> after they change. Null if there are no data
     /// nodes to ask.
     /// </summary>
-    public ClusterHistoryEvidenceSet? Witnesses { get; init; }
+    public ExistingClusterDetector? Witnesses { get; init; }
 
     /// <summary>Why this sentinel has no slot map yet, worded for an operator; null if it has a map, or the cluster has none.</summary>
     public string? Obstacle => Chosen is not null || HasNone || !MayPropose ? null

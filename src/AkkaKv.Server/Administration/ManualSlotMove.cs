@@ -11,9 +11,9 @@ internal sealed class ManualSlotMove(AdminSession session)
     /// <exception cref="AdminException">The shard has not received all of the slots.</exception>
     public async Task RunAsync(HostPort node, IReadOnlyList<SlotRange> slots)
     {
-        List<ListedNode> nodes = await ListedNode.AskAsync(session, node).ConfigureAwait(false);
+        List<ClusterNodesEntry> nodes = await ClusterNodesEntry.AskAsync(session, node).ConfigureAwait(false);
         string masterId = nodes.First(one => one.IsMyself).MasterId;
-        ListedNode target = nodes.First(one => one.Id == masterId);
+        ClusterNodesEntry target = nodes.First(one => one.Id == masterId);
         var moves = nodes.Where(one => one != target).Select(one => (From: one.Address, Slots: one.Owned(slots))).Where(move => move.Slots.Count > 0).ToList();
         foreach ((HostPort from, List<SlotRange> part) in moves)
         {
@@ -42,7 +42,7 @@ internal sealed class ManualSlotMove(AdminSession session)
     /// <summary>Formats the progress of a move from CLUSTER GETSLOTMIGRATIONS.</summary>
     public static string Progress(RespValue move) => $"{move.Field("slot_ranges")}: {move.Field("state")}, {move.Field("keys_sent")} keys sent";
 
-    private async Task MoveAsync(HostPort from, List<SlotRange> slots, ListedNode target)
+    private async Task MoveAsync(HostPort from, List<SlotRange> slots, ClusterNodesEntry target)
     {
         HashSet<string> earlier = [.. (await MovesAsync().ConfigureAwait(false)).Items.Select(move => move.Field("name"))];
         await session.CallAsync(

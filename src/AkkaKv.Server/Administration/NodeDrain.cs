@@ -19,17 +19,17 @@ internal sealed class NodeDrain(AdminSession session)
     /// <exception cref="AdminException">The node cannot be drained.</exception>
     public async Task RunAsync(HostPort address, bool isWholeShard)
     {
-        List<ListedNode> nodes = await ListedNode.AskAsync(session, address).ConfigureAwait(false);
-        ListedNode node = nodes.First(one => one.IsMyself);
-        ListedNode master = nodes.First(one => one.Id == node.MasterId);
-        List<ListedNode> shard = nodes.FindAll(one => one.MasterId == master.Id);
+        List<ClusterNodesEntry> nodes = await ClusterNodesEntry.AskAsync(session, address).ConfigureAwait(false);
+        ClusterNodesEntry node = nodes.First(one => one.IsMyself);
+        ClusterNodesEntry master = nodes.First(one => one.Id == node.MasterId);
+        List<ClusterNodesEntry> shard = nodes.FindAll(one => one.MasterId == master.Id);
         if (master.SlotCount == 0)
         {
             session.Say($"The shard of {node.Address} has no slots. The node can be stopped.");
             return;
         }
 
-        List<ListedNode> staying = await InStepAsync(shard.Where(one => one != node)).ConfigureAwait(false);
+        List<ClusterNodesEntry> staying = await InStepAsync(shard.Where(one => one != node)).ConfigureAwait(false);
         QuorumReport? quorum = QuorumReport.TryRead((await InfoAsync(master, "replication").ConfigureAwait(false)).GetValueOrDefault("quorum_standing"));
         staying.RemoveAll(one => quorum?.Members.Contains(one.Address.ToString()) == false);
         if (isWholeShard || staying.Count < (quorum?.Majority ?? 1))
@@ -47,10 +47,10 @@ internal sealed class NodeDrain(AdminSession session)
     }
 
     /// <summary>The nodes that report that they have the shard's data. A replica that is still loading does not count.</summary>
-    private async Task<List<ListedNode>> InStepAsync(IEnumerable<ListedNode> nodes)
+    private async Task<List<ClusterNodesEntry>> InStepAsync(IEnumerable<ClusterNodesEntry> nodes)
     {
-        var inStep = new List<ListedNode>();
-        foreach (ListedNode node in nodes.Where(node => !node.IsDown))
+        var inStep = new List<ClusterNodesEntry>();
+        foreach (ClusterNodesEntry node in nodes.Where(node => !node.IsDown))
         {
             if (node.IsMaster || (await InfoAsync(node, "replication").ConfigureAwait(false)).GetValueOrDefault("master_link_status") == "up")
             {
@@ -60,7 +60,7 @@ internal sealed class NodeDrain(AdminSession session)
         return inStep;
     }
 
-    private async Task HandOverAsync(ListedNode master, List<ListedNode> replicas)
+    private async Task HandOverAsync(ClusterNodesEntry master, List<ClusterNodesEntry> replicas)
     {
         HostPort successor = await ChooseAsync(replicas).ConfigureAwait(false)
             ?? throw new AdminException($"All replicas of {master.Address} have priority 0. With --shard its slots go to other shards.");
@@ -71,7 +71,8 @@ internal sealed class NodeDrain(AdminSession session)
         }
 
         await session.CallAsync(master.Address, "FAILOVER", "TO", successor.Host, $"{successor.Port}", "TIMEOUT", HandoverMaxMs).ConfigureAwait(false);
-        if (!await session.FollowAsync(async () => (await ListedNode.AskItselfAsync(session, successor).ConfigureAwait(false)).IsMaster ? null : "handing over")
+        if (!await session.FollowAsync(
+            async () => (await ClusterNodesEntry.AskItselfAsync(session, successor).ConfigureAwait(false)).IsMaster ? null : "handing over")
             .ConfigureAwait(false))
         {
             throw new AdminException($"{successor} has not taken over. The log of {master.Address} says why.");
@@ -81,10 +82,10 @@ internal sealed class NodeDrain(AdminSession session)
     }
 
     /// <summary>Chooses the replica to promote as the sentinels would: the one with the lowest <c>replica-priority</c> above 0.</summary>
-    private async Task<HostPort?> ChooseAsync(List<ListedNode> replicas)
+    private async Task<HostPort?> ChooseAsync(List<ClusterNodesEntry> replicas)
     {
         (HostPort? Address, long Priority) best = (null, long.MaxValue);
-        foreach (ListedNode replica in replicas)
+        foreach (ClusterNodesEntry replica in replicas)
         {
             if (long.TryParse((await InfoAsync(replica, "replication").ConfigureAwait(false)).GetValueOrDefault("slave_priority"), out long priority)
                 && priority > 0 && priority < best.Priority)
@@ -96,7 +97,7 @@ internal sealed class NodeDrain(AdminSession session)
     }
 
     /// <summary>Moves all slots off a shard. The sentinels drive the moves, so they continue if this command is interrupted.</summary>
-    private async Task EmptyAsync(ListedNode master, List<ListedNode> shard, bool hasOthers)
+    private async Task EmptyAsync(ClusterNodesEntry master, List<ClusterNodesEntry> shard, bool hasOthers)
     {
         if (!hasOthers)
         {
@@ -123,7 +124,7 @@ internal sealed class NodeDrain(AdminSession session)
 
     private async Task<string?> ProgressAsync(HostPort master, HashSet<string> earlierMoves)
     {
-        ListedNode node = await ListedNode.AskItselfAsync(session, master).ConfigureAwait(false);
+        ClusterNodesEntry node = await ClusterNodesEntry.AskItselfAsync(session, master).ConfigureAwait(false);
         if (!node.IsMaster)
         {
             throw new AdminException("The shard has another master now, and keeps the slots that are left. Run the command again.");
@@ -145,6 +146,6 @@ internal sealed class NodeDrain(AdminSession session)
 
     private Task<RespValue> MovesAsync(HostPort master) => session.CallAsync(master, "CLUSTER", "GETSLOTMIGRATIONS");
 
-    private async Task<Dictionary<string, string>> InfoAsync(ListedNode node, string section) =>
+    private async Task<Dictionary<string, string>> InfoAsync(ClusterNodesEntry node, string section) =>
         (await session.CallAsync(node.Address, "INFO", section).ConfigureAwait(false)).InfoFields();
 }

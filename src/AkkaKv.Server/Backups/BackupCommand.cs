@@ -30,10 +30,10 @@ internal sealed class BackupCommand
         Add(new("list", "Show the times that can be restored, and every FLUSHALL and FLUSHDB.") { _archive }, "Interrupted.", async run =>
         {
             var reader = await ArchiveReader.OpenAsync(run.Loop, OpenExisting(run), run.Stop);
-            return JobResults.Of(await reader.ListAsync(run.Stop));
+            return BackupJobReportFormatter.Of(await reader.ListAsync(run.Stop));
         });
         Add(new("verify", "Read and check every file.") { _archive }, "Interrupted. The archive was not checked completely.", async run =>
-            JobResults.Of(await ArchiveVerifier.RunAsync(run.Loop, OpenExisting(run), run.Progress, run.Stop)));
+            BackupJobReportFormatter.Of(await ArchiveVerifier.RunAsync(run.Loop, OpenExisting(run), run.Progress, run.Stop)));
     }
 
     public static Command Create() => new BackupCommand()._command;
@@ -51,11 +51,11 @@ internal sealed class BackupCommand
             retention,
             _maxPause,
         };
-        var from = new ServerOptions(command, "--from");
+        var from = new SourceOrTargetServerOptions(command, "--from");
         Add(command, "Interrupted. No backup was added.", async run =>
         {
-            var options = new ArchiveOptions { RetentionMs = TimeText.ReadDuration(run.Arguments, retention) };
-            return JobResults.Of(
+            var options = new ArchiveOptions { RetentionMs = CommandLineTimeFormat.ReadDuration(run.Arguments, retention) };
+            return BackupJobReportFormatter.Of(
                 await BackupJob.CreateAsync(run.Loop, from.Read(run.Arguments), OpenStore(run), ReadRecorderOptions(run), options, run.Progress, run.Stop));
         });
     }
@@ -69,11 +69,11 @@ internal sealed class BackupCommand
             DefaultValueFactory = _ => "7d",
         };
         var command = new Command("follow", "Archive every write until stopped, so that any time can be restored.") { _archive, retention, _maxPause };
-        var metrics = new MetricsOption(command, "akkakv_backup");
-        var from = new ServerOptions(command, "--from");
+        var metrics = new MetricsPortOption(command, "akkakv_backup");
+        var from = new SourceOrTargetServerOptions(command, "--from");
         Add(command, "Stopped before a point was stored.", async run =>
         {
-            var options = new ArchiveOptions { IsContinuous = true, RetentionMs = TimeText.ReadDuration(run.Arguments, retention) };
+            var options = new ArchiveOptions { IsContinuous = true, RetentionMs = CommandLineTimeFormat.ReadDuration(run.Arguments, retention) };
             using var port = metrics.Open(run);
             try
             {
@@ -85,11 +85,11 @@ internal sealed class BackupCommand
                 // A stop signal is the normal end of a continuous backup.
             }
 
-            return JobResults.OfStoppedFollower(run.Progress.CompleteUntilMs ?? throw new OperationCanceledException());
+            return BackupJobReportFormatter.OfStoppedFollower(run.Progress.CompleteUntilMs ?? throw new OperationCanceledException());
         });
     }
 
-    private void Add(Command command, string interrupted, Func<BackupJobContext, Task<JobResult>> job) =>
+    private void Add(Command command, string interrupted, Func<BackupJobContext, Task<BackupJobReport>> job) =>
         _command.Add(BackupJobContext.Attach(command, interrupted, job));
 
     private IArchiveStore OpenStore(BackupJobContext run) => _store.Open(run, run.Arguments.GetRequiredValue(_archive));
@@ -102,7 +102,8 @@ internal sealed class BackupCommand
             : store;
     }
 
-    private RecorderOptions ReadRecorderOptions(BackupJobContext run) => TimeText.ReadDuration(run.Arguments, _maxPause) is { } holdMs and <= HoldMaxMs
+    private RecorderOptions ReadRecorderOptions(BackupJobContext run) =>
+        CommandLineTimeFormat.ReadDuration(run.Arguments, _maxPause) is { } holdMs and <= HoldMaxMs
         ? new RecorderOptions { HoldMs = (int)holdMs }
         : throw new BackupException(BackupFailureKind.Usage, $"--max-pause may be {HoldMaxMs}ms at most");
 }

@@ -24,14 +24,14 @@ internal sealed record BackupJobContext(ParseResult Arguments, JobEventLoop Loop
     /// <param name="command">The command-line command that runs the job.</param>
     /// <param name="interrupted">The message for a job that a signal has ended early.</param>
     /// <param name="job">The job, which runs on the event loop.</param>
-    public static Command Attach(Command command, string interrupted, Func<BackupJobContext, Task<JobResult>> job)
+    public static Command Attach(Command command, string interrupted, Func<BackupJobContext, Task<BackupJobReport>> job)
     {
         var json = new Option<bool>("--json") { Description = "Print progress and result as JSON, one object per line." };
         command.Add(json);
         command.SetAction(async (parsed, _) =>
         {
-            var output = new JobOutput(parsed.GetValue(json));
-            var loop = new JobEventLoop(Machine.Real, output);
+            var output = new BackupJobConsoleOutput(parsed.GetValue(json));
+            var loop = new JobEventLoop(MachineServices.Real, output);
             var stop = new CancellationTokenSource();
             using var signals = new StopSignals();
             using var stopping = signals.Token.Register(() => loop.Post(stop.Cancel));
@@ -62,7 +62,7 @@ internal sealed record BackupJobContext(ParseResult Arguments, JobEventLoop Loop
 
     public IReadOnlyList<TlsReport?> DescribeCertificates() => _certificates.ConvertAll(reloader => reloader.Describe());
 
-    private async Task<JobResult> WatchAsync(Func<BackupJobContext, Task<JobResult>> job, JobOutput output, string interrupted)
+    private async Task<BackupJobReport> WatchAsync(Func<BackupJobContext, Task<BackupJobReport>> job, BackupJobConsoleOutput output, string interrupted)
     {
         try
         {
@@ -77,16 +77,16 @@ internal sealed record BackupJobContext(ParseResult Arguments, JobEventLoop Loop
         }
         catch (BackupException failure)
         {
-            return JobResult.Failed((int)failure.Failure, failure.Message);
+            return BackupJobReport.Failed((int)failure.Failure, failure.Message);
         }
         catch (OperationCanceledException) when (Stop.IsCancellationRequested)
         {
-            return JobResult.Failed(ExitCodes.Interrupted, interrupted);
+            return BackupJobReport.Failed(ExitCodes.Interrupted, interrupted);
         }
         catch (Exception defect)
         {
             output.Error(defect, "Unexpected failure");
-            return JobResult.Failed(ExitCodes.Failed, defect.Message);
+            return BackupJobReport.Failed(ExitCodes.Failed, defect.Message);
         }
     }
 }

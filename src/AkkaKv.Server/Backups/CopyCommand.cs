@@ -34,9 +34,9 @@ internal sealed class CopyCommand
         Description = "With --promote: even if the target lacks some slots' keys. With --replace: even if a standby's source seems to have lost its data.",
     };
     private readonly Command _command;
-    private readonly MetricsOption _metrics;
-    private readonly ServerOptions _from;
-    private readonly ServerOptions _to;
+    private readonly MetricsPortOption _metrics;
+    private readonly SourceOrTargetServerOptions _from;
+    private readonly SourceOrTargetServerOptions _to;
 
     private CopyCommand()
     {
@@ -45,8 +45,8 @@ internal sealed class CopyCommand
         {
             _replace, _cutover, _pause, _workDirectory, _promote, _force,
         };
-        _metrics = new MetricsOption(_command, "akkakv_copy");
-        (_from, _to) = (new ServerOptions(_command, "--from"), new ServerOptions(_command, "--to"));
+        _metrics = new MetricsPortOption(_command, "akkakv_copy");
+        (_from, _to) = (new SourceOrTargetServerOptions(_command, "--from"), new SourceOrTargetServerOptions(_command, "--to"));
         BackupJobContext.Attach(_command, "Interrupted without a cutover. Run the same command to go on.",
             run => run.Arguments.GetValue(_promote) ? PromoteAsync(run) : CopyAsync(run));
     }
@@ -55,7 +55,7 @@ internal sealed class CopyCommand
 
     private static string DefaultDirectory(HostPort target) => $"akkakv-copy-{target.Host.Replace(':', '-')}-{target.Port}";
 
-    private async Task<JobResult> CopyAsync(BackupJobContext run)
+    private async Task<BackupJobReport> CopyAsync(BackupJobContext run)
     {
         var parsed = run.Arguments;
         var (from, to) = (run.WatchCertificates(_from.Read(parsed)), run.WatchCertificates(_to.Read(parsed)));
@@ -64,7 +64,7 @@ internal sealed class CopyCommand
             WorkDirectory = Path.GetFullPath(parsed.GetValue(_workDirectory) is { Length: > 0 } directory ? directory : DefaultDirectory(to.Address)),
             Replaces = parsed.GetValue(_replace),
             Forces = parsed.GetValue(_force),
-            PauseMs = TimeText.ReadDuration(parsed, _pause) ?? 0,
+            PauseMs = CommandLineTimeFormat.ReadDuration(parsed, _pause) ?? 0,
         };
         using var port = _metrics.Open(run);
         var job = new CopyJob(run.Loop, from, to, options, run.Progress);
@@ -87,10 +87,10 @@ internal sealed class CopyCommand
             throw new OperationCanceledException();
         }
 
-        return JobResults.Of(report) with { Afterwards = () => job.GuardPauseAsync(run.Stop) };
+        return BackupJobReportFormatter.Of(report) with { Afterwards = () => job.GuardPauseAsync(run.Stop) };
     }
 
-    private async Task<JobResult> PromoteAsync(BackupJobContext run)
+    private async Task<BackupJobReport> PromoteAsync(BackupJobContext run)
     {
         if (_from.IsGiven(run.Arguments) || run.Arguments.GetValue(_cutover))
         {
@@ -98,6 +98,6 @@ internal sealed class CopyCommand
         }
 
         await CopyJob.PromoteAsync(run.Loop, _to.Read(run.Arguments), acceptsIncomplete: run.Arguments.GetValue(_force), run.Stop);
-        return new JobResult(["Promoted. The target no longer follows, and expires and evicts keys again."], () => new() { ["is_promoted"] = true });
+        return new BackupJobReport(["Promoted. The target no longer follows, and expires and evicts keys again."], () => new() { ["is_promoted"] = true });
     }
 }

@@ -25,7 +25,7 @@ internal static class RestoreCommand
         var match = new Option<string?>("--match") { Description = "Restore only the keys that match a pattern of SCAN.", HelpName = "pattern" };
         var command = new Command("restore", "Write a backup into a cluster with any number of shards.") { source, at, replace, dryRun, match };
         var store = new ArchiveStoreOption(command);
-        var to = new ServerOptions(command, "--to");
+        var to = new SourceOrTargetServerOptions(command, "--to");
         return BackupJobContext.Attach(command,
             "Interrupted. If anything was written, the target has a key akkakv:restore-incomplete:* on each shard. Run the same command again.", async run =>
         {
@@ -39,14 +39,14 @@ internal static class RestoreCommand
                 Match = parsed.GetValue(match) is { } pattern ? Encoding.UTF8.GetBytes(pattern) : null,
                 Description = sources[0],
             };
-            return JobResults.Of(files.Count > 0
+            return BackupJobReportFormatter.Of(files.Count > 0
                 ? await RestoreJob.FromFilesAsync(run.Loop, files, to.Read(parsed), options, run.Progress, run.Stop)
                 : await RestoreJob.FromArchiveAsync(run.Loop, store.Open(run, sources[0]), to.Read(parsed), options, run.Progress, run.Stop));
         });
     }
 
     private static long ReadTime(string text) =>
-        TimeText.ParseTime(text) ?? throw new BackupException(
+        CommandLineTimeFormat.ParseTime(text) ?? throw new BackupException(
             BackupFailureKind.Usage, $"--at: expected a time such as 2026-03-01T14:05:09Z, or Unix time, found '{text}'");
 
     /// <summary>The RDB files that the arguments name; none for an archive.</summary>

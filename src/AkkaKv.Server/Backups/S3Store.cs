@@ -81,10 +81,10 @@ internal sealed class S3Store : IArchiveStore, IDisposable
         }
     });
 
-    public IUpload BeginUpload(string name) => new S3Upload(_calls, _prefix + name);
+    public IArchiveFileUpload BeginUpload(string name) => new S3Upload(_calls, _prefix + name);
 
-    public Task<IDownload?> OpenAsync(string name, long offset, CancellationToken stop) =>
-        _calls.RunAsync<IDownload?>("read", _prefix + name, 0, stop, async (s3, limit) =>
+    public Task<IArchiveFileDownload?> OpenAsync(string name, long offset, CancellationToken stop) =>
+        _calls.RunAsync<IArchiveFileDownload?>("read", _prefix + name, 0, stop, async (s3, limit) =>
     {
         try
         {
@@ -165,7 +165,7 @@ internal sealed class S3Store : IArchiveStore, IDisposable
         }
     }));
 
-    private sealed class S3ObjectDownload(S3RequestRunner calls, string key, GetObjectResponse response, long offset) : IDownload
+    private sealed class S3ObjectDownload(S3RequestRunner calls, string key, GetObjectResponse response, long offset) : IArchiveFileDownload
     {
         private const int ReadBytesMin = 256 * 1024;
 

@@ -8,7 +8,7 @@ using Amazon.S3.Model;
 namespace AkkaKv.Server.Backups;
 
 /// <summary>A multipart upload, or a single put if the first part is the last.</summary>
-internal sealed class S3Upload(S3RequestRunner calls, string key) : IUpload
+internal sealed class S3Upload(S3RequestRunner calls, string key) : IArchiveFileUpload
 {
     private const int PartsMax = 10_000;
 

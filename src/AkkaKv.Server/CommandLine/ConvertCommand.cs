@@ -12,17 +12,17 @@ internal static class ConvertCommand
 {
     private const int DatabasesMax = 65_536;
 
-    private static readonly Dictionary<string, Dialect> Servers = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, ReceiverFormatSupport> Servers = new(StringComparer.Ordinal)
     {
-        ["redis-7.0"] = Dialect.Redis70,
-        ["redis-7.4"] = Dialect.Redis74,
-        ["redis-8.0"] = Dialect.Redis80,
-        ["redis-8.8"] = Dialect.Redis88,
-        ["redis-7.0-modules"] = Dialect.Redis70WithModules,
-        ["redis-7.4-modules"] = Dialect.Redis74WithModules,
-        ["redis-8.0-modules"] = Dialect.Redis80WithModules,
-        ["redis-8.8-modules"] = Dialect.Redis88WithModules,
-        ["valkey-9"] = Dialect.Valkey9,
+        ["redis-7.0"] = ReceiverFormatSupport.Redis70,
+        ["redis-7.4"] = ReceiverFormatSupport.Redis74,
+        ["redis-8.0"] = ReceiverFormatSupport.Redis80,
+        ["redis-8.8"] = ReceiverFormatSupport.Redis88,
+        ["redis-7.0-modules"] = ReceiverFormatSupport.Redis70WithModules,
+        ["redis-7.4-modules"] = ReceiverFormatSupport.Redis74WithModules,
+        ["redis-8.0-modules"] = ReceiverFormatSupport.Redis80WithModules,
+        ["redis-8.8-modules"] = ReceiverFormatSupport.Redis88WithModules,
+        ["valkey-9"] = ReceiverFormatSupport.Valkey9,
     };
 
     /// <summary>Creates the <c>akkakv convert</c> command.</summary>

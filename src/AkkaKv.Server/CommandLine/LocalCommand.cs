@@ -20,10 +20,10 @@ internal static class LocalCommand
     private static void SetUp(Command command)
     {
         Option<int> basePort = Number("--base-port", "Port of the router; data nodes follow at +1, sentinels at +11, cluster ports at +20.",
-            7000, 1, LocalOptions.BasePortMax);
-        Option<int> shards = Number("--shards", "Number of shards, each a master with its replicas.", 1, 1, LocalOptions.ShardsMax);
-        Option<int> replicas = Number("--replicas", "Number of replicas of each master.", 2, 0, LocalOptions.ReplicasMax);
-        Option<int> sentinels = Number("--sentinels", "Number of sentinels; an odd number is best for a majority.", 3, 1, LocalOptions.SentinelsMax);
+            7000, 1, LocalClusterOptions.BasePortMax);
+        Option<int> shards = Number("--shards", "Number of shards, each a master with its replicas.", 1, 1, LocalClusterOptions.ShardsMax);
+        Option<int> replicas = Number("--replicas", "Number of replicas of each master.", 2, 0, LocalClusterOptions.ReplicasMax);
+        Option<int> sentinels = Number("--sentinels", "Number of sentinels; an odd number is best for a majority.", 3, 1, LocalClusterOptions.SentinelsMax);
         var dataDir = new Option<string?>("--data-dir")
         {
             Description = "Directory for configuration, data and logs. Without it a temporary one, removed at the end.",
@@ -38,12 +38,12 @@ internal static class LocalCommand
 
         command.SetAction(async (parsed, _) =>
         {
-            var options = new LocalOptions(parsed.GetValue(basePort), parsed.GetValue(replicas), parsed.GetValue(sentinels),
+            var options = new LocalClusterOptions(parsed.GetValue(basePort), parsed.GetValue(replicas), parsed.GetValue(sentinels),
                 parsed.GetValue(dataDir), parsed.GetValue(sets) ?? [], parsed.GetValue(verbose), parsed.GetValue(tls))
             {
                 Shards = parsed.GetValue(shards),
             };
-            int basePortMax = LocalOptions.BasePortMaxOf(options.Shards);
+            int basePortMax = LocalClusterOptions.BasePortMaxOf(options.Shards);
             if (options.BasePort > basePortMax)
             {
                 await Console.Error.WriteLineAsync($"--base-port: expected at most {basePortMax} with {options.Shards} shards, found {options.BasePort}")

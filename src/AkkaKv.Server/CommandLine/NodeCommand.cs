@@ -45,7 +45,7 @@ internal static class NodeCommand
         }
 
         var shell = new ServerProcessEnvironment(load, signals);
-        var process = new NodeProcess(Machine.Real, shell);
+        var process = new NodeProcess(MachineServices.Real, shell);
         process.Start();
         using CancellationTokenRegistration asked = signals.Token.Register(() => process.Signal(signals.IsInterrupt));
         using CancellationTokenRegistration insisted = signals.Forced.Register(process.Stop);

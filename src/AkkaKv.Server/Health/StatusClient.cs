@@ -93,7 +93,7 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
                     $"{address}: {reply.Text}{(NeedsLogin(reply) && login.Length == 0 ? " Give the password by --password-file or REDISCLI_AUTH." : "")}");
             }
 
-            var value = new InfoLines(reply.Text)[IStatusSource.Section];
+            var value = new ParsedInfoReply(reply.Text)[IStatusSource.Section];
             if (value != IStatusSource.Pending)
             {
                 return value.Length > 0

@@ -71,7 +71,7 @@ internal sealed class StatusCommand
             throw new AdminException("TLS needs --ca-file");
         }
 
-        var password = ServerOptions.ReadSecret(parsed, _passwordFile) ?? Environment.GetEnvironmentVariable("REDISCLI_AUTH") ?? "";
+        var password = SourceOrTargetServerOptions.ReadSecret(parsed, _passwordFile) ?? Environment.GetEnvironmentVariable("REDISCLI_AUTH") ?? "";
         string[] login = parsed.GetValue(_user) is { } user ? ["AUTH", user, password] : password.Length > 0 ? ["AUTH", password] : [];
         var json = await new StatusClient(tls, login).FetchAsync(parsed.GetValue(_address)!).ConfigureAwait(false);
         var status = StatusJson.TryRead(json) ?? throw new AdminException("The answer is not the status of an AkkaKv process. Check the address");

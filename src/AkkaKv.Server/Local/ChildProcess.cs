@@ -79,9 +79,9 @@ internal sealed class ChildProcess : IDisposable
     /// <param name="options">Settings for every process, and where the logs go.</param>
     /// <param name="logFile">The file that receives the process's log.</param>
     /// <param name="echo">An optional callback that also receives each log line of the process.</param>
-    public static ChildProcess Start(PlannedProcess plan, string file, LocalOptions options, string logFile, Action<string>? echo)
+    public static ChildProcess Start(PlannedProcess plan, string file, LocalClusterOptions options, string logFile, Action<string>? echo)
     {
-        bool isOneOfMany = options.Slowdown > 1 && plan.Role is LocalRole.Master or LocalRole.Replica;
+        bool isOneOfMany = options.Slowdown > 1 && plan.Role is LocalProcessRole.Master or LocalProcessRole.Replica;
         ProcessStartInfo info = OwnExecutable.StartInfo([.. Arguments(file, options), EndWithInputOption]);
         info.RedirectStandardInput = info.RedirectStandardOutput = info.RedirectStandardError = true;
         // Do not pass AKKAKV_ variables on, since they are meant for a single node. --set applies a setting to all.
@@ -109,7 +109,7 @@ internal sealed class ChildProcess : IDisposable
     }
 
     /// <summary>The command-line arguments that start a child process with the given configuration file.</summary>
-    public static IEnumerable<string> Arguments(string file, LocalOptions options) =>
+    public static IEnumerable<string> Arguments(string file, LocalClusterOptions options) =>
         ["node", file, .. options.Sets.SelectMany(set => new[] { "--set", set })];
 
     /// <summary>Asks the child process to stop, and kills it after <paramref name="patience"/>. Returns false if the process had to be killed.</summary>

@@ -8,7 +8,7 @@ namespace AkkaKv.Server.Local;
 
 /// <summary>Starts a whole topology as child processes, shows it, reports failures and failovers, and stops it.</summary>
 /// <remarks>A killed process is not restarted, because the user wants to see how the others react. The command that restarts it is printed instead.</remarks>
-internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
+internal sealed class LocalTopology(LocalClusterOptions options, LocalConsole screen)
 {
     /// <summary>The longest time without progress while processes start.</summary>
     private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(60);
@@ -29,8 +29,8 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
             : Directory.CreateTempSubdirectory("akkakv-").FullName;
         try
         {
-            LocalPlan plan = LocalPlan.Create(options, directory);
-            IReadOnlyList<string> problems = PortCheck.Problems(plan);
+            LocalTopologyPlan plan = LocalTopologyPlan.Create(options, directory);
+            IReadOnlyList<string> problems = PortAvailabilityCheck.Problems(plan);
             if (problems.Count > 0)
             {
                 foreach (string problem in problems)
@@ -58,7 +58,7 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
         }
     }
 
-    private async Task<int> RunAsync(LocalPlan plan, string directory, CancellationToken stop)
+    private async Task<int> RunAsync(LocalTopologyPlan plan, string directory, CancellationToken stop)
     {
         try
         {
@@ -94,7 +94,7 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
         SystemdNotifier.Notify(SystemdNotifier.Ready);
         using var listening = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task[] listeners =
-            [.. plan.Sentinels.Select(sentinel => SentinelEvents.ListenAsync(sentinel, plan.Tls, plan.Passwords[sentinel], Observe, listening.Token))];
+            [.. plan.Sentinels.Select(sentinel => SentinelEventSubscriber.ListenAsync(sentinel, plan.Tls, plan.Passwords[sentinel], Observe, listening.Token))];
         Task[] watches = [.. _children.Select(child => WatchAsync(child, directory))];
         StartupGarbageCollection.Collect();
         await Task.Delay(Timeout.Infinite, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -111,7 +111,7 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
     /// Writes every process's configuration file and validates it together with --set, so that a wrong setting is reported once, and not in every process's
     /// log.
     /// </summary>
-    private bool WriteConfiguration(LocalPlan plan, string directory)
+    private bool WriteConfiguration(LocalTopologyPlan plan, string directory)
     {
         var access = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows())
@@ -134,7 +134,7 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
             }
 
             plan.Passwords[process.Address] =
-                (process.Role == LocalRole.Sentinel ? loaded.Settings!.Sentinel.Password : loaded.Settings!.Gateway.Password).Current;
+                (process.Role == LocalProcessRole.Sentinel ? loaded.Settings!.Sentinel.Password : loaded.Settings!.Gateway.Password).Current;
         }
         return true;
     }
@@ -143,9 +143,9 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
     /// Starts the sentinels first, and a limited number of processes at a time. If all start at once, the sentinels get too little processor time to admit any
     /// node, and the join retries keep them overloaded.
     /// </summary>
-    private async Task StartAllAsync(LocalPlan plan, string directory, Action<string> progress, CancellationToken stop)
+    private async Task StartAllAsync(LocalTopologyPlan plan, string directory, Action<string> progress, CancellationToken stop)
     {
-        foreach (PlannedProcess process in plan.Processes.OrderBy(process => process.Role != LocalRole.Sentinel))
+        foreach (PlannedProcess process in plan.Processes.OrderBy(process => process.Role != LocalProcessRole.Sentinel))
         {
             if (_children.Count >= options.StartingMax)
             {
@@ -165,7 +165,7 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
 
     private async Task WaitAsync(ChildProcess child, Func<Task<bool>> isReady, CancellationToken stop)
     {
-        var patience = new StartStallDetector(StallMax);
+        var patience = new StalledStartupDetector(StallMax);
         while (!await isReady().ConfigureAwait(false))
         {
             if (_children.Find(other => other.HasEnded) is { } ended)
@@ -182,14 +182,14 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
         }
     }
 
-    private void ShowTopology(LocalPlan plan, string directory)
+    private void ShowTopology(LocalTopologyPlan plan, string directory)
     {
         string[] header = ["role", "address", "name", "pid", "log"];
-        screen.Table([header, .. _children.OrderBy(child => child.Plan.Role == LocalRole.Sentinel).Select(child => new[]
+        screen.Table([header, .. _children.OrderBy(child => child.Plan.Role == LocalProcessRole.Sentinel).Select(child => new[]
         {
             child.Plan.Role.ToString().ToLowerInvariant(), child.Plan.Address.ToString(), child.Plan.Name, $"{child.Id}", child.LogFile,
         })]);
-        ChildProcess master = _children.First(child => child.Plan.Role == LocalRole.Master);
+        ChildProcess master = _children.First(child => child.Plan.Role == LocalProcessRole.Master);
         string cli = "redis-cli" + (plan.Certificates is { } certificates ? " " + certificates.RedisCliOptions : "");
         screen.Say($"""
             Ready after {_clock.ElapsedMilliseconds} ms. Configuration files are in {directory}. What to type next, in another terminal:
@@ -229,7 +229,7 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
 
         lock (_timeline)
         {
-            if (child.Plan.Role is LocalRole.Master or LocalRole.Replica)
+            if (child.Plan.Role is LocalProcessRole.Master or LocalProcessRole.Replica)
             {
                 _timeline.ProcessEnded(_clock.ElapsedMilliseconds);
             }
@@ -243,7 +243,7 @@ internal sealed class LocalTopology(LocalOptions options, LocalConsole screen)
     {
         _stopping = true;
         foreach (IGrouping<bool, ChildProcess> group in _children
-            .GroupBy(child => child.Plan.Role is LocalRole.Master or LocalRole.Replica).OrderBy(group => group.Key))
+            .GroupBy(child => child.Plan.Role is LocalProcessRole.Master or LocalProcessRole.Replica).OrderBy(group => group.Key))
         {
             bool[] clean = await Task.WhenAll(group.Select(child => child.StopAsync(StopPatience))).ConfigureAwait(false);
             foreach ((ChildProcess child, bool stopped) in group.Zip(clean))

@@ -18,18 +18,18 @@ internal static class TopologyReadinessCheck
     /// <summary>
     /// Whether a process of the local cluster is ready to serve in its planned role. Returns false, rather than throwing, if the process does not answer yet.
     /// </summary>
-    public static Task<bool> IsReadyAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) =>
+    public static Task<bool> IsReadyAsync(PlannedProcess process, LocalTopologyPlan plan, CancellationToken cancel) =>
         AskAsync(process, plan, cancel, async (client, deadline) => process.Role switch
     {
-        LocalRole.Router => (await client.CallAsync(deadline, "DBSIZE").ConfigureAwait(false)).Kind == RespKind.Integer,
-        LocalRole.Sentinel => await IsSentinelReadyAsync(client, plan, deadline).ConfigureAwait(false),
+        LocalProcessRole.Router => (await client.CallAsync(deadline, "DBSIZE").ConfigureAwait(false)).Kind == RespKind.Integer,
+        LocalProcessRole.Sentinel => await IsSentinelReadyAsync(client, plan, deadline).ConfigureAwait(false),
         _ => await IsDataNodeReadyAsync(client, plan, deadline).ConfigureAwait(false),
     });
 
     /// <summary>Whether a process of the local cluster has completed the part of its startup that does not depend on all data nodes being up.</summary>
-    public static Task<bool> HasJoinedAsync(PlannedProcess process, LocalPlan plan, CancellationToken cancel) =>
+    public static Task<bool> HasJoinedAsync(PlannedProcess process, LocalTopologyPlan plan, CancellationToken cancel) =>
         AskAsync(process, plan, cancel, (client, deadline) =>
-        process.Role is LocalRole.Router or LocalRole.Sentinel ? Task.FromResult(true) : KnowsShardsAsync(client, plan, deadline));
+        process.Role is LocalProcessRole.Router or LocalProcessRole.Sentinel ? Task.FromResult(true) : KnowsShardsAsync(client, plan, deadline));
 
     /// <summary>The role that the process currently reports; null if it does not answer.</summary>
     public static async Task<string?> RoleAsync(HostPort address, TlsContext? tls, CancellationToken cancel)
@@ -49,7 +49,7 @@ internal static class TopologyReadinessCheck
     }
 
     private static async Task<bool> AskAsync(
-        PlannedProcess process, LocalPlan plan, CancellationToken cancel, Func<RespClient, CancellationToken, Task<bool>> ask)
+        PlannedProcess process, LocalTopologyPlan plan, CancellationToken cancel, Func<RespClient, CancellationToken, Task<bool>> ask)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(ProbeTimeout + (plan.MasterNames.Count * TimeoutPerMaster));
@@ -70,10 +70,10 @@ internal static class TopologyReadinessCheck
         }
     }
 
-    private static async Task<bool> KnowsShardsAsync(RespClient client, LocalPlan plan, CancellationToken cancel) =>
+    private static async Task<bool> KnowsShardsAsync(RespClient client, LocalTopologyPlan plan, CancellationToken cancel) =>
         plan.MasterNames.Count == 1 || !(await client.CallAsync(cancel, "CLUSTER", "SLOTS").ConfigureAwait(false)).IsError;
 
-    private static async Task<bool> IsDataNodeReadyAsync(RespClient client, LocalPlan plan, CancellationToken cancel)
+    private static async Task<bool> IsDataNodeReadyAsync(RespClient client, LocalTopologyPlan plan, CancellationToken cancel)
     {
         Dictionary<string, string> info = (await client.CallAsync(cancel, "INFO", "replication").ConfigureAwait(false)).InfoFields();
         if (!await KnowsShardsAsync(client, plan, cancel).ConfigureAwait(false))
@@ -87,7 +87,7 @@ internal static class TopologyReadinessCheck
             : info.GetValueOrDefault("master_link_status") == "up";
     }
 
-    private static async Task<bool> IsSentinelReadyAsync(RespClient client, LocalPlan plan, CancellationToken cancel)
+    private static async Task<bool> IsSentinelReadyAsync(RespClient client, LocalTopologyPlan plan, CancellationToken cancel)
     {
         foreach (string master in plan.MasterNames)
         {

@@ -116,7 +116,7 @@ internal static class InfoMetrics
     };
 
     /// <summary>Writes the metrics of a data node's or a sentinel's INFO.</summary>
-    public static void Write(InfoLines info, PrometheusText text)
+    public static void Write(ParsedInfoReply info, PrometheusText text)
     {
         WriteInstance(info, text);
         foreach ((string section, string name, string value) in info.Lines)
@@ -127,24 +127,24 @@ internal static class InfoMetrics
             }
             else if (section == "Errorstats")
             {
-                text.Counter("redis_errors_total", "Error replies by their first word", InfoLines.NumberOf(InfoLines.Parts(value)["count"]),
+                text.Counter("redis_errors_total", "Error replies by their first word", ParsedInfoReply.NumberOf(ParsedInfoReply.Parts(value)["count"]),
                     ("err", name["errorstat_".Length..]));
             }
             else if (section == "Keyspace")
             {
-                WriteDatabase(name, InfoLines.Parts(value), text);
+                WriteDatabase(name, ParsedInfoReply.Parts(value), text);
             }
             else if (SameName.Contains(name))
             {
-                text.Gauge("redis_" + name, Help(name), InfoLines.NumberOf(value));
+                text.Gauge("redis_" + name, Help(name), ParsedInfoReply.NumberOf(value));
             }
             else if (Gauges.TryGetValue(name, out string? gauge))
             {
-                text.Gauge("redis_" + gauge, Help(name), InfoLines.NumberOf(value));
+                text.Gauge("redis_" + gauge, Help(name), ParsedInfoReply.NumberOf(value));
             }
             else if (Counters.TryGetValue(name, out string? counter))
             {
-                text.Counter("redis_" + counter, Help(name), InfoLines.NumberOf(value));
+                text.Counter("redis_" + counter, Help(name), ParsedInfoReply.NumberOf(value));
             }
         }
         if (info["role"].Length > 0)
@@ -155,7 +155,7 @@ internal static class InfoMetrics
 
     private static string Help(string field) => $"{field} of INFO";
 
-    private static void WriteInstance(InfoLines info, PrometheusText text)
+    private static void WriteInstance(ParsedInfoReply info, PrometheusText text)
     {
         string[] shown = ["role", "redis_version", "redis_build_id", "redis_mode", "os", "maxmemory_policy", "tcp_port", "run_id", "process_id",
             "master_replid", "akkakv_version"];
@@ -171,27 +171,28 @@ internal static class InfoMetrics
         text.Gauge("redis_config_maxclients", "The setting maxclients", info.Number("maxclients"));
     }
 
-    private static void WriteCommand(string command, string value, InfoLines info, PrometheusText text)
+    private static void WriteCommand(string command, string value, ParsedInfoReply info, PrometheusText text)
     {
-        Dictionary<string, string> parts = InfoLines.Parts(value);
-        double calls = InfoLines.NumberOf(parts["calls"]);
-        double microseconds = InfoLines.NumberOf(parts["usec"]);
+        Dictionary<string, string> parts = ParsedInfoReply.Parts(value);
+        double calls = ParsedInfoReply.NumberOf(parts["calls"]);
+        double microseconds = ParsedInfoReply.NumberOf(parts["usec"]);
         (string, string) label = ("cmd", command);
         text.Counter("redis_commands_total", "Calls by command", calls, label);
         text.Counter("redis_commands_duration_seconds_total", "Time spent in each command", microseconds / 1e6, label);
         text.Counter(
-            "redis_commands_rejected_calls_total", "Calls refused before they were executed, by command", InfoLines.NumberOf(parts["rejected_calls"]), label);
-        text.Counter("redis_commands_failed_calls_total", "Calls that ended with an error, by command", InfoLines.NumberOf(parts["failed_calls"]), label);
+            "redis_commands_rejected_calls_total", "Calls refused before they were executed, by command",
+            ParsedInfoReply.NumberOf(parts["rejected_calls"]), label);
+        text.Counter("redis_commands_failed_calls_total", "Calls that ended with an error, by command", ParsedInfoReply.NumberOf(parts["failed_calls"]), label);
         if (info["latency_percentiles_usec_" + command] is { Length: > 0 } percentiles)
         {
             text.Summary(
                 "redis_latency_percentiles_usec", "Latency percentiles by command, in microseconds",
-                InfoLines.Parts(percentiles).Select(part => (part.Key[1..], InfoLines.NumberOf(part.Value))), microseconds, calls, label);
+                ParsedInfoReply.Parts(percentiles).Select(part => (part.Key[1..], ParsedInfoReply.NumberOf(part.Value))), microseconds, calls, label);
         }
     }
 
     /// <summary>Writes zeros for the empty databases, which INFO leaves out, so that their metrics do not disappear.</summary>
-    public static void WriteEmptyDatabases(InfoLines info, int databases, PrometheusText text)
+    public static void WriteEmptyDatabases(ParsedInfoReply info, int databases, PrometheusText text)
     {
         for (int index = 0; index < databases; index++)
         {
@@ -208,8 +209,8 @@ internal static class InfoMetrics
     private static void WriteDatabase(string database, Dictionary<string, string> parts, PrometheusText text)
     {
         (string, string) label = ("db", database);
-        text.Gauge("redis_db_keys", KeysHelp, InfoLines.NumberOf(parts["keys"]), label);
-        text.Gauge("redis_db_keys_expiring", ExpiringHelp, InfoLines.NumberOf(parts["expires"]), label);
-        text.Gauge("redis_db_avg_ttl_seconds", "Mean time to live of keys with an expiry", InfoLines.NumberOf(parts["avg_ttl"]) / 1000, label);
+        text.Gauge("redis_db_keys", KeysHelp, ParsedInfoReply.NumberOf(parts["keys"]), label);
+        text.Gauge("redis_db_keys_expiring", ExpiringHelp, ParsedInfoReply.NumberOf(parts["expires"]), label);
+        text.Gauge("redis_db_avg_ttl_seconds", "Mean time to live of keys with an expiry", ParsedInfoReply.NumberOf(parts["avg_ttl"]) / 1000, label);
     }
 }

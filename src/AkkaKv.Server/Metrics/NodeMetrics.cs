@@ -19,7 +19,7 @@ internal static class NodeMetrics
         TlsMetrics.Write([report.Tls], text);
         if (report.Data is { } data)
         {
-            var info = new InfoLines(data.Info);
+            var info = new ParsedInfoReply(data.Info);
             InfoMetrics.Write(info, text);
             InfoMetrics.WriteEmptyDatabases(info, databases, text);
             text.Gauge("redis_slowlog_length", "Entries of the slow log", data.SlowLogLength);
@@ -28,7 +28,7 @@ internal static class NodeMetrics
         }
         if (report.Sentinel is { } sentinel)
         {
-            var info = new InfoLines(sentinel.Info);
+            var info = new ParsedInfoReply(sentinel.Info);
             if (report.Data is null)
             {
                 InfoMetrics.Write(info, text);
@@ -44,7 +44,7 @@ internal static class NodeMetrics
         return text.ToString();
     }
 
-    private static void Write(SentinelReport sentinel, InfoLines info, PrometheusText text)
+    private static void Write(SentinelReport sentinel, ParsedInfoReply info, PrometheusText text)
     {
         string[] fields = ["sentinel_masters", "sentinel_tilt", "sentinel_running_scripts", "sentinel_scripts_queue_length", "sentinel_simulate_failure_flags"];
         foreach (string field in fields)

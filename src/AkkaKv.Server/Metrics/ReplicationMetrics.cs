@@ -6,7 +6,7 @@ namespace AkkaKv.Server.Metrics;
 internal static class ReplicationMetrics
 {
     /// <summary>Adds the replication metrics to the text.</summary>
-    public static void Write(InfoLines info, PrometheusText text)
+    public static void Write(ParsedInfoReply info, PrometheusText text)
     {
         if (info["role"] == "slave")
         {
@@ -15,8 +15,8 @@ internal static class ReplicationMetrics
 
         if (info["quorum_nodes_present"] is { Length: > 0 } present)
         {
-            text.Gauge("akkakv_quorum_nodes_present", "Quorum members that the master sees as present", InfoLines.NumberOf(present.Split('/')[0]));
-            text.Gauge("akkakv_quorum_nodes", "Data nodes that are members of the shard's quorum", InfoLines.NumberOf(present.Split('/')[^1]));
+            text.Gauge("akkakv_quorum_nodes_present", "Quorum members that the master sees as present", ParsedInfoReply.NumberOf(present.Split('/')[0]));
+            text.Gauge("akkakv_quorum_nodes", "Data nodes that are members of the shard's quorum", ParsedInfoReply.NumberOf(present.Split('/')[^1]));
             text.Gauge("akkakv_quorum_serving", "Whether the master has every acknowledged write and serves clients", info.Number("quorum_serving"));
         }
 
@@ -28,15 +28,17 @@ internal static class ReplicationMetrics
                 continue;
             }
 
-            Dictionary<string, string> replica = InfoLines.Parts(value);
+            Dictionary<string, string> replica = ParsedInfoReply.Parts(value);
             (string, string)[] labels = [("slave_ip", replica["ip"]), ("slave_port", replica["port"]), ("slave_state", replica["state"])];
             text.Gauge(
-                "redis_connected_slave_offset_bytes", "Replication offset that each replica has confirmed", InfoLines.NumberOf(replica["offset"]), labels);
-            text.Gauge("redis_connected_slave_lag_seconds", "Seconds since each replica last confirmed its offset", InfoLines.NumberOf(replica["lag"]), labels);
+                "redis_connected_slave_offset_bytes", "Replication offset that each replica has confirmed",
+                ParsedInfoReply.NumberOf(replica["offset"]), labels);
+            text.Gauge(
+                "redis_connected_slave_lag_seconds", "Seconds since each replica last confirmed its offset", ParsedInfoReply.NumberOf(replica["lag"]), labels);
         }
     }
 
-    private static void WriteLink(InfoLines info, PrometheusText text)
+    private static void WriteLink(ParsedInfoReply info, PrometheusText text)
     {
         (string, string)[] master = [("master_host", info["master_host"]), ("master_port", info["master_port"])];
         text.Gauge("redis_slave_info", "The master of this replica, in labels", 1, [.. master, ("read_only", info["slave_read_only"])]);

@@ -18,7 +18,7 @@ internal static class OperationsPort
 {
     /// <summary>Opens a node's HTTP port, possibly before the node has started. Returns null if no HTTP port is configured.</summary>
     /// <exception cref="NodeStartException">The HTTP port cannot be opened.</exception>
-    public static HttpPort? Open(NodeSettings settings, NodeQueries node)
+    public static HttpPort? Open(NodeSettings settings, NodeStatusQueries node)
     {
         HttpSettings http = settings.Http;
         if (http.Port == 0)
@@ -36,7 +36,7 @@ internal static class OperationsPort
         }
     }
 
-    private static async Task<HttpResponse> AnswerAsync(string path, NodeSettings settings, NodeQueries node)
+    private static async Task<HttpResponse> AnswerAsync(string path, NodeSettings settings, NodeStatusQueries node)
     {
         switch (path)
         {

@@ -22,7 +22,7 @@ internal static class TopologyDocument
             json.WriteString("problem", NodeHealth.Problem(report));
             if (report.Data is { } data)
             {
-                var info = new InfoLines(data.Info);
+                var info = new ParsedInfoReply(data.Info);
                 WriteData(json, info);
                 WriteReplication(json, settings, info);
             }
@@ -38,13 +38,14 @@ internal static class TopologyDocument
         return stream.ToArray();
     }
 
-    private static void WriteData(Utf8JsonWriter json, InfoLines info)
+    private static void WriteData(Utf8JsonWriter json, ParsedInfoReply info)
     {
         json.WriteStartObject("data");
         json.WriteString("role", info["role"] == "slave" ? "replica" : "master");
         json.WriteNumber("memory", info.Number("used_memory"));
         json.WriteNumber("maxMemory", info.Number("maxmemory"));
-        json.WriteNumber("keys", info.Lines.Where(line => line.Section == "Keyspace").Sum(line => InfoLines.NumberOf(InfoLines.Parts(line.Value)["keys"])));
+        json.WriteNumber(
+            "keys", info.Lines.Where(line => line.Section == "Keyspace").Sum(line => ParsedInfoReply.NumberOf(ParsedInfoReply.Parts(line.Value)["keys"])));
         json.WriteNumber("clients", info.Number("connected_clients"));
         json.WriteNumber("requestsPerSecond", info.Number("instantaneous_ops_per_sec"));
         json.WriteNumber("hits", info.Number("keyspace_hits"));
@@ -54,7 +55,7 @@ internal static class TopologyDocument
     }
 
     /// <summary>Writes the data node's own view of its master or its replicas, for nodes that no sentinel watches.</summary>
-    private static void WriteReplication(Utf8JsonWriter json, NodeSettings settings, InfoLines info)
+    private static void WriteReplication(Utf8JsonWriter json, NodeSettings settings, ParsedInfoReply info)
     {
         var self = new HostPort(settings.Gateway.ReachableHost, (int)info.Number("tcp_port"));
         bool isReplica = info["role"] == "slave";
@@ -73,9 +74,9 @@ internal static class TopologyDocument
                 continue;
             }
 
-            Dictionary<string, string> replica = InfoLines.Parts(value);
-            var address = new HostPort(replica["ip"], (int)InfoLines.NumberOf(replica["port"]));
-            WriteNode(json, address, isMaster: false, replica["state"] == "online" ? "ok" : "behind", InfoLines.NumberOf(replica["offset"]));
+            Dictionary<string, string> replica = ParsedInfoReply.Parts(value);
+            var address = new HostPort(replica["ip"], (int)ParsedInfoReply.NumberOf(replica["port"]));
+            WriteNode(json, address, isMaster: false, replica["state"] == "online" ? "ok" : "behind", ParsedInfoReply.NumberOf(replica["offset"]));
         }
         json.WriteEndArray();
     }

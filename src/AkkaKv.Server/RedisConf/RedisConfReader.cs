@@ -48,7 +48,7 @@ internal static class RedisConfReader
         }
 
         string text = Encoding.UTF8.GetString(line);
-        if (QuotedWords.Split(line) is not { } words)
+        if (InlineArgumentQuoting.Split(line) is not { } words)
         {
             throw new RedisConfException(place, number, text, "Unbalanced quotes in configuration line");
         }

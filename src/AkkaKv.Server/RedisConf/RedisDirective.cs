@@ -26,7 +26,7 @@ internal sealed class RedisConfException(string place, int line, string text, st
     public void Write(TextWriter error)
     {
         error.WriteLine();
-        error.WriteLine($"*** FATAL CONFIG FILE ERROR (Redis {Commands.RedisCompatibility.Version}) ***");
+        error.WriteLine($"*** FATAL CONFIG FILE ERROR (Redis {Commands.ReportedRedisVersions.Version}) ***");
         error.WriteLine($"Reading the configuration file, at line {line}");
         error.WriteLine($">>> '{Masked(text)}'");
         error.WriteLine(reason);

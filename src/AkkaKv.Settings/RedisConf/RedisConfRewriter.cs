@@ -77,7 +77,7 @@ public sealed class RedisConfRewriter
     private static string? NameOf(ReadOnlySpan<byte> line)
     {
         var end = line.IndexOf((byte)0);
-        return QuotedWords.Split(end < 0 ? line : line[..end]) switch
+        return InlineArgumentQuoting.Split(end < 0 ? line : line[..end]) switch
         {
             null => null,
             [] => "",

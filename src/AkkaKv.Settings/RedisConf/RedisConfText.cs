@@ -11,7 +11,7 @@ public static class RedisConfText
     public static string Quote(string text)
     {
         var quoted = new StringBuilder();
-        QuotedWords.Append(quoted, Encoding.UTF8.GetBytes(text));
+        InlineArgumentQuoting.Append(quoted, Encoding.UTF8.GetBytes(text));
         return quoted.ToString();
     }
 

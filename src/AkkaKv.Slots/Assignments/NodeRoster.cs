@@ -9,7 +9,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// </summary>
     private const long IntroducedMs = 2_000;
 
-    private readonly Dictionary<ShardNode, AnnouncedNode> _nodes = [];
+    private readonly Dictionary<ShardNode, LastShardAnnouncement> _nodes = [];
     private readonly Dictionary<ShardNode, (long Since, long AskedAt)> _leaving = [];
     private readonly Dictionary<string, IReadOnlyList<string>> _counting = new(StringComparer.Ordinal);
     private readonly HashSet<ShardNode> _mayLackWrites = [];
@@ -19,7 +19,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     public int NodesPerShard => nodesPerShard;
 
     /// <summary>The nodes that have announced themselves recently.</summary>
-    public IReadOnlyDictionary<ShardNode, AnnouncedNode> Nodes => _nodes;
+    public IReadOnlyDictionary<ShardNode, LastShardAnnouncement> Nodes => _nodes;
 
     /// <summary>The members of each shard's quorum. A shard is missing if it has no quorum, or no node has reported its members.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> QuorumMembers => _counting;
@@ -28,7 +28,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     public void Hear(ShardNode node, string shardName, long now)
     {
         var isSame = _nodes.TryGetValue(node, out var known) && known.ShardName == shardName && known.IsAlive(now);
-        _nodes[node] = isSame ? known! with { HeardAt = now } : new AnnouncedNode(shardName, now, now);
+        _nodes[node] = isSame ? known! with { HeardAt = now } : new LastShardAnnouncement(shardName, now, now);
         if (known is not null && known.ShardName != shardName)
         {
             _nodes[node] = _nodes[node] with { ShardChangedAt = now };
@@ -85,7 +85,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     public NodeReplicationStatus? ConditionOf(ShardNode node) => _conditions.GetValueOrDefault(node);
 
     /// <summary>Pairs a data node with its zone.</summary>
-    public NodeWithZone Locate(ShardNode node) => new(node, Zones.Of(ConditionOf(node)?.Zone, node.Host));
+    public NodeWithZone Locate(ShardNode node) => new(node, FailureZoneRules.Of(ConditionOf(node)?.Zone, node.Host));
 
     /// <summary>Records the quorum members that a shard's master reports.</summary>
     public void HearMembers(string shardName, IReadOnlyList<string> members) => _counting[shardName] = members;

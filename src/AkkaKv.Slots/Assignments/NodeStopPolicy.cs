@@ -3,7 +3,7 @@ namespace AkkaKv.Slots;
 /// <summary>
 /// Decides whether a data node that is shutting down may stop, and what must happen first: its shard's slots move away, or spares replace its nodes.
 /// </summary>
-internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepair repair, ShardAssignmentTimeouts times, IShardAssignerHost effects)
+internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepairCoordinator repair, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     private readonly Dictionary<string, long> _emptied = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _relieved = new(StringComparer.Ordinal);

@@ -19,7 +19,7 @@ public sealed class ShardAssigner
     private readonly NodeStopPolicy _leaving;
     private readonly UnneededNodeReleaser _release;
     private readonly SpareNodeAssigner _spares;
-    private readonly ZoneRepair _repair;
+    private readonly ZoneRepairCoordinator _repair;
     private bool _isNew;
     private long _lookAt;
     private long? _readySince;
@@ -34,7 +34,7 @@ public sealed class ShardAssigner
         _effects = effects;
         _times = new ShardAssignmentTimeouts(replaceAfterMs, turn);
         _roster = new NodeRoster(nodesPerShard);
-        _repair = new ZoneRepair(_roster, _times, effects);
+        _repair = new ZoneRepairCoordinator(_roster, _times, effects);
         _leaving = new NodeStopPolicy(_roster, _repair, _times, effects);
         _release = new UnneededNodeReleaser(_roster, _repair, _times, effects);
         _spares = new SpareNodeAssigner(_roster, _leaving, _release, _repair, _times, effects);

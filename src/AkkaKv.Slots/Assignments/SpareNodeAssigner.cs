@@ -2,7 +2,8 @@ namespace AkkaKv.Slots;
 
 /// <summary>Assigns spare nodes to shards: back to the shard whose quorum lists them, to a shard that lacks a node, or to a new shard.</summary>
 internal sealed class SpareNodeAssigner(
-    NodeRoster roster, NodeStopPolicy leaving, UnneededNodeReleaser release, ZoneRepair repair, ShardAssignmentTimeouts times, IShardAssignerHost effects)
+    NodeRoster roster, NodeStopPolicy leaving, UnneededNodeReleaser release, ZoneRepairCoordinator repair, ShardAssignmentTimeouts times,
+    IShardAssignerHost effects)
 {
     /// <summary>How long spares of one zone wait for spares of other zones before they form a shard together.</summary>
     private const long OtherZonesMs = 5_000;
@@ -168,6 +169,6 @@ internal sealed class SpareNodeAssigner(
     private string? FindGivenUp(ClusterView view) => view.Map?.Shards.FirstOrDefault(name =>
         effects.IsRemoved(name) && view.Map.RangesOf(name).Count > 0 && !roster.Nodes.Values.Any(node => node.ShardName == name));
 
-    private bool IsWaiting(AnnouncedNode node, long now) =>
+    private bool IsWaiting(LastShardAnnouncement node, long now) =>
         node.ShardName.Length == 0 && node.IsAlive(now) && now - node.Since >= ShardAssignmentTimeouts.GatherMs + times.StaggerMs && !node.IsRestarting(now);
 }

@@ -1,7 +1,7 @@
 namespace AkkaKv.Slots;
 
 /// <summary>Dissolves shards that have no slots and will get none, and releases nodes that no shard needs, so that they can be reassigned.</summary>
-internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair, ShardAssignmentTimeouts times, IShardAssignerHost effects)
+internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepairCoordinator repair, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     /// <summary>A shard that has had no slots for this long is dissolved, and its nodes are released.</summary>
     private const long EmptyMaxMs = 15_000;
@@ -86,7 +86,7 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepair repair,
     }
 
     /// <summary>Whether a node is assigned to a shard that never started, because the intended master was reassigned or lost.</summary>
-    private bool IsStranded(AnnouncedNode node, ClusterView view, long now) =>
+    private bool IsStranded(LastShardAnnouncement node, ClusterView view, long now) =>
         node.ShardName.Length > 0 && now - node.Since >= EmptyMaxMs + times.StaggerMs && !effects.IsWatched(node.ShardName)
         && (!view.HasOrAwaitsSlots(node.ShardName) || WasBeingRecreated(node.ShardName, now));
 

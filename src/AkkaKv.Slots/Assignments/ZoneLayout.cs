@@ -1,6 +1,6 @@
 namespace AkkaKv.Slots;
 
-/// <summary>A data node and its zone, as <see cref="Zones.Of"/> gives it.</summary>
+/// <summary>A data node and its zone, as <see cref="FailureZoneRules.Of"/> gives it.</summary>
 /// <param name="Node">The data node whose zone is given.</param>
 /// <param name="Zone">The node's zone.</param>
 public sealed record NodeWithZone(ShardNode Node, string Zone)
@@ -33,17 +33,17 @@ public sealed record ShardWithZones(string Name, IReadOnlyList<NodeWithZone> Mem
 /// <summary>A node that is not a member of any shard.</summary>
 /// <param name="Node">The free data node, with its zone.</param>
 /// <param name="ShardName">The shard whose master the node replicates, although the node is not one of the shard's members; empty for a spare.</param>
-public sealed record NonMemberNode(NodeWithZone Node, string ShardName);
+public sealed record AssignableDataNode(NodeWithZone Node, string ShardName);
 
 /// <summary>The shards and zones of all data nodes, in the same order at every sentinel.</summary>
 /// <param name="Shards">The shards, each with its members and their zones.</param>
 /// <param name="Free">The nodes that are not members of any shard.</param>
-public sealed record ZoneLayout(IReadOnlyList<ShardWithZones> Shards, IReadOnlyList<NonMemberNode> Free)
+public sealed record ZoneLayout(IReadOnlyList<ShardWithZones> Shards, IReadOnlyList<AssignableDataNode> Free)
 {
     /// <summary>Returns the shards' members and zones as they would be after one membership change of a zone repair.</summary>
     public ZoneLayout After(ZoneRepairStep step) => new(
         [.. Shards.Select(shard => shard.Name == step.ShardName ? shard.With(step.Incoming, step.Outgoing) : shard)],
-        [.. Free.Where(free => free.Node != step.Incoming), .. step.Outgoing is { } outgoing ? (NonMemberNode[])[new(outgoing, "")] : []]);
+        [.. Free.Where(free => free.Node != step.Incoming), .. step.Outgoing is { } outgoing ? (AssignableDataNode[])[new(outgoing, "")] : []]);
 
     /// <inheritdoc/>
     public bool Equals(ZoneLayout? other) => other is not null && Shards.SequenceEqual(other.Shards) && Free.SequenceEqual(other.Free);

@@ -36,7 +36,7 @@ internal sealed class ZoneLayoutReader(NodeRoster roster, ShardAssignmentTimeout
         }
 
         return new ZoneLayout(shards, [.. free.Where(node => CanTakePart(node) && !roster.WasToldToStop(node))
-            .Select(node => new NonMemberNode(roster.Locate(node), roster.Nodes[node].ShardName))]);
+            .Select(node => new AssignableDataNode(roster.Locate(node), roster.Nodes[node].ShardName))]);
     }
 
     /// <summary>Whether a node follows its shard's master, has every write that it confirmed, and has the latest member list.</summary>

@@ -154,7 +154,7 @@ public sealed class ZonePlanner(int nodesPerShard)
     /// The maximum number of a shard's members in one zone. It is at least 1: a two-node quorum cannot serve after losing a member, but its data still survive
     /// in the second zone.
     /// </summary>
-    private int PerZoneMax(ShardWithZones shard) => Math.Max(1, Zones.LossMax(nodesPerShard, shard.HasQuorum));
+    private int PerZoneMax(ShardWithZones shard) => Math.Max(1, FailureZoneRules.LossMax(nodesPerShard, shard.HasQuorum));
 
     private static int CountIn(ShardWithZones shard, string zone) => shard.Members.Count(member => member.Zone == zone);
 }

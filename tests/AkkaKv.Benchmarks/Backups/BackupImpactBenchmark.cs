@@ -10,19 +10,19 @@ internal static class BackupImpactBenchmark
     /// <summary>
     /// Measures one client's write latency at one master of a three-shard cluster with quorum writes, during a backup and for the same time without a backup.
     /// </summary>
-    public static void MeasureWaits(BackupOptions options)
+    public static void MeasureWaits(BackupBenchmarkOptions options)
     {
         using var cluster = new LocalClusterProcesses(options.Program, options.BasePort, "--shards", "3", "--set", "akkakv.persistence.save=");
-        ClusterState.AwaitOk(cluster.MasterPort(0));
+        ClusterStateReader.AwaitOk(cluster.MasterPort(0));
         using (var connection = new RespConnection(cluster.RouterPort))
         {
             connection.FillNumbered(options.Keys);
         }
 
-        var (table, write) = (new MeasurementTable(), $"INCR {{{ClusterWriter.Tags[0]}}}");
+        var (table, write) = (new MeasurementTable(), $"INCR {{{SlotMoveLatencyClient.Tags[0]}}}");
 
         // Warm-up: the nodes compile the write path during their first seconds of writes.
-        using (new PingProbe(cluster.MasterPort(0), write))
+        using (new PingLatencySampler(cluster.MasterPort(0), write))
         {
             Thread.Sleep(TimeSpan.FromSeconds(10));
         }
@@ -30,10 +30,10 @@ internal static class BackupImpactBenchmark
         for (var round = 0; round < options.Rounds; round++)
         {
             using var archive = new ScratchArchive();
-            using var during = new PingProbe(cluster.MasterPort(0), write);
-            var (time, _) = ToolProcess.Run(options.Program, "backup", "create", archive.Path, "--from", $"127.0.0.1:{cluster.RouterPort}");
+            using var during = new PingLatencySampler(cluster.MasterPort(0), write);
+            var (time, _) = BackupCommandProcess.Run(options.Program, "backup", "create", archive.Path, "--from", $"127.0.0.1:{cluster.RouterPort}");
             table.Add("a writer's longest wait during `backup create`, ms", during.End());
-            using var without = new PingProbe(cluster.MasterPort(0), write);
+            using var without = new PingLatencySampler(cluster.MasterPort(0), write);
             Thread.Sleep(time);
             table.Add("the same without a backup, ms", without.End());
             table.Add("the backup, s", time.TotalSeconds);
@@ -43,7 +43,7 @@ internal static class BackupImpactBenchmark
     }
 
     /// <summary>Measures a master under redis-benchmark's SET, alternately with one replica and with a backup that follows it.</summary>
-    public static void MeasureFollower(BackupOptions options)
+    public static void MeasureFollower(BackupBenchmarkOptions options)
     {
         if (!RedisBenchmark.CanCompare("redis-benchmark"))
         {
@@ -65,7 +65,8 @@ internal static class BackupImpactBenchmark
                 }
 
                 using var archive = new ScratchArchive();
-                using var follower = new ToolProcess(options.Program, "backup", "follow", archive.Path, "--from", $"127.0.0.1:{master.Port}", "--json");
+                using var follower = new BackupCommandProcess(
+                    options.Program, "backup", "follow", archive.Path, "--from", $"127.0.0.1:{master.Port}", "--json");
                 follower.AwaitLag();
                 table.Add($"-P {pipeline}: the master's processor time with `follow`, over that with a replica", Load() / withReplica);
                 follower.AwaitLag();
@@ -75,7 +76,7 @@ internal static class BackupImpactBenchmark
             double Load()
             {
                 var before = master.ProcessorTime;
-                RedisBenchmark.Rate(master.Port, BenchmarkTest.Of("SET"), pipeline, requests);
+                RedisBenchmark.Rate(master.Port, RedisBenchmarkCase.Of("SET"), pipeline, requests);
                 return (master.ProcessorTime - before).TotalSeconds;
             }
         }
@@ -83,7 +84,7 @@ internal static class BackupImpactBenchmark
         table.Print("one master under SET");
     }
 
-    private static ServerProcess StartReplica(BackupOptions options, ServerProcess master)
+    private static ServerProcess StartReplica(BackupBenchmarkOptions options, ServerProcess master)
     {
         var replica = options.StartNode();
         using var connection = new RespConnection(replica.Port);

@@ -8,12 +8,12 @@ internal static class BackupToolCostBenchmark
     private const double Megabyte = 1024 * 1024;
 
     /// <summary>Compares a restore into a new node with starting Redis and Valkey from the same file. Both times include the start of the process.</summary>
-    public static void MeasureRestore(BackupOptions options)
+    public static void MeasureRestore(BackupBenchmarkOptions options)
     {
         using var archive = new ScratchArchive();
         using (var source = options.StartNode(options.Keys))
         {
-            ToolProcess.Run(options.Program, "backup", "create", archive.Path, "--from", $"127.0.0.1:{source.Port}");
+            BackupCommandProcess.Run(options.Program, "backup", "create", archive.Path, "--from", $"127.0.0.1:{source.Port}");
         }
 
         var file = new FileInfo(Directory.GetFiles(archive.Path, "*.rdb", SearchOption.AllDirectories).Single());
@@ -24,7 +24,7 @@ internal static class BackupToolCostBenchmark
             TimeSpan time;
             using (var target = options.StartNode())
             {
-                time = ToolProcess.Run(options.Program, "restore", archive.Path, "--to", $"127.0.0.1:{target.Port}").Time;
+                time = BackupCommandProcess.Run(options.Program, "restore", archive.Path, "--to", $"127.0.0.1:{target.Port}").Time;
                 CheckKeys(target, options.Keys);
             }
 
@@ -40,7 +40,7 @@ internal static class BackupToolCostBenchmark
         table.Print($"one node, {options.Keys:N0} keys");
     }
 
-    public static void MeasureMemory(BackupOptions options)
+    public static void MeasureMemory(BackupBenchmarkOptions options)
     {
         Console.WriteLine("| keys | create | follow | verify | restore | copy with cutover |");
         Console.WriteLine("|--:|--:|--:|--:|--:|--:|");
@@ -50,7 +50,7 @@ internal static class BackupToolCostBenchmark
             using ServerProcess source = options.StartNode(keys), target = options.StartNode();
             var (from, to) = ($"--from=127.0.0.1:{source.Port}", $"--to=127.0.0.1:{target.Port}");
             Console.Write($"| {keys:N0} | {Measure("backup", "create", archive.Path, from)} ");
-            using (var follower = new ToolProcess(options.Program, "backup", "follow", followed.Path, from, "--json"))
+            using (var follower = new BackupCommandProcess(options.Program, "backup", "follow", followed.Path, from, "--json"))
             {
                 follower.AwaitLag();
                 Console.Write($"| {follower.ReadPeakBytes() / Megabyte:F0} MB ");
@@ -63,7 +63,7 @@ internal static class BackupToolCostBenchmark
 
         string Measure(params string[] arguments)
         {
-            var (time, peakBytes) = ToolProcess.Run(options.Program, arguments);
+            var (time, peakBytes) = BackupCommandProcess.Run(options.Program, arguments);
             return $"{peakBytes / Megabyte:F0} MB, {time.TotalSeconds:F1} s";
         }
     }

@@ -22,7 +22,7 @@ internal sealed class PipelinedRequests
     // The engine's fixed clock. Any time works, because nothing in the data set expires.
     private const long NowMs = 1_700_000_000_000;
 
-    private readonly Dataset _data;
+    private readonly PrefilledBenchmarkStore _data;
     private readonly CommandEngine _engine;
     private readonly ClientSession _session;
     private readonly RequestParser _parser = new();
@@ -33,7 +33,7 @@ internal sealed class PipelinedRequests
     /// <param name="data">The keys, and the store that the engine works on.</param>
     /// <param name="commands">Space-separated commands, which are repeated in turn to fill the batch of sixteen.</param>
     /// <exception cref="InvalidOperationException">A command is answered with an error.</exception>
-    public PipelinedRequests(Dataset data, params ReadOnlySpan<string> commands)
+    public PipelinedRequests(PrefilledBenchmarkStore data, params ReadOnlySpan<string> commands)
     {
         _data = data;
         var server = new StubEngineHost();

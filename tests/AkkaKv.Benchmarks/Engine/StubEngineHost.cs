@@ -15,9 +15,9 @@ internal sealed class StubEngineHost : IServerControl, IReplicationControl, IRep
 
     public long UnixTimeMicroseconds => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() * 1000;
 
-    public ServerFacts Facts { get; } = new() { RunId = new string('0', 40), ProcessId = Environment.ProcessId, Port = 0, StartedAtMs = 0 };
+    public ServerProcessInfo Facts { get; } = new() { RunId = new string('0', 40), ProcessId = Environment.ProcessId, Port = 0, StartedAtMs = 0 };
 
-    public LoadingFacts? Loading => null;
+    public LoadingProgressInfo? Loading => null;
 
     public bool IsReplica => false;
 
@@ -31,7 +31,7 @@ internal sealed class StubEngineHost : IServerControl, IReplicationControl, IRep
 
     public ProcessCounters GetCounters() => default;
 
-    public PersistenceFacts GetPersistence() => new();
+    public RdbSaveInfo GetPersistence() => new();
 
     public SaveResult Save(SaveKind kind) => SaveResult.Failed(Unsupported);
 
@@ -53,7 +53,7 @@ internal sealed class StubEngineHost : IServerControl, IReplicationControl, IRep
     {
     }
 
-    public ReplicationFacts GetFacts() => new() { ReplicationId = new string('0', 40), Offset = Offset };
+    public ReplicationStatusInfo GetFacts() => new() { ReplicationId = new string('0', 40), Offset = Offset };
 
     public void Diverged()
     {
@@ -73,11 +73,11 @@ internal sealed class StubEngineHost : IServerControl, IReplicationControl, IRep
 
     public string? ReplicaOf(string? host, int port) => Unsupported;
 
-    public void BeginSync(ClientSession session, in Arguments request)
+    public void BeginSync(ClientSession session, in RequestArguments request)
     {
     }
 
-    public void ReplicaConfiguration(ClientSession session, in Arguments request)
+    public void ReplicaConfiguration(ClientSession session, in RequestArguments request)
     {
     }
 

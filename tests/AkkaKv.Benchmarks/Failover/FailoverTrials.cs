@@ -17,7 +17,7 @@ internal sealed class FailoverTrials : IDisposable
     /// <summary>The wait after a node's restart. A new node warms up for more than a second, which would take processor time from the next failover.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(2);
 
-    private readonly FailoverOptions _options;
+    private readonly FailoverBenchmarkOptions _options;
     private readonly string _directory = Directory.CreateTempSubdirectory("akkakv-failover-").FullName;
     private readonly IPEndPoint _sentinel;
     private readonly List<Process> _processes = [];
@@ -25,10 +25,10 @@ internal sealed class FailoverTrials : IDisposable
 
     /// <param name="options">The failover benchmark's options.</param>
     /// <param name="network">The network that gives each data node its own host; null to use <c>akkakv local</c>.</param>
-    private FailoverTrials(FailoverOptions options, HostNetwork? network)
+    private FailoverTrials(FailoverBenchmarkOptions options, NetworkNamespaceTestbed? network)
     {
         _options = options;
-        _sentinel = new IPEndPoint(network is null ? IPAddress.Loopback : HostNetwork.Center, options.BasePort + 11);
+        _sentinel = new IPEndPoint(network is null ? IPAddress.Loopback : NetworkNamespaceTestbed.Center, options.BasePort + 11);
         if (network is null)
         {
             _processes.Add(Start(new ProcessStartInfo(
@@ -41,7 +41,7 @@ internal sealed class FailoverTrials : IDisposable
     }
 
     /// <summary>Runs the trials and prints them as tables.</summary>
-    public static int Execute(FailoverOptions options)
+    public static int Execute(FailoverBenchmarkOptions options)
     {
         FailoverKind[] local = [.. options.Kinds.Where(kind => kind != FailoverKind.Cut)];
         if (local.Length > 0)
@@ -54,13 +54,13 @@ internal sealed class FailoverTrials : IDisposable
             return 0;
         }
 
-        if (HostNetwork.WhyUnavailable is { } obstacle)
+        if (NetworkNamespaceTestbed.WhyUnavailable is { } obstacle)
         {
             Console.WriteLine($"\ncut is left out: it {obstacle}.");
         }
         else
         {
-            HostNetwork.Use(network => Execute(options with { Kinds = [FailoverKind.Cut] }, network));
+            NetworkNamespaceTestbed.Use(network => Execute(options with { Kinds = [FailoverKind.Cut] }, network));
         }
 
         return 0;
@@ -85,7 +85,7 @@ internal sealed class FailoverTrials : IDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    private static void Execute(FailoverOptions options, HostNetwork? network)
+    private static void Execute(FailoverBenchmarkOptions options, NetworkNamespaceTestbed? network)
     {
         using (var trials = new FailoverTrials(options, network))
         {
@@ -115,7 +115,7 @@ internal sealed class FailoverTrials : IDisposable
             if (kind == FailoverKind.Kill)
             {
                 (_options.IsAsynchronous ? PerformanceGoal.AsynchronousFailover : PerformanceGoal.QuorumFailover)
-                    .Record(Estimate.Of(trials.Select(trial => trial.GapMs)).Median);
+                    .Record(MedianWithConfidenceInterval.Of(trials.Select(trial => trial.GapMs)).Median);
             }
         }
 
@@ -129,7 +129,7 @@ internal sealed class FailoverTrials : IDisposable
     {
         Await("both replicas", () => ReplicasOnline() == 2);
         Thread.Sleep(Settling);
-        var old = ServerQuery.MasterBy(_sentinel)!;
+        var old = BestEffortCommandSender.MasterBy(_sentinel)!;
         writer.TakeLongestGap();
         var seen = Timelines().Count;
         int process;
@@ -152,13 +152,13 @@ internal sealed class FailoverTrials : IDisposable
                 Signal(process, "STOP");
                 break;
             case FailoverKind.Cut:
-                HostNetwork.Cut(old.Address);
+                NetworkNamespaceTestbed.Cut(old.Address);
                 break;
             case FailoverKind.Coordinated:
-                ServerQuery.Ask(_sentinel, "SENTINEL FAILOVER mymaster COORDINATED");
+                BestEffortCommandSender.Ask(_sentinel, "SENTINEL FAILOVER mymaster COORDINATED");
                 break;
             case FailoverKind.Command:
-                ServerQuery.Ask(old, "FAILOVER");
+                BestEffortCommandSender.Ask(old, "FAILOVER");
                 break;
         }
 
@@ -187,13 +187,13 @@ internal sealed class FailoverTrials : IDisposable
         }
         else if (kind == FailoverKind.Cut)
         {
-            HostNetwork.Heal(old.Address);
+            NetworkNamespaceTestbed.Heal(old.Address);
         }
 
         return (gap, TimelineAfter(seen)!.Split("ms: ")[^1]);
     }
 
-    private int ReplicasOnline() => ServerQuery.MasterBy(_sentinel) is { } master ? ServerQuery.ReplicasOnline(master) : 0;
+    private int ReplicasOnline() => BestEffortCommandSender.MasterBy(_sentinel) is { } master ? BestEffortCommandSender.ReplicasOnline(master) : 0;
 
     private string? TimelineAfter(int seen) => Timelines().Skip(seen).FirstOrDefault(line => line.Contains(": switched;", StringComparison.Ordinal));
 

@@ -15,9 +15,9 @@ internal static class MultiHostTopology
     /// The akkakv program and the router's loopback port. The sentinels' ports start at the router's port plus 11, as in the local topology.
     /// </param>
     /// <param name="directory">The directory for all files of the processes.</param>
-    public static IEnumerable<ProcessStartInfo> Plan(HostNetwork network, FailoverOptions options, string directory)
+    public static IEnumerable<ProcessStartInfo> Plan(NetworkNamespaceTestbed network, FailoverBenchmarkOptions options, string directory)
     {
-        var center = HostNetwork.Center;
+        var center = NetworkNamespaceTestbed.Center;
         int[] sentinels = [.. Enumerable.Range(options.BasePort + 11, 3)];
         IPAddress[] data = [.. sentinels.Select(_ => network.AddHost())];
         string[] common =

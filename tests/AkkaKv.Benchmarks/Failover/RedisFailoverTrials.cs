@@ -18,9 +18,9 @@ internal sealed class RedisFailoverTrials : IDisposable
     private readonly Dictionary<IPEndPoint, Process> _servers = [];
     private readonly List<Process> _sentinels = [];
     private readonly List<IPEndPoint> _sentinelAddresses = [];
-    private readonly HostNetwork? _network;
+    private readonly NetworkNamespaceTestbed? _network;
 
-    private RedisFailoverTrials(int basePort, HostNetwork? network)
+    private RedisFailoverTrials(int basePort, NetworkNamespaceTestbed? network)
     {
         _network = network;
         IPEndPoint? master = null;
@@ -31,7 +31,7 @@ internal sealed class RedisFailoverTrials : IDisposable
             master ??= address;
         }
 
-        var host = network is null ? IPAddress.Loopback : HostNetwork.Center;
+        var host = network is null ? IPAddress.Loopback : NetworkNamespaceTestbed.Center;
         for (var port = basePort + 10; port < basePort + 13; port++)
         {
             var file = Path.Combine(_directory, $"sentinel-{port}.conf");
@@ -53,7 +53,7 @@ internal sealed class RedisFailoverTrials : IDisposable
     /// <summary>Runs the trials and prints them as a table.</summary>
     /// <param name="options">What to measure. Failover kinds that need an AkkaKv command are skipped.</param>
     /// <param name="network">The network that gives each server its own host; null to use loopback.</param>
-    public static void Execute(FailoverOptions options, HostNetwork? network)
+    public static void Execute(FailoverBenchmarkOptions options, NetworkNamespaceTestbed? network)
     {
         using var redis = new RedisFailoverTrials(options.BasePort + 100, network);
         Console.WriteLine();
@@ -85,8 +85,9 @@ internal sealed class RedisFailoverTrials : IDisposable
     private double Replace(FailoverKind kind)
     {
         Await("two replicas and three sentinels", () =>
-            Master() is { } master && ServerQuery.ReplicasOnline(master) == 2
-            && ServerQuery.Ask(_sentinelAddresses[0], "INFO sentinel") is var info && info.Contains("slaves=2,sentinels=3") && info.Contains("status=ok"));
+            Master() is { } master && BestEffortCommandSender.ReplicasOnline(master) == 2
+            && BestEffortCommandSender.Ask(_sentinelAddresses[0], "INFO sentinel") is var info && info.Contains("slaves=2,sentinels=3")
+            && info.Contains("status=ok"));
         Thread.Sleep(1_000);
         var old = Master()!;
         Write(old);
@@ -94,7 +95,7 @@ internal sealed class RedisFailoverTrials : IDisposable
         var before = Stopwatch.GetTimestamp();
         if (kind == FailoverKind.Cut)
         {
-            HostNetwork.Cut(old.Address);
+            NetworkNamespaceTestbed.Cut(old.Address);
         }
         else
         {
@@ -110,7 +111,7 @@ internal sealed class RedisFailoverTrials : IDisposable
         }
         else if (kind == FailoverKind.Cut)
         {
-            HostNetwork.Heal(old.Address);
+            NetworkNamespaceTestbed.Heal(old.Address);
         }
         else
         {
@@ -120,7 +121,7 @@ internal sealed class RedisFailoverTrials : IDisposable
         return gap;
     }
 
-    private IPEndPoint? Master() => _sentinelAddresses.Select(ServerQuery.MasterBy).FirstOrDefault(master => master is not null);
+    private IPEndPoint? Master() => _sentinelAddresses.Select(BestEffortCommandSender.MasterBy).FirstOrDefault(master => master is not null);
 
     private static bool Write(IPEndPoint server)
     {

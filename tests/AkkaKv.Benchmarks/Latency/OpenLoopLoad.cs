@@ -16,16 +16,16 @@ internal sealed class OpenLoopLoad : IDisposable
     private readonly Socket[] _sockets;
     private readonly Queue<long>[] _due;
     private readonly int[] _receivedBytes;
-    private readonly SocketPoll _poll;
+    private readonly ReadableSocketPoller _poll;
     private readonly byte[] _received = new byte[64 * 1024];
-    private readonly byte[] _request = Encoding.ASCII.GetBytes($"*2\r\n$3\r\nGET\r\n${Dataset.KeyLength}\r\nkey:{0:D12}\r\n");
+    private readonly byte[] _request = Encoding.ASCII.GetBytes($"*2\r\n$3\r\nGET\r\n${PrefilledBenchmarkStore.KeyLength}\r\nkey:{0:D12}\r\n");
     private readonly Random _random = new(1);
     private readonly int _keys;
     private readonly int _keyAt;
 
     /// <param name="port">The server's port on this machine.</param>
     /// <param name="connections">The number of connections, which send requests in turn.</param>
-    /// <param name="keys">The server has keys with numbers below this, each with a value of <see cref="Dataset.ValueLength"/> bytes.</param>
+    /// <param name="keys">The server has keys with numbers below this, each with a value of <see cref="PrefilledBenchmarkStore.ValueLength"/> bytes.</param>
     public OpenLoopLoad(int port, int connections, int keys)
     {
         _keys = keys;
@@ -39,11 +39,11 @@ internal sealed class OpenLoopLoad : IDisposable
 
         _due = [.. _sockets.Select(_ => new Queue<long>(1024))];
         _receivedBytes = new int[connections];
-        _poll = new SocketPoll(_sockets);
+        _poll = new ReadableSocketPoller(_sockets);
     }
 
     /// <summary>Bytes of the reply to every request: the length line, the value, the line end.</summary>
-    private static int ReplyLength { get; } = $"${Dataset.ValueLength}\r\n".Length + Dataset.ValueLength + 2;
+    private static int ReplyLength { get; } = $"${PrefilledBenchmarkStore.ValueLength}\r\n".Length + PrefilledBenchmarkStore.ValueLength + 2;
 
     public void Dispose()
     {

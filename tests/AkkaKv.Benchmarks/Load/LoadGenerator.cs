@@ -27,12 +27,12 @@ internal sealed class LoadGenerator : IDisposable
 
     private readonly Epoll _epoll = new();
     private readonly byte[] _input = new byte[256 * 1024];
-    private readonly Client[] _clients;
+    private readonly LoadClientConnection[] _clients;
     private long _nextRequest;
 
     public LoadGenerator(int port, int connections)
     {
-        _clients = [.. Enumerable.Range(0, connections).Select(tag => new Client(tag))];
+        _clients = [.. Enumerable.Range(0, connections).Select(tag => new LoadClientConnection(tag))];
         foreach (var client in _clients)
         {
             client.Socket.Connect(IPAddress.Loopback, port);
@@ -75,7 +75,7 @@ internal sealed class LoadGenerator : IDisposable
     {
         var latencies = new LatencyHistogram();
         var batchesLeft = Math.Max(1, requestsMax / batch.Pipeline);
-        var (processorBefore, began) = (ThreadTime.Nanoseconds(), Stopwatch.GetTimestamp());
+        var (processorBefore, began) = (ThreadCpuClock.Nanoseconds(), Stopwatch.GetTimestamp());
         var (inFlight, now) = (0, began);
         for (; inFlight < _clients.Length && batchesLeft-- > 0; inFlight++)
         {
@@ -118,7 +118,7 @@ internal sealed class LoadGenerator : IDisposable
         }
 
         var seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
-        return new LoadResult(latencies.Count * batch.Pipeline, seconds, (ThreadTime.Nanoseconds() - processorBefore) / 1e9 / seconds, latencies);
+        return new LoadResult(latencies.Count * batch.Pipeline, seconds, (ThreadCpuClock.Nanoseconds() - processorBefore) / 1e9 / seconds, latencies);
     }
 
     public void Dispose()
@@ -133,14 +133,14 @@ internal sealed class LoadGenerator : IDisposable
 
     private static int Checked(int transferred) => transferred >= 0 ? transferred : throw new InvalidOperationException("The server closed a connection.");
 
-    private void Begin(Client client, RequestBatch batch, long now)
+    private void Begin(LoadClientConnection client, RequestBatch batch, long now)
     {
         (client.FirstRequest, client.SentBytes, client.RepliesLeft, client.Began) = (_nextRequest, 0, batch.Replies, now);
         _nextRequest += batch.Pipeline;
         Send(client, batch);
     }
 
-    private void Send(Client client, RequestBatch batch)
+    private void Send(LoadClientConnection client, RequestBatch batch)
     {
         var bytes = batch.From(client.FirstRequest);
         client.SentBytes += Checked(Epoll.Send(client.Socket, bytes[client.SentBytes..]));
@@ -153,7 +153,7 @@ internal sealed class LoadGenerator : IDisposable
         client.HasUnsent = hasUnsent;
     }
 
-    private sealed class Client(int tag)
+    private sealed class LoadClientConnection(int tag)
     {
         public int Tag => tag;
 

@@ -33,13 +33,13 @@ internal sealed class ComparedServer : IDisposable
     private static readonly TimeSpan LeadIn = TimeSpan.FromMilliseconds(15);
 
     private readonly ServerProcess _server;
-    private readonly SideBySideOptions _options;
+    private readonly SideBySideBenchmarkOptions _options;
     private LoadGenerator? _generator;
-    private RateTest? _test;
+    private ThroughputTestCase? _test;
     private long _added;
     private long _removed;
 
-    public ComparedServer(ComparedServerKind side, ServerProcess server, SideBySideOptions options)
+    public ComparedServer(ComparedServerKind side, ServerProcess server, SideBySideBenchmarkOptions options)
     {
         (Side, _server, _options) = (side, server, options);
         Name = side switch { ComparedServerKind.Before => "before", ComparedServerKind.Floor => "floor", _ => ComparedServerExecutables.Describe(server) };
@@ -52,7 +52,7 @@ internal sealed class ComparedServer : IDisposable
 
     public TimeSpan CompilerTime => _server.CompilerTime;
 
-    private RateTest Test => _test ?? throw new InvalidOperationException("No test is prepared.");
+    private ThroughputTestCase Test => _test ?? throw new InvalidOperationException("No test is prepared.");
 
     private int Keys => Math.Min(_options.Keys, Test.KeysMax);
 
@@ -60,10 +60,10 @@ internal sealed class ComparedServer : IDisposable
     /// The number of keys or elements that the server holds before each measurement. It must be enough that pops never find the data set empty.
     /// </summary>
     private long Stock =>
-        Test.Effect == DataSetSizeEffect.Shrinks ? Math.Max(Keys, 10L * Math.Max(2 * _options.Requests, _options.Pipelines.Append(16).Max())) : Keys;
+        Test.Effect == DataSetGrowthKind.Shrinks ? Math.Max(Keys, 10L * Math.Max(2 * _options.Requests, _options.Pipelines.Append(16).Max())) : Keys;
 
     /// <summary>Fills the data set and warms the server up. Returns why it cannot take part in this test, or null.</summary>
-    public string? Prepare(RateTest test) => InTurn(test, () =>
+    public string? Prepare(ThroughputTestCase test) => InTurn(test, () =>
     {
         using var connection = new RespConnection(_server.Port);
         if (!connection.Serves(test.Command))
@@ -71,7 +71,7 @@ internal sealed class ComparedServer : IDisposable
             return "not served";
         }
 
-        if (_test is not { Effect: DataSetSizeEffect.None } || test.Effect != DataSetSizeEffect.None || _test.Fill != test.Fill)
+        if (_test is not { Effect: DataSetGrowthKind.None } || test.Effect != DataSetGrowthKind.None || _test.Fill != test.Fill)
         {
             connection.Call("FLUSHALL SYNC");
             _added = _removed = 0;
@@ -79,7 +79,7 @@ internal sealed class ComparedServer : IDisposable
 
         if (test.Command == "EVALSHA")
         {
-            connection.Call("SCRIPT", "LOAD", RateTest.Script);
+            connection.Call("SCRIPT", "LOAD", ThroughputTestCase.Script);
         }
 
         var isFirst = _test is null;
@@ -96,11 +96,11 @@ internal sealed class ComparedServer : IDisposable
     });
 
     /// <summary>Measures one round of the prepared test.</summary>
-    public RoundMeasurement Measure(int pipeline) => InTurn(Test, () =>
+    public ThroughputRoundResult Measure(int pipeline) => InTurn(Test, () =>
     {
         var batch = Batch(pipeline);
         RestoreData();
-        Run(_generator!, batch, LeadIn, Test.Effect == DataSetSizeEffect.Shrinks ? Stock / 5 : long.MaxValue);
+        Run(_generator!, batch, LeadIn, Test.Effect == DataSetGrowthKind.Shrinks ? Stock / 5 : long.MaxValue);
         return _options.Requests == 0
             ? Run(_generator!, batch, _options.RoundTime)
             : Run(_generator!, batch, TimeSpan.MaxValue, (pipeline == 1 ? 1L : 10L) * _options.Requests / Test.Weight);
@@ -163,7 +163,7 @@ internal sealed class ComparedServer : IDisposable
     private void RestoreData()
     {
         var missing = Stock - (_added - _removed);
-        if (Test.Effect == DataSetSizeEffect.Grows)
+        if (Test.Effect == DataSetGrowthKind.Grows)
         {
             using var connection = new RespConnection(_server.Port);
             connection.Call("DEL", Test.Request.Split(' ')[1]);
@@ -176,9 +176,9 @@ internal sealed class ComparedServer : IDisposable
         _added += missing;
     }
 
-    private RoundMeasurement Run(LoadGenerator generator, RequestBatch batch, TimeSpan time, long requestsMax = long.MaxValue)
+    private ThroughputRoundResult Run(LoadGenerator generator, RequestBatch batch, TimeSpan time, long requestsMax = long.MaxValue)
     {
-        var shrinks = Test.Effect == DataSetSizeEffect.Shrinks;
+        var shrinks = Test.Effect == DataSetGrowthKind.Shrinks;
         var before = SettledProcessorTime();
         var result = generator.Run(batch, time, shrinks ? Math.Min(requestsMax, _added - _removed) : requestsMax);
         var used = SettledProcessorTime() - before;
@@ -187,7 +187,7 @@ internal sealed class ComparedServer : IDisposable
             _removed += result.Requests;
         }
 
-        return new RoundMeasurement(
+        return new ThroughputRoundResult(
             result.Seconds, result.Rate, used.TotalMicroseconds / result.Requests, result.GeneratorLoad,
             result.Latencies.Percentile(0.5) / 1e6, result.Latencies.Percentile(0.99) / 1e6, result.Latencies.Max / 1e6);
     }
@@ -199,7 +199,7 @@ internal sealed class ComparedServer : IDisposable
         return _server.ProcessorTime;
     }
 
-    private T InTurn<T>(RateTest test, Func<T> work)
+    private T InTurn<T>(ThroughputTestCase test, Func<T> work)
     {
         _server.Freeze(false);
         try

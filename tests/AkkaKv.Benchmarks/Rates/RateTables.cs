@@ -3,7 +3,7 @@ using AkkaKv.Benchmarks.SideBySide;
 namespace AkkaKv.Benchmarks.Rates;
 
 /// <summary>The result of a comparison as Markdown, with a table for each pipeline depth.</summary>
-internal sealed class RateTables(List<ComparedServer> contenders, List<ThroughputCaseResult> cases, SideBySideOptions options)
+internal sealed class RateTables(List<ComparedServer> contenders, List<ThroughputCaseResult> cases, SideBySideBenchmarkOptions options)
 {
     /// <summary>Formats a series as thousands of requests per second, and microseconds of processor time per request.</summary>
     public static string Figures(ServerMeasurements series) =>
@@ -16,7 +16,7 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<Throughpu
             $"""
             Medians of {options.Rounds} rounds with {string.Join(" or ", options.Tests.Select(test => test.Connections).Distinct())} connections{(options.Tests.All(test => test.IsLarge) ? "" : $" over {options.Keys:N0} keys")}. Under each server: thousand requests a second / µs of processor time for one.
             {(options.SharesProcessors ? "The server and the load generator share all processors." : $"The load generator has one processor, and the server has {Environment.ProcessorCount - 1}.")}
-            Ratios are ours divided by theirs, with {Estimate.Bounds(options.Rounds)}.
+            Ratios are ours divided by theirs, with {MedianWithConfidenceInterval.Bounds(options.Rounds)}.
             † The server was busy less than {ServerMeasurements.Saturated * 100:F0} % of the time, so the load generator or the machine limited its rate.
             """);
         if (!options.SharesProcessors && contenders.Any(contender => contender.Side == ComparedServerKind.Garnet))
@@ -42,7 +42,7 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<Throughpu
         }
     }
 
-    private IEnumerable<(string Title, Func<ThroughputCaseResult, Estimate?> Ratio)> RatioColumns()
+    private IEnumerable<(string Title, Func<ThroughputCaseResult, MedianWithConfidenceInterval?> Ratio)> RatioColumns()
     {
         yield return ("rate / before", one => one.RateOver(ComparedServerKind.Before));
         yield return ("time / before", one => one.ProcessorOver(ComparedServerKind.Before));
@@ -57,7 +57,7 @@ internal sealed class RateTables(List<ComparedServer> contenders, List<Throughpu
 
     private void PrintDetails()
     {
-        Func<RoundMeasurement, double>[] figures = [it => it.P50Ms, it => it.P99Ms, it => it.MaxMs, it => it.ServerLoad, it => it.GeneratorLoad];
+        Func<ThroughputRoundResult, double>[] figures = [it => it.P50Ms, it => it.P99Ms, it => it.MaxMs, it => it.ServerLoad, it => it.GeneratorLoad];
         MarkdownTable.Header("", "server", "p50, ms", "p99, ms", "max, ms", "server's load", "generator's load");
         foreach (var one in cases)
         {

@@ -5,14 +5,14 @@ namespace AkkaKv.Benchmarks.Rates;
 /// <summary>
 /// The measurements of one benchmark round on one server. Processor time is per request, summed over all threads; loads are fractions of one processor.
 /// </summary>
-internal sealed record RoundMeasurement(
+internal sealed record ThroughputRoundResult(
     double Seconds, double Rate, double ProcessorMicroseconds, double GeneratorLoad, double P50Ms, double P99Ms, double MaxMs)
 {
     public double ServerLoad => ProcessorMicroseconds * Rate / 1e6;
 }
 
 /// <summary>The measurements from all rounds of one benchmark case on one server.</summary>
-internal sealed record ServerMeasurements(ComparedServer Server, List<RoundMeasurement> Rounds)
+internal sealed record ServerMeasurements(ComparedServer Server, List<ThroughputRoundResult> Rounds)
 {
     /// <summary>The processor load at which a server counts as saturated. Below it, the server has waited for requests.</summary>
     public const double Saturated = 0.9;
@@ -20,28 +20,30 @@ internal sealed record ServerMeasurements(ComparedServer Server, List<RoundMeasu
     /// <summary>Whether the load generator or the machine limited the rate, and not the server.</summary>
     public bool IsStarved => Median(sample => sample.ServerLoad) < Saturated;
 
-    public double Median(Func<RoundMeasurement, double> figure) => Estimate.Of(Rounds.Select(figure)).Median;
+    public double Median(Func<ThroughputRoundResult, double> figure) => MedianWithConfidenceInterval.Of(Rounds.Select(figure)).Median;
 }
 
 /// <summary>The results of one throughput test at one pipeline depth, for all servers that took part.</summary>
-internal sealed record ThroughputCaseResult(RateTest Test, int Pipeline, ServerMeasurements[] Series)
+internal sealed record ThroughputCaseResult(ThroughputTestCase Test, int Pipeline, ServerMeasurements[] Series)
 {
     /// <summary>AkkaKv's rate divided by that of the fastest server in the given role; null if no such server took part.</summary>
-    public Estimate? RateOver(ComparedServerKind side) => Over(On(side).MaxBy(series => series.Median(sample => sample.Rate)), sample => sample.Rate);
+    public MedianWithConfidenceInterval? RateOver(ComparedServerKind side) =>
+        Over(On(side).MaxBy(series => series.Median(sample => sample.Rate)), sample => sample.Rate);
 
     /// <summary>AkkaKv's processor time divided by that of the cheapest server in the given role.</summary>
-    public Estimate? ProcessorOver(ComparedServerKind side) => CostOver(side, sample => sample.ProcessorMicroseconds);
+    public MedianWithConfidenceInterval? ProcessorOver(ComparedServerKind side) => CostOver(side, sample => sample.ProcessorMicroseconds);
 
     /// <summary>
     /// The ratio of AkkaKv's cost to the cost of the cheapest compared server of the given kind. That server is chosen once, by median cost, because picking
     /// the cheapest in each round would turn noise into an advantage for the other servers.
     /// </summary>
-    public Estimate? CostOver(ComparedServerKind side, Func<RoundMeasurement, double> cost) => Over(On(side).MinBy(series => series.Median(cost)), cost);
+    public MedianWithConfidenceInterval? CostOver(ComparedServerKind side, Func<ThroughputRoundResult, double> cost) =>
+        Over(On(side).MinBy(series => series.Median(cost)), cost);
 
     public IEnumerable<ServerMeasurements> On(ComparedServerKind side) => Series.Where(series => series.Server.Side == side);
 
-    private Estimate? Over(ServerMeasurements? other, Func<RoundMeasurement, double> figure) =>
+    private MedianWithConfidenceInterval? Over(ServerMeasurements? other, Func<ThroughputRoundResult, double> figure) =>
         other is not null && On(ComparedServerKind.Ours).SingleOrDefault() is { } ours
-        ? Estimate.Of(ours.Rounds.Zip(other.Rounds, (mine, theirs) => figure(mine) / figure(theirs)))
+        ? MedianWithConfidenceInterval.Of(ours.Rounds.Zip(other.Rounds, (mine, theirs) => figure(mine) / figure(theirs)))
         : null;
 }

@@ -39,7 +39,7 @@ internal sealed class ReplicationTrial : IDisposable
     public void AttachIdle()
     {
         var replica = StartReplica();
-        using var probe = new PingProbe(_master.Port);
+        using var probe = new PingLatencySampler(_master.Port);
         _table.Add("full resynchronisation, ms", _master, Attach(replica));
         _table.Add("longest PING of the master meanwhile, ms", _master, probe.End());
         replica.Dispose();
@@ -51,7 +51,7 @@ internal sealed class ReplicationTrial : IDisposable
     {
         var replica = StartReplica();
         using var load = RedisBenchmark.StartSets(_master);
-        using var probe = new PingProbe(_master.Port);
+        using var probe = new PingLatencySampler(_master.Port);
         Thread.Sleep(WarmUp);
         var before = _asking.InfoNumber("stats", "total_commands_processed") ?? 0;
         var elapsedMs = Attach(replica);
@@ -68,7 +68,8 @@ internal sealed class ReplicationTrial : IDisposable
     {
         Attach(StartReplica());
         AwaitAll();
-        _table.Add("SET -P 16 with two replicas, thousand/s", _master, RedisBenchmark.RateOnFreshKeys(_master, BenchmarkTest.Of("SET"), 16, SetsOfLoad) / 1000);
+        _table.Add(
+            "SET -P 16 with two replicas, thousand/s", _master, RedisBenchmark.RateOnFreshKeys(_master, RedisBenchmarkCase.Of("SET"), 16, SetsOfLoad) / 1000);
         _table.Add("until both have everything after that, ms", _master, AwaitAll());
     }
 

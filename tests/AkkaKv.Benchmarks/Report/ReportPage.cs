@@ -12,10 +12,10 @@ namespace AkkaKv.Benchmarks.Report;
 /// </summary>
 internal sealed class ReportPage
 {
-    private readonly ReportOptions _options;
+    private readonly BenchmarkReportOptions _options;
     private readonly string _directory;
 
-    public ReportPage(ReportOptions options)
+    public ReportPage(BenchmarkReportOptions options)
     {
         _options = options;
         var program = Path.GetDirectoryName(options.AkkaKvProgram)!;
@@ -32,17 +32,18 @@ internal sealed class ReportPage
             digest.AppendData(File.ReadAllBytes(file));
         }
 
-        _directory = Directory.CreateDirectory(Path.Combine(ReportOptions.KeptDirectory, Convert.ToHexStringLower(digest.GetCurrentHash())[..12])).FullName;
+        _directory =
+            Directory.CreateDirectory(Path.Combine(BenchmarkReportOptions.KeptDirectory, Convert.ToHexStringLower(digest.GetCurrentHash())[..12])).FullName;
     }
 
     /// <summary>A Markdown list that describes the benchmarked software and the machine.</summary>
     public string Setup { get; }
 
-    public SectionResult? Kept(ReportSection section) =>
-        File.Exists(FileOf(section)) ? JsonSerializer.Deserialize<SectionResult>(File.ReadAllText(FileOf(section))) : null;
+    public ReportSectionResult? Kept(ReportSection section) =>
+        File.Exists(FileOf(section)) ? JsonSerializer.Deserialize<ReportSectionResult>(File.ReadAllText(FileOf(section))) : null;
 
     /// <summary>Stores a section's result, unless a failed result would replace a complete one.</summary>
-    public void Keep(ReportSection section, SectionResult result)
+    public void Keep(ReportSection section, ReportSectionResult result)
     {
         if (result.IsComplete || Kept(section) is not { IsComplete: true })
         {

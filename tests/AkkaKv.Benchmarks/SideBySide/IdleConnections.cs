@@ -11,7 +11,7 @@ internal static class IdleConnections
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(8);
 
     /// <summary>Opens connections, sends a PING on each, waits, and tells by how much the server has grown.</summary>
-    public static BytesPerItem Measure(ServerProcess server, int count)
+    public static MemoryPerStoredItem Measure(ServerProcess server, int count)
     {
         using var connection = new RespConnection(server.Port);
         var warmUp = Open(server.Port, Math.Min(count, 200));
@@ -22,7 +22,7 @@ internal static class IdleConnections
         var used = (connection.InfoNumber("memory", "used_memory") ?? 0) - usedBefore;
         var resident = server.ResidentBytes - residentBefore;
         sockets.ForEach(socket => socket.Dispose());
-        return new BytesPerItem(used / (double)count, resident / (double)count);
+        return new MemoryPerStoredItem(used / (double)count, resident / (double)count);
     }
 
     private static List<Socket> Open(int port, int count)

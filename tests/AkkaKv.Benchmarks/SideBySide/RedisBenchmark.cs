@@ -23,38 +23,39 @@ internal static class RedisBenchmark
     public static bool IsInstalled(string program) => ComparedServerExecutables.Find(program) is not null;
 
     /// <summary>Replaces the server's data with the test's keys, and then measures the test's requests per second.</summary>
-    public static double RateOnFreshKeys(ServerProcess server, BenchmarkTest test, int pipeline, int requests)
+    public static double RateOnFreshKeys(ServerProcess server, RedisBenchmarkCase test, int pipeline, int requests)
     {
         using var connection = new RespConnection(server.Port);
         connection.Call("FLUSHALL");
-        connection.FillNumbered(BenchmarkTest.KeySpace);
+        connection.FillNumbered(RedisBenchmarkCase.KeySpace);
         return Rate(server.Port, test, pipeline, requests);
     }
 
     /// <summary>Measures one test's requests per second on the server's existing data.</summary>
-    public static double Rate(int port, BenchmarkTest test, int pipeline, int requests) => Number(Execute(port, test, pipeline, requests)[1]);
+    public static double Rate(int port, RedisBenchmarkCase test, int pipeline, int requests) => Number(Execute(port, test, pipeline, requests)[1]);
 
     /// <summary>Starts setting random keys, with 16 requests in flight on each of 50 connections, until the caller kills the process.</summary>
     public static Process StartSets(ServerProcess server)
     {
-        var process = Start(server.Port, BenchmarkTest.Of("SET"), pipeline: 16, requests: int.MaxValue);
+        var process = Start(server.Port, RedisBenchmarkCase.Of("SET"), pipeline: 16, requests: int.MaxValue);
         process.OutputDataReceived += (_, _) => { };
         process.BeginOutputReadLine();
         return process;
     }
 
-    private static Process Start(int port, BenchmarkTest test, int pipeline, int requests) =>
+    private static Process Start(int port, RedisBenchmarkCase test, int pipeline, int requests) =>
         Process.Start(new ProcessStartInfo(
             "redis-benchmark",
             [
-                "-h", "127.0.0.1", "-p", $"{port}", "-c", $"{BenchmarkTest.Clients}", "-d", $"{Dataset.ValueLength}", "-r", $"{BenchmarkTest.KeySpace}", "-P",
+                "-h", "127.0.0.1", "-p", $"{port}", "-c", $"{RedisBenchmarkCase.Clients}", "-d", $"{PrefilledBenchmarkStore.ValueLength}", "-r",
+                $"{RedisBenchmarkCase.KeySpace}", "-P",
                 $"{pipeline}",
                 "-n", $"{requests}", "--csv", .. test.Arguments,
             ])
         { RedirectStandardOutput = true, RedirectStandardError = true })!;
 
     /// <summary>Returns the fields test, rps, avg_latency_ms, min_latency_ms, p50_latency_ms, p95_latency_ms, p99_latency_ms and max_latency_ms.</summary>
-    private static string[] Execute(int port, BenchmarkTest test, int pipeline, int requests)
+    private static string[] Execute(int port, RedisBenchmarkCase test, int pipeline, int requests)
     {
         using var process = Start(port, test, pipeline, requests);
         var errors = process.StandardError.ReadToEndAsync();

@@ -67,17 +67,18 @@ internal sealed class RespConnection : IDisposable
         Call($"INFO {section}").Split("\r\n").FirstOrDefault(line => line.StartsWith(field + ":", StringComparison.Ordinal))?[(field.Length + 1)..];
 
     /// <summary>
-    /// Sets keys with numbers below <paramref name="count"/>, named as redis-benchmark names them, to values of <see cref="Dataset.ValueLength"/> bytes.
+    /// Sets keys with numbers below <paramref name="count"/>, named as redis-benchmark names them, to values of
+    /// <see cref="PrefilledBenchmarkStore.ValueLength"/> bytes.
     /// </summary>
     public void FillNumbered(int count)
     {
-        var value = new byte[Dataset.ValueLength];
+        var value = new byte[PrefilledBenchmarkStore.ValueLength];
         value.AsSpan().Fill((byte)'x');
         SendMany(count, (request, i) => request.Add("SET"u8).Add($"key:{i:D12}").Add(value));
     }
 
     /// <summary>Sets all keys of a data set.</summary>
-    public void Fill(Dataset data) =>
+    public void Fill(PrefilledBenchmarkStore data) =>
         SendMany(data.KeyCount, (request, i) => request.Add("SET"u8).Add(data.Key(i)).Add(data.Value));
 
     /// <summary>Sends numbered requests, many at a time, and awaits their replies.</summary>

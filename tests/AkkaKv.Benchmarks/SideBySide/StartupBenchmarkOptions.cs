@@ -22,7 +22,7 @@ internal sealed record StartupBenchmarkOptions
         var quick = arguments.Flag("--quick");
         var options = new StartupBenchmarkOptions
         {
-            AkkaKvProgram = arguments.Text("--akkakv", SideBySideOptions.BuiltProgram),
+            AkkaKvProgram = arguments.Text("--akkakv", SideBySideBenchmarkOptions.BuiltProgram),
             Rounds = arguments.Number("--rounds", quick ? 3 : 10, max: 1000),
         };
         arguments.End();

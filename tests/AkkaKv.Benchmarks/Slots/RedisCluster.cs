@@ -23,7 +23,7 @@ internal sealed class RedisCluster : IDisposable
             }
 
             Manage(["create", .. _masters.Select(master => $"127.0.0.1:{master.Port}")]);
-            _masters.ForEach(master => ClusterState.AwaitOk(master.Port));
+            _masters.ForEach(master => ClusterStateReader.AwaitOk(master.Port));
         }
         catch
         {

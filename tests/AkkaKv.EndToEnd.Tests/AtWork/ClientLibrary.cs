@@ -107,9 +107,9 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
 
 /// <summary>A test of one client library; skipped, with the reason, where the library cannot run.</summary>
 [AttributeUsage(AttributeTargets.Method)]
-public sealed class LibraryTheoryAttribute : TheoryAttribute
+public sealed class ClientLibraryTheoryAttribute : TheoryAttribute
 {
     /// <summary>Skips the test if the named client library cannot run here. Without a name, checks only the requirements that all libraries share.</summary>
-    public LibraryTheoryAttribute(string? library = null) =>
+    public ClientLibraryTheoryAttribute(string? library = null) =>
         Skip = LibraryFailoverFixture.WhyOff ?? ClientLibrary.All.SingleOrDefault(one => one.Name == library)?.WhyMissing();
 }

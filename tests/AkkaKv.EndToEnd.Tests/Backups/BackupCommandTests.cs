@@ -1,6 +1,6 @@
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Tls;
-using static AkkaKv.EndToEnd.Tests.Backups.JobProcess;
+using static AkkaKv.EndToEnd.Tests.Backups.BackupCommandRunner;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
@@ -35,7 +35,7 @@ public sealed class BackupCommandTests : IDisposable
     [Fact]
     public async Task Both_sides_take_a_password_and_certificates()
     {
-        using var authority = new TestAuthority();
+        using var authority = new TestCertificateAuthority();
         var port = FreePorts.One();
         using var node = await DataNode.StartAsync(authority.Settings(port));
         using var client = await node.ConnectAsync();

@@ -16,13 +16,13 @@ public sealed class PointInTimeTests
         using var store = await S3Server.StartAsync();
         var clients = await FollowUntilFlushAsync(store);
 
-        var flush = Assert.Single((await JobProcess.ResultAsync(store.Variables, "backup", "list", Archive))["flushes"]!.AsArray())!;
+        var flush = Assert.Single((await BackupCommandRunner.ResultAsync(store.Variables, "backup", "list", Archive))["flushes"]!.AsArray())!;
         Assert.Contains("careless", (string)flush["client"]!, StringComparison.Ordinal);
-        await JobProcess.ResultAsync(store.Variables, "backup", "verify", Archive);
+        await BackupCommandRunner.ResultAsync(store.Variables, "backup", "verify", Archive);
 
         var time = DateTimeOffset.Parse((string)flush["time"]!, CultureInfo.InvariantCulture).AddSeconds(-1);
         using var target = await LocalCluster.StartShardsAsync(2, replicas: 0);
-        var report = await JobProcess.ResultAsync(store.Variables, "restore", Archive, "--to", $"127.0.0.1:{target.RouterPort}", "--at", $"{time:O}");
+        var report = await BackupCommandRunner.ResultAsync(store.Variables, "restore", Archive, "--to", $"127.0.0.1:{target.RouterPort}", "--at", $"{time:O}");
         foreach (var client in clients)
         {
             await client.AssertRestoredAsync(target.RouterPort, time, (bool)report["is_ordered"]!);
@@ -44,7 +44,7 @@ public sealed class PointInTimeTests
         {
             await LocalCluster.KillAsync(NodeOf(shard, 0));
             await first.ProgressAsync();
-            await JobProcess.RunAsync(0, "cluster", "move", $"127.0.0.1:{NodeOf(2, 1)}", slots);
+            await BackupCommandRunner.RunAsync(0, "cluster", "move", $"127.0.0.1:{NodeOf(2, 1)}", slots);
         }
 
         await second.ProgressAsync();
@@ -56,7 +56,7 @@ public sealed class PointInTimeTests
         await ArchivedAsync(follower, DateTimeOffset.UtcNow);
         await Task.WhenAll(first.StopAsync(), second.StopAsync());
         follower.Signal("TERM");
-        await JobProcess.EndAsync(follower, exitCode: 0);
+        await BackupCommandRunner.EndAsync(follower, exitCode: 0);
         return [first, second];
     }
 

@@ -15,7 +15,7 @@ public sealed class RedisRecorderTests : IDisposable
     /// <summary>The slot of key "b", which the first master has.</summary>
     private const int Slot = 3300;
 
-    private readonly JobEventLoop _loop = new(Machine.Real, new SilentLog());
+    private readonly JobEventLoop _loop = new(MachineServices.Real, new SilentLog());
     private readonly ContractCheckingArchiveWriter _archive = new();
     private readonly CancellationTokenSource _stop = new();
     private Task _following = Task.CompletedTask;
@@ -51,7 +51,7 @@ public sealed class RedisRecorderTests : IDisposable
     }
 
     [RequiresProgramTheory(ReferenceServer.Redis70Server, ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
-    [Trait(Suites.Name, Suites.Long)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     [InlineData(ReferenceServer.Redis70Server)]
     [InlineData(ReferenceServer.Redis88Server)]
     [InlineData(ReferenceServer.ValkeyServer)]

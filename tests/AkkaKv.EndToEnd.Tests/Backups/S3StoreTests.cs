@@ -16,7 +16,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
 {
     private const string Url = $"s3://{S3Server.Bucket}/with space/and+plus";
 
-    private readonly JobEventLoop _loop = new(Machine.Real, new TestLog(output));
+    private readonly JobEventLoop _loop = new(MachineServices.Real, new TestLog(output));
 
     [RequiresProgram(S3Server.Program)]
     public async Task A_bucket_behaves_like_a_directory_and_its_failures_are_told_apart()
@@ -42,7 +42,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
     }
 
     [RequiresProgram(S3Server.Program)]
-    [Trait(Suites.Name, Suites.Long)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_large_base_is_written_and_read_through_restarts_of_the_server()
     {
         using S3Server server = await S3Server.StartAsync();
@@ -76,14 +76,14 @@ public sealed class S3StoreTests(ITestOutputHelper output)
     }
 
     [RequiresProgram(S3Server.Program)]
-    [Trait(Suites.Name, Suites.Long)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_download_from_a_frozen_server_times_out()
     {
         using S3Server server = await S3Server.StartAsync();
         using S3Store store = server.OpenStore(Url, timeout: TimeSpan.FromSeconds(5));
         byte[] bytes = new byte[40 << 20];
         await store.TryCreateAsync("large", bytes, default);
-        using IDownload download = (await store.OpenAsync("large", 0, default))!;
+        using IArchiveFileDownload download = (await store.OpenAsync("large", 0, default))!;
 
         server.Process.Signal("STOP");
 
@@ -98,7 +98,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
     }
 
     [RequiresProgram(S3Server.Program)]
-    [Trait(Suites.Name, Suites.Long)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_folder_with_more_files_than_one_listing_holds_is_listed_and_deleted()
     {
         using S3Server server = await S3Server.StartAsync();
@@ -131,7 +131,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
         Assert.Single(await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => store.TryCreateAsync("a/small", new byte[1], default))), isNew => isNew);
         Assert.True(await store.TryCreateAsync("ab/empty", default, default));
 
-        IUpload upload = store.BeginUpload("a/b/large");
+        IArchiveFileUpload upload = store.BeginUpload("a/b/large");
         byte[] part = RandomBytes(upload.SizeOfPart(0));
         await upload.WriteAsync(part, default);
         Assert.Null(await store.OpenAsync("a/b/large", 0, default));
@@ -140,14 +140,14 @@ public sealed class S3StoreTests(ITestOutputHelper output)
             await upload.CompleteAsync(new byte[] { 7 }, default);
         }
 
-        using (IDownload download = (await store.OpenAsync("a/b/large", part.Length - 1, default))!)
+        using (IArchiveFileDownload download = (await store.OpenAsync("a/b/large", part.Length - 1, default))!)
         {
             byte[] end = new byte[2];
             Assert.Equal((part.Length + 1L, 2), (download.Length, await download.ReadAsync(end, default)));
             Assert.Equal([part[^1], 7], end);
         }
 
-        IUpload aborted = store.BeginUpload("a/aborted");
+        IArchiveFileUpload aborted = store.BeginUpload("a/aborted");
         await aborted.WriteAsync(new byte[1], default);
         await aborted.AbortAsync();
         Assert.Equivalent(new FolderEntries(["small"], ["b"]), await store.ListAsync("a", default), strict: true);

@@ -117,7 +117,7 @@ public sealed class HungUpClientTests(HungUpClientTests.TlsNodeFixture nodes) : 
     /// <summary>A node with a port for TLS.</summary>
     public sealed class TlsNodeFixture : IAsyncLifetime
     {
-        private readonly TestAuthority _authority = new();
+        private readonly TestCertificateAuthority _authority = new();
         private readonly int _tlsPort = FreePorts.Block(1);
         private DataNode? _node;
 

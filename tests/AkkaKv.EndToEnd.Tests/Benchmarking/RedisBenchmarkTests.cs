@@ -5,8 +5,8 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Benchmarking;
 
 /// <summary>Checks that the real redis-benchmark runs its tests against AkkaKv without errors. Speed is not measured.</summary>
-[Collection(SharedNode.Collection)]
-public sealed class RedisBenchmarkTests(SharedNode node)
+[Collection(SharedDataNodeFixture.Collection)]
+public sealed class RedisBenchmarkTests(SharedDataNodeFixture node)
 {
     private const int Requests = 4000;
 

@@ -111,9 +111,9 @@ public abstract class DashboardTests(ISharedServer server)
         }
     }
 
-    [Collection(SharedNode.Collection)]
-    public sealed class OfDataNode(SharedNode node) : DashboardTests(node);
+    [Collection(SharedDataNodeFixture.Collection)]
+    public sealed class SingleNodeDashboardTests(SharedDataNodeFixture node) : DashboardTests(node);
 
-    [Collection(SharedShards.Collection)]
-    public sealed class OfShards(SharedShards shards) : DashboardTests(shards);
+    [Collection(ShardedClusterFixture.Collection)]
+    public sealed class ShardedDashboardTests(ShardedClusterFixture shards) : DashboardTests(shards);
 }

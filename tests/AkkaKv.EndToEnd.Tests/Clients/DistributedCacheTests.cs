@@ -6,8 +6,8 @@ using Microsoft.Extensions.Caching.StackExchangeRedis;
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>ASP.NET Core's distributed cache (Microsoft.Extensions.Caching.StackExchangeRedis) on the master itself and through the router.</summary>
-[Collection(SharedCluster.Collection)]
-public sealed class DistributedCacheTests(SharedCluster shared)
+[Collection(FailoverClusterFixture.Collection)]
+public sealed class DistributedCacheTests(FailoverClusterFixture shared)
 {
     [Theory]
     [InlineData(false)]

@@ -141,9 +141,9 @@ public abstract class HandshakeTests(ISharedServer server)
         return replies;
     }
 
-    [Collection(SharedNode.Collection)]
-    public sealed class OfDataNode(SharedNode node) : HandshakeTests(node);
+    [Collection(SharedDataNodeFixture.Collection)]
+    public sealed class SingleNodeHandshakeTests(SharedDataNodeFixture node) : HandshakeTests(node);
 
-    [Collection(SharedShards.Collection)]
-    public sealed class OfShards(SharedShards shards) : HandshakeTests(shards);
+    [Collection(ShardedClusterFixture.Collection)]
+    public sealed class ShardedHandshakeTests(ShardedClusterFixture shards) : HandshakeTests(shards);
 }

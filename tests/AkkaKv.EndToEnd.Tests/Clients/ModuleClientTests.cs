@@ -71,16 +71,16 @@ public abstract class ModuleClientTests(ISharedServer server)
         return counts;
     }
 
-    [Collection(SharedNode.Collection)]
-    public sealed class OfDataNode(SharedNode node) : ModuleClientTests(node)
+    [Collection(SharedDataNodeFixture.Collection)]
+    public sealed class SingleNodeModuleClientTests(SharedDataNodeFixture node) : ModuleClientTests(node)
     {
         protected override Task<int[]> MasterPortsAsync() => Task.FromResult<int[]>([node.Port]);
     }
 
-    [Collection(SharedShards.Collection)]
-    public sealed class OfShards(SharedShards shards) : ModuleClientTests(shards)
+    [Collection(ShardedClusterFixture.Collection)]
+    public sealed class ShardedModuleClientTests(ShardedClusterFixture shards) : ModuleClientTests(shards)
     {
         protected override Task<int[]> MasterPortsAsync() =>
-            Task.WhenAll(Enumerable.Range(1, SharedShards.Count).Select(number => shards.MasterPortAsync($"shard{number}")));
+            Task.WhenAll(Enumerable.Range(1, ShardedClusterFixture.Count).Select(number => shards.MasterPortAsync($"shard{number}")));
     }
 }

@@ -67,9 +67,9 @@ public abstract class NRedisStackTests(ISharedServer server)
     private Task<ConnectionMultiplexer> ConnectAsync() =>
         ConnectionMultiplexer.ConnectAsync($"127.0.0.1:{server.Port},syncTimeout=10000,connectTimeout=10000");
 
-    [Collection(SharedNode.Collection)]
-    public sealed class OfDataNode(SharedNode node) : NRedisStackTests(node);
+    [Collection(SharedDataNodeFixture.Collection)]
+    public sealed class SingleNodeNRedisStackTests(SharedDataNodeFixture node) : NRedisStackTests(node);
 
-    [Collection(SharedShards.Collection)]
-    public sealed class OfShards(SharedShards shards) : NRedisStackTests(shards);
+    [Collection(ShardedClusterFixture.Collection)]
+    public sealed class ShardedNRedisStackTests(ShardedClusterFixture shards) : NRedisStackTests(shards);
 }

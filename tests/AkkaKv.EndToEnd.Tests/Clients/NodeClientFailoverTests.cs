@@ -5,17 +5,17 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// <summary>
 /// Tests Node.js client libraries, and packages built on them, against a cluster: in sentinel mode and through the router, including during failovers.
 /// </summary>
-[Collection(SharedCluster.Collection)]
-public sealed class NodeClientFailoverTests(SharedCluster shared)
+[Collection(FailoverClusterFixture.Collection)]
+public sealed class NodeClientFailoverTests(FailoverClusterFixture shared)
 {
     [NodeTheory]
     [InlineData("ioredis-sentinel.mjs")]
     [InlineData("node-redis-sentinel.mjs")]
     public async Task A_client_in_sentinel_mode_goes_on_writing_to_each_new_master(string script)
     {
-        using TestProcess client = NodeJsScripts.Start(script, [SharedCluster.Failovers, .. shared.Cluster.SentinelPorts.Cast<object>()]);
+        using TestProcess client = NodeJsScripts.Start(script, [FailoverClusterFixture.Failovers, .. shared.Cluster.SentinelPorts.Cast<object>()]);
         await client.LineAsync($"0: writing to {await shared.Cluster.MasterPortAsync()}");
-        for (int failover = 1; failover <= SharedCluster.Failovers; failover++)
+        for (int failover = 1; failover <= FailoverClusterFixture.Failovers; failover++)
         {
             await client.LineAsync($"{failover}: writing to {await shared.FailOverAsync()}");
         }
@@ -23,7 +23,7 @@ public sealed class NodeClientFailoverTests(SharedCluster shared)
         Assert.Equal(0, await client.EndAsync());
     }
 
-    [NodeFact]
+    [RequiresNodeJsFact]
     public Task Ioredis_works_through_the_router() => NodeJsScripts.RunAsync("ioredis.mjs", shared.Cluster.RouterPort, "ioredis");
 
     [NodeTheory]
@@ -32,7 +32,7 @@ public sealed class NodeClientFailoverTests(SharedCluster shared)
     public Task Node_redis_works_through_the_router(int resp) =>
         NodeJsScripts.RunAsync("node-redis.mjs", shared.Cluster.RouterPort, $"node-redis-{resp}", resp);
 
-    [NodeFact]
+    [RequiresNodeJsFact]
     public Task BullMQ_works_through_the_router() => NodeJsScripts.RunAsync("bullmq.mjs", shared.Cluster.RouterPort, "bull");
 
     [NodeTheory]

@@ -52,13 +52,13 @@ public static class NodeJsScripts
 
 /// <summary>A test that runs a script under node-clients; skipped, with the reason, where node or the packages are missing.</summary>
 [AttributeUsage(AttributeTargets.Method)]
-public sealed class NodeFactAttribute : FactAttribute
+public sealed class RequiresNodeJsFactAttribute : FactAttribute
 {
     /// <summary>Skips the test unless Node.js and the npm packages are installed.</summary>
-    public NodeFactAttribute() => Skip = NodeJsScripts.WhyMissing();
+    public RequiresNodeJsFactAttribute() => Skip = NodeJsScripts.WhyMissing();
 }
 
-/// <summary>As <see cref="NodeFactAttribute"/>, for theories.</summary>
+/// <summary>As <see cref="RequiresNodeJsFactAttribute"/>, for theories.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class NodeTheoryAttribute : TheoryAttribute
 {

@@ -74,9 +74,9 @@ public abstract class RedisCliModesTests(ISharedServer server)
         (await TestProcess.RunAsync("redis-cli", ["-h", "127.0.0.1", "-p", $"{server.Port}", .. arguments])).Output.Replace("\r\n", "\n",
             StringComparison.Ordinal);
 
-    [Collection(SharedNode.Collection)]
-    public sealed class OfDataNode(SharedNode node) : RedisCliModesTests(node);
+    [Collection(SharedDataNodeFixture.Collection)]
+    public sealed class SingleNodeRedisCliModesTests(SharedDataNodeFixture node) : RedisCliModesTests(node);
 
-    [Collection(SharedShards.Collection)]
-    public sealed class OfShards(SharedShards shards) : RedisCliModesTests(shards);
+    [Collection(ShardedClusterFixture.Collection)]
+    public sealed class ShardedRedisCliModesTests(ShardedClusterFixture shards) : RedisCliModesTests(shards);
 }

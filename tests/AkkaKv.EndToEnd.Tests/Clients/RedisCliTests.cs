@@ -116,8 +116,8 @@ public abstract class RedisCliTests(ISharedServer server)
     private string[] Arguments(params string[] arguments) => ["-h", "127.0.0.1", "-p", $"{_server.Port}", .. arguments];
 
     /// <summary>Runs the redis-cli tests against one data node, and adds tests of the modes that only work with a single server.</summary>
-    [Collection(SharedNode.Collection)]
-    public sealed class OfDataNode(SharedNode node) : RedisCliTests(node)
+    [Collection(SharedDataNodeFixture.Collection)]
+    public sealed class SingleNodeRedisCliTests(SharedDataNodeFixture node) : RedisCliTests(node)
     {
         [RequiresProgram("redis-cli", "redis-check-rdb")]
         public async Task Rdb_fetches_a_dump_that_Redis_can_read()
@@ -146,6 +146,6 @@ public abstract class RedisCliTests(ISharedServer server)
         }
     }
 
-    [Collection(SharedShards.Collection)]
-    public sealed class OfShards(SharedShards shards) : RedisCliTests(shards);
+    [Collection(ShardedClusterFixture.Collection)]
+    public sealed class ShardedRedisCliTests(ShardedClusterFixture shards) : RedisCliTests(shards);
 }

@@ -17,21 +17,21 @@ public abstract class SearchClientTests(ISharedServer server)
     public async Task NRedisStack_creates_changes_and_searches_an_index(RedisProtocol protocol)
     {
         await using ConnectionMultiplexer connection = await ConnectAsync(protocol);
-        await new NRedisStackSearch(connection.GetDatabase(), $"nrs-search-{protocol}:").UseAllAsync();
+        await new NRedisStackSearchScenario(connection.GetDatabase(), $"nrs-search-{protocol}:").UseAllAsync();
     }
 
     [Fact]
     public async Task Redis_OM_finds_and_aggregates_hashes()
     {
         await using ConnectionMultiplexer connection = await ConnectAsync(RedisProtocol.Resp2);
-        await new RedisOmHashes(new RedisConnectionProvider(connection)).UseAllAsync();
+        await new RedisOmHashScenario(new RedisConnectionProvider(connection)).UseAllAsync();
     }
 
     [Fact]
     public async Task Redis_OM_finds_and_changes_nested_documents()
     {
         await using ConnectionMultiplexer connection = await ConnectAsync(RedisProtocol.Resp2);
-        await new RedisOmDocuments(new RedisConnectionProvider(connection)).UseAllAsync();
+        await new RedisOmJsonScenario(new RedisConnectionProvider(connection)).UseAllAsync();
     }
 
     [NodeTheory]
@@ -39,13 +39,13 @@ public abstract class SearchClientTests(ISharedServer server)
     [InlineData(3)]
     public Task Node_redis_creates_changes_and_searches_an_index(int resp) => NodeJsScripts.RunAsync("node-redis-search.mjs", server.Port, resp);
 
-    [NodeFact]
+    [RequiresNodeJsFact]
     public Task Redis_OM_for_Node_finds_hashes_and_documents() => NodeJsScripts.RunAsync("redis-om.mjs", server.Port);
 
-    [NodeFact]
+    [RequiresNodeJsFact]
     public Task LangChain_finds_the_nearest_documents_behind_filters() => NodeJsScripts.RunAsync("langchain-redis.mjs", server.Port);
 
-    [NodeFact]
+    [RequiresNodeJsFact]
     public Task LangGraph_keeps_checkpoints_and_memories() => NodeJsScripts.RunAsync("langgraph-redis.mjs", server.Port);
 
     [RequiresProgramTheory(PythonScripts.RedisPy)]
@@ -65,11 +65,11 @@ public abstract class SearchClientTests(ISharedServer server)
         return connection;
     }
 
-    [Collection(SharedNode.Collection)]
-    public sealed class OfDataNode(SharedNode node) : SearchClientTests(node);
+    [Collection(SharedDataNodeFixture.Collection)]
+    public sealed class SingleNodeSearchClientTests(SharedDataNodeFixture node) : SearchClientTests(node);
 
-    public sealed class OfEmbeddedNode(EmbeddedNode node) : SearchClientTests(node), IClassFixture<EmbeddedNode>;
+    public sealed class EmbeddedNodeSearchClientTests(EmbeddedNode node) : SearchClientTests(node), IClassFixture<EmbeddedNode>;
 
-    [Collection(SharedShards.Collection)]
-    public sealed class OfShards(SharedShards shards) : SearchClientTests(shards);
+    [Collection(ShardedClusterFixture.Collection)]
+    public sealed class ShardedSearchClientTests(ShardedClusterFixture shards) : SearchClientTests(shards);
 }

@@ -62,7 +62,7 @@ public sealed class StackExchangeRedisAtVersion8Tests
     }
 
     [Fact]
-    [Trait(Suites.Name, Suites.Long)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task Slot_statistics_are_read_from_a_node_of_a_cluster()
     {
         using TestDirectory directory = new();

@@ -6,8 +6,8 @@ using StackExchange.Redis;
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>StackExchange.Redis with the sentinels and the router.</summary>
-[Collection(SharedCluster.Collection)]
-public sealed class StackExchangeRedisClusterTests(SharedCluster shared)
+[Collection(FailoverClusterFixture.Collection)]
+public sealed class StackExchangeRedisClusterTests(FailoverClusterFixture shared)
 {
     [Fact]
     public async Task The_sentinels_tell_about_master_and_replicas()
@@ -71,7 +71,7 @@ public sealed class StackExchangeRedisClusterTests(SharedCluster shared)
         using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync($"{sentinels},serviceName=mymaster,connectTimeout=10000");
         IDatabase database = connection.GetDatabase();
         await database.KeyDeleteAsync("ser:sentinel");
-        for (int failover = 0; failover <= SharedCluster.Failovers; failover++)
+        for (int failover = 0; failover <= FailoverClusterFixture.Failovers; failover++)
         {
             int master = failover == 0 ? await shared.Cluster.MasterPortAsync() : await shared.FailOverAsync();
             await Eventually.TrueAsync($"a write to {master} after {failover} failovers", async () =>

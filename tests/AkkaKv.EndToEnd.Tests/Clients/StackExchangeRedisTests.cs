@@ -142,9 +142,9 @@ public abstract class StackExchangeRedisTests(ISharedServer server) : IAsyncLife
         return await claim.ExecuteAsync();
     }
 
-    [Collection(SharedNode.Collection)]
-    public sealed class OfDataNode(SharedNode node) : StackExchangeRedisTests(node);
+    [Collection(SharedDataNodeFixture.Collection)]
+    public sealed class SingleNodeStackExchangeRedisTests(SharedDataNodeFixture node) : StackExchangeRedisTests(node);
 
-    [Collection(SharedShards.Collection)]
-    public sealed class OfShards(SharedShards shards) : StackExchangeRedisTests(shards);
+    [Collection(ShardedClusterFixture.Collection)]
+    public sealed class ShardedStackExchangeRedisTests(ShardedClusterFixture shards) : StackExchangeRedisTests(shards);
 }

@@ -23,7 +23,7 @@ internal sealed class RandomRedisConf
         "maxclients", "activedefrag", "proto-max-bulk-len",
     ];
 
-    /// <summary>Directive values beyond <see cref="DirectiveValues.Usual"/>: other spellings, and values that only a few directives accept.</summary>
+    /// <summary>Directive values beyond <see cref="SampleRedisConfValues.Usual"/>: other spellings, and values that only a few directives accept.</summary>
     private static readonly string[] Special =
     [
         "YES", "No", "1k", "5KB", "2Mb", "1gB", "100b", "64M", "+1", "007", "1.5", "0x10", "\" 5\"", "\"a b\"", "'it\\'s'", "\"\\x41\\n\"", "512", "1024",
@@ -140,7 +140,7 @@ internal sealed class RandomRedisConf
 
     private string Value(ConfigParameter parameter)
     {
-        string[] all = [.. DirectiveValues.Usual, .. Special];
+        string[] all = [.. SampleRedisConfValues.Usual, .. Special];
         string[] fitting = _mayBeWrong && _random.Next(10) == 0 ? all : [.. all.Where(value => Takes(parameter, value))];
         return fitting.Length == 0 ? parameter.Show(new ServerSettings()) is { Length: > 0 } usual ? usual : "\"\"" : Pick(fitting);
     }

@@ -24,16 +24,17 @@ public sealed class RandomRedisConfTests : IDisposable
     public async Task A_file_has_the_same_effect_as_in_redis_server(int seed)
     {
         var drawn = new RandomRedisConf(seed, _directory.Write("included.conf", "maxmemory 5mb\n\nSlave-Priority 7\n"), FreePorts.One());
-        StartOutcome theirs = await StartAsync(drawn, "theirs", arguments => TestProcess.Start("redis-server", arguments));
-        StartOutcome ours = await StartAsync(drawn, "ours", arguments => TestProcess.AkkaKv(["redis-server", .. arguments]));
+        ServerStartResult theirs = await StartAsync(drawn, "theirs", arguments => TestProcess.Start("redis-server", arguments));
+        ServerStartResult ours = await StartAsync(drawn, "ours", arguments => TestProcess.AkkaKv(["redis-server", .. arguments]));
         // After an include, each save line in Redis 7.0 replaces the earlier save points.
         string[] differences =
-            [.. RedisSideBySide.Differences(theirs, ours).Where(difference => !drawn.Includes || !difference.StartsWith("save: ", StringComparison.Ordinal))];
+            [.. RedisStartupComparison.Differences(theirs, ours)
+                .Where(difference => !drawn.Includes || !difference.StartsWith("save: ", StringComparison.Ordinal))];
         Assert.True(differences.Length == 0, $"Seed {seed}:\n{string.Join('\n', differences)}\n--- the file:\n{string.Join('\n', drawn.Lines)}\n--- the "
             + $"options: {string.Join(" | ", drawn.Options)}");
     }
 
-    private Task<StartOutcome> StartAsync(RandomRedisConf drawn, string name, Func<string[], TestProcess> start)
+    private Task<ServerStartResult> StartAsync(RandomRedisConf drawn, string name, Func<string[], TestProcess> start)
     {
         string folder = Directory.CreateDirectory(Path.Combine(_directory.FullName, name)).FullName;
         int port = FreePorts.One();
@@ -47,6 +48,6 @@ public sealed class RandomRedisConfTests : IDisposable
         File.WriteAllText(file, $"dir {folder}\n{(drawn.HasUsersFile ? "aclfile users.acl" : user)}\nmaxclients 500\n{string.Join('\n', drawn.Lines)}\n");
         // These options come last and so override any generated ones, which keeps the server in the test directory and on loopback.
         string[] last = ["--dir", folder, "--port", $"{port}", "--bind", "127.0.0.1"];
-        return RedisSideBySide.StartAsync(() => start([file, .. drawn.Options, .. last]), port, User, "");
+        return RedisStartupComparison.StartAsync(() => start([file, .. drawn.Options, .. last]), port, User, "");
     }
 }

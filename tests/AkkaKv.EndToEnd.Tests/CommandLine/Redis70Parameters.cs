@@ -8,7 +8,7 @@ internal static class Redis70Parameters
 {
     private static readonly Lazy<HashSet<string>> Names = new(() =>
     {
-        using RealRedis redis = new();
+        using ReferenceRedisServer redis = new();
         using RawConnection connection = redis.Connect();
         return [.. connection.Ask("CONFIG", "GET", "*").Items.Chunk(2).Select(pair => pair[0].Text)];
     });

@@ -59,12 +59,13 @@ public sealed class RedisDirectivesTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [RequiresProgram("redis-server")]
-    [Trait(Suites.Name, Suites.Long)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task A_parameter_takes_the_values_that_it_takes_in_redis_server()
     {
         var differences = new List<string>();
         var lines = Redis70Parameters.All.Where(parameter => !Own.Contains(parameter.Name))
-            .SelectMany(parameter => DirectiveValues.Usual.Select(value => $"{parameter.Name} {value}")).Where(line => !Odd.Contains(line)).Concat(Special);
+            .SelectMany(parameter => SampleRedisConfValues.Usual.Select(value => $"{parameter.Name} {value}")).Where(line => !Odd.Contains(line))
+            .Concat(Special);
         var files = lines.Select((line, number) => (Line: line, Path: _directory.Write($"{number}.conf", $"{line}\n{Stop}\n"))).ToList();
 
         // Start the thousands of redis-server processes from a shell, which is many times faster than starting them from .NET.

@@ -16,7 +16,7 @@ public sealed class SyslogTests : IDisposable
     [SystemLogFact]
     public async Task Syslog_gets_each_log_line_with_its_priority_name_and_facility()
     {
-        using var log = new SystemLog();
+        using var log = new PrivateSyslogSocket();
         int port = FreePorts.One();
         using TestProcess node = log.Run(
             Executable, "redis-server", Write(port, "syslog-enabled YES\nsyslog-ident cache-7\nsyslog-facility LOCAL3\nloglevel debug\n"));
@@ -38,7 +38,7 @@ public sealed class SyslogTests : IDisposable
     [SystemLogFact]
     public async Task A_sentinel_writes_to_syslog_too()
     {
-        using var log = new SystemLog();
+        using var log = new PrivateSyslogSocket();
         using TestProcess sentinel = log.Run(
             Executable, "redis-sentinel", Write(FreePorts.One(), "syslog-enabled yes\nsentinel monitor mymaster 127.0.0.1 1 1\n"));
         Assert.Contains($" redis[{sentinel.Id}]: ", await log.LineAsync("+monitor master mymaster"));
@@ -47,7 +47,7 @@ public sealed class SyslogTests : IDisposable
     [SystemLogFact]
     public async Task A_missing_syslog_is_reported_once()
     {
-        using var log = new SystemLog(listens: false);
+        using var log = new PrivateSyslogSocket(listens: false);
         using TestProcess node = log.Run(Executable, "redis-server", Write(FreePorts.One(), "syslog-enabled yes\n"));
         await node.LineAsync("There is no /dev/log");
     }

@@ -11,7 +11,7 @@ namespace AkkaKv.EndToEnd.Tests.Configuration;
 /// The file in which a node records a cluster created by redis-cli, and the settings derived from it. The files here have format 1, which every later version
 /// must read.
 /// </summary>
-[Trait(Suites.Name, Suites.Core)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed class ClusterMembershipTests : IDisposable
 {
     internal const string Nodes = """

@@ -9,7 +9,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
-[Trait(Suites.Name, Suites.Core)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed class ConfigurationLoaderTests : IDisposable
 {
     private readonly TestDirectory _directory = new();
@@ -425,7 +425,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [Fact]
     public void No_two_settings_share_a_variable()
     {
-        string[] variables = [.. Load().Effective.Settings.Keys.Select(EnvironmentLayer.VariableOf)];
+        string[] variables = [.. Load().Effective.Settings.Keys.Select(EnvironmentVariableSettings.VariableOf)];
         Assert.Equal(variables.Length, variables.Distinct().Count());
     }
 

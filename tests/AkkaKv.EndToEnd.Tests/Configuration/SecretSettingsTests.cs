@@ -9,7 +9,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
-[Trait(Suites.Name, Suites.Core)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed class SecretSettingsTests : IDisposable
 {
     private const string Sentinel = "roles = [sentinel], sentinel.masters.m { host = db, quorum = 1 }\n";

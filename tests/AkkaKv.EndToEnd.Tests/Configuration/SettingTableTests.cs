@@ -8,7 +8,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
 /// <summary>Tests that the table of settings (<see cref="Setting"/>) matches reference.conf.</summary>
-[Trait(Suites.Name, Suites.Core)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed class SettingTableTests
 {
     private readonly LoadedConfiguration _reference = ConfigurationLoader.Load(SystemDisk.Instance, [], [], new Hashtable());

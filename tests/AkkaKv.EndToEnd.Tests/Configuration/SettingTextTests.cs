@@ -4,7 +4,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
-[Trait(Suites.Name, Suites.Core)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed class SettingTextTests
 {
     [Theory]
@@ -18,7 +18,7 @@ public sealed class SettingTextTests
     [InlineData("0s", 0)]
     public void Durations_have_a_unit_or_are_milliseconds(string text, double ms)
     {
-        Assert.True(SettingText.TryDuration(text, out TimeSpan value));
+        Assert.True(SettingValueSyntax.TryDuration(text, out TimeSpan value));
         Assert.Equal(ms, value.TotalMilliseconds);
     }
 
@@ -29,7 +29,7 @@ public sealed class SettingTextTests
     [InlineData("5 parsecs")]
     [InlineData("1e400s")]
     [InlineData("99999999999999d")]
-    public void Other_texts_are_no_durations(string text) => Assert.False(SettingText.TryDuration(text, out _));
+    public void Other_texts_are_no_durations(string text) => Assert.False(SettingValueSyntax.TryDuration(text, out _));
 
     [Theory]
     [InlineData("65536", 65536)]
@@ -40,7 +40,7 @@ public sealed class SettingTextTests
     [InlineData("1g", 1L << 30)]
     public void Sizes_are_read_as_HOCON_and_redis_conf_write_them(string text, long bytes)
     {
-        Assert.True(SettingText.TryBytes(text, out long value));
+        Assert.True(SettingValueSyntax.TryBytes(text, out long value));
         Assert.Equal(bytes, value);
     }
 
@@ -49,7 +49,7 @@ public sealed class SettingTextTests
     [InlineData("1.5mb")]
     [InlineData("1tb")]
     [InlineData("99999999999gb")]
-    public void Other_texts_are_no_sizes(string text) => Assert.False(SettingText.TryBytes(text, out _));
+    public void Other_texts_are_no_sizes(string text) => Assert.False(SettingValueSyntax.TryBytes(text, out _));
 
     [Theory]
     [InlineData("db1:6379", "db1", 6379)]

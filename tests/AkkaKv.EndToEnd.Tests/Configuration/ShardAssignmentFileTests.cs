@@ -9,7 +9,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
 /// <summary>The files of a data node that loses its shard assignment.</summary>
-[Trait(Suites.Name, Suites.Core)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed class ShardAssignmentFileTests : IDisposable
 {
     private static readonly DeclaredShard Shard = new("shard1", [new HostPort("127.0.0.1", 6379)]);

@@ -34,7 +34,7 @@ public sealed class AccessDifferentialTests
     [RequiresProgram(ReferenceServer.ValkeyServer)]
     public void Databases_are_allowed_and_refused_as_by_valkey()
     {
-        using RealRedis valkey = new(ReferenceServer.Valkey);
+        using ReferenceRedisServer valkey = new(ReferenceServer.Valkey);
         using RawConnection admin = valkey.Connect();
         using TestNode node = new(new ServerSettings { RedisVersion = ReferenceServer.Valkey.Version });
         string[] rules = ["db=1", "db=1,0,1", "resetdbs", "DB=0 (db=1 +@all ~*)", "db=1 alldbs", "db=1 db=2", "db=" + string.Join(',', Enumerable.Range(0, 16)),
@@ -64,13 +64,13 @@ public sealed class AccessDifferentialTests
     [RequiresProgram("redis-server")]
     public void Each_category_has_the_commands_that_it_has_in_redis_server()
     {
-        using RealRedis redis = new();
+        using ReferenceRedisServer redis = new();
         using RawConnection connection = redis.Connect();
         using EngineUnderTest engine = new();
         HashSet<string> served = [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.IsServed).Select(row => row.FullName)];
         foreach ((_, string category) in AclCategoryNames.All.Where(pair => !AclCategoryNames.IsOfModule(pair.Category)))
         {
-            Request request = Request.Of("ACL", "CAT", category);
+            DifferentialTestCommand request = DifferentialTestCommand.Of("ACL", "CAT", category);
             IEnumerable<string> expected = Read(connection.Execute([request])[0]).Items.Select(item => item.Text);
             HashSet<string> known = [.. expected.Where(served.Contains)];
             HashSet<string> shown = [.. Read(engine.Execute(request)).Items.Select(item => item.Text).Where(name => !LaterCommands.Contains(name))];
@@ -80,14 +80,14 @@ public sealed class AccessDifferentialTests
 
     private static void Compare(ReferenceServer peer, int seed, int respVersion, int steps)
     {
-        using RealRedis redis = new(peer);
+        using ReferenceRedisServer redis = new(peer);
         using RawConnection connection = redis.Connect();
         using EngineUnderTest engine = new(peer.Version);
         ArgumentPool pool = new(new Random((seed * 2) + respVersion));
-        List<Request> done = [];
+        List<DifferentialTestCommand> done = [];
         for (int i = 0; i < steps; i++)
         {
-            List<Request> step = AccessGenerators.Step(pool);
+            List<DifferentialTestCommand> step = AclCommandGenerators.Step(pool);
             List<byte[]> expected = connection.Execute(step);
             for (int k = 0; k < step.Count; k++)
             {
@@ -104,7 +104,7 @@ public sealed class AccessDifferentialTests
     /// Normalises a reply for comparison. This is needed because Redis 7.0 lists a user's individual command rules in hash table order, and the reply to HELLO
     /// includes the client's id.
     /// </summary>
-    private static string Comparable(ReferenceServer peer, Request request, byte[] reply)
+    private static string Comparable(ReferenceServer peer, DifferentialTestCommand request, byte[] reply)
     {
         if (request.Name == "HELLO")
         {

@@ -31,13 +31,13 @@ public sealed partial class BlockingDifferentialTests
 
     private static void Compare(ReferenceServer peer, int seed, int respVersion)
     {
-        using RealRedis redis = new(peer);
+        using ReferenceRedisServer redis = new(peer);
         using ReplicationTap tap = new(redis);
         using TestNode node = new(new ServerSettings { RedisVersion = peer.Version });
-        using RedisClients theirs = new(redis);
-        EngineClients ours = new(node);
+        using BlockingTestRedisConnections theirs = new(redis);
+        BlockingTestEngineSessions ours = new(node);
         var random = new Random(seed);
-        var generator = new BlockingGenerator(random);
+        var generator = new BlockingCommandGenerator(random);
         List<string> told = [];
 
         void Do(int client, string line)
@@ -90,10 +90,11 @@ public sealed partial class BlockingDifferentialTests
     /// Formats a replication stream for comparison. Redis 8 sends SELECT after MULTI and AkkaKv before it, so for Redis 8 each command is labelled with its
     /// database instead.
     /// </summary>
-    private static IEnumerable<string> Comparable(ReferenceServer peer, List<Request> stream)
+    private static IEnumerable<string> Comparable(ReferenceServer peer, List<DifferentialTestCommand> stream)
     {
         string database = "";
-        foreach (string command in GroupSetIdFilter.Without(stream).Select(request => string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString))))
+        foreach (string command in XGroupSetIdPropagationFilter.Without(stream)
+            .Select(request => string.Join(' ', request.Arguments.Select(Encoding.Latin1.GetString))))
         {
             if (peer != ReferenceServer.Redis70 && command.StartsWith("SELECT ", StringComparison.Ordinal))
             {
@@ -116,10 +117,10 @@ public sealed partial class BlockingDifferentialTests
     {
         foreach (int version in (int[])[2, 3])
         {
-            using RealRedis redis = new();
+            using ReferenceRedisServer redis = new();
             using TestNode node = new();
             using RawConnection theirs = redis.Connect();
-            byte[] expected = theirs.Execute([Request.Of("HELLO", $"{version}"), Request.Of(line.Split(' '))])[1];
+            byte[] expected = theirs.Execute([DifferentialTestCommand.Of("HELLO", $"{version}"), DifferentialTestCommand.Of(line.Split(' '))])[1];
             TestClient ours = node.Connect();
             ours.Do("HELLO", $"{version}");
             Assert.Empty(ours.DoMany(line.Split(' ')));
@@ -142,12 +143,12 @@ public sealed partial class BlockingDifferentialTests
         return line.Split(' ');
     }
 
-    private sealed class EngineClients
+    private sealed class BlockingTestEngineSessions
     {
         private readonly TestClient[] _clients;
         private readonly long[] _ids;
 
-        public EngineClients(TestNode node)
+        public BlockingTestEngineSessions(TestNode node)
         {
             _clients = [.. Enumerable.Range(0, Clients).Select(_ => node.Connect())];
             _ids = [.. _clients.Select(client => client.Session.Id)];
@@ -164,7 +165,7 @@ public sealed partial class BlockingDifferentialTests
         }
     }
 
-    private sealed class RedisClients : IDisposable
+    private sealed class BlockingTestRedisConnections : IDisposable
     {
         private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
 
@@ -172,11 +173,11 @@ public sealed partial class BlockingDifferentialTests
         private readonly RawConnection[] _connections;
         private readonly long[] _ids;
 
-        public RedisClients(RealRedis redis)
+        public BlockingTestRedisConnections(ReferenceRedisServer redis)
         {
             _control = redis.Connect();
             _connections = [.. Enumerable.Range(0, Clients).Select(_ => redis.Connect())];
-            _ids = [.. _connections.Select(connection => Parse(connection.Execute([Request.Of("CLIENT", "ID")])[0]).Integer)];
+            _ids = [.. _connections.Select(connection => Parse(connection.Execute([DifferentialTestCommand.Of("CLIENT", "ID")])[0]).Integer)];
         }
 
         /// <summary>
@@ -186,7 +187,7 @@ public sealed partial class BlockingDifferentialTests
         public List<string> Do(int client, string line, int? waiting)
         {
             OutputBuffer output = new();
-            Request.Of(Words(line, _ids)).WriteTo(output);
+            DifferentialTestCommand.Of(Words(line, _ids)).WriteTo(output);
             _connections[client].Send(output.ToArray());
             DateTime end = DateTime.UtcNow + Deadline;
             while (!_connections[client].HasInput && (waiting is null || Waiting() != waiting) && DateTime.UtcNow < end)
@@ -208,7 +209,7 @@ public sealed partial class BlockingDifferentialTests
             return heard;
         }
 
-        public byte[] Control(string line) => _control.Execute([Request.Of(line.Split(' '))])[0];
+        public byte[] Control(string line) => _control.Execute([DifferentialTestCommand.Of(line.Split(' '))])[0];
 
         public void Dispose()
         {

@@ -19,17 +19,18 @@ public sealed partial class ClockIdDifferentialTests
     public void Ids_stand_for_the_same_entries(int seed, int respVersion)
     {
         Random random = new(seed);
-        Request[] requests = [Request.Of("HELLO", $"{respVersion}"), .. Enumerable.Range(0, CommandsPerSeed).Select(_ => Request.Of(Line(random).Split(' ')))];
-        using RealRedis redis = new();
+        DifferentialTestCommand[] requests = [DifferentialTestCommand.Of("HELLO", $"{respVersion}"),
+            .. Enumerable.Range(0, CommandsPerSeed).Select(_ => DifferentialTestCommand.Of(Line(random).Split(' ')))];
+        using ReferenceRedisServer redis = new();
         using RawConnection connection = redis.Connect();
         using RawConnection control = redis.Connect();
         using ReplicationTap tap = new(redis);
         using EngineUnderTest engine = new();
         List<byte[]> theirs = connection.Execute(requests);
-        List<Request> theirStream = tap.ReadUntil(control, "~end~");
+        List<DifferentialTestCommand> theirStream = tap.ReadUntil(control, "~end~");
 
-        IdNumbering theirIds = new();
-        IdNumbering ourIds = new();
+        StreamIdNormalizer theirIds = new();
+        StreamIdNormalizer ourIds = new();
         for (int i = 0; i < requests.Length; i++)
         {
             byte[] actual = engine.Execute(requests[i]);
@@ -40,7 +41,8 @@ public sealed partial class ClockIdDifferentialTests
             }
         }
 
-        Assert.Equal(GroupSetIdFilter.Without(theirStream).Select(theirIds.Apply), GroupSetIdFilter.Without(engine.Propagated()).Select(ourIds.Apply));
+        Assert.Equal(XGroupSetIdPropagationFilter.Without(theirStream).Select(theirIds.Apply),
+            XGroupSetIdPropagationFilter.Without(engine.Propagated()).Select(ourIds.Apply));
     }
 
     private static string Line(Random random)
@@ -86,12 +88,12 @@ public sealed partial class ClockIdDifferentialTests
     /// Replaces one server's stream entry ids with sequence numbers. It counts separately for each key, because two streams may get the same id in the same
     /// millisecond.
     /// </summary>
-    private sealed class IdNumbering
+    private sealed class StreamIdNormalizer
     {
         private readonly Dictionary<(string Key, string Id), int> _numbers = [];
         private readonly Dictionary<string, int> _counts = [];
 
-        public string Apply(Request request) => Apply(request.ToString(), request.ToString());
+        public string Apply(DifferentialTestCommand request) => Apply(request.ToString(), request.ToString());
 
         public string Apply(string request, string text)
         {

@@ -51,7 +51,7 @@ public sealed class ClusterCommandDifferentialTests
 
     private static async Task CompareAsync(ReferenceServer peer, string[] requests)
     {
-        using RealRedis real = new(peer, "--cluster-enabled", "yes", "--cluster-port", $"{FreePorts.One()}");
+        using ReferenceRedisServer real = new(peer, "--cluster-enabled", "yes", "--cluster-port", $"{FreePorts.One()}");
         using RawConnection connection = real.Connect();
         connection.Ask("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
         using TestNode node = new();

@@ -11,14 +11,15 @@ internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<
     private readonly ArgumentPool _pool = new(new Random(seed), peer);
 
     /// <summary>Generates about <paramref name="count"/> random commands. Each list item is a single command or a whole transaction.</summary>
-    public List<RequestStep> Steps(int count)
+    public List<CommandOrTransaction> Steps(int count)
     {
-        List<RequestStep> steps = [];
+        List<CommandOrTransaction> steps = [];
         for (int made = 0; made < count;)
         {
-            RequestStep step = _pool.Chance(3) ? Transaction()
-                : _pool.Chance(4) ? new RequestStep([new Request([_pool.Word("SELECT"), _pool.Chance(95) ? _pool.Number(0, 4) : _pool.OddNumber()])])
-                : new RequestStep([Command()]);
+            CommandOrTransaction step = _pool.Chance(3) ? Transaction()
+                : _pool.Chance(4)
+                    ? new CommandOrTransaction([new DifferentialTestCommand([_pool.Word("SELECT"), _pool.Chance(95) ? _pool.Number(0, 4) : _pool.OddNumber()])])
+                : new CommandOrTransaction([Command()]);
             steps.Add(step);
             made += step.Requests.Count;
         }
@@ -26,33 +27,33 @@ internal sealed class CommandGenerator(int seed, Func<ArgumentPool, IEnumerable<
         return steps;
     }
 
-    private RequestStep Transaction()
+    private CommandOrTransaction Transaction()
     {
-        List<Request> requests = [Request.Of("MULTI")];
+        List<DifferentialTestCommand> requests = [DifferentialTestCommand.Of("MULTI")];
         for (int left = _pool.Random.Next(6); left > 0; left--)
         {
-            Request request = Command();
+            DifferentialTestCommand request = Command();
             if (!ReplyComparison.IsApproximate(request))
             {
                 requests.Add(request);
             }
         }
 
-        requests.Add(Request.Of(_pool.Chance(85) ? "EXEC" : "DISCARD"));
-        return new RequestStep(requests);
+        requests.Add(DifferentialTestCommand.Of(_pool.Chance(85) ? "EXEC" : "DISCARD"));
+        return new CommandOrTransaction(requests);
     }
 
-    private Request Command()
+    private DifferentialTestCommand Command()
     {
         List<byte[]> arguments = [.. _pool.Pick<Func<ArgumentPool, IEnumerable<byte[]>>>(commands)(_pool)];
-        if (_pool.Chance(4) && !SetGenerators.IsFragile(arguments) && !SortedSetGenerators.MustKeepOneScore(arguments)
-            && !HyperLogLogGenerators.IsFragile(arguments))
+        if (_pool.Chance(4) && !SetCommandGenerators.IsFragile(arguments) && !SortedSetCommandGenerators.MustKeepOneScore(arguments)
+            && !HyperLogLogCommandGenerators.IsFragile(arguments))
         {
             Spoil(arguments);
         }
 
-        PeerSyntax.Adapt(_pool.Peer, arguments);
-        return new Request([.. arguments]);
+        ReferenceServerSyntaxFilter.Adapt(_pool.Peer, arguments);
+        return new DifferentialTestCommand([.. arguments]);
     }
 
     /// <summary>Adds, removes or replaces one argument, but never the command name.</summary>

@@ -27,7 +27,7 @@ public sealed class CommandGetKeysDifferentialTests
     public void The_keys_of_a_request_are_those_that_redis_server_finds()
     {
         using TestNode node = new();
-        using RealRedis redis = new();
+        using ReferenceRedisServer redis = new();
         using RawConnection connection = redis.Connect();
         Random random = new(1);
         List<string> wrong = [];
@@ -55,7 +55,7 @@ public sealed class CommandGetKeysDifferentialTests
             string ours = node.Do(request).ToString();
             if (theirs != ours)
             {
-                wrong.Add($"{Request.Of(request)}: {theirs} is {ours} here");
+                wrong.Add($"{DifferentialTestCommand.Of(request)}: {theirs} is {ours} here");
             }
         }
     }

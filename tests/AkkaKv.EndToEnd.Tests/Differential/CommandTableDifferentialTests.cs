@@ -51,7 +51,7 @@ public sealed class CommandTableDifferentialTests
     private static void CompareArities(ReferenceServer peer)
     {
         using TestNode node = new(new ServerSettings { RedisVersion = peer.Version });
-        using RealRedis redis = new(peer);
+        using ReferenceRedisServer redis = new(peer);
         using RawConnection connection = redis.Connect();
         Dictionary<string, RespValue> ours = CoreCommands(node.Do("COMMAND"));
         List<string> wrong = [];
@@ -75,7 +75,7 @@ public sealed class CommandTableDifferentialTests
     private static void CompareProperties(ReferenceServer peer)
     {
         using TestNode node = new(new ServerSettings { RedisVersion = peer.Version });
-        using RealRedis redis = new(peer);
+        using ReferenceRedisServer redis = new(peer);
         using RawConnection connection = redis.Connect();
         Dictionary<string, string> theirs = Properties(connection.Ask("COMMAND"));
         Dictionary<string, string> ours = Properties(node.Do("COMMAND"));
@@ -88,7 +88,7 @@ public sealed class CommandTableDifferentialTests
     public void The_arguments_of_all_commands_are_described_as_redis_server_describes_them()
     {
         using TestNode node = new();
-        using RealRedis redis = new();
+        using ReferenceRedisServer redis = new();
         using RawConnection connection = redis.Connect();
         Dictionary<string, string> theirs = Arguments(connection.Ask("COMMAND", "DOCS"));
         Dictionary<string, string> ours = Arguments(node.Do("COMMAND", "DOCS"));

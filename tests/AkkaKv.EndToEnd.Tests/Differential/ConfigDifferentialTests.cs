@@ -37,7 +37,7 @@ public sealed class ConfigDifferentialTests
             .SelectMany(parameter => new[] { parameter.Name, parameter.Alias }).OfType<string>()];
         foreach (ReferenceServer peer in (ReferenceServer[])[ReferenceServer.Redis70, ReferenceServer.Redis88, ReferenceServer.Valkey])
         {
-            using RealRedis redis = new(peer);
+            using ReferenceRedisServer redis = new(peer);
             using RawConnection connection = redis.Connect();
             listed.UnionWith(Names(connection.Ask("CONFIG", "GET", "*")));
             hidden.UnionWith(Names(connection.Ask(["CONFIG", "GET", .. ourHidden])));
@@ -51,7 +51,7 @@ public sealed class ConfigDifferentialTests
     public void Every_parameter_of_redis_server_has_a_value_here()
     {
         using TestNode node = new();
-        using RealRedis redis = new();
+        using ReferenceRedisServer redis = new();
         using RawConnection connection = redis.Connect();
         string[] theirs = Names(connection.Ask("CONFIG", "GET", "*"));
         Assert.True(theirs.Length > 180, $"only {theirs.Length} parameters");
@@ -64,7 +64,7 @@ public sealed class ConfigDifferentialTests
     public void The_newer_parameters_can_be_set_to_the_defaults_of_their_server(string server)
     {
         using TestNode node = new();
-        using RealRedis redis = new(ReferenceServer.Of(server));
+        using ReferenceRedisServer redis = new(ReferenceServer.Of(server));
         using RawConnection connection = redis.Connect();
         IEnumerable<string> hidden = ConfigTable.All.Where(parameter => parameter.Is(SettingTraits.Hidden)).Select(parameter => parameter.Name);
         foreach (RespValue[] pair in connection.Ask(["CONFIG", "GET", "*", .. hidden]).Items.Chunk(2))
@@ -85,7 +85,7 @@ public sealed class ConfigDifferentialTests
     public void Values_that_redis_server_refuses_are_refused_with_the_same_error(string server)
     {
         using TestNode node = new(new ServerSettings { RedisVersion = ReferenceServer.Of(server).Version });
-        using RealRedis redis = new(ReferenceServer.Of(server));
+        using ReferenceRedisServer redis = new(ReferenceServer.Of(server));
         using RawConnection connection = redis.Connect();
         List<string> wrong = [];
         int refused = 0;

@@ -36,7 +36,7 @@ public sealed class DebugDifferentialTests
     [RequiresProgram("redis-server")]
     public void Its_subcommands_answer_as_those_of_redis_server()
     {
-        using RealRedis redis = new();
+        using ReferenceRedisServer redis = new();
         using RawConnection connection = redis.Connect();
         using EngineUnderTest engine = new();
         foreach (string line in Lines)
@@ -48,7 +48,7 @@ public sealed class DebugDifferentialTests
     [RequiresProgram("redis-server")]
     public void A_long_element_of_a_list_is_a_node_by_itself()
     {
-        using RealRedis redis = new();
+        using ReferenceRedisServer redis = new();
         using RawConnection connection = redis.Connect();
         using EngineUnderTest engine = new();
         string longText = new('x', 12);
@@ -73,9 +73,10 @@ public sealed class DebugDifferentialTests
         Assert.Contains("ql_nodes:1 ", Ask(engine, "DEBUG OBJECT mixed"), StringComparison.Ordinal);
     }
 
-    private static string Ask(RawConnection connection, string line) => Encoding.Latin1.GetString(connection.Execute([Request.Of(line.Split(' '))])[0]);
+    private static string Ask(RawConnection connection, string line) =>
+        Encoding.Latin1.GetString(connection.Execute([DifferentialTestCommand.Of(line.Split(' '))])[0]);
 
-    private static string Ask(EngineUnderTest engine, string line) => Encoding.Latin1.GetString(engine.Execute(Request.Of(line.Split(' '))));
+    private static string Ask(EngineUnderTest engine, string line) => Encoding.Latin1.GetString(engine.Execute(DifferentialTestCommand.Of(line.Split(' '))));
 
     private static string Nodes(string description) => description[description.IndexOf("ql_nodes", StringComparison.Ordinal)..];
 }

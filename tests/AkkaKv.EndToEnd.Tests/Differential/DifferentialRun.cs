@@ -16,9 +16,9 @@ internal sealed class DifferentialRun : IDisposable
     private const int PipelineMax = 200;
     private const int DatabasesUsed = 4;
 
-    private readonly RealRedis _redis;
+    private readonly ReferenceRedisServer _redis;
     private readonly string[][] _readers;
-    private readonly Request _hello;
+    private readonly DifferentialTestCommand _hello;
     private readonly RawConnection _control;
     private readonly ReplicationTap _tap;
     private readonly OutputBuffer _encoded = new();
@@ -27,20 +27,20 @@ internal sealed class DifferentialRun : IDisposable
     /// <param name="redis">The real Redis server to compare with.</param>
     /// <param name="respVersion">The RESP version, 2 or 3.</param>
     /// <param name="readers">Commands that read a whole value when a key is given to them; each is asked of every key at the end, whatever its type.</param>
-    public DifferentialRun(RealRedis redis, int respVersion, params string[][] readers)
+    public DifferentialRun(ReferenceRedisServer redis, int respVersion, params string[][] readers)
     {
         _redis = redis;
         _readers = readers;
-        _hello = Request.Of("HELLO", $"{respVersion}");
+        _hello = DifferentialTestCommand.Of("HELLO", $"{respVersion}");
         _control = redis.Connect();
         _tap = new ReplicationTap(redis);
     }
 
     /// <summary>Describes the first difference in replies, propagated commands or final data; null if there is none.</summary>
-    public string? Difference(IReadOnlyList<RequestStep> steps)
+    public string? Difference(IReadOnlyList<CommandOrTransaction> steps)
     {
         string end = $"~end of run {++_run}~";
-        _control.Execute([Request.Of("FLUSHALL")]);
+        _control.Execute([DifferentialTestCommand.Of("FLUSHALL")]);
 
         // Write the start marker in a database that the generated commands never select, so that Redis emits a SELECT before this run's first replicated
         // command.
@@ -49,12 +49,12 @@ internal sealed class DifferentialRun : IDisposable
         using EngineUnderTest engine = new(_redis.Peer.Version);
         connection.Execute([_hello]);
         engine.Execute(_hello);
-        List<Request> requests = [.. steps.SelectMany(step => step.Requests)];
+        List<DifferentialTestCommand> requests = [.. steps.SelectMany(step => step.Requests)];
         string? difference = ReplyDifference(connection, engine, requests) ?? DataDifference(connection, engine);
 
         // End any open transaction first, because Redis would only queue the commands in it and replicate none of them.
-        connection.Execute([Request.Of("DISCARD")]);
-        List<Request> stream = _tap.ReadUntil(_control, end);
+        connection.Execute([DifferentialTestCommand.Of("DISCARD")]);
+        List<DifferentialTestCommand> stream = _tap.ReadUntil(_control, end);
         return difference ?? (_redis.Peer == ReferenceServer.Redis70
             ? PropagatedCommands.Difference(PortableCommandRewriter.Of(stream), engine.Propagated())
             : ReplayDifference(engine, stream, "the peer's") ?? ReplayDifference(engine, engine.Propagated(), "our"));
@@ -69,10 +69,10 @@ internal sealed class DifferentialRun : IDisposable
     /// <summary>
     /// Compares replication streams by replaying them on an empty engine, because AkkaKv propagates older command forms than Redis 8 and Valkey do.
     /// </summary>
-    private string? ReplayDifference(EngineUnderTest engine, List<Request> stream, string whose)
+    private string? ReplayDifference(EngineUnderTest engine, List<DifferentialTestCommand> stream, string whose)
     {
         using EngineUnderTest replica = new(_redis.Peer.Version);
-        foreach (Request command in stream)
+        foreach (DifferentialTestCommand command in stream)
         {
             if (replica.Execute(command) is [(byte)'-', ..] error)
             {
@@ -80,7 +80,7 @@ internal sealed class DifferentialRun : IDisposable
             }
         }
 
-        Request digest = Request.Of("DEBUG", "DIGEST");
+        DifferentialTestCommand digest = DifferentialTestCommand.Of("DEBUG", "DIGEST");
         return replica.Execute(digest).AsSpan().SequenceEqual(engine.Execute(digest))
             ? null
             : $"{whose} replication stream gives other data. It ends with:\n    {string.Join("\n    ", stream.TakeLast(8))}";
@@ -91,38 +91,39 @@ internal sealed class DifferentialRun : IDisposable
     /// </summary>
     private string? DataDifference(RawConnection connection, EngineUnderTest engine)
     {
-        if (ReplyDifference(connection, engine, [Request.Of("DISCARD")]) is { } open)
+        if (ReplyDifference(connection, engine, [DifferentialTestCommand.Of("DISCARD")]) is { } open)
         {
             return open;
         }
 
-        List<Request> requests = [];
+        List<DifferentialTestCommand> requests = [];
         for (int database = 0; database < DatabasesUsed; database++)
         {
-            Request select = Request.Of("SELECT", $"{database}");
+            DifferentialTestCommand select = DifferentialTestCommand.Of("SELECT", $"{database}");
             engine.Execute(select);
             requests.Add(select);
-            requests.Add(Request.Of("KEYS", "*"));
+            requests.Add(DifferentialTestCommand.Of("KEYS", "*"));
             foreach (byte[] key in engine.Keys())
             {
                 requests.AddRange(_readers.Select(reader => With(reader, key)));
-                requests.Add(new Request([.. Request.Of("PEXPIRETIME").Arguments, key]));
-                requests.Add(new Request([.. Request.Of("OBJECT", "ENCODING").Arguments, key]));
+                requests.Add(new DifferentialTestCommand([.. DifferentialTestCommand.Of("PEXPIRETIME").Arguments, key]));
+                requests.Add(new DifferentialTestCommand([.. DifferentialTestCommand.Of("OBJECT", "ENCODING").Arguments, key]));
             }
         }
 
-        requests.Add(Request.Of("DEBUG", "DIGEST"));
+        requests.Add(DifferentialTestCommand.Of("DEBUG", "DIGEST"));
         return ReplyDifference(connection, engine, requests);
     }
 
-    private static Request With(string[] reader, byte[] key)
+    private static DifferentialTestCommand With(string[] reader, byte[] key)
     {
-        byte[][] arguments = Request.Of(reader).Arguments;
+        byte[][] arguments = DifferentialTestCommand.Of(reader).Arguments;
         int position = Array.IndexOf(reader, KeyPlaceholder);
-        return new Request(position < 0 ? [arguments[0], key, .. arguments.Skip(1)] : [.. arguments.Take(position), key, .. arguments.Skip(position + 1)]);
+        return new DifferentialTestCommand(
+            position < 0 ? [arguments[0], key, .. arguments.Skip(1)] : [.. arguments.Take(position), key, .. arguments.Skip(position + 1)]);
     }
 
-    private string? ReplyDifference(RawConnection connection, EngineUnderTest engine, List<Request> requests)
+    private string? ReplyDifference(RawConnection connection, EngineUnderTest engine, List<DifferentialTestCommand> requests)
     {
         for (int first = 0; first < requests.Count; first += PipelineMax)
         {
@@ -161,7 +162,7 @@ internal sealed class DifferentialRun : IDisposable
     /// Whether two replies differ only by a value's encoding. In Redis 8 and Valkey a string's encoding depends on its earlier keys, and that of a list near
     /// the size limit on how its nodes were split. <see cref="EncodingDifferentialTests"/> compares the cases with exact rules.
     /// </summary>
-    private bool DiffersByLayout(Request request, ReadOnlySpan<byte> expected, ReadOnlySpan<byte> actual)
+    private bool DiffersByLayout(DifferentialTestCommand request, ReadOnlySpan<byte> expected, ReadOnlySpan<byte> actual)
     {
         if (_redis.Peer == ReferenceServer.Redis70 || request.Name != "OBJECT")
         {
@@ -172,7 +173,7 @@ internal sealed class DifferentialRun : IDisposable
         return both is ["$3\r\nraw\r\n", "$6\r\nembstr\r\n"] or ["$8\r\nlistpack\r\n", "$9\r\nquicklist\r\n"];
     }
 
-    private static string Describe(int number, Request request, byte[] expected, byte[] actual) =>
+    private static string Describe(int number, DifferentialTestCommand request, byte[] expected, byte[] actual) =>
         $"reply to command {number}: {request}\n  redis-server: {Show(expected, actual)}\n  akkakv:       {Show(actual, expected)}";
 
     /// <summary>Formats a reply, or for a long one the bytes around the first difference.</summary>

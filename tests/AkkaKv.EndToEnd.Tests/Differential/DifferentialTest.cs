@@ -48,15 +48,15 @@ internal static class DifferentialTest
     public static void Run(
         ReferenceServer peer, int seed, int respVersion, int count, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, params string[][] readers)
     {
-        using RealRedis redis = new(peer);
+        using ReferenceRedisServer redis = new(peer);
         using DifferentialRun run = new(redis, respVersion, readers);
         int rounds = RoundsOr(RoundsDefault);
         for (int round = 0; round < rounds; round++)
         {
-            List<RequestStep> steps = new CommandGenerator(seed + (SeedsPerRound * round), commands, peer).Steps(count);
+            List<CommandOrTransaction> steps = new CommandGenerator(seed + (SeedsPerRound * round), commands, peer).Steps(count);
             if (run.Difference(steps) is { } difference)
             {
-                List<RequestStep> shortest = Shrinker.Shrink(steps, candidate => run.Difference(candidate) is not null);
+                List<CommandOrTransaction> shortest = FailingCaseShrinker.Shrink(steps, candidate => run.Difference(candidate) is not null);
                 Assert.Fail($"Seed {seed}, round {round}, RESP{respVersion}: {run.Difference(shortest) ?? difference}\nShortest failing commands:\n  "
                     + string.Join("\n  ", shortest.SelectMany(step => step.Requests)));
             }

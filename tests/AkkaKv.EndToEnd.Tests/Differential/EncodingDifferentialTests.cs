@@ -42,12 +42,12 @@ public sealed class EncodingDifferentialTests
 
     private static void Compare(string[] commands)
     {
-        using RealRedis redis = new(ReferenceServer.Redis88);
+        using ReferenceRedisServer redis = new(ReferenceServer.Redis88);
         using RawConnection connection = redis.Connect();
         using EngineUnderTest engine = new(RedisVersion.Redis88);
         for (int i = 0; i < commands.Length; i++)
         {
-            Request[] requests = [Request.Of(commands[i].Split(' ')), Request.Of("OBJECT", "ENCODING", "k")];
+            DifferentialTestCommand[] requests = [DifferentialTestCommand.Of(commands[i].Split(' ')), DifferentialTestCommand.Of("OBJECT", "ENCODING", "k")];
             string expected = string.Concat(connection.Execute([.. requests]).Select(Encoding.Latin1.GetString));
             string actual = string.Concat(requests.Select(engine.Execute).Select(Encoding.Latin1.GetString));
             Assert.True(expected == actual, $"Command {i}, {requests[0].Name}: redis-server has {expected}, akkakv {actual}");

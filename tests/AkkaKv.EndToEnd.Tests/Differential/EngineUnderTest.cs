@@ -11,7 +11,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// <summary>Our side of a differential run: parser, engine and reply writer in this process, with one connection.</summary>
 internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDisposable
 {
-    private readonly Store _store;
+    private readonly KeyValueStore _store;
     private readonly CommandEngine _engine;
     private readonly ClientSession _session;
     private readonly RequestParser _parser = new();
@@ -23,7 +23,7 @@ internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDispo
     public EngineUnderTest(RedisVersion version = RedisVersion.Redis70)
     {
         ServerSettings settings = new() { RedisVersion = version };
-        _store = new Store(settings.Databases, hashSeed: 0x5EED);
+        _store = new KeyValueStore(settings.Databases, hashSeed: 0x5EED);
         _engine = new CommandEngine(_store, settings, new FakeServer(), new FakeReplication(), this, randomSeed: 1);
         _session = _engine.Connect(this, "127.0.0.1:50001", "127.0.0.1:7001", NowMs);
     }
@@ -33,7 +33,7 @@ internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDispo
     private static long NowMs => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
 
     /// <summary>Executes one request, as its bytes would arrive, and returns the bytes of the reply.</summary>
-    public byte[] Execute(Request request)
+    public byte[] Execute(DifferentialTestCommand request)
     {
         OutputBuffer encoded = new();
         request.WriteTo(encoded);
@@ -75,15 +75,15 @@ internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDispo
     public List<byte[]> Keys()
     {
         int position = 0;
-        Assert.Equal(ParseStatus.Ok, new ReplyReader().Read(Execute(Request.Of("KEYS", "*")), ref position, out RespValue keys));
+        Assert.Equal(ParseStatus.Ok, new ReplyReader().Read(Execute(DifferentialTestCommand.Of("KEYS", "*")), ref position, out RespValue keys));
         return [.. keys.Items.Select(key => key.Bytes.ToArray())];
     }
 
     /// <summary>All commands that the engine has propagated so far.</summary>
-    public List<Request> Propagated() => PropagatedCommands.Parse(_stream.ToArray());
+    public List<DifferentialTestCommand> Propagated() => PropagatedCommands.Parse(_stream.ToArray());
 
     /// <summary>Executes a command of a master's stream, and returns what we propagate for it.</summary>
-    public List<Request> Repeat(Request command)
+    public List<DifferentialTestCommand> Repeat(DifferentialTestCommand command)
     {
         _session.Kind = SessionKind.Master;
         _stream.Clear();

@@ -12,5 +12,5 @@ public sealed class GeoDifferentialTests
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_scores_are_those_of_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, GeoGenerators.All, ["GET"], ["ZRANGE", "0", "-1", "WITHSCORES"]);
+        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, GeoCommandGenerators.All, ["GET"], ["ZRANGE", "0", "-1", "WITHSCORES"]);
 }

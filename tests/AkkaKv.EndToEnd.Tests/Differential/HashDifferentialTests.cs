@@ -12,5 +12,5 @@ public sealed class HashDifferentialTests
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_fields_are_those_of_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, HashGenerators.All, ["GET"], ["HGETALL"], ["HLEN"]);
+        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, HashCommandGenerators.All, ["GET"], ["HGETALL"], ["HLEN"]);
 }

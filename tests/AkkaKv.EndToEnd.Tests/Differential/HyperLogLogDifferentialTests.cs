@@ -12,5 +12,5 @@ public sealed class HyperLogLogDifferentialTests
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_bytes_are_those_of_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, HyperLogLogGenerators.All, ["GET"]);
+        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, HyperLogLogCommandGenerators.All, ["GET"]);
 }

@@ -33,14 +33,14 @@ public sealed partial class InspectionDifferentialTests
     [RequiresProgram(ReferenceServer.ValkeyServer)]
     public void Client_list_chooses_the_clients_that_valkey_chooses()
     {
-        using ServerPair pair = new(ReferenceServer.Valkey, Others);
+        using RedisAndEnginePair pair = new(ReferenceServer.Valkey, Others);
         pair.Compare(Filters.Split('|').Select(filter => "CLIENT LIST " + filter), Names);
     }
 
     [RequiresProgram(ReferenceServer.ValkeyServer)]
     public void Client_kill_closes_the_clients_that_valkey_closes()
     {
-        using ServerPair pair = new(ReferenceServer.Valkey, Others);
+        using RedisAndEnginePair pair = new(ReferenceServer.Valkey, Others);
         pair.Compare(
             ("CLIENT KILL ID {0} {1} CAPA r|CLIENT KILL ID {0} -1|CLIENT KILL ID {0} x|CLIENT KILL NOT-LIB-NAME one FLAGS P|"
                 + "CLIENT LIST|CLIENT KILL NOT-DB 2|CLIENT LIST").Split('|'), Names);
@@ -49,7 +49,7 @@ public sealed partial class InspectionDifferentialTests
     [RequiresProgram(ReferenceServer.ValkeyServer)]
     public void The_command_log_has_the_entries_of_valkey()
     {
-        using ServerPair pair = new(ReferenceServer.Valkey);
+        using RedisAndEnginePair pair = new(ReferenceServer.Valkey);
         string lines = "CONFIG SET commandlog-request-larger-than 60 commandlog-reply-larger-than 47 commandlog-large-request-max-len 2|"
             + $"SET k {new string('a', 32)}|SET k {new string('b', 33)}|COMMANDLOG LEN large-request|SET k {new string('c', 40)}|GET k|SET k "
             + $"{new string('d', 200)}|GET k|MGET k k|STRLEN k|"
@@ -63,7 +63,7 @@ public sealed partial class InspectionDifferentialTests
     [RequiresProgram(ReferenceServer.ValkeyServer)]
     public void The_smaller_commands_of_valkey_answer_as_there()
     {
-        using ServerPair pair = new(ReferenceServer.Valkey);
+        using RedisAndEnginePair pair = new(ReferenceServer.Valkey);
         string lines = "SCRIPT LOAD return(1)|SCRIPT SHOW 930269F31393D0BE681588B6AB08DCCEE7D6BB67|SCRIPT SHOW x|SCRIPT DEBUG NO lua|SCRIPT DEBUG NO x|EVAL "
             + "return(server==redis) 0|"
             + "FUNCTION LOAD #!lua\tname=lib\nserver.register_function('f',function()return(server.call('ping'))end)|FCALL f 0|BGSAVE CANCEL|BGSAVE CANCEL "
@@ -79,7 +79,7 @@ public sealed partial class InspectionDifferentialTests
     [InlineData(3)]
     public void Hot_keys_are_reported_as_redis_8_reports_them(int respVersion)
     {
-        using ServerPair pair = new(ReferenceServer.Redis88);
+        using RedisAndEnginePair pair = new(ReferenceServer.Redis88);
         pair.Compare([$"HELLO {respVersion}"], _ => "");
         string mistakes =
             "METRICS|METRICS 1|x 1 CPU|METRICS 0 CPU|METRICS 3 CPU|METRICS 2 CPU CPU|METRICS 2 NET NET|METRICS 1 x|METRICS 1 CPU COUNT 65|METRICS 1 CPU COUNT|"
@@ -95,7 +95,7 @@ public sealed partial class InspectionDifferentialTests
     [RequiresProgram(ReferenceServer.Redis88Server)]
     public void Connections_and_mistakes_are_described_as_redis_8_describes_them()
     {
-        using ServerPair pair = new(ReferenceServer.Redis88);
+        using RedisAndEnginePair pair = new(ReferenceServer.Redis88);
         string lines = "NONSENSE|NONSENSE a|COMMAND GETKEYS GET|COMMAND GETKEYSANDFLAGS PING|CLIENT SETINFO LIB-NAME a\nb|CLIENT KILL MAXAGE 0|CLIENT KILL ID "
             + "x|CLIENT LIST ID 0|CLIENT LIST ID x|"
             + "BLPOP k 1e300|BLPOP k -1e300|BLPOP k 9223372036854775|XREAD BLOCK 9223372036854775807 STREAMS k $|CLIENT PAUSE 9223372036854775807|WATCH a b";
@@ -118,15 +118,15 @@ public sealed partial class InspectionDifferentialTests
     private static partial Regex Measured();
 
     /// <summary>A real reference server and an AkkaKv engine, each with the same set of client connections, for comparing their replies.</summary>
-    private sealed class ServerPair : IDisposable
+    private sealed class RedisAndEnginePair : IDisposable
     {
-        private readonly RealRedis _redis;
+        private readonly ReferenceRedisServer _redis;
         private readonly TestNode _node;
         private readonly List<(RawConnection Theirs, long TheirId, TestClient Ours)> _connections = [];
 
-        public ServerPair(ReferenceServer peer, params string[] others)
+        public RedisAndEnginePair(ReferenceServer peer, params string[] others)
         {
-            _redis = new RealRedis(peer);
+            _redis = new ReferenceRedisServer(peer);
             _node = new TestNode(new ServerSettings { RedisVersion = peer.Version });
             foreach (string state in others.Append("PING"))
             {

@@ -12,5 +12,5 @@ public sealed class ListDifferentialTests
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_elements_are_those_of_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, ListGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["LLEN"]);
+        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, ListCommandGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["LLEN"]);
 }

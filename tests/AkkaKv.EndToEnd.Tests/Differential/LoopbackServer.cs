@@ -6,7 +6,7 @@ using AkkaKv.EndToEnd.Tests.Differential.Sessions;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>Connects differential test sessions to a real server on a loopback port.</summary>
-internal sealed class LoopbackServer(int port, TimeSpan patience) : ISessionServer
+internal sealed class LoopbackServer(int port, TimeSpan patience) : ISessionTestServer
 {
     private const int PollUs = 1000;
 
@@ -18,7 +18,7 @@ internal sealed class LoopbackServer(int port, TimeSpan patience) : ISessionServ
         Socket socket = new(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         socket.Connect(IPAddress.Loopback, port);
         _open.Add(socket);
-        return new Connection(socket, this);
+        return new LoopbackClientConnection(socket, this);
     }
 
     public bool Await(Func<bool> isDone)
@@ -40,7 +40,7 @@ internal sealed class LoopbackServer(int port, TimeSpan patience) : ISessionServ
 
     public void Pause() => Thread.Sleep(1);
 
-    private sealed class Connection(Socket socket, LoopbackServer server) : ISessionSocket
+    private sealed class LoopbackClientConnection(Socket socket, LoopbackServer server) : ISessionSocket
     {
         public void Send(ReadOnlySpan<byte> bytes)
         {

@@ -11,7 +11,7 @@ internal static class PropagatedCommands
     private const long ClockToleranceMs = 60_000;
     private const byte StreamType = 19;
 
-    public static List<Request> Parse(byte[] stream)
+    public static List<DifferentialTestCommand> Parse(byte[] stream)
     {
         RequestBatch batch = new();
         ParseStatus status = new RequestParser().Parse(stream, 0, stream.Length, batch, out int consumed);
@@ -20,17 +20,17 @@ internal static class PropagatedCommands
             throw new InvalidOperationException($"The stream ends in the middle of a command, at byte {consumed} of {stream.Length}.");
         }
 
-        List<Request> commands = [];
+        List<DifferentialTestCommand> commands = [];
         for (int i = 0; i < batch.Count; i++)
         {
-            Arguments arguments = batch[i];
+            RequestArguments arguments = batch[i];
             byte[][] copies = new byte[arguments.Count][];
             for (int k = 0; k < copies.Length; k++)
             {
                 copies[k] = arguments[k].ToArray();
             }
 
-            commands.Add(new Request(copies));
+            commands.Add(new DifferentialTestCommand(copies));
         }
 
         return commands;
@@ -41,10 +41,10 @@ internal static class PropagatedCommands
     /// The order of consecutive deletions is ignored, because a command that finds several expired keys deletes them in hash table order, which differs between
     /// servers.
     /// </remarks>
-    public static string? Difference(List<Request> expected, List<Request> actual)
+    public static string? Difference(List<DifferentialTestCommand> expected, List<DifferentialTestCommand> actual)
     {
-        List<Request> left = SortDeletions(GroupSetIdFilter.Without(expected));
-        List<Request> right = SortDeletions(GroupSetIdFilter.Without(actual));
+        List<DifferentialTestCommand> left = SortDeletions(XGroupSetIdPropagationFilter.Without(expected));
+        List<DifferentialTestCommand> right = SortDeletions(XGroupSetIdPropagationFilter.Without(actual));
         for (int i = 0; i < Math.Max(left.Count, right.Count); i++)
         {
             if (i >= left.Count || i >= right.Count || !Same(left[i], right[i]))
@@ -59,11 +59,12 @@ internal static class PropagatedCommands
         return null;
     }
 
-    private static bool Same(Request left, Request right) => left.Arguments.Length == right.Arguments.Length
+    private static bool Same(DifferentialTestCommand left, DifferentialTestCommand right) => left.Arguments.Length == right.Arguments.Length
         && left.Arguments.Zip(right.Arguments).Where((_, index) => !IsStreamPayload(left, index)).All(pair => Same(pair.First, pair.Second));
 
     /// <summary>Whether an argument is the RESTORE payload of a stream, which replaces an unusual XSETID and contains the consumers' last-seen times.</summary>
-    private static bool IsStreamPayload(Request command, int index) => index == 3 && command.Name == "RESTORE" && command.Arguments[index] is [StreamType, ..];
+    private static bool IsStreamPayload(DifferentialTestCommand command, int index) =>
+        index == 3 && command.Name == "RESTORE" && command.Arguments[index] is [StreamType, ..];
 
     private static bool Same(byte[] left, byte[] right) => left.AsSpan().SequenceEqual(right)
         || (IsTime(left, out long a) && IsTime(right, out long b) && Math.Abs(a - b) < ClockToleranceMs);
@@ -71,11 +72,11 @@ internal static class PropagatedCommands
     private static bool IsTime(byte[] text, out long value) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out value) && value > 1_000_000_000_000;
 
-    private static List<Request> SortDeletions(List<Request> commands)
+    private static List<DifferentialTestCommand> SortDeletions(List<DifferentialTestCommand> commands)
     {
-        List<Request> sorted = [];
-        List<Request> run = [];
-        foreach (Request command in commands)
+        List<DifferentialTestCommand> sorted = [];
+        List<DifferentialTestCommand> run = [];
+        foreach (DifferentialTestCommand command in commands)
         {
             if (command.Name != "DEL")
             {

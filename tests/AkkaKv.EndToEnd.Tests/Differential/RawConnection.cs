@@ -24,7 +24,7 @@ internal sealed class RawConnection : IDisposable
     }
 
     /// <summary>Sends the requests in pipelined batches, and returns their replies in order.</summary>
-    public List<byte[]> Execute(IReadOnlyList<Request> requests)
+    public List<byte[]> Execute(IReadOnlyList<DifferentialTestCommand> requests)
     {
         List<byte[]> replies = new(requests.Count);
         for (int first = 0; first < requests.Count; first += PipelineMax)
@@ -50,7 +50,7 @@ internal sealed class RawConnection : IDisposable
     public RespValue Ask(params string[] request)
     {
         int position = 0;
-        Assert.Equal(ParseStatus.Ok, new ReplyReader().Read(Execute([Request.Of(request)])[0], ref position, out RespValue reply));
+        Assert.Equal(ParseStatus.Ok, new ReplyReader().Read(Execute([DifferentialTestCommand.Of(request)])[0], ref position, out RespValue reply));
         return reply;
     }
 

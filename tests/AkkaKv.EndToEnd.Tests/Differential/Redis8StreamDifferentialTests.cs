@@ -29,8 +29,8 @@ public sealed class Redis8StreamDifferentialTests
     [MemberData(nameof(Seeds))]
     public void Replies_replicas_and_payloads_agree_with_redis_server(int seed, int respVersion)
     {
-        using RealRedis redis = new(ReferenceServer.Redis88, "--stream-node-max-entries", "7");
-        using RealRedis redisReplica = new(ReferenceServer.Redis88, "--stream-node-max-entries", "7", "--replicaof", "127.0.0.1", $"{redis.Port}");
+        using ReferenceRedisServer redis = new(ReferenceServer.Redis88, "--stream-node-max-entries", "7");
+        using ReferenceRedisServer redisReplica = new(ReferenceServer.Redis88, "--stream-node-max-entries", "7", "--replicaof", "127.0.0.1", $"{redis.Port}");
         using ReplicationTap tap = new(redis);
         using RawConnection theirs = redis.Connect(), theirReplica = redisReplica.Connect(), control = redis.Connect();
         theirs.Ask("HELLO", $"{respVersion}");
@@ -46,8 +46,8 @@ public sealed class Redis8StreamDifferentialTests
             // were added, and even Redis's replicas report different counts from their master, so those fields are not compared.
             bool setsCounters = round % 2 == 1;
             string[] miscounted = setsCounters ? ["entries-read", "lag"] : [];
-            List<Request> requests = [.. Draw(seed + (10_000 * round)).Where(request => setsCounters || !SetsCounter(request))];
-            foreach (Request request in requests)
+            List<DifferentialTestCommand> requests = [.. Draw(seed + (10_000 * round)).Where(request => setsCounters || !SetsCounter(request))];
+            foreach (DifferentialTestCommand request in requests)
             {
                 string[] words = Words(request);
                 AssertSame($"Round {round}: {request}", theirs.Ask(words), Ask(ours, words), []);
@@ -62,7 +62,7 @@ public sealed class Redis8StreamDifferentialTests
             Follow(replicaOfTheirs, tap.ReadUntil(control, $"~end {round}~"));
             CompareStreams("replicas of Redis", theirReplica.Ask, words => Ask(replicaOfTheirs, words), miscounted);
 
-            List<Request> propagated = PropagatedCommands.Parse(ours.Replication.PropagatedBytes);
+            List<DifferentialTestCommand> propagated = PropagatedCommands.Parse(ours.Replication.PropagatedBytes);
             Follow(replicaOfOurs, propagated);
             CompareStreams("our replica", words => Ask(ours, words), words => Ask(replicaOfOurs, words), NotCopied);
 
@@ -80,25 +80,27 @@ public sealed class Redis8StreamDifferentialTests
         }
     }
 
-    private static List<Request> Draw(int seed)
+    private static List<DifferentialTestCommand> Draw(int seed)
     {
         ArgumentPool pool = new(new Random(seed), ReferenceServer.Redis88);
-        List<Request> requests = [];
-        foreach (RequestStep step in new CommandGenerator(seed, [.. StreamGenerators.All, .. StreamGenerators.Newer], ReferenceServer.Redis88)
+        List<DifferentialTestCommand> requests = [];
+        foreach (CommandOrTransaction step in new CommandGenerator(
+            seed, [.. StreamCommandGenerators.All, .. StreamCommandGenerators.Newer], ReferenceServer.Redis88)
             .Steps(CommandsPerRound))
         {
             // Skip OBJECT: this test is not about the encodings of other types.
             requests.AddRange(step.Requests.Where(request => request.Name != "OBJECT"));
             if (pool.Chance(20))
             {
-                requests.Add(new Request([.. pool.Pick<Func<ArgumentPool, IEnumerable<byte[]>>>(StreamGenerators.Idempotent)(pool)]));
+                requests.Add(new DifferentialTestCommand([.. pool.Pick<Func<ArgumentPool, IEnumerable<byte[]>>>(StreamCommandGenerators.Idempotent)(pool)]));
             }
         }
 
-        return [.. requests, Request.Of("DISCARD")];
+        return [.. requests, DifferentialTestCommand.Of("DISCARD")];
     }
 
-    private static bool SetsCounter(Request request) => Words(request).Any(word => word.StartsWith("ENTRIES", StringComparison.OrdinalIgnoreCase));
+    private static bool SetsCounter(DifferentialTestCommand request) =>
+        Words(request).Any(word => word.StartsWith("ENTRIES", StringComparison.OrdinalIgnoreCase));
 
     private static TestNode Node(int respVersion)
     {
@@ -114,7 +116,7 @@ public sealed class Redis8StreamDifferentialTests
         return node.Do(words);
     }
 
-    private static string[] Words(Request request) => [.. request.Arguments.Select(Encoding.Latin1.GetString)];
+    private static string[] Words(DifferentialTestCommand request) => [.. request.Arguments.Select(Encoding.Latin1.GetString)];
 
     /// <summary>Removes a LIMIT that follows an exact trim threshold. Redis accepts that only from its master, and then ignores it.</summary>
     private static string[] WithoutLimit(string[] words)
@@ -123,7 +125,7 @@ public sealed class Redis8StreamDifferentialTests
         return limit < 0 ? words : [.. words[..limit], .. words[(limit + 2)..]];
     }
 
-    private static void Follow(TestNode replica, List<Request> commands)
+    private static void Follow(TestNode replica, List<DifferentialTestCommand> commands)
     {
         TestClient master = replica.Connect();
         master.Session.Kind = SessionKind.Master;
@@ -198,7 +200,7 @@ public sealed class Redis8StreamDifferentialTests
             string label = i > 0 && left[i - 1].Kind == RespKind.Bulk ? left[i - 1].Text : "";
             bool isIdleTime = label is "idle" or "inactive" || (i == 2 && left.Items.Count == 4 && left[3].Kind == RespKind.Integer);
 
-            // Accept a max-deleted-entry-id of 0-1 where 0-0 is expected. GroupAwareTrim uses 0-1 instead, because XSETID cannot set 0-0.
+            // Accept a max-deleted-entry-id of 0-1 where 0-0 is expected. ConsumerGroupAwareTrim uses 0-1 instead, because XSETID cannot set 0-0.
             bool standsForZero = label == "max-deleted-entry-id" && left[i].Text == "0-0" && right[i].Text == "0-1";
             if (!ignored.Contains(label) && !standsForZero && !(isIdleTime && AreNear(left[i], right[i]))
                 && Difference(left[i], right[i], ignored) is { } difference)

@@ -9,11 +9,11 @@ internal sealed class ReplicationTap : IDisposable
 {
     private readonly RawConnection _link;
 
-    public ReplicationTap(RealRedis redis)
+    public ReplicationTap(ReferenceRedisServer redis)
     {
         _link = redis.Connect();
         OutputBuffer handshake = new();
-        Request.Of("PSYNC", "?", "-1").WriteTo(handshake);
+        DifferentialTestCommand.Of("PSYNC", "?", "-1").WriteTo(handshake);
         _link.Send(handshake.ToArray());
         string answer = Encoding.ASCII.GetString(_link.ReadLine());
         if (!answer.StartsWith("+FULLRESYNC ", StringComparison.Ordinal))
@@ -32,13 +32,13 @@ internal sealed class ReplicationTap : IDisposable
     }
 
     /// <summary>Everything propagated up to the command that writes <paramref name="marker"/>, without the master's own pings.</summary>
-    public List<Request> ReadUntil(string marker)
+    public List<DifferentialTestCommand> ReadUntil(string marker)
     {
-        List<Request> commands = [];
+        List<DifferentialTestCommand> commands = [];
         byte[] end = Encoding.ASCII.GetBytes(marker);
         while (true)
         {
-            Request command = PropagatedCommands.Parse(_link.ReadReply())[0];
+            DifferentialTestCommand command = PropagatedCommands.Parse(_link.ReadReply())[0];
             if (Array.Exists(command.Arguments, argument => argument.AsSpan().SequenceEqual(end)))
             {
                 // Drop a trailing SELECT, which Redis propagated only for the command that marks the end of the output.
@@ -58,9 +58,9 @@ internal sealed class ReplicationTap : IDisposable
     /// </summary>
     /// <param name="control">A client connection to the tapped Redis server.</param>
     /// <param name="marker">An unused pub/sub channel that marks the end of the stream.</param>
-    public List<Request> ReadUntil(RawConnection control, string marker)
+    public List<DifferentialTestCommand> ReadUntil(RawConnection control, string marker)
     {
-        control.Execute([Request.Of("PUBLISH", marker, "")]);
+        control.Execute([DifferentialTestCommand.Of("PUBLISH", marker, "")]);
         return ReadUntil(marker);
     }
 
@@ -69,7 +69,7 @@ internal sealed class ReplicationTap : IDisposable
     /// </summary>
     public void Skip(RawConnection control, int database, string marker)
     {
-        control.Execute([Request.Of("SELECT", $"{database}")]);
+        control.Execute([DifferentialTestCommand.Of("SELECT", $"{database}")]);
         ReadUntil(control, marker);
     }
 

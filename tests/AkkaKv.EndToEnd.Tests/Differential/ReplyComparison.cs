@@ -40,9 +40,9 @@ internal static class ReplyComparison
     };
 
     /// <summary>Whether the command's replies are not compared byte for byte.</summary>
-    public static bool IsApproximate(Request request) => Approximate.ContainsKey(request.Name) || IsUnsortedSet(request);
+    public static bool IsApproximate(DifferentialTestCommand request) => Approximate.ContainsKey(request.Name) || IsUnsortedSet(request);
 
-    public static bool Same(Request request, byte[] expected, byte[] actual) => expected.AsSpan().SequenceEqual(actual)
+    public static bool Same(DifferentialTestCommand request, byte[] expected, byte[] actual) => expected.AsSpan().SequenceEqual(actual)
         || (IsUnsortedSet(request) && expected[0] == '*' && actual[0] == '*' && SameUnsorted(request, Read(expected), Read(actual)))
         || (OmitsValues(request) && expected[0] == '*' && actual[0] == '*' && SameScan(Read(expected), Read(actual)))
         || (Approximate.TryGetValue(request.Name, out Func<RespValue, RespValue, bool>? same)
@@ -51,17 +51,17 @@ internal static class ReplyComparison
             && same(Read(expected), Read(actual)));
 
     /// <summary>Whether the request is HSCAN … NOVALUES or ZSCAN … NOSCORES, whose reply lists single elements instead of pairs.</summary>
-    private static bool OmitsValues(Request request) => request.Name is "HSCAN" or "ZSCAN"
+    private static bool OmitsValues(DifferentialTestCommand request) => request.Name is "HSCAN" or "ZSCAN"
         && request.Arguments.Skip(3).Any(word => Ascii.EqualsIgnoreCase(word, "NOVALUES"u8) || Ascii.EqualsIgnoreCase(word, "NOSCORES"u8));
 
     /// <summary>Whether the request is SORT … BY nosort on a set, which is recognised by the key's first letter. Its reply is in hash table order.</summary>
-    private static bool IsUnsortedSet(Request request) => request.Name is "SORT" or "SORT_RO"
+    private static bool IsUnsortedSet(DifferentialTestCommand request) => request.Name is "SORT" or "SORT_RO"
         && request.Arguments is [_, [(byte)'s' or (byte)'i', ..], ..]
         && request.Arguments.Skip(2).Zip(request.Arguments.Skip(3))
         .Any(pair => Encoding.Latin1.GetString(pair.First).Equals("BY", StringComparison.OrdinalIgnoreCase) && !pair.Second.Contains((byte)'*'));
 
     /// <summary>Whether two replies have the same members in any order; with LIMIT, the same number of members.</summary>
-    private static bool SameUnsorted(Request request, RespValue left, RespValue right) =>
+    private static bool SameUnsorted(DifferentialTestCommand request, RespValue left, RespValue right) =>
         request.Arguments.Any(word => Encoding.Latin1.GetString(word).Equals("LIMIT", StringComparison.OrdinalIgnoreCase))
             ? left.Items.Count == right.Items.Count
             : SameKeys(left, right);
@@ -85,7 +85,8 @@ internal static class ReplyComparison
     private static bool SamePairs(RespValue left, RespValue right) => SortedPairs(left).SequenceEqual(SortedPairs(right));
 
     private static IEnumerable<string> SortedPairs(RespValue pairs) =>
-        pairs.Items.Chunk(2).Select(pair => string.Join(' ', pair.Select(item => Request.Quote(item.Bytes.ToArray())))).Order(StringComparer.Ordinal);
+        pairs.Items.Chunk(2).Select(pair => string.Join(' ', pair.Select(item => DifferentialTestCommand.Quote(item.Bytes.ToArray()))))
+            .Order(StringComparer.Ordinal);
 
     /// <summary>Whether two random replies have the same type and number of elements.</summary>
     private static bool SameShape(RespValue left, RespValue right) => left.Kind == right.Kind

@@ -31,14 +31,15 @@ public sealed class ScriptDifferentialTests
 
     private static void CompareScripts(ReferenceServer peer, string file, int respVersion)
     {
-        using RealRedis redis = new(peer);
+        using ReferenceRedisServer redis = new(peer);
         DifferentialRun run = new(redis, respVersion, ["GET"]);
 
         // For servers newer than Redis 7.0, the replication stream is replayed and compared with the data. So skip scripts that turn replication off with
         // REPL_NONE.
         IEnumerable<string> scripts = ReadScripts(file)
             .Where(script => peer == ReferenceServer.Redis70 || !script.Contains("REPL_NONE", StringComparison.Ordinal));
-        RequestStep[] steps = [.. scripts.Select(script => new RequestStep([Request.Of("EVAL", script, "2", "k1", "k2", "first", "2")]))];
+        CommandOrTransaction[] steps =
+            [.. scripts.Select(script => new CommandOrTransaction([DifferentialTestCommand.Of("EVAL", script, "2", "k1", "k2", "first", "2")]))];
         if (run.Difference(steps) is null)
         {
             return;
@@ -54,12 +55,14 @@ public sealed class ScriptDifferentialTests
     [InlineData(3, 2)]
     public void Random_scripts_do_what_they_do_in_redis_server(int seed, int respVersion) =>
         DifferentialTest.Run(
-            seed, respVersion, RandomScriptsPerSeed, ScriptGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["HGETALL"], ["ZRANGE", "0", "-1", "WITHSCORES"]);
+            seed, respVersion, RandomScriptsPerSeed, ScriptCommandGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["HGETALL"],
+            ["ZRANGE", "0", "-1", "WITHSCORES"]);
 
     [RequiresProgram(ReferenceServer.Redis88Server)]
     public void Random_scripts_and_transactions_do_what_they_do_in_redis_8() =>
         DifferentialTest.Run(
-            ReferenceServer.Redis88, seed: 4, respVersion: 3, RandomScriptsPerSeed / 4, ScriptGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["HGETALL"]);
+            ReferenceServer.Redis88, seed: 4, respVersion: 3, RandomScriptsPerSeed / 4, ScriptCommandGenerators.All, ["GET"],
+            ["LRANGE", "0", "-1"], ["HGETALL"]);
 
     [RequiresProgramTheory("redis-server")]
     [InlineData(2)]
@@ -71,8 +74,8 @@ public sealed class ScriptDifferentialTests
 
     private static void CompareFunctions(ReferenceServer peer, int respVersion)
     {
-        using RealRedis redis = new(peer);
-        RequestStep[] steps = [.. FunctionCommands.Select(arguments => new RequestStep([Request.Of(arguments)]))];
+        using ReferenceRedisServer redis = new(peer);
+        CommandOrTransaction[] steps = [.. FunctionCommands.Select(arguments => new CommandOrTransaction([DifferentialTestCommand.Of(arguments)]))];
         string? difference = new DifferentialRun(redis, respVersion, ["GET"]).Difference(steps);
         Assert.True(difference is null, difference);
     }

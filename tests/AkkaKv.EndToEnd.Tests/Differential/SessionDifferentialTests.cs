@@ -42,27 +42,27 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
     public async Task A_data_node_does_what_redis_server_does()
     {
         using DataNode node = await DataNode.StartAsync();
-        Compare(node.Port, new SessionOptions(HasShards: false) { HasRouter = false });
+        Compare(node.Port, new SessionComparisonOptions(HasShards: false) { HasRouter = false });
     }
 
     [RequiresProgram("redis-server")]
     public async Task A_router_of_one_master_does_what_redis_server_does()
     {
         using LocalCluster cluster = await LocalCluster.StartAsync(replicas: 1, sentinels: 1, WithoutFailovers);
-        Compare(cluster.RouterPort, new SessionOptions(HasShards: false));
+        Compare(cluster.RouterPort, new SessionComparisonOptions(HasShards: false));
     }
 
     [RequiresProgram("redis-server")]
     public async Task A_router_of_three_shards_does_what_redis_server_does()
     {
         using LocalCluster cluster = await LocalCluster.StartShardsAsync(3, replicas: 0, WithoutFailovers);
-        Compare(cluster.RouterPort, new SessionOptions(HasShards: true));
+        Compare(cluster.RouterPort, new SessionComparisonOptions(HasShards: true));
     }
 
     [Fact]
     public void Every_served_row_is_drawn_or_listed_with_a_reason()
     {
-        SessionOptions options = new(HasShards: true) { HasNewerCommands = true };
+        SessionComparisonOptions options = new(HasShards: true) { HasNewerCommands = true };
         HashSet<CommandRow?> drawn =
             [.. Enumerable.Range(1, 400).SelectMany(seed => SessionGenerator.Draw(seed, options)).SelectMany(step => step.Requests)
                 .Select(DocumentedDifferences.RowOf)];
@@ -74,9 +74,9 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
             .Select(row => row.FullName)));
     }
 
-    private void Compare(int port, SessionOptions options)
+    private void Compare(int port, SessionComparisonOptions options)
     {
-        using RealRedis redis = new();
+        using ReferenceRedisServer redis = new();
         (int first, int count) = (DifferentialTest.Setting("DIFFERENTIAL_FIRST_SESSION", 1),
             DifferentialTest.Setting("DIFFERENTIAL_SESSIONS", SessionsDefault));
         Dictionary<string, string> failures = [];
@@ -88,7 +88,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
             (sessions, requests) = (sessions + 1, requests + sent);
             if (difference is { IsDocumented: false } && !failures.ContainsKey(difference.Kind))
             {
-                List<SessionStep> shortest = Shrinker.Shrink(played, steps =>
+                List<SessionStep> shortest = FailingCaseShrinker.Shrink(played, steps =>
                 {
                     SessionDifference? again = Play(steps, PatienceWhileShrinking).Difference;
                     difference = again is { IsDocumented: false } && again.Kind == difference.Kind ? again : difference;
@@ -104,7 +104,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
 
         (SessionDifference? Difference, List<SessionStep> Played, int Requests) Play(List<SessionStep> steps, TimeSpan patience)
         {
-            using SessionRun run = new(new LoopbackServer(redis.Port, Patience), new LoopbackServer(port, patience), options);
+            using DifferentialSessionRunner run = new(new LoopbackServer(redis.Port, Patience), new LoopbackServer(port, patience), options);
             try
             {
                 return (run.Play(steps), run.Played, run.Requests);

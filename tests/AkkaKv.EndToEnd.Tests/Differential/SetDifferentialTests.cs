@@ -12,5 +12,5 @@ public sealed class SetDifferentialTests
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_members_are_those_of_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, SetGenerators.All, ["GET"], ["SMEMBERS"], ["SCARD"]);
+        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, SetCommandGenerators.All, ["GET"], ["SMEMBERS"], ["SCARD"]);
 }

@@ -16,17 +16,18 @@ internal sealed class ShardsCommandGenerator(int seed)
 
     private readonly Random _random = new(seed);
 
-    public List<RequestStep> Steps(int count) =>
+    public List<CommandOrTransaction> Steps(int count) =>
     [
         .. new CommandGenerator(seed, [
-            .. StringGenerators.All, .. BitmapGenerators.All, .. KeyGenerators.All, .. ListGenerators.All, .. SetGenerators.All, .. SortedSetGenerators.All,
-            .. HashGenerators.All,
-            .. StreamGenerators.All, .. HyperLogLogGenerators.All, .. GeoGenerators.All, .. OddArgumentGenerators.All]).Steps(count)
+            .. StringCommandGenerators.All, .. BitmapCommandGenerators.All, .. KeyCommandGenerators.All, .. ListCommandGenerators.All,
+            .. SetCommandGenerators.All, .. SortedSetCommandGenerators.All,
+            .. HashCommandGenerators.All,
+            .. StreamCommandGenerators.All, .. HyperLogLogCommandGenerators.All, .. GeoCommandGenerators.All, .. MalformedCommandGenerators.All]).Steps(count)
             .Where(step => !step.Requests.Any(request => Others.Contains(request.Name)))
             .Select(Together),
     ];
 
-    private RequestStep Together(RequestStep step)
+    private CommandOrTransaction Together(CommandOrTransaction step)
     {
         if (_random.Next(5) == 0)
         {
@@ -34,12 +35,12 @@ internal sealed class ShardsCommandGenerator(int seed)
         }
 
         byte[] tag = ArgumentPool.Bytes(Tags[_random.Next(Tags.Length)]);
-        return new RequestStep([.. step.Requests.Select(request => With(tag, request))]);
+        return new CommandOrTransaction([.. step.Requests.Select(request => With(tag, request))]);
     }
 
-    private static Request With(byte[] tag, Request request)
+    private static DifferentialTestCommand With(byte[] tag, DifferentialTestCommand request)
     {
         List<int> keys = DocumentedDifferences.KeyPositions(request);
-        return new Request([.. request.Arguments.Select((argument, position) => keys.Contains(position) ? [.. tag, .. argument] : argument)]);
+        return new DifferentialTestCommand([.. request.Arguments.Select((argument, position) => keys.Contains(position) ? [.. tag, .. argument] : argument)]);
     }
 }

@@ -17,18 +17,18 @@ internal sealed class ShardsDifferentialRun(int redisPort, int routerPort, int r
     public int Crossing { get; private set; }
 
     /// <summary>Runs the steps, and describes the first difference in replies or final data; null if there is none.</summary>
-    public string? Difference(IReadOnlyList<RequestStep> steps)
+    public string? Difference(IReadOnlyList<CommandOrTransaction> steps)
     {
         using RawConnection redis = new(redisPort);
         using RawConnection router = new(routerPort);
-        List<Request> first = [Request.Of("FLUSHALL"), Request.Of("HELLO", $"{respVersion}")];
+        List<DifferentialTestCommand> first = [DifferentialTestCommand.Of("FLUSHALL"), DifferentialTestCommand.Of("HELLO", $"{respVersion}")];
         redis.Execute(first);
         router.Execute(first);
         return steps.Select(step => Difference(redis, router, step.Requests)).FirstOrDefault(difference => difference is not null)
             ?? DataDifference(redis, router);
     }
 
-    private string? Difference(RawConnection redis, RawConnection router, IReadOnlyList<Request> requests)
+    private string? Difference(RawConnection redis, RawConnection router, IReadOnlyList<DifferentialTestCommand> requests)
     {
         List<byte[]> actual = router.Execute(requests);
         if (actual.Exists(reply => reply.AsSpan().StartsWith("-CROSSSLOT"u8)))
@@ -54,12 +54,14 @@ internal sealed class ShardsDifferentialRun(int redisPort, int routerPort, int r
     {
         for (int database = 0; database < DatabasesUsed; database++)
         {
-            if (Difference(redis, router, [Request.Of("SELECT", $"{database}"), Request.Of("KEYS", "*"), Request.Of("DBSIZE")]) is { } difference)
+            if (Difference(redis, router, [DifferentialTestCommand.Of("SELECT", $"{database}"), DifferentialTestCommand.Of("KEYS", "*"),
+                DifferentialTestCommand.Of("DBSIZE")]) is { } difference)
             {
                 return difference;
             }
 
-            List<Request> looks = [.. redis.Ask("KEYS", "*").Items.SelectMany(key => Readers.Select(reader => With(reader, key.Bytes.ToArray())))];
+            List<DifferentialTestCommand> looks =
+                [.. redis.Ask("KEYS", "*").Items.SelectMany(key => Readers.Select(reader => With(reader, key.Bytes.ToArray())))];
             if (Difference(redis, router, looks) is { } inside)
             {
                 return inside;
@@ -69,10 +71,10 @@ internal sealed class ShardsDifferentialRun(int redisPort, int routerPort, int r
         return null;
     }
 
-    private static Request With(string[] reader, byte[] key)
+    private static DifferentialTestCommand With(string[] reader, byte[] key)
     {
-        byte[][] arguments = Request.Of(reader).Arguments;
-        return new Request([arguments[0], key, .. arguments.Skip(1)]);
+        byte[][] arguments = DifferentialTestCommand.Of(reader).Arguments;
+        return new DifferentialTestCommand([arguments[0], key, .. arguments.Skip(1)]);
     }
 
     private static string Show(byte[] reply) =>

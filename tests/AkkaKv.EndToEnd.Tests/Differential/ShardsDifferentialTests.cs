@@ -4,8 +4,8 @@ using AkkaKv.EndToEnd.Tests.Shards;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>Random commands at the router of three shards, which answers as one redis-server does.</summary>
-[Collection(SharedShards.Collection)]
-public sealed class ShardsDifferentialTests(SharedShards shared)
+[Collection(ShardedClusterFixture.Collection)]
+public sealed class ShardsDifferentialTests(ShardedClusterFixture shared)
 {
     private const int CommandsPerRound = 1500;
     private const int RoundsDefault = 2;
@@ -15,15 +15,15 @@ public sealed class ShardsDifferentialTests(SharedShards shared)
     [InlineData(2, 3)]
     public void Replies_and_data_are_those_of_redis_server(int seed, int respVersion)
     {
-        using RealRedis redis = new();
+        using ReferenceRedisServer redis = new();
         ShardsDifferentialRun run = new(redis.Port, shared.Cluster.RouterPort, respVersion);
         int rounds = DifferentialTest.RoundsOr(RoundsDefault);
         for (int round = 0; round < rounds; round++)
         {
-            List<RequestStep> steps = new ShardsCommandGenerator((seed * 1000) + round).Steps(CommandsPerRound);
+            List<CommandOrTransaction> steps = new ShardsCommandGenerator((seed * 1000) + round).Steps(CommandsPerRound);
             if (run.Difference(steps) is { } difference)
             {
-                List<RequestStep> shortest = Shrinker.Shrink(steps, candidate => run.Difference(candidate) is not null);
+                List<CommandOrTransaction> shortest = FailingCaseShrinker.Shrink(steps, candidate => run.Difference(candidate) is not null);
                 Assert.Fail($"Seed {seed}, round {round}, RESP{respVersion}: {run.Difference(shortest) ?? difference}\nShortest failing commands:\n  "
                     + string.Join("\n  ", shortest.SelectMany(step => step.Requests)));
             }

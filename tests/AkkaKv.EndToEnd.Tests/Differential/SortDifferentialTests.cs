@@ -12,5 +12,5 @@ public sealed class SortDifferentialTests
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_stored_lists_are_those_of_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, SortGenerators.All, ["GET"], ["LRANGE", "0", "-1"]);
+        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, SortCommandGenerators.All, ["GET"], ["LRANGE", "0", "-1"]);
 }

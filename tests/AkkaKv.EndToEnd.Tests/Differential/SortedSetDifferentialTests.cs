@@ -13,6 +13,6 @@ public sealed class SortedSetDifferentialTests
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_elements_are_those_of_redis_server(int seed, int respVersion) =>
         DifferentialTest.Run(
-            seed, respVersion, CommandsPerSeed, SortedSetGenerators.All, ["GET"], ["ZRANGE", "0", "-1", "WITHSCORES"], ["ZREVRANGE", "0", "-1"],
+            seed, respVersion, CommandsPerSeed, SortedSetCommandGenerators.All, ["GET"], ["ZRANGE", "0", "-1", "WITHSCORES"], ["ZREVRANGE", "0", "-1"],
             ["ZCARD"], ["SCARD"]);
 }

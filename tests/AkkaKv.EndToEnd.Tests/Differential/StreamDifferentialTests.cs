@@ -12,6 +12,6 @@ public sealed class StreamDifferentialTests
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_entries_and_groups_are_those_of_redis_server(int seed, int respVersion) => DifferentialTest.Run(
-        seed, respVersion, CommandsPerSeed, StreamGenerators.All, ["XRANGE", "-", "+"],
+        seed, respVersion, CommandsPerSeed, StreamCommandGenerators.All, ["XRANGE", "-", "+"],
         ["XINFO", "STREAM", DifferentialRun.KeyPlaceholder, "FULL", "COUNT", "0"], ["XINFO", "STREAM", DifferentialRun.KeyPlaceholder]);
 }

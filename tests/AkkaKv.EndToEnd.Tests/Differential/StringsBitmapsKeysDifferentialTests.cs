@@ -12,5 +12,6 @@ public sealed class StringsBitmapsKeysDifferentialTests
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_data_are_those_of_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, [.. StringGenerators.All, .. BitmapGenerators.All, .. KeyGenerators.All], ["GET"]);
+        DifferentialTest.Run(
+            seed, respVersion, CommandsPerSeed, [.. StringCommandGenerators.All, .. BitmapCommandGenerators.All, .. KeyCommandGenerators.All], ["GET"]);
 }

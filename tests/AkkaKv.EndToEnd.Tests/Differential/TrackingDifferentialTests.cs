@@ -24,10 +24,10 @@ public sealed class TrackingDifferentialTests
     [InlineData(4)]
     public void Every_connection_gets_the_same_replies_and_pushes_as_from_redis_server(int seed)
     {
-        using RealRedis redis = new();
+        using ReferenceRedisServer redis = new();
         using TestNode node = new();
-        using RedisClients theirs = new(redis);
-        EngineClients ours = new(node);
+        using TrackingTestRedisConnections theirs = new(redis);
+        TrackingTestEngineSessions ours = new(node);
         var random = new Random(seed);
         var told = new List<string>();
         foreach ((int client, string line) in Prologue().Concat(Enumerable.Range(0, CommandsPerSeed).Select(_ => (random.Next(Clients), RandomLine(random)))))
@@ -87,12 +87,12 @@ public sealed class TrackingDifferentialTests
     private static string[] Words(string line, long[] ids) =>
         [.. line.Split(' ').Select(word => word == "{2}" ? $"{ids[2]}" : word)];
 
-    private sealed class EngineClients
+    private sealed class TrackingTestEngineSessions
     {
         private readonly TestClient[] _clients;
         private readonly long[] _ids;
 
-        public EngineClients(TestNode node)
+        public TrackingTestEngineSessions(TestNode node)
         {
             _clients = [.. Enumerable.Range(0, Clients).Select(_ => node.Connect())];
             _ids = [.. _clients.Select(client => client.Session.Id)];
@@ -111,23 +111,23 @@ public sealed class TrackingDifferentialTests
         }
     }
 
-    private sealed class RedisClients : IDisposable
+    private sealed class TrackingTestRedisConnections : IDisposable
     {
         private readonly RawConnection[] _connections;
         private readonly long[] _ids;
 
-        public RedisClients(RealRedis redis)
+        public TrackingTestRedisConnections(ReferenceRedisServer redis)
         {
             _connections = [.. Enumerable.Range(0, Clients).Select(_ => redis.Connect())];
             _ids = [.. _connections.Select(
-                connection => long.Parse(Encoding.ASCII.GetString(connection.Execute([Request.Of("CLIENT", "ID")])[0]).Trim(':', '\r', '\n')))];
+                connection => long.Parse(Encoding.ASCII.GetString(connection.Execute([DifferentialTestCommand.Of("CLIENT", "ID")])[0]).Trim(':', '\r', '\n')))];
         }
 
         public List<string> Do(int client, string line)
         {
             List<string> heard = [];
             OutputBuffer output = new();
-            Request.Of(Words(line, _ids)).WriteTo(output);
+            DifferentialTestCommand.Of(Words(line, _ids)).WriteTo(output);
             _connections[client].Send(output.ToArray());
             List<string> own = [Show(Parse(_connections[client].ReadReply()), line, _ids)];
             for (int i = 0; i < Clients; i++)
@@ -154,7 +154,7 @@ public sealed class TrackingDifferentialTests
         {
             List<string> heard = [];
             OutputBuffer output = new();
-            Request.Of("CLIENT", "ID").WriteTo(output);
+            DifferentialTestCommand.Of("CLIENT", "ID").WriteTo(output);
             _connections[client].Send(output.ToArray());
             while (true)
             {

@@ -29,7 +29,7 @@ public sealed class VectorSetDifferentialTests
     [InlineData(3)]
     public async Task Random_commands_get_the_replies_of_Redis_and_the_sets_can_be_restored_both_ways(int version)
     {
-        using var redis = new RealRedis(ReferenceServer.Redis88);
+        using var redis = new ReferenceRedisServer(ReferenceServer.Redis88);
         await using var node = await InProcessNode.StartAsync();
         using RawConnection theirs = redis.Connect(), ours = new(node.Port);
         foreach (var connection in (RawConnection[])[theirs, ours])
@@ -74,7 +74,7 @@ public sealed class VectorSetDifferentialTests
     [InlineData(false)]
     public async Task A_replica_gets_the_sets_by_the_snapshot_and_by_the_stream(bool isRedisMaster)
     {
-        using var redis = new RealRedis(ReferenceServer.Redis88, "--repl-diskless-sync-delay", "0");
+        using var redis = new ReferenceRedisServer(ReferenceServer.Redis88, "--repl-diskless-sync-delay", "0");
         await using var node = await InProcessNode.StartAsync();
         var (masterPort, replicaPort) = isRedisMaster ? (redis.Port, node.Port) : (node.Port, redis.Port);
         using RawConnection master = new(masterPort), replica = new(replicaPort);

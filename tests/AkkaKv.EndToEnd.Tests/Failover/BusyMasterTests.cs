@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
 /// <summary>Tests a master that is busy for seconds at a time, in the local topology, whose sentinels wait only half a second for a reply.</summary>
-[Trait(Suites.Name, Suites.Long)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
 public sealed class BusyMasterTests
 {
     private const string ThreeSeconds = """

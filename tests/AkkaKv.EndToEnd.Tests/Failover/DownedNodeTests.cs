@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
 /// <summary>A node that the cluster removed after a long absence must rejoin when it is reachable again.</summary>
-[Trait(Suites.Name, Suites.Long)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
 public sealed class DownedNodeTests
 {
     [Fact]

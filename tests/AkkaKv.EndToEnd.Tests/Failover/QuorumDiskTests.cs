@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
 /// <summary>Tests a cluster with quorum writes when operations on its nodes' real disks fail.</summary>
-[Trait(Suites.Name, Suites.Long)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
 public sealed class QuorumDiskTests
 {
     [FailingDiskFact]

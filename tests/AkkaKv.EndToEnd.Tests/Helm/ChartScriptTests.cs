@@ -28,16 +28,16 @@ public sealed class ChartScriptTests : IDisposable
 
     public ChartScriptTests()
     {
-        foreach (var script in Directory.GetFiles(Path.Combine(Chart.Folder, "files/scripts")))
+        foreach (var script in Directory.GetFiles(Path.Combine(RenderedHelmChart.Folder, "files/scripts")))
         {
             Install(Path.GetFileName(script), File.ReadAllText(script));
         }
 
         Install("redis-cli", RedisCli);
         Install("akkakv", Server);
-        Chart.Write(_root, "chart/zones", "node1 listed\n");
-        Chart.Write(_root, "secrets/internal/password", "internal");
-        Chart.Write(_root, "secrets/clients/default/password", "for clients");
+        RenderedHelmChart.Write(_root, "chart/zones", "node1 listed\n");
+        RenderedHelmChart.Write(_root, "secrets/internal/password", "internal");
+        RenderedHelmChart.Write(_root, "secrets/clients/default/password", "for clients");
         Directory.CreateDirectory(Path.Combine(_root.FullName, "data"));
     }
 
@@ -114,13 +114,13 @@ public sealed class ChartScriptTests : IDisposable
     {
         foreach (var (index, value) in values.Split(' ').Index())
         {
-            Chart.Write(_root, $"tmp/s{index}", value);
+            RenderedHelmChart.Write(_root, $"tmp/s{index}", value);
         }
     }
 
     private void Install(string name, string script)
     {
-        var path = Chart.Write(_root, $"chart/{name}", Chart.Relocate(script, _root));
+        var path = RenderedHelmChart.Write(_root, $"chart/{name}", RenderedHelmChart.Relocate(script, _root));
         if (!OperatingSystem.IsWindows())
         {
             File.SetUnixFileMode(path, UnixFileMode.UserRead | UnixFileMode.UserExecute);

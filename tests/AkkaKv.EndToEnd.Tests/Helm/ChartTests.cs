@@ -14,7 +14,7 @@ public sealed class ChartTests
     [InlineData("single")]
     public async Task The_linter_accepts_the_chart(string values)
     {
-        var (code, output) = await TestProcess.RunAsync("helm", "lint", "--strict", Chart.Folder, Chart.Values(values));
+        var (code, output) = await TestProcess.RunAsync("helm", "lint", "--strict", RenderedHelmChart.Folder, RenderedHelmChart.Values(values));
 
         Assert.True(code == 0, output);
     }
@@ -26,12 +26,12 @@ public sealed class ChartTests
     public async Task Every_configuration_passes_the_check_with_the_secrets_that_are_mounted(string values, string roles)
     {
         using var root = new TestDirectory();
-        var manifests = await Chart.RenderAsync("kv", Chart.Values(values));
+        var manifests = await RenderedHelmChart.RenderAsync("kv", RenderedHelmChart.Values(values));
         var certificates = LocalCertificates.In(root.FullName);
-        foreach (var secret in Chart.Find(manifests, "mountPath: /(secrets/[^,]+)").Distinct())
+        foreach (var secret in RenderedHelmChart.Find(manifests, "mountPath: /(secrets/[^,]+)").Distinct())
         {
-            Chart.Write(root, $"{secret}/password", $"the password in {secret}");
-            Chart.Write(root, $"{secret}/cluster-secret", "the secret of the cluster");
+            RenderedHelmChart.Write(root, $"{secret}/password", $"the password in {secret}");
+            RenderedHelmChart.Write(root, $"{secret}/cluster-secret", "the secret of the cluster");
             foreach (var (key, file) in new[] { ("ca.crt", certificates.CaFile), ("tls.crt", certificates.CertFile), ("tls.key", certificates.KeyFile) })
             {
                 File.Copy(file, Path.Combine(root.FullName, secret, key));
@@ -49,7 +49,8 @@ public sealed class ChartTests
         }
 
         string Extract(string name) =>
-            root.Write($"{name}.conf", Chart.Relocate(Chart.Find(manifests, $@"^  {name}\.conf: \|\n((?:    .*\n|\n)*)").Single(), root));
+            root.Write(
+                $"{name}.conf", RenderedHelmChart.Relocate(RenderedHelmChart.Find(manifests, $@"^  {name}\.conf: \|\n((?:    .*\n|\n)*)").Single(), root));
     }
 
     [RequiresProgramTheory("helm")]
@@ -70,7 +71,7 @@ public sealed class ChartTests
     [InlineData("restore.existingClaim=backups", "needs restore.archive")]
     public async Task Bad_values_are_refused(string values, string reason)
     {
-        var (code, output) = await Chart.TryRenderAsync("kv", $"--set={values}");
+        var (code, output) = await RenderedHelmChart.TryRenderAsync("kv", $"--set={values}");
 
         Assert.NotEqual(0, code);
         Assert.Contains(reason, output, StringComparison.Ordinal);
@@ -79,10 +80,10 @@ public sealed class ChartTests
     [RequiresProgram("helm")]
     public async Task Pods_that_have_all_stopped_do_not_wait_for_each_other()
     {
-        var manifests = await Chart.RenderAsync("kv");
+        var manifests = await RenderedHelmChart.RenderAsync("kv");
 
-        Assert.Equal(["Parallel", "Parallel"], Chart.Find(manifests, "podManagementPolicy: (.+)"));
-        Assert.Equal(["true"], Chart.Find(manifests, "publishNotReadyAddresses: (.+)"));
+        Assert.Equal(["Parallel", "Parallel"], RenderedHelmChart.Find(manifests, "podManagementPolicy: (.+)"));
+        Assert.Equal(["true"], RenderedHelmChart.Find(manifests, "publishNotReadyAddresses: (.+)"));
     }
 
     [RequiresProgram("helm")]
@@ -93,8 +94,8 @@ public sealed class ChartTests
         Assert.Equal(before, await RenderPodsAsync("auth.password=new,data.replicas=6,zones.nodes.node1=a"));
         Assert.Single((await RenderPodsAsync("data.appendfsync=always")).Except(before));
 
-        static async Task<string[]> RenderPodsAsync(string values) => Chart.Find(
-            await Chart.RenderAsync(
+        static async Task<string[]> RenderPodsAsync(string values) => RenderedHelmChart.Find(
+            await RenderedHelmChart.RenderAsync(
                 "kv", $"--set={values}", "--show-only=templates/data.yaml", "--show-only=templates/sentinel.yaml", "--show-only=templates/router.yaml"),
             @"^  template:((?:\n    .*)+)");
     }
@@ -105,7 +106,8 @@ public sealed class ChartTests
         var names = new List<string>();
         foreach (var last in "ab")
         {
-            names.AddRange(Chart.Find(await Chart.RenderAsync($"1.{new string('x', 50)}{last}"), @"^kind: StatefulSet\nmetadata:\n  name: (.+)"));
+            names.AddRange(
+                RenderedHelmChart.Find(await RenderedHelmChart.RenderAsync($"1.{new string('x', 50)}{last}"), @"^kind: StatefulSet\nmetadata:\n  name: (.+)"));
         }
 
         Assert.Equal(4, names.Distinct().Count());
@@ -115,8 +117,8 @@ public sealed class ChartTests
     [RequiresProgram("helm")]
     public async Task Alerts_select_only_their_release()
     {
-        var manifests = await Chart.RenderAsync("kv", Chart.Values("everything"));
+        var manifests = await RenderedHelmChart.RenderAsync("kv", RenderedHelmChart.Values("everything"));
 
-        Assert.Equal(["job=\"kv-akkakv-nodes\",namespace=\"shop\""], Chart.Find(manifests, "(job=[^,}]*(?:,namespace=[^,}]*)?)").Distinct());
+        Assert.Equal(["job=\"kv-akkakv-nodes\",namespace=\"shop\""], RenderedHelmChart.Find(manifests, "(job=[^,}]*(?:,namespace=[^,}]*)?)").Distinct());
     }
 }

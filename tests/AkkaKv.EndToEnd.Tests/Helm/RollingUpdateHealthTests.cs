@@ -6,7 +6,7 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.EndToEnd.Tests.Helm;
 
 /// <summary>Tests the readiness check for rolling updates, in which Kubernetes stops the next pod as soon as the restarted one reports ready.</summary>
-[Trait(Suites.Name, Suites.Core)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed class RollingUpdateHealthTests
 {
     [Theory]
@@ -27,7 +27,7 @@ public sealed class RollingUpdateHealthTests
     public void A_sentinel_of_shards_is_ready_only_when_it_hears_a_quorum(bool hasShards, int heard, bool isReady)
     {
         var address = new HostPort("127.0.0.1", 1);
-        var sentinels = Enumerable.Range(0, 3).Select(index => new PeerReport($"s{index}", address, IsDown: index >= heard, SeesMasterDown: false));
+        var sentinels = Enumerable.Range(0, 3).Select(index => new PeerSentinelReport($"s{index}", address, IsDown: index >= heard, SeesMasterDown: false));
         var master = new MasterReport("shard1", "ok", address, 0, Quorum: 2, 1000, 1000, 1, "", [], [.. sentinels], []);
         var report = new SentinelReport("", [master], []) { Process = new([], []) { HasShards = hasShards } };
 

@@ -3,7 +3,7 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.EndToEnd.Tests.Local;
 
-[Trait(Suites.Name, Suites.Core)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed class FailoverTimelineTests
 {
     private const string Master = "master mymaster 127.0.0.1 7001";

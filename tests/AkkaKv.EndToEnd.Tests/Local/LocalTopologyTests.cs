@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Local;
 public sealed class LocalTopologyTests
 {
     [Fact]
-    [Trait(Suites.Name, Suites.Core)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
     public async Task Writing_through_the_router_goes_on_after_the_master_is_killed_and_the_old_master_returns_as_a_replica()
     {
         using LocalCluster cluster = await LocalCluster.StartAsync();

@@ -4,10 +4,10 @@ using AkkaKv.Server.Local;
 namespace AkkaKv.EndToEnd.Tests.Local;
 
 /// <summary>Tests when the start-up of a local cluster counts as failed, given a timeout of one minute without progress.</summary>
-[Trait(Suites.Name, Suites.Core)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed class StartStallDetectorTests
 {
-    private readonly StartStallDetector _patience = new(TimeSpan.FromSeconds(60));
+    private readonly StalledStartupDetector _patience = new(TimeSpan.FromSeconds(60));
 
     [Fact]
     public void A_process_that_does_nothing_for_a_minute_has_failed()

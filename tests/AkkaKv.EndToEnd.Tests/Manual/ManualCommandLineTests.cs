@@ -11,7 +11,7 @@ using AkkaKv.Server.RedisConf;
 namespace AkkaKv.EndToEnd.Tests.Manual;
 
 /// <summary>Parses the manual's <c>akkakv</c> command lines with the real parser, without executing them.</summary>
-[Trait(Suites.Name, Suites.Core)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed class ManualCommandLineTests
 {
     /// <summary>The arguments after <c>akkakv</c>, up to a comment, a redirection or the end of a quoted shell command.</summary>

@@ -13,7 +13,7 @@ public sealed class NodeProcessTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Fact]
-    [Trait(Suites.Name, Suites.Core)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
     public async Task A_node_without_files_is_a_standalone_server()
     {
         using DataNode node = await DataNode.StartAsync();

@@ -6,8 +6,8 @@ using AkkaKv.EndToEnd.Tests.Tls;
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
 /// <summary>Checks that the metrics and labels in the alert rules exist. A rule with a misspelt name never fires, and promtool cannot detect that.</summary>
-[Collection(SharedCluster.Collection)]
-public sealed class AlertMetricsTests(SharedCluster shared)
+[Collection(FailoverClusterFixture.Collection)]
+public sealed class AlertMetricsTests(FailoverClusterFixture shared)
 {
     private const int HttpOffset = 40;
     private static readonly string[] AddedByPrometheus = ["up", "job", "instance", "namespace"];
@@ -42,7 +42,7 @@ public sealed class AlertMetricsTests(SharedCluster shared)
 
     private async Task<List<string>> ScrapeAllRolesAsync()
     {
-        using var authority = new TestAuthority();
+        using var authority = new TestCertificateAuthority();
         using var archive = new TestDirectory();
         int nodePort = FreePorts.One(), followerPort = FreePorts.One();
         using DataNode node = await DataNode.StartAsync(authority.Settings(FreePorts.One(), $"akkakv.http.port={nodePort}"));

@@ -12,13 +12,13 @@ public sealed class AlertRuleTests
     public Task Each_rule_fires_on_its_fault_and_is_silent_when_all_is_well() => RunPromtoolAsync("test", "rules", AlertRules.CasesFile);
 
     [Fact]
-    [Trait(Suites.Name, Suites.Core)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
     public void Each_rule_has_a_case_in_which_it_fires() => Assert.Equal(
         AlertRules.Read().Select(rule => rule.Split()[0]).Order(),
         AlertRules.Find(File.ReadAllText(AlertRules.CasesFile), @"alertname: (\w+)\s+eval_time: \w+\s+exp_alerts:\s+- ").Distinct().Order());
 
     [Fact]
-    [Trait(Suites.Name, Suites.Core)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
     public void The_case_in_which_all_is_well_has_every_metric_of_the_rules()
     {
         string allIsWell = File.ReadAllText(AlertRules.CasesFile).Split("- name: ").Single(one => one.StartsWith("all is well", StringComparison.Ordinal));
@@ -26,7 +26,7 @@ public sealed class AlertRuleTests
     }
 
     [Fact]
-    [Trait(Suites.Name, Suites.Core)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
     public void Every_selector_has_the_matcher_that_the_chart_replaces() =>
         Assert.All(AlertRules.Read().SelectMany(AlertRules.Selectors), selector => Assert.StartsWith("job=~\".*akkakv.*\"", selector.Matchers));
 

@@ -4,7 +4,7 @@ using AkkaKv.Server.Http;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
-[Trait(Suites.Name, Suites.Core)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed class HttpRequestTests
 {
     [Theory]

@@ -72,7 +72,7 @@ public sealed class StatusCommandTests
         ShardStatus[] shards = [.. Enumerable.Range(1, 100).Select(number => new ShardStatus(
             $"shard{number}", number == 77 ? HealthLevel.Down : HealthLevel.Healthy, [[0, 163]], 3, 1, 2, [.. Enumerable.Range(3 * number, 3).Select(NodeAt)],
             12_345_678, 1L << 32, 1L << 33, 100_000, 5, 9))];
-        var problem = new HealthProblem("node_down", Severity.Down, [], $"A data node is down: {NodeAt(231).Address}.", "Start it.",
+        var problem = new HealthProblem("node_down", ProblemSeverity.Down, [], $"A data node is down: {NodeAt(231).Address}.", "Start it.",
             string.Join('\n', shards.Select(shard => $"mend {shard.Name}")));
         var status = new ClusterStatus(HealthLevel.Down, "It is down.", "", "", 0, [problem], shards[0], [], shards, [], [], [], [], [], null);
 

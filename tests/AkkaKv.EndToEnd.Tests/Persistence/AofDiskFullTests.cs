@@ -10,7 +10,7 @@ public sealed class AofDiskFullTests
     [SmallDiskFact]
     public async Task Nothing_is_acknowledged_that_is_not_on_the_disk_and_the_node_recovers_by_itself()
     {
-        using var disk = SmallDisk.Mount(sizeKilobytes: 2048);
+        using var disk = TinyInMemoryFileSystem.Mount(sizeKilobytes: 2048);
         using var node = await DataNode.StartAsync(
             $"akkakv.data-dir={disk.Path}", "akkakv.persistence.appendonly=on", "akkakv.persistence.appendfsync=always", "akkakv.persistence.save=",
             "akkakv.persistence.rdbcompression=off");

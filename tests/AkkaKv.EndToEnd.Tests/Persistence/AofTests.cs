@@ -314,7 +314,7 @@ public sealed class AofTests
     }
 
     [Fact]
-    [Trait(Suites.Name, Suites.Long)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public Task WAITAOF_waits_for_replicas_that_fsync_every_write() => AssertWaitsForReplicasAsync("always");
 
     [Fact]

@@ -40,7 +40,7 @@ public sealed class StopWithoutSavingTests
     [SmallDiskFact]
     public async Task An_append_only_file_on_a_full_disk_keeps_the_node_from_stopping()
     {
-        using var disk = SmallDisk.Mount(sizeKilobytes: 1024);
+        using var disk = TinyInMemoryFileSystem.Mount(sizeKilobytes: 1024);
         using var node = await DataNode.StartAsync($"akkakv.data-dir={disk.Path}", "akkakv.persistence.appendonly=on", "akkakv.persistence.save=");
         await Eventually.TrueAsync("a full disk", async () => (await node.CallAsync("SETRANGE", "key", "0", new string('x', 100_000))).IsError);
         node.Process.Signal("TERM");

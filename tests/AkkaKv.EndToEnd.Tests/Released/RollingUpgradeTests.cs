@@ -11,7 +11,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private static readonly string? ReleasedProgram = Environment.GetEnvironmentVariable("RELEASED_PROGRAM");
 
     private readonly List<TestProcess> _upgraded = [];
-    private readonly CountingClients _clients = new();
+    private readonly CounterIncrementClients _clients = new();
     private LocalCluster _cluster = null!;
     private int _routerPort;
 
@@ -32,7 +32,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         _cluster.Dispose();
     }
 
-    [ReleasedProgramFact]
+    [RequiresPreviousReleaseFact]
     public async Task Sentinels_then_data_nodes_then_the_router_are_upgraded_without_an_error_or_a_lost_write()
     {
         await UpgradeSentinelsAsync();
@@ -45,7 +45,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         await AssertUpgradedClusterSurvivesAsync();
     }
 
-    [ReleasedProgramFact]
+    [RequiresPreviousReleaseFact]
     public async Task The_opposite_order_works_too()
     {
         await UpgradeRouterAsync();
@@ -111,7 +111,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     {
         await StopAsync(port);
         _upgraded.Add(TestProcess.AkkaKv(["node", _cluster.ConfigurationFile(port), .. arguments]));
-        await WaitUntilReadyAsync(port + Server.Local.LocalOptions.HttpOffset);
+        await WaitUntilReadyAsync(port + Server.Local.LocalClusterOptions.HttpOffset);
         await _clients.AssertProgressAsync($"the upgrade of {port}");
     }
 
@@ -169,9 +169,9 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     }
 
     [AttributeUsage(AttributeTargets.Method)]
-    private sealed class ReleasedProgramFactAttribute : FactAttribute
+    private sealed class RequiresPreviousReleaseFactAttribute : FactAttribute
     {
-        public ReleasedProgramFactAttribute() => Skip = ReleasedProgram is null || !OperatingSystem.IsLinux()
+        public RequiresPreviousReleaseFactAttribute() => Skip = ReleasedProgram is null || !OperatingSystem.IsLinux()
             ? "needs Linux and the last release: run tests/build-released, and set RELEASED_PROGRAM"
             : null;
     }

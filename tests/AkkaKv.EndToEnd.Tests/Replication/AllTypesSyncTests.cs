@@ -1,5 +1,5 @@
 using AkkaKv.EndToEnd.Tests.Harness;
-using static AkkaKv.EndToEnd.Tests.Replication.ServerExtensions;
+using static AkkaKv.EndToEnd.Tests.Replication.ReplicationTestHelpers;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
@@ -82,7 +82,7 @@ public sealed class AllTypesSyncTests
         }
     }
 
-    private static async Task FillLargeAsync(IServer server, int size)
+    private static async Task FillLargeAsync(IRespTestServer server, int size)
     {
         using var connection = await RespConnection.OpenAsync(server.Port);
         for (var first = 0; first < size; first += 1000)

@@ -1,5 +1,5 @@
 using AkkaKv.EndToEnd.Tests.Harness;
-using static AkkaKv.EndToEnd.Tests.Replication.ServerExtensions;
+using static AkkaKv.EndToEnd.Tests.Replication.ReplicationTestHelpers;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
@@ -134,7 +134,7 @@ public sealed class FailoverCommandTests
     /// <summary>
     /// Runs FAILOVER while a client keeps writing. Afterwards the old master must have the new master's data, by a partial resynchronisation.
     /// </summary>
-    private static async Task ExchangeAsync(IServer master, IServer replica)
+    private static async Task ExchangeAsync(IRespTestServer master, IRespTestServer replica)
     {
         using var client = await RespConnection.OpenAsync(master.Port);
         Assert.Equal(1, (await client.CallAsync("INCR", "n")).Integer);

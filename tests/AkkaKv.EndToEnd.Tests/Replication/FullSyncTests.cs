@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
-using static AkkaKv.EndToEnd.Tests.Replication.ServerExtensions;
+using static AkkaKv.EndToEnd.Tests.Replication.ReplicationTestHelpers;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
@@ -112,8 +112,8 @@ public sealed class FullSyncTests
         Assert.Empty(Directory.GetFiles(master.Folder, "replica-*"));
         var rdb = new byte[int.Parse(length.AsSpan(1), System.Globalization.CultureInfo.InvariantCulture)];
         await stream.ReadExactlyAsync(rdb).AsTask().WaitAsync(Eventually.DefaultDeadline);
-        using var store = new Store(16, hashSeed: 0x5EED);
-        var reader = new RdbReader(new StoreLoader(store));
+        using var store = new KeyValueStore(16, hashSeed: 0x5EED);
+        var reader = new RdbReader(new RdbKeyspaceLoader(store));
         Assert.Equal(rdb.Length, reader.Feed(rdb));
         reader.Complete();
         Assert.Equal(200, store[0].Count);
@@ -161,7 +161,7 @@ public sealed class FullSyncTests
         }
     }
 
-    private static async Task FillAsync(IServer master)
+    private static async Task FillAsync(IRespTestServer master)
     {
         using var connection = await RespConnection.OpenAsync(master.Port);
         for (var index = 0; index < KeyCount; index++)
@@ -176,7 +176,7 @@ public sealed class FullSyncTests
         }
     }
 
-    private static async Task ChangeUntilAsync(IServer master, int seed, CancellationToken stop)
+    private static async Task ChangeUntilAsync(IRespTestServer master, int seed, CancellationToken stop)
     {
         var random = new Random(seed);
         using var connection = await RespConnection.OpenAsync(master.Port);

@@ -9,10 +9,10 @@ namespace AkkaKv.EndToEnd.Tests.Replication;
 /// <summary>The bytes that a master sends in a full resynchronisation.</summary>
 /// <param name="Snapshot">The RDB snapshot that the master sent.</param>
 /// <param name="Stream">The replication stream that followed the snapshot.</param>
-internal sealed record MasterTranscript(byte[] Snapshot, byte[] Stream)
+internal sealed record RecordedFullSyncBytes(byte[] Snapshot, byte[] Stream)
 {
     /// <summary>Attaches to a master as a replica without end marks, lets it write, and keeps what comes until <paramref name="endMarker"/>.</summary>
-    public static async Task<MasterTranscript> RecordAsync(int port, Func<Task> write, string endMarker)
+    public static async Task<RecordedFullSyncBytes> RecordAsync(int port, Func<Task> write, string endMarker)
     {
         using var deadline = new CancellationTokenSource(Eventually.DefaultDeadline);
         using var tcp = new TcpClient("127.0.0.1", port);
@@ -37,7 +37,7 @@ internal sealed record MasterTranscript(byte[] Snapshot, byte[] Stream)
             received.Write(buffer, 0, await stream.ReadAsync(buffer, deadline.Token));
         }
 
-        return new MasterTranscript(snapshot, received.ToArray());
+        return new RecordedFullSyncBytes(snapshot, received.ToArray());
     }
 }
 

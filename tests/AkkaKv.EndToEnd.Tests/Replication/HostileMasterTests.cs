@@ -15,7 +15,7 @@ public sealed class HostileMasterTests
 
     private static readonly string Id = new('a', 40);
     private static readonly int Rounds = int.TryParse(Environment.GetEnvironmentVariable("AKKAKV_MUTATIONS"), out var count) ? count : 60;
-    private static readonly Lazy<Task<MasterTranscript>> Transcript = new(RecordAsync);
+    private static readonly Lazy<Task<RecordedFullSyncBytes>> Transcript = new(RecordAsync);
 
     [Fact]
     public async Task Damaged_snapshots_and_streams_are_refused_or_loaded()
@@ -81,15 +81,15 @@ public sealed class HostileMasterTests
         await AssertAliveAsync(replica, "a flood");
     }
 
-    private static async Task<MasterTranscript> RecordAsync()
+    private static async Task<RecordedFullSyncBytes> RecordAsync()
     {
         await using var source = await InProcessNode.StartAsync();
-        await MixedLoad.RunAsync(source, 1, 1500);
-        return await MasterTranscript.RecordAsync(source.Port, WriteAsync, EndMarker);
+        await RandomWriteWorkload.RunAsync(source, 1, 1500);
+        return await RecordedFullSyncBytes.RecordAsync(source.Port, WriteAsync, EndMarker);
 
         async Task WriteAsync()
         {
-            await MixedLoad.RunAsync(source, 2, 500);
+            await RandomWriteWorkload.RunAsync(source, 2, 500);
             await source.CallAsync("SET", "end", EndMarker);
         }
     }

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
 /// <summary>A whole data node inside the test process, on a port of its own.</summary>
-internal sealed class InProcessNode : IServer, IAsyncDisposable
+internal sealed class InProcessNode : IRespTestServer, IAsyncDisposable
 {
     private readonly NodeHost _host;
     private readonly TestDirectory _directory;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using AkkaKv.EndToEnd.Tests.Harness;
-using static AkkaKv.EndToEnd.Tests.Replication.ServerExtensions;
+using static AkkaKv.EndToEnd.Tests.Replication.ReplicationTestHelpers;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
@@ -17,7 +17,7 @@ public sealed class ManyReplicasTests
         await using var two = await InProcessNode.StartAsync();
         await using var three = await InProcessNode.StartAsync();
         using var redis = await RedisReplicationServer.StartAsync();
-        IServer[] fleet = [one, two, three, redis];
+        IRespTestServer[] fleet = [one, two, three, redis];
         var writing = master.WriteAsync(2, 3000);
         await Task.WhenAll(fleet.Select(replica => replica.FollowAsync(master.Port)));
         await writing;

@@ -45,22 +45,22 @@ public sealed class MixedLoadTests
         await promoted.FollowAsync(master.Port);
         await behind.FollowAsync(promoted.Port);
         using var stop = new CancellationTokenSource();
-        var load = MixedLoad.RunAsync(master, 21, Commands, stop.Token);
+        var load = RandomWriteWorkload.RunAsync(master, 21, Commands, stop.Token);
         await Eventually.TrueAsync("the stream flows", async () =>
             long.Parse((await behind.InfoAsync("replication", "slave_repl_offset"))!, System.Globalization.CultureInfo.InvariantCulture) > 50_000);
         Assert.Equal("OK", await promoted.CallAsync("REPLICAOF", "NO", "ONE"));
-        await MixedLoad.RunAsync(promoted, 22, 1000);
+        await RandomWriteWorkload.RunAsync(promoted, 22, 1000);
         await stop.CancelAsync();
         await load;
         await behind.WaitLinkAsync();
-        await MixedLoad.SettleAsync(promoted, behind);
+        await RandomWriteWorkload.SettleAsync(promoted, behind);
         Assert.Equal("1", await promoted.InfoAsync("stats", "sync_full"));
         Assert.Equal("1", await promoted.InfoAsync("stats", "sync_partial_ok"));
     }
 
-    private static async Task RunAsync(int seed, params IServer[] chain)
+    private static async Task RunAsync(int seed, params IRespTestServer[] chain)
     {
-        await MixedLoad.RunAsync(chain[0], seed, 1000);
+        await RandomWriteWorkload.RunAsync(chain[0], seed, 1000);
         List<CuttableLink> links = [.. chain.SkipLast(1).Select(server => new CuttableLink(server.Port))];
         for (var index = 1; index < chain.Length; index++)
         {
@@ -68,7 +68,7 @@ public sealed class MixedLoadTests
         }
 
         var random = new Random(seed);
-        var load = MixedLoad.RunAsync(chain[0], seed + 1000, Commands);
+        var load = RandomWriteWorkload.RunAsync(chain[0], seed + 1000, Commands);
         while (!load.IsCompleted)
         {
             await Task.Delay(random.Next(300));
@@ -83,7 +83,7 @@ public sealed class MixedLoadTests
 
         for (var index = 1; index < chain.Length; index++)
         {
-            await MixedLoad.SettleAsync(chain[0], chain[index]);
+            await RandomWriteWorkload.SettleAsync(chain[0], chain[index]);
         }
 
         links.ForEach(link => link.Dispose());

@@ -22,28 +22,29 @@ internal sealed class RandomLoad
     {
         Generator[][] families =
         [
-            [.. StringGenerators.All, .. BitmapGenerators.All, .. KeyGenerators.All],
-            peer == ReferenceServer.Redis70 ? HashGenerators.All : [.. HashGenerators.All, .. ExpiringFields],
-            ListGenerators.All,
-            SetGenerators.All,
-            SortedSetGenerators.All,
-            StreamGenerators.All,
-            GeoGenerators.All,
+            [.. StringCommandGenerators.All, .. BitmapCommandGenerators.All, .. KeyCommandGenerators.All],
+            peer == ReferenceServer.Redis70 ? HashCommandGenerators.All : [.. HashCommandGenerators.All, .. ExpiringFields],
+            ListCommandGenerators.All,
+            SetCommandGenerators.All,
+            SortedSetCommandGenerators.All,
+            StreamCommandGenerators.All,
+            GeoCommandGenerators.All,
         ];
         if (peer != ReferenceServer.Redis70)
         {
-            families = [.. families, NewerStringGenerators.All, [.. HashGenerators.All, .. FieldExpiryGenerators.All, .. FieldExpiryGenerators.All]];
+            families = [.. families, Redis8StringCommandGenerators.All,
+                [.. HashCommandGenerators.All, .. FieldExpiryCommandGenerators.All, .. FieldExpiryCommandGenerators.All]];
             families = peer == ReferenceServer.Valkey
-                ? [.. families, [.. GeoGenerators.All, .. GeoGenerators.Valkey]]
+                ? [.. families, [.. GeoCommandGenerators.All, .. GeoCommandGenerators.Valkey]]
                 : [
                     .. families,
-                    [.. SortedSetGenerators.All, .. SortedSetGenerators.Redis8],
-                    [.. BitmapGenerators.All, .. BitmapGenerators.Redis8],
-                    [.. StreamGenerators.All, .. StreamGenerators.Newer, .. StreamGenerators.Idempotent],
+                    [.. SortedSetCommandGenerators.All, .. SortedSetCommandGenerators.Redis8],
+                    [.. BitmapCommandGenerators.All, .. BitmapCommandGenerators.Redis8],
+                    [.. StreamCommandGenerators.All, .. StreamCommandGenerators.Newer, .. StreamCommandGenerators.Idempotent],
                 ];
         }
 
-        families = [.. families, [.. SortGenerators.All, .. OddForms]];
+        families = [.. families, [.. SortCommandGenerators.All, .. OddForms]];
         _clients = [.. families.Select((family, index) => new CommandGenerator((seed * 100) + index, family, peer))];
     }
 
@@ -74,7 +75,7 @@ internal sealed class RandomLoad
     {
         using var connection = new RawConnection(port);
         var requests = client.Steps(CommandsPerRound).SelectMany(step => step.Requests).Where(request => !AcrossDatabases.Contains(request.Name));
-        connection.Execute([Request.Of("SELECT", $"{ServerContent.Databases - 1 - database}"), .. requests]);
+        connection.Execute([DifferentialTestCommand.Of("SELECT", $"{ServerDataSetReader.Databases - 1 - database}"), .. requests]);
     })));
 
     private static string Hash(ArgumentPool pool) => pool.Pick("small", "large");

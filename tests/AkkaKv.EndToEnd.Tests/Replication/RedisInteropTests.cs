@@ -1,5 +1,5 @@
 using AkkaKv.EndToEnd.Tests.Harness;
-using static AkkaKv.EndToEnd.Tests.Replication.ServerExtensions;
+using static AkkaKv.EndToEnd.Tests.Replication.ReplicationTestHelpers;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
@@ -177,6 +177,6 @@ public sealed class RedisInteropTests
         Assert.True(check.ExitCode == 0, check.Output);
     }
 
-    private static async Task<List<string>> FieldsAsync(IServer server) =>
+    private static async Task<List<string>> FieldsAsync(IRespTestServer server) =>
         [.. (await server.CallAsync("INFO", "replication")).Split("\r\n").Select(line => line.Split(':')[0])];
 }

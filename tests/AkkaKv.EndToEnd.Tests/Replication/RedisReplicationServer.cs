@@ -4,7 +4,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
 /// <summary>A real redis-server that takes part in replication: on loopback, without files, and without its delay before a full resynchronisation.</summary>
-internal sealed class RedisReplicationServer : IServer, IDisposable
+internal sealed class RedisReplicationServer : IRespTestServer, IDisposable
 {
     private readonly Process _process;
     private readonly string _folder = Directory.CreateTempSubdirectory("akkakv-peer-").FullName;

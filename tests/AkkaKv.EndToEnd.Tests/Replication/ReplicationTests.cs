@@ -1,5 +1,5 @@
 using AkkaKv.EndToEnd.Tests.Harness;
-using static AkkaKv.EndToEnd.Tests.Replication.ServerExtensions;
+using static AkkaKv.EndToEnd.Tests.Replication.ReplicationTestHelpers;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 

@@ -21,7 +21,7 @@ public sealed class ReturningMasterTests
         await ReturnAsync(successor);
     }
 
-    private static async Task ReturnAsync(IServer successor)
+    private static async Task ReturnAsync(IRespTestServer successor)
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         var master = new CrashingServer(node);
@@ -29,7 +29,7 @@ public sealed class ReturningMasterTests
         await master.WriteAsync(1, 1000);
         Assert.Equal("OK", await master.CallAsync("SAVE"));
         await master.WriteAsync(2, 1000);
-        await MixedLoad.SettleAsync(master, successor);
+        await RandomWriteWorkload.SettleAsync(master, successor);
         node.Process.Kill();
         Assert.Equal("OK", await successor.CallAsync("REPLICAOF", "NO", "ONE"));
         await successor.WriteAsync(3, 1000);
@@ -37,11 +37,11 @@ public sealed class ReturningMasterTests
         await node.RestartAsync();
         Assert.Equal("master", await master.InfoAsync("replication", "role"));
         await master.FollowAsync(successor.Port);
-        await MixedLoad.SettleAsync(successor, master);
+        await RandomWriteWorkload.SettleAsync(successor, master);
         Assert.Equal(("0", "1"), (await successor.InfoAsync("stats", "sync_full"), await successor.InfoAsync("stats", "sync_partial_ok")));
     }
 
-    private sealed class CrashingServer(DataNode node) : IServer
+    private sealed class CrashingServer(DataNode node) : IRespTestServer
     {
         public int Port => node.Port;
     }

@@ -34,7 +34,7 @@ public sealed class UnknownCommandsTests
     {
         await using var source = await InProcessNode.StartAsync();
         await source.CallAsync("SET", "end", "a string");
-        return (await MasterTranscript.RecordAsync(source.Port, () => source.CallAsync("SET", "marker", EndMarker), EndMarker)).Snapshot;
+        return (await RecordedFullSyncBytes.RecordAsync(source.Port, () => source.CallAsync("SET", "marker", EndMarker), EndMarker)).Snapshot;
     }
 
     private static byte[] Transfer(byte[] snapshot, params string[] commands)

@@ -8,7 +8,7 @@ public sealed class LearnedSettingsTests
     [RequiresProgram("redis-server", "redis-sentinel")]
     public async Task Sentinels_that_all_restart_after_a_failover_still_name_the_new_master()
     {
-        using var servers = await WatchedServers.StartAsync(areOurs: false);
+        using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: false);
         await using var group = await SentinelGroup.StartAsync(servers.MasterPort, replicas: 2, ours: 3, redis: 0);
         servers.Process(servers.MasterPort).Kill();
         var master = await group.AgreedMasterAsync(servers.MasterPort);
@@ -28,7 +28,7 @@ public sealed class LearnedSettingsTests
     [RequiresProgram("redis-server", "redis-sentinel")]
     public async Task Settings_of_run_time_are_there_after_a_restart_and_a_removed_master_stays_away()
     {
-        using var servers = await WatchedServers.StartAsync(areOurs: false, count: 2);
+        using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: false, count: 2);
         await using var group = await SentinelGroup.StartAsync(servers.MasterPort, replicas: 1, ours: 1, redis: 0, quorum: 1);
         var port = group.OurPorts[0];
         await OkAsync(port, "SENTINEL", "MONITOR", "second", "127.0.0.1", $"{servers.MasterPort}", "3");
@@ -46,7 +46,7 @@ public sealed class LearnedSettingsTests
     [RequiresProgram("redis-server", "redis-sentinel")]
     public async Task Servers_whose_commands_are_renamed_are_failed_over_by_those_names()
     {
-        using var servers = await WatchedServers.StartAsync(
+        using var servers = await MonitoredMasterAndReplicas.StartAsync(
             areOurs: false, count: 2, "--rename-command", "SLAVEOF", "s1", "--rename-command", "CONFIG", "c1");
         await using var group = await SentinelGroup.StartAsync(
             servers.MasterPort, replicas: 1, ours: 1, redis: 0, quorum: 1, masterSettings: "rename-commands = [\"slaveof=s1\", \"CONFIG=c1\"]");

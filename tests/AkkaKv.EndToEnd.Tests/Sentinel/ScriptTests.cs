@@ -21,7 +21,7 @@ public sealed class ScriptTests : IDisposable
         var log = Path.Combine(_directory.FullName, "log");
         var notify = Script("notify.sh", $"echo \"notify $# $1 $2\" >> '{log}'");
         var reconfig = Script("reconfig.sh", $"echo \"reconfig $# $*\" >> '{log}'");
-        using var servers = await WatchedServers.StartAsync(areOurs: false, count: 2);
+        using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: false, count: 2);
         await using var group = await SentinelGroup.StartAsync(
             servers.MasterPort, replicas: 1, ours: 1, redis: 0, quorum: 1,
             masterSettings: $"notification-script = \"{notify}\", client-reconfig-script = \"{reconfig}\"");
@@ -50,7 +50,7 @@ public sealed class ScriptTests : IDisposable
 
         var gate = Path.Combine(_directory.FullName, "gate");
         var script = Script("slow.sh", $"while [ ! -e '{gate}' ]; do sleep 0.05; done; exit 1");
-        using var servers = await WatchedServers.StartAsync(areOurs: false, count: 1);
+        using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: false, count: 1);
         await using var group = await SentinelGroup.StartAsync(
             servers.MasterPort, replicas: 0, ours: 1, redis: 0, quorum: 1, masterSettings: $"notification-script = \"{script}\"");
         var port = group.OurPorts[0];

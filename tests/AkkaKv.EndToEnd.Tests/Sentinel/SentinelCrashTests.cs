@@ -19,7 +19,7 @@ public sealed class SentinelCrashTests : IAsyncLifetime
     private readonly TestDirectory _directory = new();
     private readonly ActorSystem _system = ActorSystem.Create(
         "crash", ConfigurationFactory.ParseString("akka.loglevel = OFF").WithFallback(ActorSystemConfiguration.Defaults));
-    private readonly RecordedProcess _process = new();
+    private readonly ExitRecordingProcess _process = new();
     private readonly int _port = FreePorts.One();
     private IActorRef _sentinel = ActorRefs.Nobody;
     private IActorRef _monitor = ActorRefs.Nobody;
@@ -35,7 +35,7 @@ public sealed class SentinelCrashTests : IAsyncLifetime
             """);
         var loaded = ConfigurationLoader.Load(SystemDisk.Instance, [file], [], new Dictionary<string, string>());
         Assert.Empty(loaded.Problems);
-        var machine = Machine.Real with { Process = _process };
+        var machine = MachineServices.Real with { Process = _process };
         _system.RunOn(machine);
 
         // SHUTDOWN makes the monitor fail while the sentinel actor is handling a message, so the next pipelined request goes to the failed monitor.
@@ -69,7 +69,7 @@ public sealed class SentinelCrashTests : IAsyncLifetime
         Assert.Equal(99, await _process.Exited.Task.WaitAsync(Eventually.DefaultDeadline));
     }
 
-    private sealed class RecordedProcess : IProcess
+    private sealed class ExitRecordingProcess : IProcess
     {
         public TaskCompletionSource<int> Exited { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

@@ -62,7 +62,7 @@ public sealed class SentinelDifferentialTests
     [RequiresProgram("redis-server", "redis-sentinel")]
     public async Task Requests_get_the_replies_of_redis()
     {
-        using var servers = await WatchedServers.StartAsync(areOurs: false, count: 2);
+        using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: false, count: 2);
         await using var group = await SentinelGroup.StartAsync(
             servers.MasterPort, replicas: 1, ours: 1, redis: 1, quorum: 1, masterSettings: "failover-timeout = 10s");
         using var ours = await RespConnection.OpenAsync(group.OurPorts[0]);
@@ -83,7 +83,7 @@ public sealed class SentinelDifferentialTests
     [RequiresProgram("redis-server", "redis-sentinel")]
     public async Task Masters_replicas_and_sentinels_show_the_fields_of_redis_in_both_protocols()
     {
-        using var servers = await WatchedServers.StartAsync(areOurs: false, count: 2);
+        using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: false, count: 2);
         await using var group = await SentinelGroup.StartAsync(
             servers.MasterPort, replicas: 1, ours: 1, redis: 1, quorum: 1, masterSettings: "failover-timeout = 10s");
         using var ours = await RespConnection.OpenAsync(group.OurPorts[0]);

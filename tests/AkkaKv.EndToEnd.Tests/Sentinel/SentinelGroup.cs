@@ -221,7 +221,7 @@ internal sealed class SentinelGroup : IAsyncDisposable
         var loaded = ConfigurationLoader.Load(SystemDisk.Instance, [file], [], new Dictionary<string, string>());
         Assert.Empty(loaded.Problems);
         NodeSettings settings = loaded.Settings!;
-        _ours[index] = _system.ActorOf(SentinelActor.Props(Machine.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }),
+        _ours[index] = _system.ActorOf(SentinelActor.Props(MachineServices.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }),
             $"sentinel-{index}-{Guid.NewGuid():N}");
         await _ours[index].Ask<PortsOpened>(OpenPortsRequest.Instance, Deadline);
     }

@@ -126,7 +126,7 @@ internal sealed class SentinelTrio : IAsyncDisposable
         Assert.Empty(loaded.Problems);
         NodeSettings settings = loaded.Settings!;
         _sentinels[index] = _system.ActorOf(
-            SentinelActor.Props(Machine.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }), $"sentinel-{index}");
+            SentinelActor.Props(MachineServices.Real, settings, new TlsContext(settings.Tls), new TrafficCounters(), () => { }), $"sentinel-{index}");
         await _sentinels[index].Ask<PortsOpened>(OpenPortsRequest.Instance, Deadline);
     }
 

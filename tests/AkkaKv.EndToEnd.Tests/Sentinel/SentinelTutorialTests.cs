@@ -57,7 +57,7 @@ public sealed class SentinelTutorialTests
     [InlineData("replicas")]
     public async Task One_sentinel_replaces_a_master_that_was_shut_down_and_converts_it_when_it_returns(string list)
     {
-        using var servers = await WatchedServers.StartAsync(areOurs: true);
+        using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: true);
         await using var group = await SentinelGroup.StartAsync(
             servers.MasterPort, replicas: 2, ours: 1, redis: 0, quorum: 1, masterSettings: "down-after = 2s");
         var sentinel = group.OurPorts[0];
@@ -97,7 +97,7 @@ public sealed class SentinelTutorialTests
     [Fact]
     public async Task Three_sentinels_over_nodes_with_a_password_show_one_line_in_info()
     {
-        using var servers = await WatchedServers.StartWithPasswordAsync("123456");
+        using var servers = await MonitoredMasterAndReplicas.StartWithPasswordAsync("123456");
         await using var group = await SentinelGroup.StartAsync(
             servers.MasterPort, replicas: 2, ours: 3, redis: 0, masterSettings: "down-after = 10s, failover-timeout = 5s, password = \"123456\"");
         foreach (var port in group.OurPorts)
@@ -115,7 +115,7 @@ public sealed class SentinelTutorialTests
     [Fact]
     public async Task A_replica_is_chosen_by_the_priorities_that_were_set_and_the_failover_asked_for()
     {
-        using var servers = await WatchedServers.StartAsync(areOurs: true);
+        using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: true);
         await using var group = await SentinelGroup.StartAsync(
             servers.MasterPort, replicas: 2, ours: 3, redis: 0, masterSettings: "down-after = 3s, failover-timeout = 18s");
         var excluded = servers.Ports[1];

@@ -34,7 +34,7 @@ public sealed class AutoShardSettingsTests : IDisposable
     }
 
     [Fact]
-    [Trait(Suites.Name, Suites.Core)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
     public async Task A_cluster_grows_by_nodes_that_are_started_and_shrinks_by_nodes_that_are_stopped()
     {
         StartData(1, 2, 3);
@@ -125,7 +125,7 @@ public sealed class AutoShardSettingsTests : IDisposable
     }
 
     [RequiresProgram("redis-cli")]
-    [Trait(Suites.Name, Suites.Long)]
+    [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
     public async Task An_operator_assigns_a_node_to_a_chosen_shard()
     {
         StartData(1, 2, 3);

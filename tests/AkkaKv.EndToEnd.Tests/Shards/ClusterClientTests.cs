@@ -7,8 +7,8 @@ using StackExchange.Redis;
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
 /// <summary>Tests Redis Cluster client libraries that are connected directly to the data nodes of three shards while the shards' masters change.</summary>
-[Collection(SharedShards.Collection)]
-public sealed class ClusterClientTests(SharedShards shared)
+[Collection(ShardedClusterFixture.Collection)]
+public sealed class ClusterClientTests(ShardedClusterFixture shared)
 {
     [RequiresProgram("redis-cli")]
     public async Task Redis_cli_finds_everything_in_order()
@@ -96,7 +96,7 @@ public sealed class ClusterClientTests(SharedShards shared)
             {
                 RespValue masters = await RespConnection.OnceAsync(sentinel, "SENTINEL", "MASTERS");
                 return masters.Items.Count(master => master.Items.SkipWhile(field => field.Text != "down-after-milliseconds")
-                    .ElementAt(1).Text == "12345") == SharedShards.Count;
+                    .ElementAt(1).Text == "12345") == ShardedClusterFixture.Count;
             });
         }
     }
@@ -129,7 +129,7 @@ public sealed class ClusterClientTests(SharedShards shared)
         var counted = new ConcurrentDictionary<string, long>(keys.Select(key => KeyValuePair.Create(key, 0L)));
         using var end = new CancellationTokenSource();
         Task[] workers = [.. keys.Select(key => CountAsync(database, key, counted, end.Token))];
-        for (int shard = 0; shard < SharedShards.Count; shard++)
+        for (int shard = 0; shard < ShardedClusterFixture.Count; shard++)
         {
             await shared.FailOverAsync(shard);
             Dictionary<string, long> before = new(counted);
@@ -166,7 +166,7 @@ public sealed class ClusterClientTests(SharedShards shared)
     private async Task CountThroughFailoversAsync(TestProcess client)
     {
         await client.LineAsync("0: counting");
-        for (int shard = 0; shard < SharedShards.Count; shard++)
+        for (int shard = 0; shard < ShardedClusterFixture.Count; shard++)
         {
             await shared.FailOverAsync(shard);
             await client.Input.WriteLineAsync();

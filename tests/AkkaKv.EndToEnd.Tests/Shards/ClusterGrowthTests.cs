@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
 /// <summary>A new master joins a running cluster and receives its share of the slots. It gives all slots back before it exits.</summary>
-[Trait(Suites.Name, Suites.Core)]
+[Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed partial class ClusterGrowthTests
 {
     private const int KeyCount = 20_000;

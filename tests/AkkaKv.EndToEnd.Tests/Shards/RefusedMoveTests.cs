@@ -8,8 +8,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
 /// <summary>Slot moves that cannot succeed, or not yet. Each test leaves the slots where it found them.</summary>
-[Collection(SharedShards.Collection)]
-public sealed class RefusedMoveTests(SharedShards shared) : IAsyncLifetime
+[Collection(ShardedClusterFixture.Collection)]
+public sealed class RefusedMoveTests(ShardedClusterFixture shared) : IAsyncLifetime
 {
     private const string Key = "refused move";
 
@@ -23,7 +23,7 @@ public sealed class RefusedMoveTests(SharedShards shared) : IAsyncLifetime
     /// <inheritdoc/>
     public async Task InitializeAsync()
     {
-        for (int shard = 1; shard <= SharedShards.Count; shard++)
+        for (int shard = 1; shard <= ShardedClusterFixture.Count; shard++)
         {
             int master = await shared.MasterPortAsync($"shard{shard}");
             if ((await RespConnection.OnceAsync(master, "SETRANGE", Key, "8000000", "x")).IsError)

@@ -3,8 +3,8 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
 /// <summary>Operator commands that change a shard node's role: following a node of another shard by mistake, and taking over from its master.</summary>
-[Collection(SharedShards.Collection)]
-public sealed class RoleChangeCommandsTests(SharedShards shared)
+[Collection(ShardedClusterFixture.Collection)]
+public sealed class RoleChangeCommandsTests(ShardedClusterFixture shared)
 {
     [Fact]
     public async Task A_node_does_not_follow_the_master_of_another_shard()

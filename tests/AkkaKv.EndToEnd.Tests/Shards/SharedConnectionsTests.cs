@@ -4,8 +4,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
 /// <summary>Router clients that share a connection to a master do not affect each other.</summary>
-[Collection(SharedShards.Collection)]
-public sealed class SharedConnectionsTests(SharedShards shared)
+[Collection(ShardedClusterFixture.Collection)]
+public sealed class SharedConnectionsTests(ShardedClusterFixture shared)
 {
     /// <summary>A request count above the threshold at which the router moves a client to a shared connection.</summary>
     private const int Requests = 150;
@@ -113,7 +113,7 @@ public sealed class SharedConnectionsTests(SharedShards shared)
 
             // Another test may have moved the key's slot.
             string clients = "";
-            for (int shard = 1; shard <= SharedShards.Count; shard++)
+            for (int shard = 1; shard <= ShardedClusterFixture.Count; shard++)
             {
                 clients += (await RespConnection.OnceAsync(await shared.MasterPortAsync($"shard{shard}"), "CLIENT", "LIST")).Text;
             }
@@ -171,7 +171,7 @@ public sealed class SharedConnectionsTests(SharedShards shared)
 
     private async Task<int> MasterOfAsync(string key)
     {
-        for (int shard = 1; shard <= SharedShards.Count; shard++)
+        for (int shard = 1; shard <= ShardedClusterFixture.Count; shard++)
         {
             int master = await shared.MasterPortAsync($"shard{shard}");
             if (!(await RespConnection.OnceAsync(master, "EXISTS", key)).IsError)

@@ -6,8 +6,8 @@ using StackExchange.Redis;
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
 /// <summary>Tests moving hash slots between masters while clients increment counters.</summary>
-[Collection(SharedShards.Collection)]
-public sealed class SlotMoveTests(SharedShards shared)
+[Collection(ShardedClusterFixture.Collection)]
+public sealed class SlotMoveTests(ShardedClusterFixture shared)
 {
     [Fact]
     public async Task No_count_is_lost_or_doubled_while_all_slots_change_their_shard()
@@ -76,7 +76,7 @@ public sealed class SlotMoveTests(SharedShards shared)
 
     private async Task SetRuleOfMastersAsync(string rule)
     {
-        for (int shard = 1; shard <= SharedShards.Count; shard++)
+        for (int shard = 1; shard <= ShardedClusterFixture.Count; shard++)
         {
             Assert.Equal("OK", (await RespConnection.OnceAsync(await shared.MasterPortAsync($"shard{shard}"), "ACL", "SETUSER", "default", rule)).Text);
         }

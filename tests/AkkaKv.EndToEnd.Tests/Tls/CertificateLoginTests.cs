@@ -7,7 +7,7 @@ public sealed class CertificateLoginTests : IDisposable
 {
     private const string NoLogin = "NOAUTH Authentication required.";
 
-    private readonly TestAuthority _authority = new();
+    private readonly TestCertificateAuthority _authority = new();
     private readonly TestDirectory _directory = new();
     private readonly int _port = FreePorts.One();
 

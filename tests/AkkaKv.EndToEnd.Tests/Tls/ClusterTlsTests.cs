@@ -10,8 +10,8 @@ public sealed class ClusterTlsTests
     {
         int port = FreePorts.Block(6);
         using var directory = new TestDirectory();
-        using var ours = new TestAuthority();
-        using var theirs = new TestAuthority();
+        using var ours = new TestCertificateAuthority();
+        using var theirs = new TestCertificateAuthority();
         using TestProcess first = Node(directory, "first", port, seed: port + 1, ours);
         await first.LineAsync("Ready to accept connections");
 
@@ -24,7 +24,7 @@ public sealed class ClusterTlsTests
         Assert.Equal("PONG", (await RespConnection.OnceAsync(port, "PING")).Text);
     }
 
-    private static TestProcess Node(TestDirectory directory, string name, int port, int seed, TestAuthority authority) => TestProcess.AkkaKv(
+    private static TestProcess Node(TestDirectory directory, string name, int port, int seed, TestCertificateAuthority authority) => TestProcess.AkkaKv(
         "node",
         "--set", $"akkakv.name={name}",
         "--set", $"akkakv.data-dir={directory.FullName}",

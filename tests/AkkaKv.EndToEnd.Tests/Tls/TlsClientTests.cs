@@ -34,7 +34,7 @@ public sealed class TlsClientTests(TlsNode node) : IClassFixture<TlsNode>
         Assert.Equal("hello", await heard.Task.WaitAsync(TimeSpan.FromSeconds(20)));
     }
 
-    [NodeFact]
+    [RequiresNodeJsFact]
     public Task Ioredis_works_over_TLS() =>
         NodeJsScripts.RunAsync("ioredis-tls.mjs", node.Port, node.Authority.CaFile, node.Authority.Node.CertFile, node.Authority.Node.KeyFile);
 }

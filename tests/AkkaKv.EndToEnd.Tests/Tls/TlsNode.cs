@@ -10,7 +10,7 @@ public sealed class TlsNode : IAsyncLifetime
     private DataNode? _node;
 
     /// <summary>The certificate authority that issued the node's certificate.</summary>
-    public TestAuthority Authority { get; } = new();
+    public TestCertificateAuthority Authority { get; } = new();
 
     /// <summary>The node; tests inspect it through its plain port.</summary>
     public DataNode Node => _node ?? throw new InvalidOperationException("not started");

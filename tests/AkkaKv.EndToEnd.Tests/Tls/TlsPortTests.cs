@@ -118,7 +118,7 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
     [Fact]
     public async Task A_client_with_another_authoritys_certificate_is_not_served()
     {
-        using var other = new TestAuthority();
+        using var other = new TestCertificateAuthority();
         await AssertRefusedAsync(node.Authority.Client(other.Node));
     }
 

@@ -1,6 +1,6 @@
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Replication;
-using static AkkaKv.EndToEnd.Tests.Replication.ServerExtensions;
+using static AkkaKv.EndToEnd.Tests.Replication.ReplicationTestHelpers;
 
 namespace AkkaKv.EndToEnd.Tests.Tls;
 
@@ -10,7 +10,7 @@ namespace AkkaKv.EndToEnd.Tests.Tls;
 /// </summary>
 public sealed class TlsReplicationTests : IDisposable
 {
-    private readonly TestAuthority _authority = new();
+    private readonly TestCertificateAuthority _authority = new();
     private readonly int _masterPort = FreePorts.One();
     private readonly int _replicaPort = FreePorts.One();
 
@@ -75,7 +75,7 @@ public sealed class TlsReplicationTests : IDisposable
     [Fact]
     public async Task A_master_of_another_authority_is_not_followed_and_the_log_says_why()
     {
-        using var other = new TestAuthority();
+        using var other = new TestCertificateAuthority();
         await using var master = await OursAsync(_masterPort);
         using var replica = await DataNode.StartAsync(
             other.Settings(_replicaPort, "akkakv.replication.tls=on", $"akkakv.replication.replicaof=127.0.0.1:{_masterPort}"));
@@ -97,7 +97,7 @@ public sealed class TlsReplicationTests : IDisposable
         await careless.FollowAsync(_masterPort);
     }
 
-    private static async Task FollowAndCutAsync(IServer master, IServer replica, CuttableLink link)
+    private static async Task FollowAndCutAsync(IRespTestServer master, IRespTestServer replica, CuttableLink link)
     {
         await master.WriteAsync(1, 2000);
         await master.CallAsync("SET", "large", new string('z', 3_000_000));

@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Tls;
 /// <summary>The settings of TLS: at the start, in CONFIG GET, and changed while the node runs.</summary>
 public sealed class TlsSettingsTests : IDisposable
 {
-    private readonly TestAuthority _authority = new();
+    private readonly TestCertificateAuthority _authority = new();
     private readonly int _port = FreePorts.One();
 
     public void Dispose() => _authority.Dispose();

@@ -6,7 +6,7 @@ namespace AkkaKv.Proof.Checkers;
 /// <param name="Acknowledged">How many additions were acknowledged.</param>
 /// <param name="LostAsAllowed">How many acknowledged additions are missing but excused, because they were acknowledged during a failover.</param>
 /// <param name="Violations">The violations that the check of additions found.</param>
-public sealed record AcknowledgedAddsCheckResult(int Acknowledged, int LostAsAllowed, IReadOnlyList<Violation> Violations);
+public sealed record AcknowledgedAddsCheckResult(int Acknowledged, int LostAsAllowed, IReadOnlyList<ConsistencyViolation> Violations);
 
 /// <summary>
 /// Accounts for every element: an acknowledged one is present unless its loss is allowed, a refused one is absent, none appears twice, and none appears without
@@ -24,26 +24,26 @@ public static class AcknowledgedAddsChecker
     /// The periods around failovers in which acknowledged writes may be lost. Empty if no loss is allowed, as when clients WAIT for all replicas.
     /// </param>
     public static AcknowledgedAddsCheckResult Account(
-        string key, IEnumerable<Operation> history, IReadOnlyCollection<string> content, IReadOnlyList<FailoverWindow> allowed)
+        string key, IEnumerable<RecordedClientOperation> history, IReadOnlyCollection<string> content, IReadOnlyList<FailoverWindow> allowed)
     {
-        var violations = new List<Violation>();
+        var violations = new List<ConsistencyViolation>();
         var seen = new HashSet<string>();
         foreach (string twice in content.Where(element => !seen.Add(element)))
         {
-            violations.Add(new Violation(Check, key, $"{twice} was added once and is there twice"));
+            violations.Add(new ConsistencyViolation(Check, key, $"{twice} was added once and is there twice"));
         }
 
         int acknowledged = 0;
         int lost = 0;
         var added = new HashSet<string>();
-        foreach (Operation add in history.Where(operation => operation.Kind == OperationKind.Add))
+        foreach (RecordedClientOperation add in history.Where(operation => operation.Kind == OperationKind.Add))
         {
             string element = add.Value!;
             added.Add(element);
             bool isThere = seen.Contains(element);
             if (add.Outcome == OperationOutcome.Refused && isThere)
             {
-                violations.Add(new Violation(Check, key, $"{element} was refused and is there"));
+                violations.Add(new ConsistencyViolation(Check, key, $"{element} was refused and is there"));
             }
 
             if (add.Outcome != OperationOutcome.Acknowledged)
@@ -63,12 +63,12 @@ public static class AcknowledgedAddsChecker
             }
             else
             {
-                violations.Add(new Violation(Check, key, $"{element}, acknowledged at {add.CompletedUs / 1000} ms, is lost"));
+                violations.Add(new ConsistencyViolation(Check, key, $"{element}, acknowledged at {add.CompletedUs / 1000} ms, is lost"));
             }
         }
         foreach (string element in seen.Where(element => !added.Contains(element)))
         {
-            violations.Add(new Violation(Check, key, $"{element} is there and was never added"));
+            violations.Add(new ConsistencyViolation(Check, key, $"{element} is there and was never added"));
         }
 
         return new AcknowledgedAddsCheckResult(acknowledged, lost, violations);

@@ -14,12 +14,14 @@ public static class DeletedKeysChecker
     /// <param name="history">The recorded operations on the deleted keys.</param>
     /// <param name="left">The checked keys that still exist at the end of the run.</param>
     /// <param name="allowed">The failover windows in which acknowledged deletions may be lost.</param>
-    public static IReadOnlyList<Violation> Violations(IEnumerable<Operation> history, IReadOnlySet<string> left, IReadOnlyList<FailoverWindow> allowed)
+    public static IReadOnlyList<ConsistencyViolation> Violations(
+        IEnumerable<RecordedClientOperation> history, IReadOnlySet<string> left, IReadOnlyList<FailoverWindow> allowed)
     {
-        var violations = new List<Violation>();
-        foreach (IGrouping<string, Operation> key in history.GroupBy(operation => operation.Key))
+        var violations = new List<ConsistencyViolation>();
+        foreach (IGrouping<string, RecordedClientOperation> key in history.GroupBy(operation => operation.Key))
         {
-            Operation? deletion = key.FirstOrDefault(operation => operation is { Kind: OperationKind.Delete, Outcome: OperationOutcome.Acknowledged });
+            RecordedClientOperation? deletion = key.FirstOrDefault(
+                operation => operation is { Kind: OperationKind.Delete, Outcome: OperationOutcome.Acknowledged });
             if (deletion is null || allowed.Any(disturbance => disturbance.Touches(deletion.InvokedUs, deletion.CompletedUs)))
             {
                 continue;
@@ -33,13 +35,15 @@ public static class DeletedKeysChecker
 
             if (left.Contains(key.Key))
             {
-                violations.Add(new Violation(Check, key.Key, $"was deleted at {deletion.CompletedUs / 1000} ms and is there at the end"));
+                violations.Add(new ConsistencyViolation(Check, key.Key, $"was deleted at {deletion.CompletedUs / 1000} ms and is there at the end"));
             }
 
-            foreach (Operation read in key.Where(operation => operation is { Kind: OperationKind.Read, Outcome: OperationOutcome.Acknowledged, Value: not null }
+            foreach (RecordedClientOperation read in key.Where(
+                operation => operation is { Kind: OperationKind.Read, Outcome: OperationOutcome.Acknowledged, Value: not null }
                 && operation.InvokedUs > deletion.CompletedUs))
             {
-                violations.Add(new Violation(Check, key.Key, $"was deleted at {deletion.CompletedUs / 1000} ms and read at {read.CompletedUs / 1000} ms"));
+                violations.Add(
+                    new ConsistencyViolation(Check, key.Key, $"was deleted at {deletion.CompletedUs / 1000} ms and read at {read.CompletedUs / 1000} ms"));
             }
         }
         return violations;

@@ -24,14 +24,14 @@ public sealed class LinearizationSearch
 {
     private const long Never = long.MaxValue;
 
-    private readonly Operation[] _operations;
+    private readonly RecordedClientOperation[] _operations;
     private readonly UInt128[] _marks;
     private readonly bool[] _isDone;
     private readonly HashSet<(UInt128 Done, RegisterState State)> _visited = [];
     private int _mandatoryLeft;
     private int _first;
 
-    private LinearizationSearch(IEnumerable<Operation> operations)
+    private LinearizationSearch(IEnumerable<RecordedClientOperation> operations)
     {
         _operations = [.. operations.OrderBy(operation => operation.InvokedUs)];
         _isDone = new bool[_operations.Length];
@@ -49,7 +49,7 @@ public sealed class LinearizationSearch
     /// <param name="operations">Acknowledged operations and those of unknown outcome.</param>
     /// <param name="initial">The key's state before the first operation.</param>
     /// <param name="stepsMax">How many operations are tried before the search is given up.</param>
-    public static LinearizationSearchOutcome Search(IEnumerable<Operation> operations, RegisterState initial, int stepsMax) =>
+    public static LinearizationSearchOutcome Search(IEnumerable<RecordedClientOperation> operations, RegisterState initial, int stepsMax) =>
         new LinearizationSearch(operations).Run(initial, stepsMax);
 
     private LinearizationSearchOutcome Run(RegisterState state, int stepsMax)
@@ -60,8 +60,8 @@ public sealed class LinearizationSearch
         }
 
         UInt128 done = 0;
-        var path = new Stack<SearchFrame>();
-        var level = new SearchFrame(Candidates(), state, -1);
+        var path = new Stack<LinearizationSearchNode>();
+        var level = new LinearizationSearchNode(Candidates(), state, -1);
         for (int steps = 0; steps < stepsMax;)
         {
             if (level.Next == level.Candidates.Count)
@@ -91,7 +91,7 @@ public sealed class LinearizationSearch
             }
 
             path.Push(level);
-            level = new SearchFrame(Candidates(), after, candidate);
+            level = new LinearizationSearchNode(Candidates(), after, candidate);
         }
         return LinearizationSearchOutcome.Undecided;
     }
@@ -144,12 +144,12 @@ public sealed class LinearizationSearch
         return candidates;
     }
 
-    private static long End(Operation operation) => operation.Outcome == OperationOutcome.Acknowledged ? operation.CompletedUs : Never;
+    private static long End(RecordedClientOperation operation) => operation.Outcome == OperationOutcome.Acknowledged ? operation.CompletedUs : Never;
 
     /// <summary>
     /// One level of the depth-first search for a linearization: the operation that was just placed, and the operations that may be placed next.
     /// </summary>
-    private sealed class SearchFrame(List<int> candidates, RegisterState state, int chosen)
+    private sealed class LinearizationSearchNode(List<int> candidates, RegisterState state, int chosen)
     {
         public List<int> Candidates { get; } = candidates;
 

@@ -14,34 +14,34 @@ public static class QueueElementsChecker
     /// <param name="history">The recorded pushes and pops.</param>
     /// <param name="left">The elements left in the queue at the end of the run.</param>
     /// <param name="allowed">The failover windows in which acknowledged operations may be lost.</param>
-    public static IReadOnlyList<Violation> Violations(
-        string key, IEnumerable<Operation> history, IReadOnlyCollection<string> left, IReadOnlyList<FailoverWindow> allowed)
+    public static IReadOnlyList<ConsistencyViolation> Violations(
+        string key, IEnumerable<RecordedClientOperation> history, IReadOnlyCollection<string> left, IReadOnlyList<FailoverWindow> allowed)
     {
-        var violations = new List<Violation>();
-        Operation[] operations = [.. history];
-        Operation[] takings =
+        var violations = new List<ConsistencyViolation>();
+        RecordedClientOperation[] operations = [.. history];
+        RecordedClientOperation[] takings =
             [.. operations.Where(operation => operation is { Kind: OperationKind.Take, Outcome: OperationOutcome.Acknowledged, Value: not null })];
         var added = operations.Where(operation => operation.Kind == OperationKind.Add && operation.Outcome != OperationOutcome.Refused)
             .Select(add => add.Value!).ToHashSet();
         var taken = new HashSet<string>();
-        foreach (Operation taking in takings)
+        foreach (RecordedClientOperation taking in takings)
         {
             string element = taking.Value!;
             if (!added.Contains(element))
             {
-                violations.Add(new Violation(Check, key, $"{element} was taken and never added"));
+                violations.Add(new ConsistencyViolation(Check, key, $"{element} was taken and never added"));
             }
 
             // If a failover lost the pop, the element is back in the queue on the new master, so it may be popped a second time or still be there at the end.
             bool mayReturn = MayBeLost(taking);
             if (!taken.Add(element) && !mayReturn && !takings.Any(other => other.Value == element && MayBeLost(other)))
             {
-                violations.Add(new Violation(Check, key, $"{element} was taken twice"));
+                violations.Add(new ConsistencyViolation(Check, key, $"{element} was taken twice"));
             }
 
             if (!mayReturn && left.Contains(element))
             {
-                violations.Add(new Violation(Check, key, $"{element} was taken and is there"));
+                violations.Add(new ConsistencyViolation(Check, key, $"{element} was taken and is there"));
             }
         }
 
@@ -55,12 +55,12 @@ public static class QueueElementsChecker
         if (missing.Length > unheard)
         {
             violations.Add(
-                new Violation(Check, key, $"{missing.Length} acknowledged elements are gone, of which unanswered clients can have taken {unheard}: "
+                new ConsistencyViolation(Check, key, $"{missing.Length} acknowledged elements are gone, of which unanswered clients can have taken {unheard}: "
                     + $"{string.Join(", ", missing.Take(10))}"));
         }
 
         return violations;
 
-        bool MayBeLost(Operation operation) => allowed.Any(disturbance => disturbance.Touches(operation.InvokedUs, operation.CompletedUs));
+        bool MayBeLost(RecordedClientOperation operation) => allowed.Any(disturbance => disturbance.Touches(operation.InvokedUs, operation.CompletedUs));
     }
 }

@@ -20,7 +20,7 @@ public readonly record struct RegisterState(bool IsKnown, string? Value)
     /// Applies a client operation to the modelled key and returns the key's new state; null if the operation's recorded reply is impossible in the current
     /// state.
     /// </summary>
-    public RegisterState? After(Operation operation)
+    public RegisterState? After(RecordedClientOperation operation)
     {
         switch (operation.Kind)
         {

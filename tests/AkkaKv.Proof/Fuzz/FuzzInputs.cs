@@ -32,7 +32,7 @@ internal sealed class FuzzInputs(IFuzzTarget target, int seed)
             : _pool[_random.Next(_pool.Count)];
         if (_random.Next(5) != 0)
         {
-            input = Mutator.Mutate(input, _pool.Count == 0 ? [] : _pool[_random.Next(_pool.Count)], target.Words, _random);
+            input = FuzzInputMutator.Mutate(input, _pool.Count == 0 ? [] : _pool[_random.Next(_pool.Count)], target.Words, _random);
         }
 
         // Add about one in 20 fuzz inputs to the pool from which later inputs are mutated.

@@ -19,7 +19,7 @@ internal static class FuzzSupervisor
     {
         Directory.CreateDirectory(options.Folder);
         bool isClean = true;
-        using var copy = new InstrumentedCopy();
+        using var copy = new CoverageInstrumentedBuild();
         foreach (string target in options.Targets.TakeWhile(_ => !stop.IsCancellationRequested))
         {
             string current = Path.Combine(Path.GetTempPath(), $"akkakv-fuzz-{Environment.ProcessId}-{target}");
@@ -52,7 +52,7 @@ internal static class FuzzSupervisor
             + $"--input {file}";
     }
 
-    private static Process Start(InstrumentedCopy copy, FuzzOptions options, string target, string current)
+    private static Process Start(CoverageInstrumentedBuild copy, FuzzOptions options, string target, string current)
     {
         bool isByDotnet = Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet";
         var info = new ProcessStartInfo(isByDotnet ? Environment.ProcessPath! : copy.PathOf(Environment.ProcessPath!));

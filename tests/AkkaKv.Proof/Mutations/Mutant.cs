@@ -8,7 +8,7 @@ namespace AkkaKv.Proof.Mutations;
 /// null if simulations are not expected to detect the mutant.
 /// </param>
 /// <param name="Changes">The source edits that introduce the bug.</param>
-internal sealed record Mutant(string Name, TestSelection? Tests, string? Worlds, IReadOnlyList<SourceChange> Changes);
+internal sealed record Mutant(string Name, TestSelection? Tests, string? Worlds, IReadOnlyList<SourceTextReplacement> Changes);
 
 /// <summary>A filtered selection of the tests of one test project.</summary>
 /// <param name="Project">The test project's name, which is that of its folder in <c>tests</c>.</param>
@@ -19,7 +19,7 @@ internal sealed record TestSelection(string Project, string Filter);
 /// <param name="File">The source file's path, relative to the repository root.</param>
 /// <param name="Before">The text to replace, which must occur exactly once in the file.</param>
 /// <param name="After">The text that replaces the original source text.</param>
-internal sealed record SourceChange(string File, string Before, string After)
+internal sealed record SourceTextReplacement(string File, string Before, string After)
 {
     /// <summary>Returns the source file's text with the replacement applied.</summary>
     /// <exception cref="InvalidDataException">The text to replace is missing from the file, or occurs more than once.</exception>

@@ -34,7 +34,7 @@ internal static class MutantList
     public static IReadOnlyList<Mutant> Parse(IReadOnlyList<string> lines)
     {
         var mutants = new List<Mutant>();
-        var changes = new List<SourceChange>();
+        var changes = new List<SourceTextReplacement>();
         var (name, file) = ("", "");
         var (tests, worlds) = ((TestSelection?)null, (string?)null);
         var (before, after) = (new List<string>(), new List<string>());
@@ -84,7 +84,7 @@ internal static class MutantList
         {
             if (before.Count > 0)
             {
-                changes.Add(new SourceChange(file, string.Join('\n', before), string.Join('\n', after)));
+                changes.Add(new SourceTextReplacement(file, string.Join('\n', before), string.Join('\n', after)));
             }
 
             before.Clear();

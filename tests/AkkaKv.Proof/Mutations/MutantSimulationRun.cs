@@ -19,7 +19,7 @@ internal sealed partial class MutantSimulationRun(int from, int worlds, TextWrit
     /// <summary>Runs the simulations for each mutant. Returns false if any mutant was not detected.</summary>
     public async Task<bool> RunAsync(IReadOnlyList<Mutant> mutants)
     {
-        using var sources = new SourceCopy();
+        using var sources = new TemporarySourceTree();
         var found = 0;
         await output.WriteLineAsync("| mistake | seed | worlds tried | checker | seeds that fail without it |\n|---|---|---|---|---|");
         foreach (var mutant in mutants)
@@ -36,7 +36,7 @@ internal sealed partial class MutantSimulationRun(int from, int worlds, TextWrit
 
     private static long SeedOf(Match failure) => long.Parse(failure.Groups["seed"].Value, CultureInfo.InvariantCulture);
 
-    private async Task<(Match? Failure, int Tried, List<long> FailingAnyway)> HuntAsync(SourceCopy sources, Mutant mutant)
+    private async Task<(Match? Failure, int Tried, List<long> FailingAnyway)> HuntAsync(TemporarySourceTree sources, Mutant mutant)
     {
         var (next, tried, failingAnyway) = ((long)from, 0, new List<long>());
         while (tried < worlds)
@@ -65,8 +65,8 @@ internal sealed partial class MutantSimulationRun(int from, int worlds, TextWrit
         return (null, tried, failingAnyway);
     }
 
-    private static Task<(int ExitCode, string Output)> SimulateAsync(SourceCopy sources, params string[] arguments) =>
-        sources.RunAsync(RunTimeMax, "dotnet", [SourceCopy.AssemblyOf(Simulator), .. arguments]);
+    private static Task<(int ExitCode, string Output)> SimulateAsync(TemporarySourceTree sources, params string[] arguments) =>
+        sources.RunAsync(RunTimeMax, "dotnet", [TemporarySourceTree.AssemblyOf(Simulator), .. arguments]);
 
     private static string Text(long number) => number.ToString(CultureInfo.InvariantCulture);
 

@@ -11,14 +11,15 @@ internal sealed partial class MutantTestRun(TextWriter output)
     /// <summary>Runs the listed tests for each mutant. Returns false if any mutant was not detected.</summary>
     public async Task<bool> RunAsync(IReadOnlyList<Mutant> mutants)
     {
-        using var sources = new SourceCopy();
+        using var sources = new TemporarySourceTree();
         var found = 0;
         await output.WriteLineAsync("| mistake | found by |\n|---|---|");
         foreach (var mutant in mutants)
         {
             using var built = await sources.BuildMutantAsync(mutant, mutant.Tests!.Project);
             var (code,
-                written) = await sources.RunAsync(RunTimeMax, "dotnet", "test", SourceCopy.AssemblyOf(mutant.Tests.Project), "--filter", mutant.Tests.Filter);
+                written) = await sources.RunAsync(
+                    RunTimeMax, "dotnet", "test", TemporarySourceTree.AssemblyOf(mutant.Tests.Project), "--filter", mutant.Tests.Filter);
             var finder = FailedTest().Match(written) is { Success: true } failed
                 ? failed.Groups["name"].Value.Replace('_', ' ')
                 : "a test that crashes or never ends";

@@ -7,16 +7,16 @@ namespace AkkaKv.Proof.Soak;
 /// <summary>The results of one soak run, from which its report is written.</summary>
 internal sealed record SoakResult(
     TimeSpan Length,
-    IReadOnlyList<Operation> Operations,
+    IReadOnlyList<RecordedClientOperation> Operations,
     IReadOnlyDictionary<string, int> Errors,
     IReadOnlyDictionary<string, int> Kept,
     int Faults,
     int Failovers,
     IReadOnlyList<FailoverWindow> Replaced,
-    IReadOnlyList<WriteGap> Gaps,
+    IReadOnlyList<WriteOutagePeriod> Gaps,
     IReadOnlyList<ProcessResourceGrowth> Growth,
     HistoryCheckResult? Examination,
-    IReadOnlyList<Violation> Violations,
+    IReadOnlyList<ConsistencyViolation> Violations,
     IReadOnlyList<(long AtUs, string Text)> Timeline)
 {
     /// <summary>Whether the soak run found no violation.</summary>

@@ -41,13 +41,13 @@ internal static class SoakRun
     private static async Task<SoakResult> RunAsync(SoakOptions options, string directory, TextWriter output, CancellationToken stop)
     {
         var clock = new RunClock();
-        var timeline = new Timeline(clock, output);
-        var history = new History(clock);
+        var timeline = new SoakEventLog(clock, output);
+        var history = new ClientOperationHistory(clock);
         using var topology = new SoakTestCluster(options, directory);
-        var watch = new TopologyWatch(topology, clock, timeline);
+        var watch = new NodeRoleMonitor(topology, clock, timeline);
         var events = new SentinelEventRecorder(topology, clock, timeline, Path.Combine(directory, "events.log"));
-        var resources = new ResourceWatch(topology, clock);
-        using var standstills = new MachineStallWatch(clock);
+        var resources = new ResourceUsageSampler(topology, clock);
+        using var standstills = new MachineStallDetector(clock);
         var random = new Random(options.Seed);
         var faults = new FaultRunner(
             topology, new RandomFaultPicker(topology, random, options.Faults, !options.IsAsynchronous), watch, timeline, clock, random);
@@ -67,21 +67,23 @@ internal static class SoakRun
         long endUs = clock.NowUs;
         await endOfLoad.CancelAsync();
         await load;
-        var violations = new List<Violation>([.. faults.Violations, .. history.Violations]);
+        var violations = new List<ConsistencyViolation>([.. faults.Violations, .. history.Violations]);
         HistoryCheckResult? examination = await ExamineAsync(topology, watch, history, options.IsAsynchronous, violations);
         await end.CancelAsync();
         await watching;
 
-        IReadOnlyList<WriteGap> gaps = WriteGaps.Longest(history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
+        IReadOnlyList<WriteOutagePeriod> gaps = WriteOutageFinder.Longest(
+            history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
         violations.AddRange(gaps.Where(gap => gap.Ms > options.GapMaxMs)
-            .Select(gap => new Violation("writes go on", "router", $"no write was acknowledged for {gap.Ms} ms from {RunClock.Show(gap.FromUs)} on")));
+            .Select(gap =>
+                new ConsistencyViolation("writes go on", "router", $"no write was acknowledged for {gap.Ms} ms from {RunClock.Show(gap.FromUs)} on")));
         if (gaps.Count == 0)
         {
-            violations.Add(new Violation("writes go on", "router", "no write was acknowledged at all"));
+            violations.Add(new ConsistencyViolation("writes go on", "router", "no write was acknowledged at all"));
         }
 
         violations.AddRange(SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise))
-            .Select(promise => new Violation("every promise is tried", "", $"never: {promise}")));
+            .Select(promise => new ConsistencyViolation("every promise is tried", "", $"never: {promise}")));
         IReadOnlyList<ProcessResourceGrowth> growth = ResourceGrowthCheck.Of(resources.Samples);
         violations.AddRange(ResourceGrowthCheck.Violations(growth));
         return new SoakResult(
@@ -90,7 +92,7 @@ internal static class SoakRun
             timeline.Entries());
     }
 
-    private static async Task LoadAsync(TopologyWatch watch, WorkloadClient[] clients, CancellationToken stop)
+    private static async Task LoadAsync(NodeRoleMonitor watch, WorkloadClient[] clients, CancellationToken stop)
     {
         // Wait until the cluster has been stable for the first time, because client operations cannot be recorded before that.
         while (watch.CalmAtUs < 0 && !stop.IsCancellationRequested)
@@ -106,7 +108,7 @@ internal static class SoakRun
     }
 
     private static async Task<HistoryCheckResult?> ExamineAsync(
-        SoakTestCluster topology, TopologyWatch watch, History history, bool isAsynchronous, List<Violation> violations)
+        SoakTestCluster topology, NodeRoleMonitor watch, ClientOperationHistory history, bool isAsynchronous, List<ConsistencyViolation> violations)
     {
         // Once two polls after the last write have found all replicas caught up, every node has all data.
         for (int i = 0; i < 2; i++)
@@ -116,19 +118,19 @@ internal static class SoakRun
             {
                 if (history.Clock.NowUs - before > FaultRunner.RestMax.TotalMicroseconds)
                 {
-                    violations.Add(new Violation("comes to rest", "", "not at the end: what was written could not be checked"));
+                    violations.Add(new ConsistencyViolation("comes to rest", "", "not at the end: what was written could not be checked"));
                     return null;
                 }
                 await Task.Delay(50);
             }
         }
-        var states = new Dictionary<string, FinalState>();
+        var states = new Dictionary<string, FinalNodeKeyValues>();
         foreach (NodeProcess node in topology.DataNodes)
         {
-            states[node.Name] = await FinalState.ReadAsync(node);
+            states[node.Name] = await FinalNodeKeyValues.ReadAsync(node);
         }
 
-        violations.AddRange(FinalState.Differences(states, watch.Master.Name));
+        violations.AddRange(FinalNodeKeyValues.Differences(states, watch.Master.Name));
         // With quorum replication, no acknowledged write may be lost, even during a failover.
         var examination = HistoryCheckResult.Of(history.Operations(), states[watch.Master.Name], isAsynchronous ? watch.Disturbances() : []);
         violations.AddRange(examination.Violations);

@@ -1,6 +1,6 @@
 using AkkaKv.Proof.Checkers;
 using AkkaKv.Proof.Histories;
-using static AkkaKv.Proof.Tests.OperationBuilders;
+using static AkkaKv.Proof.Tests.TestHistoryBuilders;
 
 namespace AkkaKv.Proof.Tests;
 
@@ -38,6 +38,6 @@ public sealed class AcknowledgedAddsTests
     public void An_element_that_was_never_added_is_found() =>
         Assert.Contains("never added", Assert.Single(Account([], ["a"]).Violations).What);
 
-    private static AcknowledgedAddsCheckResult Account(Operation[] history, string[] content, params FailoverWindow[] allowed) =>
+    private static AcknowledgedAddsCheckResult Account(RecordedClientOperation[] history, string[] content, params FailoverWindow[] allowed) =>
         AcknowledgedAddsChecker.Account(Key, history, content, allowed);
 }

@@ -28,7 +28,7 @@ public sealed class CutOffMasterTests
                 topology.Start(node);
             }
 
-            NodeProcess old = topology.Nodes.Single(node => node.Plan.Role == LocalRole.Master);
+            NodeProcess old = topology.Nodes.Single(node => node.Plan.Role == LocalProcessRole.Master);
             await UntilAsync("both replicas", async () => (await AskAsync(old, "INFO", "replication")).Split("state=online").Length == 3);
 
             using var end = new CancellationTokenSource();
@@ -39,8 +39,8 @@ public sealed class CutOffMasterTests
 
             topology.Isolate(old);
             // Clients on the isolated master's side connect to it directly, not through a proxy.
-            topology.Links.InjectFault(NetworkLinkFaults.Anybody, old.Name, new LinkState(IsHeld: true, 0));
-            topology.Links.InjectFault(old.Name, NetworkLinkFaults.Anybody, new LinkState(IsHeld: true, 0));
+            topology.Links.InjectFault(NetworkLinkFaults.Anybody, old.Name, new LinkFaultState(IsHeld: true, 0));
+            topology.Links.InjectFault(old.Name, NetworkLinkFaults.Anybody, new LinkFaultState(IsHeld: true, 0));
             long cutAt = Stopwatch.GetTimestamp();
             await UntilAsync("writes at a successor", () => Task.FromResult(across.Acknowledged.Count(write => write.SentAt > cutAt) > 50));
             await UntilAsync("a refusal by the old master",

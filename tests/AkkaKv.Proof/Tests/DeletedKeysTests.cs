@@ -1,6 +1,6 @@
 using AkkaKv.Proof.Checkers;
 using AkkaKv.Proof.Histories;
-using static AkkaKv.Proof.Tests.OperationBuilders;
+using static AkkaKv.Proof.Tests.TestHistoryBuilders;
 
 namespace AkkaKv.Proof.Tests;
 

@@ -1,6 +1,6 @@
 using AkkaKv.Proof.Checkers;
 using AkkaKv.Proof.Histories;
-using static AkkaKv.Proof.Tests.OperationBuilders;
+using static AkkaKv.Proof.Tests.TestHistoryBuilders;
 
 namespace AkkaKv.Proof.Tests;
 
@@ -54,16 +54,17 @@ public sealed class LinearizabilityTests
 
     [Fact]
     public void An_older_value_may_be_read_after_a_failover() =>
-        Assert.Empty(Linearizability.Examine(Key, [Write("a", 0, 1), Write("b", 2, 3), Read("a", 30, 31)], [Replaced(5, 20)]).Violations);
+        Assert.Empty(LinearizabilityChecker.Examine(Key, [Write("a", 0, 1), Write("b", 2, 3), Read("a", 30, 31)], [Replaced(5, 20)]).Violations);
 
     [Fact]
     public void A_lost_write_that_comes_back_long_after_a_replacement_of_the_master_is_found() =>
-        Assert.Single(Linearizability.Examine(Key, [Write("a", 0, 1), Write("b", 2, 3), Read("a", 30, 31), Read("b", 32, 33)], [Replaced(5, 20)]).Violations);
+        Assert.Single(
+            LinearizabilityChecker.Examine(Key, [Write("a", 0, 1), Write("b", 2, 3), Read("a", 30, 31), Read("b", 32, 33)], [Replaced(5, 20)]).Violations);
 
     [Fact]
     public void A_long_history_of_four_clients_is_decided()
     {
-        var history = new List<Operation>();
+        var history = new List<RecordedClientOperation>();
         for (int i = 0; i < 2_000; i++)
         {
             history.Add(Increment($"{i + 1}", i * 10, (i * 10) + 35));
@@ -77,16 +78,17 @@ public sealed class LinearizabilityTests
     [Fact]
     public void A_search_without_end_is_given_up()
     {
-        Operation[] unknown = [.. Enumerable.Range(0, 40).Select(i => Increment(null, i, i + 1, OperationOutcome.Unknown)), Increment("50", 100, 101)];
-        Assert.Equal(1, Linearizability.Examine(Key, unknown, [], stepsMax: 50).Undecided);
+        RecordedClientOperation[] unknown = [.. Enumerable.Range(0, 40).Select(i => Increment(null, i, i + 1, OperationOutcome.Unknown)),
+            Increment("50", 100, 101)];
+        Assert.Equal(1, LinearizabilityChecker.Examine(Key, unknown, [], stepsMax: 50).Undecided);
     }
 
-    private static void Well(Operation[] history)
+    private static void Well(RecordedClientOperation[] history)
     {
-        LinearizabilityResult result = Linearizability.Examine(Key, history, []);
+        LinearizabilityResult result = LinearizabilityChecker.Examine(Key, history, []);
         Assert.Empty(result.Violations);
         Assert.Equal(0, result.Undecided);
     }
 
-    private static void Violated(Operation[] history) => Assert.Single(Linearizability.Examine(Key, history, []).Violations);
+    private static void Violated(RecordedClientOperation[] history) => Assert.Single(LinearizabilityChecker.Examine(Key, history, []).Violations);
 }

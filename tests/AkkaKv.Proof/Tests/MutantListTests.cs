@@ -10,7 +10,7 @@ public sealed class MutantListTests
     [Fact]
     public void Every_mutant_still_applies_to_the_sources()
     {
-        var root = SourceCopy.FindRoot().FullName;
+        var root = TemporarySourceTree.FindRoot().FullName;
         var mutants = MutantList.Read();
         Assert.True(mutants.Count >= 20);
         foreach (var mutant in mutants)
@@ -36,7 +36,7 @@ public sealed class MutantListTests
     [Fact]
     public void A_text_that_is_there_twice_or_not_at_all_is_refused()
     {
-        var change = new SourceChange("a.cs", "one", "1");
+        var change = new SourceTextReplacement("a.cs", "one", "1");
         Assert.Equal("1 two", change.Apply("one two"));
         Assert.Throws<InvalidDataException>(() => change.Apply("one one"));
         Assert.Throws<InvalidDataException>(() => change.Apply("two"));

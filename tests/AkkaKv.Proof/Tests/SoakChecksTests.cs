@@ -6,7 +6,7 @@ namespace AkkaKv.Proof.Tests;
 /// <summary>Tests that each soak test check detects the problem it looks for. The checks of operation histories are tested elsewhere.</summary>
 public sealed class SoakChecksTests
 {
-    private static readonly FinalState State = new(
+    private static readonly FinalNodeKeyValues State = new(
         new Dictionary<string, string[]> { ["list:1"] = ["a", "b"], ["set:1"] = ["a", "b"] },
         new Dictionary<string, long> { ["counter:1"] = 5 },
         new Dictionary<string, string> { ["register:1"] = "x" },
@@ -34,14 +34,15 @@ public sealed class SoakChecksTests
     [Fact]
     public void The_longest_time_without_a_write_counts_also_when_it_lasts_to_the_end()
     {
-        Assert.Equal(new WriteGap(3_000_000, 9_000_000), WriteGaps.Longest([1_000_000, 2_000_000, 3_000_000], endUs: 9_000_000, standstills: [], count: 2)[0]);
-        Assert.Empty(WriteGaps.Longest([], endUs: 9_000_000, standstills: [], count: 2));
+        Assert.Equal(new WriteOutagePeriod(3_000_000, 9_000_000),
+            WriteOutageFinder.Longest([1_000_000, 2_000_000, 3_000_000], endUs: 9_000_000, standstills: [], count: 2)[0]);
+        Assert.Empty(WriteOutageFinder.Longest([], endUs: 9_000_000, standstills: [], count: 2));
     }
 
     [Fact]
     public void A_machine_stall_does_not_count_towards_a_gap()
     {
-        var gaps = WriteGaps.Longest(
+        var gaps = WriteOutageFinder.Longest(
             [1_000_000, 9_000_000, 12_000_000], endUs: 12_000_000, [new MachineStall(500_000, 3_000_000), new MachineStall(4_000_000, 8_000_000)], count: 2);
 
         Assert.Equal([3_000, 2_000], gaps.Select(gap => gap.Ms));
@@ -60,10 +61,10 @@ public sealed class SoakChecksTests
         Assert.Single(log.Disturbances());
     }
 
-    private static IEnumerable<AkkaKv.Proof.Checkers.Violation> Differences(FinalState replica) =>
-        FinalState.Differences(new Dictionary<string, FinalState> { ["master"] = State, ["replica"] = replica }, "master");
+    private static IEnumerable<AkkaKv.Proof.Checkers.ConsistencyViolation> Differences(FinalNodeKeyValues replica) =>
+        FinalNodeKeyValues.Differences(new Dictionary<string, FinalNodeKeyValues> { ["master"] = State, ["replica"] = replica }, "master");
 
-    private static IEnumerable<AkkaKv.Proof.Checkers.Violation> Violations(Func<int, (long ResidentKb, int Handles)> of) =>
+    private static IEnumerable<AkkaKv.Proof.Checkers.ConsistencyViolation> Violations(Func<int, (long ResidentKb, int Handles)> of) =>
         ResourceGrowthCheck.Violations(ResourceGrowthCheck.Of(
             Enumerable.Range(0, 100).Select(second => new ResourceSample(second * 1_000_000L, "node", 1, of(second).ResidentKb, of(second).Handles))));
 

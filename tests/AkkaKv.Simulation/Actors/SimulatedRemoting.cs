@@ -135,7 +135,7 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
         {
             var nowUs = fabric.Queue.NowUs;
             var waitedUs = nowUs - _messages.Peek().ArrivesUs;
-            if (fabric.Check(source.Host, target.Host, target.Port) != PacketFate.Open)
+            if (fabric.Check(source.Host, target.Host, target.Port) != PacketDeliveryOutcome.Open)
             {
                 fabric.RetryLater(Transmit);
                 return;

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-public sealed class BackupJobTests(ITestOutputHelper output) : BackupTest(output)
+public sealed class BackupJobTests(ITestOutputHelper output) : BackupTestBase(output)
 {
     private const string ArchivePath = "/archive";
 
@@ -67,7 +67,7 @@ public sealed class BackupJobTests(ITestOutputHelper output) : BackupTest(output
         Await("a new base", () => BasesTaken == 2, timeoutMs: 3_000);
     }
 
-    private ToolProcess<bool> Follow(ArchiveOptions options) =>
+    private SimulatedBackupToolProcess<bool> Follow(ArchiveOptions options) =>
         Tool.Start((loop, stop) => BackupJob.FollowAsync(loop, AccessTo(World), new DirectoryStore(loop, ArchivePath), new(), options, _progress, stop));
 
     private void AwaitStoredPoint()

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-public sealed class CheckpointTests(ITestOutputHelper output) : BackupTest(output)
+public sealed class CheckpointTests(ITestOutputHelper output) : BackupTestBase(output)
 {
     private const long MomentMs = 30;
 
@@ -97,7 +97,7 @@ public sealed class CheckpointTests(ITestOutputHelper output) : BackupTest(outpu
         Assert.Equal("10-8191", Call(source, "CHECKPOINT", "MARK", "0")[2].Text);
     }
 
-    private ClientLink Mark(Host master, int holdMs)
+    private SimulatedRespClient Mark(SimulatedHost master, int holdMs)
     {
         var link = Connect(master);
         Assert.Equal(6, Assert.Single(Begin(link, "CHECKPOINT", "MARK", $"{holdMs}")).Items.Count);
@@ -105,7 +105,7 @@ public sealed class CheckpointTests(ITestOutputHelper output) : BackupTest(outpu
     }
 
     /// <summary>Sends a command and runs the simulation briefly. Returns a list to which the reply is added when it arrives.</summary>
-    private List<RespValue> Begin(ClientLink link, params string[] command)
+    private List<RespValue> Begin(SimulatedRespClient link, params string[] command)
     {
         var replies = new List<RespValue>();
         link.Call(command, PatienceMs, reply => replies.Add(reply ?? RespValue.Null));

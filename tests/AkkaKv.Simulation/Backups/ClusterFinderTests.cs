@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(output)
+public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTestBase(output)
 {
     private ClusterLayout? _found;
     private string _failure = "";
@@ -38,7 +38,7 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
     public void The_successor_of_a_frozen_master_is_found_without_waiting_for_that_master(bool hasShards)
     {
         Start(Options(hasShards));
-        var shard = hasShards ? "shard1" : Topology.SingleMasterName;
+        var shard = hasShards ? "shard1" : SimulatedClusterTopology.SingleMasterName;
         var first = MasterOf(shard);
         KeepFinding(first);
 
@@ -95,7 +95,7 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
         Start(new ClusterOptions());
         var id = Info(Node(1), "replication", "cluster_id");
         Kill([.. World.DataHosts]);
-        ForeignDirectoryFault.ChangeId(Node(1), id, new string('f', id.Length));
+        WrongClusterDirectoryFault.ChangeId(Node(1), id, new string('f', id.Length));
         Restart(Node(1));
 
         var search = Tool.Start(
@@ -109,7 +109,7 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
     [Fact]
     public void A_spare_leads_to_the_masters()
     {
-        Start(Sharded(1) with { Layout = Layout.FoundShards });
+        Start(Sharded(1) with { Layout = DataNodeLayout.FoundShards });
         var spare = World.Hosts.First(host => host.HasData && host.Process is null);
         spare.IsWanted = true;
         spare.Start();
@@ -171,7 +171,7 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTest(ou
 
     private static ClusterOptions Options(bool hasShards) => hasShards ? Sharded(2) : new ClusterOptions { AppendFsync = null };
 
-    private void KeepFinding(Host entry)
+    private void KeepFinding(SimulatedHost entry)
     {
         Tool.Start(async (loop, stop) =>
         {

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-public sealed class ClusterTargetTests(ITestOutputHelper output) : TargetTest(output)
+public sealed class ClusterTargetTests(ITestOutputHelper output) : RestoreTargetTestBase(output)
 {
     [Fact]
     public void A_target_is_marked_and_expires_nothing_until_it_is_finished()
@@ -16,7 +16,7 @@ public sealed class ClusterTargetTests(ITestOutputHelper output) : TargetTest(ou
         Do(() => target.ClearAsync(SlotSet.All, null, Never));
         Assert.True(Commit(target, "SET a 1 PXAT 5", "INCR a", "PERSIST a", "SET akkakv:copy-in-progress:{1} of-the-source").IsEmpty);
 
-        Assert.Contains("The data are incomplete", Ask(Entry, "GET", JobMarkerValue.KeyOf("restore", 0)));
+        Assert.Contains("The data are incomplete", Ask(Entry, "GET", JobMarkerKeyValue.KeyOf("restore", 0)));
         var state = Inspect(Open());
         Assert.Equal((1, new UnfinishedJobMarker("restore", "from a test", null)), (state.Keys, state.Mark));
 
@@ -198,7 +198,7 @@ public sealed class ClusterTargetTests(ITestOutputHelper output) : TargetTest(ou
         Ask(Entry, "CONFIG", "SET", "maxmemory", "1");
         var first = Begin();
         Assert.Contains("Raise its maxmemory", Assert.Throws<BackupException>(() => Commit(first, "SET a 1")).Message);
-        Assert.StartsWith("OOM", Ask(Entry, "SET", JobMarkerValue.KeyOf("copy", 1), "1"));
+        Assert.StartsWith("OOM", Ask(Entry, "SET", JobMarkerKeyValue.KeyOf("copy", 1), "1"));
 
         var second = Begin();
         Do(() => second.ClearAsync(SlotSet.All, null, Never));

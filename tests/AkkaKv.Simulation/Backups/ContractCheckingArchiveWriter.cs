@@ -26,7 +26,7 @@ internal sealed class ContractCheckingArchiveWriter : IArchiveWriter
         return Chains[^1];
     }
 
-    public void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<DatabaseEvent> events)
+    public void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<FlushOrSwapEvent> events)
     {
         var chain = FindOpen(chainId);
         Assert.False(IsFull);

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-public sealed class CutoverTests(ITestOutputHelper output) : CopyTest(output)
+public sealed class CutoverTests(ITestOutputHelper output) : ClusterCopyTestBase(output)
 {
     private bool IsPaused => Info(Master, "clients", "paused_actions") == "write";
 
@@ -106,7 +106,7 @@ public sealed class CutoverTests(ITestOutputHelper output) : CopyTest(output)
         AwaitSlowComparison(copy);
 
         Pause(To);
-        var deadlineMs = Tool.UnixMs + SourcePause.StallMaxMs + 2_000;
+        var deadlineMs = Tool.UnixMs + CutoverWritePause.StallMaxMs + 2_000;
         Await("the deadline", () => Tool.UnixMs > deadlineMs);
 
         Assert.False(IsPaused);
@@ -146,7 +146,7 @@ public sealed class CutoverTests(ITestOutputHelper output) : CopyTest(output)
     }
 
     /// <summary>Waits until the copy's final comparison is reading the source's snapshot, while the target cluster delays sending its own snapshot.</summary>
-    private void AwaitSlowComparison(ToolProcess copy)
+    private void AwaitSlowComparison(SimulatedBackupToolProcess copy)
     {
         Assert.Equal("OK", Ask(To, "CONFIG", "SET", "repl-diskless-sync-delay", "3"));
         AwaitPhase(copy, "comparing");

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-public sealed class EmptyShardTests(ITestOutputHelper output) : BackupTest(output)
+public sealed class EmptyShardTests(ITestOutputHelper output) : BackupTestBase(output)
 {
     [Theory]
     [InlineData("no")]
@@ -24,7 +24,7 @@ public sealed class EmptyShardTests(ITestOutputHelper output) : BackupTest(outpu
         Assert.All([Node(4), Node(5), Node(6)], node => Assert.Equal(mode, Call(node, "CONFIG", "GET", "import-mode")[1].Text));
     }
 
-    private void Move(Host from, Host to)
+    private void Move(SimulatedHost from, SimulatedHost to)
     {
         AwaitReply("OK", from, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "8192", "16383", "NODE", Ask(to, "CLUSTER", "MYID"));
         AwaitReply("OK", to, "SET", "a", "1");

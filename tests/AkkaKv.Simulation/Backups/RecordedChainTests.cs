@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-public sealed class RecordedChainTests(ITestOutputHelper output) : RecorderTest(output)
+public sealed class RecordedChainTests(ITestOutputHelper output) : BackupRecorderTestBase(output)
 {
     [Fact]
     public void A_write_that_a_failover_undoes_is_never_recorded_and_the_chain_goes_on()
@@ -21,8 +21,8 @@ public sealed class RecordedChainTests(ITestOutputHelper output) : RecorderTest(
         // Time the next write to reach the backup recorder after the recorder has sent CHECKPOINT MARK, but before it gets the reply to CHECKPOINT COMMIT.
         AwaitPoint();
         World.Run(75);
-        MoveObstacles.Block(World, [master], Replicas, Topology.DataPort, PacketFate.Dropped);
-        MoveObstacles.Block(World, Replicas, [master], Topology.DataPort, PacketFate.Dropped);
+        MoveBlockingMisconfigurations.Block(World, [master], Replicas, SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
+        MoveBlockingMisconfigurations.Block(World, Replicas, [master], SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
         Connect(master).Call(["SET", "undone", "1"], PatienceMs, _ => { });
         World.Run(300);
         Kill(master);

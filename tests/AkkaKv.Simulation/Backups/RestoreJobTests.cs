@@ -9,7 +9,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(output)
+public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(output)
 {
     private const string Archive = "/archive";
 
@@ -227,7 +227,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTest(outpu
     private void Create() =>
         Run((loop, stop) => BackupJob.CreateAsync(loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new JobProgress(), stop));
 
-    private ToolProcess<RestoreReport> StartRestore(ClusterSimulation target, RestoreOptions options, JobProgress progress) =>
+    private SimulatedBackupToolProcess<RestoreReport> StartRestore(ClusterSimulation target, RestoreOptions options, JobProgress progress) =>
         Tool.Start((loop, stop) => RestoreJob.FromArchiveAsync(loop, new DirectoryStore(loop, Archive), AccessTo(target), options, progress, stop));
 
     private RestoreReport Restore(ClusterSimulation target, RestoreOptions options) => AwaitEnd(StartRestore(target, options, new JobProgress()));

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-public sealed class ServerConnectionTests(ITestOutputHelper output) : BackupTest(output)
+public sealed class ServerConnectionTests(ITestOutputHelper output) : BackupTestBase(output)
 {
     private static readonly string[] WaitForEver = ["BLPOP", "nothing", "0"];
 
@@ -81,14 +81,14 @@ public sealed class ServerConnectionTests(ITestOutputHelper output) : BackupTest
         return (await connection.RequireAsync(command, stop)).Text;
     }
 
-    private ToolProcess<string> StartWaiting()
+    private SimulatedBackupToolProcess<string> StartWaiting()
     {
         var process = Tool.Start((loop, stop) => CallAsync(loop, AccessTo(World), WaitForEver, stop));
         World.Run(100);
         return process;
     }
 
-    private void ExpectTransient(string text, ToolProcess<string> process)
+    private void ExpectTransient(string text, SimulatedBackupToolProcess<string> process)
     {
         var failure = Assert.Throws<BackupException>(() => AwaitEnd(process));
         Assert.True(failure.IsTransient);

@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(output)
+public sealed class ShardedTargetTests(ITestOutputHelper output) : RestoreTargetTestBase(output)
 {
     /// <summary>
     /// Command sequences to replay, in which every command changes data, as in a replication stream. The placeholders @a and @b are replaced by hash tags, and
@@ -58,7 +58,7 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
         World.Run(200);
         var master = World.Monitoring.Masters.First();
         foreach (var end in World.Fabric.OpenEnds.Where(
-            end => end.Host == master.Address && end.Port == Topology.DataPort && World.DataHosts.Any(host => host.Address == end.Peer.Host)))
+            end => end.Host == master.Address && end.Port == SimulatedClusterTopology.DataPort && World.DataHosts.Any(host => host.Address == end.Peer.Host)))
         {
             end.ExtraDelayUs = 60_000_000;
         }
@@ -76,7 +76,7 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
         World.MoveChecker.ExpectsFlushes = true;
         var model = StartAnother(SingleServer);
         var random = new SimulationRandom((ulong)seed);
-        var (upheavals, isCalm) = (new ClusterDisturbances(World), false);
+        var (upheavals, isCalm) = (new SessionFaultInjector(World), false);
         var target = Open();
         Action[] faults = [upheavals.KillMaster, upheavals.HandOver, upheavals.DrainOrRefill, () => MoveRange(random), () => MoveRange(random)];
         upheavals.Repeat(500, () => (isCalm ? null : random.Pick(faults))?.Invoke());
@@ -120,12 +120,13 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
         Do(() => target.FinishAsync(Never));
         isCalm = true;
         Assert.NotNull(
-            ClusterData.TrySend(EntryOf(model), [.. history.SelectMany(write => (string[][])[["SELECT", $"{write.Database}"], write.Line.Split(' ')])]));
+            ClusterContentsReader.TrySend(
+                EntryOf(model), [.. history.SelectMany(write => (string[][])[["SELECT", $"{write.Database}"], write.Line.Split(' ')])]));
         Assert.Equal(DataOf(model), DataOf(World));
         Assert.All(World.Monitoring.Masters.ToList(), master => Assert.Equal("no", Call(master, "CONFIG", "GET", "import-mode")[1].Text));
     }
 
-    private void Replay(ClusterTarget target, List<(int Database, string Line)> history, int from)
+    private void Replay(ClusterRestoreTarget target, List<(int Database, string Line)> history, int from)
     {
         foreach (var (database, line) in history.Skip(from))
         {
@@ -154,9 +155,9 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : TargetTest(ou
         }
 
         var source = random.Pick(masters);
-        World.Cli.Ask(source, Topology.DataPort, ["CLUSTER", "NODES"], reply =>
+        World.Cli.Ask(source, SimulatedClusterTopology.DataPort, ["CLUSTER", "NODES"], reply =>
         {
-            var nodes = ListedNode.Read(reply).FindAll(node => node.IsMaster);
+            var nodes = ClusterNodesLine.Read(reply).FindAll(node => node.IsMaster);
             if (nodes.Find(node => node.IsMyself)?.Slots is not [var range, ..] || nodes.Find(node => !node.IsMyself) is not { } other)
             {
                 return;

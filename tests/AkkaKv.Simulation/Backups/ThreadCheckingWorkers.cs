@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Clusters;
 namespace AkkaKv.Simulation.Backups;
 
 /// <summary>Fails the simulation if a task continued on another thread. That is detected when the task posts its next step.</summary>
-internal sealed class ThreadCheckingWorkers(IWorkers workers, ClusterSimulation world) : IWorkers
+internal sealed class ThreadCheckingWorkers(IBackgroundWorkRunner workers, ClusterSimulation world) : IBackgroundWorkRunner
 {
     private readonly int _thread = Environment.CurrentManagedThreadId;
 
@@ -24,7 +24,7 @@ internal sealed class ThreadCheckingWorkers(IWorkers workers, ClusterSimulation 
 
     public void RunLong(string name, Action work) => workers.RunLong(name, work);
 
-    public IWorker StartWorker(string name, Func<WorkerNextStep> step) => workers.StartWorker(name, step);
+    public IBackgroundJobThread StartWorker(string name, Func<WorkerNextStep> step) => workers.StartWorker(name, step);
 
     public IDisposable RunAfter(TimeSpan delay, Action work) => workers.RunAfter(delay, work);
 

@@ -54,16 +54,16 @@ internal sealed class ConvergenceChecker(ClusterSimulation world)
     }
 
     /// <summary>Sends a command to all data nodes and runs until they have answered.</summary>
-    public Dictionary<Host, RespValue?> AskAll(params string[] command)
+    public Dictionary<SimulatedHost, RespValue?> AskAll(params string[] command)
     {
         var nodes = world.DataHosts.ToList();
-        var replies = new Dictionary<Host, RespValue?>();
-        nodes.ForEach(node => world.Cli.Ask(node, Topology.DataPort, command, reply => replies[node] = reply));
+        var replies = new Dictionary<SimulatedHost, RespValue?>();
+        nodes.ForEach(node => world.Cli.Ask(node, SimulatedClusterTopology.DataPort, command, reply => replies[node] = reply));
         world.RunUntil(() => replies.Count == nodes.Count, timeoutMs: 10_000);
         return replies;
     }
 
-    private Host? MasterOf(Host node) =>
+    private SimulatedHost? MasterOf(SimulatedHost node) =>
         world.Monitoring.InfoOf(node) is { IsMaster: false } info ? world.Hosts.FirstOrDefault(host => host.Address == info.MasterHost) : null;
 
     private string? WhatIsMissing()
@@ -100,13 +100,13 @@ internal sealed class ConvergenceChecker(ClusterSimulation world)
             return $"{spares} data nodes have no shard";
         }
 
-        if (world.Options.Layout == Layout.FoundShards && world.Monitoring.UnservedShards.FirstOrDefault() is { } unserved)
+        if (world.Options.Layout == DataNodeLayout.FoundShards && world.Monitoring.UnservedShards.FirstOrDefault() is { } unserved)
         {
             return $"{unserved} has slots and no master that serves";
         }
 
         var shards = world.DataHosts.Select(node => node.Plan.Shard).Distinct().Count();
-        return world.Options.Layout != Layout.FoundShards && world.Monitoring.Masters.Count() != shards
+        return world.Options.Layout != DataNodeLayout.FoundShards && world.Monitoring.Masters.Count() != shards
             ? $"{shards} shards have these masters: {string.Join(' ', world.Monitoring.Masters.Select(master => master.Name))}"
             : null;
     }

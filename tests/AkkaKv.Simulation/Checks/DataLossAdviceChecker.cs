@@ -15,7 +15,7 @@ internal sealed partial class DataLossAdviceChecker
     private const string Command = "SENTINEL ACCEPT-DATA-LOSS";
 
     private readonly ClusterSimulation _world;
-    private readonly HashSet<Host> _haveLoggedPlan = [];
+    private readonly HashSet<SimulatedHost> _haveLoggedPlan = [];
     private bool _isNamed;
 
     public DataLossAdviceChecker(ClusterSimulation world)
@@ -38,7 +38,7 @@ internal sealed partial class DataLossAdviceChecker
         _isNamed = false;
     }
 
-    private void OnLogged(Host host, string line)
+    private void OnLogged(SimulatedHost host, string line)
     {
         _isNamed |= line.Contains(Command, StringComparison.Ordinal);
         if (line.Contains("Will lead:", StringComparison.Ordinal))
@@ -55,7 +55,7 @@ internal sealed partial class DataLossAdviceChecker
     /// Checks that a master's problem report counts as connected every quorum member that it says may have lost writes. The master can only know of the loss
     /// from the connected member itself, and calling it absent would send the operator looking for a node that is running.
     /// </summary>
-    private void CheckCount(Host master, string problem)
+    private void CheckCount(SimulatedHost master, string problem)
     {
         if (Account().Match(problem) is { Success: true, Groups: var account }
             && int.Parse(account["connected"].Value, CultureInfo.InvariantCulture) < account["named"].Value.Split(" and ").Length)
@@ -67,7 +67,7 @@ internal sealed partial class DataLossAdviceChecker
     [GeneratedRegex(@"(?<connected>\d+) of \d+ data nodes are connected, but (?<named>.+) may have lost writes")]
     private static partial Regex Account();
 
-    private bool WaitsForOperator(Host node)
+    private bool WaitsForOperator(SimulatedHost node)
     {
         if (_world.Monitoring.InfoOf(node)?.Quorum is not { Epoch: > 0 } quorum)
         {

@@ -45,5 +45,5 @@ internal static class FailoverTimeCheck
     /// Whether the shard was dissolved. The sentinels turn the nodes of a shard without slots into spares after a while, possibly before the new master was
     /// observed.
     /// </summary>
-    private static bool IsDissolved(ClusterSimulation world, List<Host> nodes) => nodes.TrueForAll(world.Monitoring.IsSpare);
+    private static bool IsDissolved(ClusterSimulation world, List<SimulatedHost> nodes) => nodes.TrueForAll(world.Monitoring.IsSpare);
 }

@@ -16,7 +16,7 @@ internal sealed class FormerMasterChecker
     private const long TimeoutMs = 60_000;
 
     private readonly ClusterSimulation _world;
-    private readonly Dictionary<Host, ClientLink> _links = [];
+    private readonly Dictionary<SimulatedHost, SimulatedRespClient> _links = [];
 
     private FormerMasterChecker(ClusterSimulation world) => _world = world;
 
@@ -32,18 +32,18 @@ internal sealed class FormerMasterChecker
     /// Connects to each master in advance. After a failover, the checker's query can then reach the old master before it learns that it was replaced, just as a
     /// client's request could.
     /// </summary>
-    private void OnHeard(Host node, NodeInfo info)
+    private void OnHeard(SimulatedHost node, DataNodeInfoReply info)
     {
         if (info is not { IsMaster: true, Quorum: not null } || _links.GetValueOrDefault(node) is { IsOpen: true })
         {
             return;
         }
 
-        _links[node] = _world.Cli.Connect(node, Topology.DataPort);
+        _links[node] = _world.Cli.Connect(node, SimulatedClusterTopology.DataPort);
         _links[node].Call(["PING"], TimeoutMs, _ => { });
     }
 
-    private void OnEnded(Host node)
+    private void OnEnded(SimulatedHost node)
     {
         if (_links.Remove(node, out var link))
         {
@@ -51,7 +51,7 @@ internal sealed class FormerMasterChecker
         }
     }
 
-    private void OnLogged(Host leader, string line)
+    private void OnLogged(SimulatedHost leader, string line)
     {
         var start = line.IndexOf(Leads, StringComparison.Ordinal);
         if (start < 0 || !long.TryParse(line.AsSpan(start + Leads.Length), out var epoch))
@@ -63,7 +63,7 @@ internal sealed class FormerMasterChecker
         {
             _links[other].Call(["INFO", "replication"], TimeoutMs, reply =>
             {
-                if (reply is { IsError: false } && new NodeInfo(reply.Text, _world.Queue.NowMs) is { IsMaster: true, Quorum: { } quorum } info
+                if (reply is { IsError: false } && new DataNodeInfoReply(reply.Text, _world.Queue.NowMs) is { IsMaster: true, Quorum: { } quorum } info
                     && info["write_lease"] == "held"
                     && quorum.Epoch < epoch && quorum.Members.Contains(leader.Plan.DataAddress))
                 {

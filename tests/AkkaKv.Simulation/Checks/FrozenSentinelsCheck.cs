@@ -30,7 +30,7 @@ internal static class FrozenSentinelsCheck
         world.Run(downAfterMs + ReactionMs);
         world.Logged -= OnLogged;
 
-        void OnLogged(Host sentinel, string line)
+        void OnLogged(SimulatedHost sentinel, string line)
         {
             // A promotion is an error only if all masters are still running and meant to stay, because an earlier action of the simulated operator may have
             // stopped one meanwhile.

@@ -47,7 +47,7 @@ internal sealed partial class MemberStateChecker
         world.Fabric.Sent += checker.OnSent;
     }
 
-    private void OnStarting(Host host)
+    private void OnStarting(SimulatedHost host)
     {
         if (!_byAddress.TryGetValue(host.Address, out var member))
         {
@@ -59,7 +59,7 @@ internal sealed partial class MemberStateChecker
             && (record.KeptBy == DurabilityLevel.Disk || (record.KeptBy == DurabilityLevel.System && record.Boot == host.Disk.BootId));
     }
 
-    private void OnLogged(Host host, string line)
+    private void OnLogged(SimulatedHost host, string line)
     {
         if (!_byAddress.TryGetValue(host.Address, out var member) || StartLine().Match(line) is not { Success: true, Groups: var start })
         {
@@ -92,7 +92,7 @@ internal sealed partial class MemberStateChecker
 
     private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {
-        if (end.Port == Topology.DataPort)
+        if (end.Port == SimulatedClusterTopology.DataPort)
         {
             // Reset the replica's confirmed offset at a full resynchronisation, because the new master's snapshot may end at a lower offset than the replica
             // had confirmed to the previous master.
@@ -101,7 +101,7 @@ internal sealed partial class MemberStateChecker
                 replica.Confirmed = 0;
             }
         }
-        else if (end.Peer.Port == Topology.DataPort && bytes.Length <= MessageLengthMax && _byAddress.TryGetValue(end.Host, out var member))
+        else if (end.Peer.Port == SimulatedClusterTopology.DataPort && bytes.Length <= MessageLengthMax && _byAddress.TryGetValue(end.Host, out var member))
         {
             OnSentToMaster(member, bytes);
         }

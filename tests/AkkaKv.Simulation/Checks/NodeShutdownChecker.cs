@@ -20,7 +20,7 @@ internal sealed class NodeShutdownChecker
     private const long RememberedMs = 6_000;
 
     private readonly ClusterSimulation _world;
-    private readonly Dictionary<Host, NodeShutdownRecord> _departures = [];
+    private readonly Dictionary<SimulatedHost, NodeShutdownRecord> _departures = [];
     private readonly Dictionary<string, NodeAnnouncement> _announcements = [];
     private readonly Dictionary<string, string> _quorums = [];
     private readonly HashSet<SimulatedMember> _toldMap = [];
@@ -31,7 +31,7 @@ internal sealed class NodeShutdownChecker
 
     public static void Watch(ClusterSimulation world)
     {
-        if (world.Options.Layout != Layout.FoundShards)
+        if (world.Options.Layout != DataNodeLayout.FoundShards)
         {
             return;
         }
@@ -42,7 +42,7 @@ internal sealed class NodeShutdownChecker
         world.Logged += checker.OnLogged;
     }
 
-    private string ShardOf(Host node) => _announcements.GetValueOrDefault(node.Address)?.MasterName ?? "";
+    private string ShardOf(SimulatedHost node) => _announcements.GetValueOrDefault(node.Address)?.MasterName ?? "";
 
     private void OnSent(SimulatedMember sender, object message)
     {
@@ -54,7 +54,7 @@ internal sealed class NodeShutdownChecker
             case DataNodeStatus { IsMaster: true } status when _announcements.TryGetValue(sender.Host, out var master):
                 _quorums[master.MasterName] = status.Quorum;
                 break;
-            case ShardsUpdate told:
+            case ShardLayoutUpdate told:
                 _toldShard.UnionWith(told.Shards.Select(shard => (sender, shard.Name)));
                 if (told.Map is not null)
                 {
@@ -70,7 +70,7 @@ internal sealed class NodeShutdownChecker
         }
     }
 
-    private void OnSignalled(Host node)
+    private void OnSignalled(SimulatedHost node)
     {
         if (node is { HasData: true, Process: { IsServing: true } process } && ShardOf(node) != ""
             && _departures.GetValueOrDefault(node) is not { IsWaiting: true })
@@ -82,14 +82,14 @@ internal sealed class NodeShutdownChecker
     /// <summary>
     /// Whether a given process is expected to answer a node that asks for permission to shut down. A sentinel that does not know the node's shard is not.
     /// </summary>
-    private bool IsWitness(Host node, Host other, SimulatedMember member) =>
+    private bool IsWitness(SimulatedHost node, SimulatedHost other, SimulatedMember member) =>
         _announcements.GetValueOrDefault(other.Address)?.ClusterId == _announcements[node.Address].ClusterId
         && !(_world.Queue.NowMs - _departures.GetValueOrDefault(other)?.SeenAtMs < RememberedMs)
         && (other.HasSentinel ? _toldMap.Contains(member) && _toldShard.Contains((member, ShardOf(node))) : IsOfAnotherShard(other, node));
 
-    private bool IsOfAnotherShard(Host other, Host node) => other.HasData && ShardOf(other) != "" && ShardOf(other) != ShardOf(node);
+    private bool IsOfAnotherShard(SimulatedHost other, SimulatedHost node) => other.HasData && ShardOf(other) != "" && ShardOf(other) != ShardOf(node);
 
-    private void OnLogged(Host node, string line)
+    private void OnLogged(SimulatedHost node, string line)
     {
         if (_departures.GetValueOrDefault(node) is not { IsWaiting: true } departure)
         {

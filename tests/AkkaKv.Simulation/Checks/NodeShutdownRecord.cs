@@ -9,11 +9,11 @@ internal sealed class NodeShutdownRecord
     private const long LookEveryMs = 200;
 
     private readonly ClusterSimulation _world;
-    private readonly HostProcess _process;
+    private readonly SimulatedNodeProcess _process;
     private readonly SimulatedMember? _member;
-    private readonly List<(Host Host, SimulatedMember Member)> _witnesses;
+    private readonly List<(SimulatedHost Host, SimulatedMember Member)> _witnesses;
 
-    public NodeShutdownRecord(ClusterSimulation world, Host node, HostProcess process, Func<Host, SimulatedMember, bool> isWitness)
+    public NodeShutdownRecord(ClusterSimulation world, SimulatedHost node, SimulatedNodeProcess process, Func<SimulatedHost, SimulatedMember, bool> isWitness)
     {
         (_world, Node, _process, _member, BegunAtMs) = (world, node, process, world.Membership.At(node.Address), world.Queue.NowMs);
         _witnesses = [];
@@ -28,7 +28,7 @@ internal sealed class NodeShutdownRecord
         Look();
     }
 
-    public Host Node { get; }
+    public SimulatedHost Node { get; }
 
     public long BegunAtMs { get; }
 
@@ -44,10 +44,11 @@ internal sealed class NodeShutdownRecord
     public bool IsWaiting => !_process.Life.IsOver && !HasStopped;
 
     /// <summary>The processes that are expected to answer the stopping data node, and that were healthy and known to it during its whole shutdown.</summary>
-    public IEnumerable<Host> Witnesses =>
+    public IEnumerable<SimulatedHost> Witnesses =>
         _witnesses.Where(witness => witness.Member.IsAlive && !witness.Host.Process!.WasSignalled).Select(witness => witness.Host);
 
-    private bool IsWell(Host host) => host is { IsServing: true, Hardware.BlockingSyncMs: 0 } && host.Hardware.ClockReadingNs == _world.Options.ClockReadingNs;
+    private bool IsWell(SimulatedHost host) =>
+        host is { IsServing: true, Hardware.BlockingSyncMs: 0 } && host.Hardware.ClockReadingNs == _world.Options.ClockReadingNs;
 
     private bool Knows(SimulatedMember? other) => other is null || _member?.Members.Contains(other.Self) == true;
 

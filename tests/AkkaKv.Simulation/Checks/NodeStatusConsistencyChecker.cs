@@ -9,7 +9,7 @@ using AkkaKv.Simulation.Workloads;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>Reads each data node's reports every second, as an exporter does. They must agree with each other and with the machine.</summary>
-internal sealed class NodeStatusConsistencyChecker(ClusterSimulation world, Host node)
+internal sealed class NodeStatusConsistencyChecker(ClusterSimulation world, SimulatedHost node)
 {
     private const long PeriodMs = 1_000;
     private const long TimeoutMs = 1_000;
@@ -27,11 +27,11 @@ internal sealed class NodeStatusConsistencyChecker(ClusterSimulation world, Host
 
         foreach (var node in world.Hosts.Where(host => host.HasData))
         {
-            new NodeStatusConsistencyChecker(world, node).Poll(world.Cli.Connect(node, Topology.DataPort));
+            new NodeStatusConsistencyChecker(world, node).Poll(world.Cli.Connect(node, SimulatedClusterTopology.DataPort));
         }
     }
 
-    private void Poll(ClientLink link) => world.Queue.AfterMs(PeriodMs, () =>
+    private void Poll(SimulatedRespClient link) => world.Queue.AfterMs(PeriodMs, () =>
     {
         if (node.Process is null)
         {
@@ -44,14 +44,14 @@ internal sealed class NodeStatusConsistencyChecker(ClusterSimulation world, Host
         {
             if (replies[^1] is { Items: [var nodes, var cluster, var shards, var info] reports } && !reports.Any(report => report.IsError))
             {
-                Check(ListedNode.Read(nodes), new NodeInfo($"\n{cluster.Text}{info.Text}", world.Queue.NowMs), shards);
+                Check(ClusterNodesLine.Read(nodes), new DataNodeInfoReply($"\n{cluster.Text}{info.Text}", world.Queue.NowMs), shards);
             }
 
             Poll(link);
         });
     });
 
-    private void Check(List<ListedNode> nodes, NodeInfo info, RespValue shards)
+    private void Check(List<ClusterNodesLine> nodes, DataNodeInfoReply info, RespValue shards)
     {
         world.Count("reports that were compared");
         foreach (var (field, flag) in ((string, string)[])[("cluster_slots_fail", "fail"), ("cluster_slots_pfail", "fail?")])
@@ -66,7 +66,7 @@ internal sealed class NodeStatusConsistencyChecker(ClusterSimulation world, Host
         }
     }
 
-    private void Expect(NodeInfo info, string field, long expected, string source)
+    private void Expect(DataNodeInfoReply info, string field, long expected, string source)
     {
         if (info[field] != $"{expected}")
         {
@@ -75,7 +75,7 @@ internal sealed class NodeStatusConsistencyChecker(ClusterSimulation world, Host
     }
 
     /// <summary>A node knows the offsets of its own replicas only. A replica that has reconnected may be listed twice.</summary>
-    private void CheckOffset(NodeInfo info, string address, long offset)
+    private void CheckOffset(DataNodeInfoReply info, string address, long offset)
     {
         var replicas = Enumerable.Range(0, int.Parse(info["connected_slaves"], CultureInfo.InvariantCulture))
             .Select(index => info[$"slave{index}"].Split(','))

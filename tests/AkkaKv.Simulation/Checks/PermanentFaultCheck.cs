@@ -9,7 +9,7 @@ namespace AkkaKv.Simulation.Checks;
 /// Injects a permanent fault into one master of a healthy cluster, and checks that its shard commits writes again while the fault lasts. The shard's other
 /// nodes are a majority and can reach the sentinels, so it must. A check made only after all faults are repaired would not test this.
 /// </summary>
-internal sealed class PermanentFaultCheck(Fault fault)
+internal sealed class PermanentFaultCheck(SimulatedFault fault)
 {
     private const double Chance = 0.3;
 
@@ -55,13 +55,13 @@ internal sealed class PermanentFaultCheck(Fault fault)
 
         // Wait for the master's lease to expire, because until then it may keep committing writes despite the fault.
         world.Run(world.Options.DownAfterMs);
-        var (sinceMs, committed) = (world.Queue.NowMs, new Dictionary<Host, long>());
-        bool Commits(Host node) => world.Monitoring.InfoOf(node) is { IsMaster: true, IsAtWork: true } info && info.AskedAtMs >= sinceMs
+        var (sinceMs, committed) = (world.Queue.NowMs, new Dictionary<SimulatedHost, long>());
+        bool Commits(SimulatedHost node) => world.Monitoring.InfoOf(node) is { IsMaster: true, IsAtWork: true } info && info.AskedAtMs >= sinceMs
             && long.TryParse(info["quorum_committed_offset"], out var offset) && !committed.TryAdd(node, offset) && offset > committed[node];
 
         // Stop waiting for commits if a node has left the shard. That can happen because a shard without slots is dissolved after a while, or because an
         // operator is still replacing a member.
-        bool HasLeft(Host node) => !node.IsWanted || world.Monitoring.InfoOf(node) is { Quorum: null };
+        bool HasLeft(SimulatedHost node) => !node.IsWanted || world.Monitoring.InfoOf(node) is { Quorum: null };
         if (!world.RunUntil(() => shard.Exists(Commits) || shard.Exists(HasLeft), limitMs) && !OnlyMissesLeases(world, master))
         {
             throw new InvariantViolation(
@@ -77,12 +77,12 @@ internal sealed class PermanentFaultCheck(Fault fault)
     /// Whether the master's only problem is that the sentinels' lease messages do not reach its cluster port. The master still answers the sentinels and
     /// reports to them, so they cannot detect the problem, and no failover is guaranteed.
     /// </summary>
-    private static bool OnlyMissesLeases(ClusterSimulation world, Host master) => world.SentinelHosts.Any(sentinel =>
-        world.Fabric.Check(sentinel.Address, master.Address, Topology.ClusterPort) != PacketFate.Open
-        && world.Fabric.Check(master.Address, sentinel.Address, Topology.ClusterPort) == PacketFate.Open
-        && world.Fabric.Check(sentinel.Address, master.Address, Topology.DataPort) == PacketFate.Open);
+    private static bool OnlyMissesLeases(ClusterSimulation world, SimulatedHost master) => world.SentinelHosts.Any(sentinel =>
+        world.Fabric.Check(sentinel.Address, master.Address, SimulatedClusterTopology.ClusterPort) != PacketDeliveryOutcome.Open
+        && world.Fabric.Check(master.Address, sentinel.Address, SimulatedClusterTopology.ClusterPort) == PacketDeliveryOutcome.Open
+        && world.Fabric.Check(sentinel.Address, master.Address, SimulatedClusterTopology.DataPort) == PacketDeliveryOutcome.Open);
 
-    private static bool HasAllMembers(ClusterSimulation world, Host master) =>
+    private static bool HasAllMembers(ClusterSimulation world, SimulatedHost master) =>
         world.Monitoring.InfoOf(master) is { Quorum.Members: { Count: >= 3 } members }
         && members.All(name =>
             world.DataHosts.Any(node => node.Plan.DataAddress == name && (node == master || world.Monitoring.InfoOf(node)?.MasterHost == master.Address)));

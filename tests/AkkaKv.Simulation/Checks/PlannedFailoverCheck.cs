@@ -23,7 +23,7 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
     /// <summary>
     /// The check needs a single master, so that it knows which node has its key, and no all-keys eviction, so that the key cannot be evicted.
     /// </summary>
-    public static bool Fits(ClusterOptions options) => options is { Layout: Layout.OneMaster, Eviction: not EvictionPolicy.AllKeysLru };
+    public static bool Fits(ClusterOptions options) => options is { Layout: DataNodeLayout.OneMaster, Eviction: not EvictionPolicy.AllKeysLru };
 
     /// <summary>Makes the master of a healthy cluster hand over while a client increments a counter there.</summary>
     public void Check()
@@ -41,7 +41,7 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
 
         // Skip the check if a node's last save has failed. As the new master, that node would refuse writes and cause a second failover.
         if (convergence.AskAll("INFO",
-            "persistence").Values.Any(reply => new NodeInfo(reply?.Text ?? "", world.Queue.NowMs)["rdb_last_bgsave_status"] == "err"))
+            "persistence").Values.Any(reply => new DataNodeInfoReply(reply?.Text ?? "", world.Queue.NowMs)["rdb_last_bgsave_status"] == "err"))
         {
             return;
         }
@@ -52,7 +52,7 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
         world.Logged += (_, line) => hasNodeAsked |= world.DataHosts.Any(
             node => line.StartsWith($"Full resync requested by replica {node.Address}:", StringComparison.Ordinal));
         var fullSyncs = CountFullSyncs();
-        var link = world.Cli.Connect(master, Topology.DataPort);
+        var link = world.Cli.Connect(master, SimulatedClusterTopology.DataPort);
         Write(link);
         world.Run(world.Random.Between(10, 100));
         Order(master);
@@ -84,7 +84,7 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
         }
     }
 
-    private void Order(Host master)
+    private void Order(SimulatedHost master)
     {
         if (world.Random.Chance(0.5))
         {
@@ -93,12 +93,13 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
         else
         {
             world.Cli.Order(
-                world.Random.Pick([.. world.SentinelHosts]), Topology.SentinelPort, ["SENTINEL", "FAILOVER", Topology.SingleMasterName, "COORDINATED"]);
+                world.Random.Pick([.. world.SentinelHosts]), SimulatedClusterTopology.SentinelPort,
+                ["SENTINEL", "FAILOVER", SimulatedClusterTopology.SingleMasterName, "COORDINATED"]);
         }
     }
 
     /// <summary>Keeps writing without waiting for replies, so that writes are in flight at every step of the handover.</summary>
-    private void Write(ClientLink link)
+    private void Write(SimulatedRespClient link)
     {
         if (_hasStopped)
         {
@@ -121,5 +122,5 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
 
     /// <summary>The total number of full resynchronisations of all nodes; null if a node does not answer.</summary>
     private long? CountFullSyncs() => convergence.AskAll("INFO", "stats").Values.Aggregate(
-        (long?)0, (sum, reply) => long.TryParse(new NodeInfo(reply?.Text ?? "", world.Queue.NowMs)["sync_full"], out var count) ? sum + count : null);
+        (long?)0, (sum, reply) => long.TryParse(new DataNodeInfoReply(reply?.Text ?? "", world.Queue.NowMs)["sync_full"], out var count) ? sum + count : null);
 }

@@ -25,7 +25,7 @@ internal sealed class RecoveryCheck(ClusterSimulation world, DataLossBudget budg
         _advice.Check();
         if (missing is not null && budget.MayNeedOperator)
         {
-            missing = new LossRecovery(world, _convergence).Run(DurationMaxMs);
+            missing = new DataLossRecoveryProcedure(world, _convergence).Run(DurationMaxMs);
         }
 
         if (missing is not null && AofIncrementRepair.TryRun(world))

@@ -16,7 +16,7 @@ internal sealed partial class RouterEpochChecker
     private const long AskEveryMs = 500;
 
     private readonly ClusterSimulation _world;
-    private readonly Dictionary<(Host Router, string Shard), (HostProcess Process, long Epoch)> _known = [];
+    private readonly Dictionary<(SimulatedHost Router, string Shard), (SimulatedNodeProcess Process, long Epoch)> _known = [];
 
     public RouterEpochChecker(ClusterSimulation world)
     {
@@ -24,7 +24,7 @@ internal sealed partial class RouterEpochChecker
 
         // Track epochs only if the shards are declared in the configuration. A shard created by the sentinels may be dissolved, after which its epochs are no
         // longer tracked.
-        if (world.Options.Layout == Layout.DeclaredShards)
+        if (world.Options.Layout == DataNodeLayout.DeclaredShards)
         {
             world.Logged += OnLogged;
         }
@@ -49,7 +49,7 @@ internal sealed partial class RouterEpochChecker
 
             foreach (var sentinel in _world.SentinelHosts)
             {
-                _world.Cli.Ask(sentinel, Topology.SentinelPort, ["SENTINEL", "MASTERS"], masters =>
+                _world.Cli.Ask(sentinel, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "MASTERS"], masters =>
                     ahead.RemoveAll(known => masters?.Items.Any(master => master[1].Text == known.Key.Shard && EpochOf(master) >= known.Value.Epoch) == true));
             }
         }
@@ -61,7 +61,7 @@ internal sealed partial class RouterEpochChecker
     [GeneratedRegex(@"^Forwarding for (?<shard>\S+) to the master \S+, epoch (?<epoch>\d+)$")]
     private static partial Regex Forwarding();
 
-    private void OnLogged(Host host, string line)
+    private void OnLogged(SimulatedHost host, string line)
     {
         if (host is { HasRouter: true, Process: { } process } && Forwarding().Match(line) is { Success: true, Groups: var groups })
         {

@@ -13,10 +13,10 @@ namespace AkkaKv.Simulation.Checks;
 internal sealed class SentinelChecker
 {
     private readonly ClusterSimulation _world;
-    private readonly Dictionary<(Host Voter, int Disk, string Master, long Epoch), string> _votes = [];
+    private readonly Dictionary<(SimulatedHost Voter, int Disk, string Master, long Epoch), string> _votes = [];
     private readonly Dictionary<(string Master, long Epoch), string> _leaders = [];
     private readonly Dictionary<(string Master, long Epoch), string> _configurations = [];
-    private readonly Dictionary<(Host Sender, int Disk, string Master), SentinelHello> _hellos = [];
+    private readonly Dictionary<(SimulatedHost Sender, int Disk, string Master), SentinelHello> _hellos = [];
     private readonly Dictionary<long, SlotMap> _maps = [];
 
     private SentinelChecker(ClusterSimulation world) => _world = world;
@@ -25,7 +25,8 @@ internal sealed class SentinelChecker
     /// Whether each epoch must have only one leader and one master in this simulation. That does not hold after a majority of sentinels has lost its disks, if
     /// a shard can be recreated under a former name (both reset the epochs), or after a forced failover, which needs no majority.
     /// </summary>
-    private bool AreEpochsUnique => RemembersThePast(_world) && !_world.Counts.ContainsKey("forced-failover") && _world.Options.Layout != Layout.FoundShards;
+    private bool AreEpochsUnique =>
+        RemembersThePast(_world) && !_world.Counts.ContainsKey("forced-failover") && _world.Options.Layout != DataNodeLayout.FoundShards;
 
     /// <summary>Whether the sentinels still have their persisted history. False once a majority of them have lost their disks.</summary>
     public static bool RemembersThePast(ClusterSimulation world) => !world.Counts.ContainsKey("wipe-sentinels");
@@ -42,7 +43,7 @@ internal sealed class SentinelChecker
             case VoteReply reply:
                 OnVote(sender, reply, reply.Leader, reply.LeaderEpoch);
                 break;
-            case SentinelHello hello when _world.Options.Layout != Layout.FoundShards:
+            case SentinelHello hello when _world.Options.Layout != DataNodeLayout.FoundShards:
                 CheckEpochs(HostOf(sender), hello);
                 if (hello.Phase == FailoverPhase.Leading && AreEpochsUnique)
                 {
@@ -53,7 +54,7 @@ internal sealed class SentinelChecker
             case MasterChanged { ConfigEpoch: > 0 } change when AreEpochsUnique:
                 ExpectOne(_configurations, (change.MasterName, change.ConfigEpoch), change.Host, "configurations");
                 break;
-            case ShardsUpdate { Map: { } map } when RemembersThePast(_world):
+            case ShardLayoutUpdate { Map: { } map } when RemembersThePast(_world):
                 ExpectOne(_maps, map.Version, map, "slot maps");
                 break;
         }
@@ -62,14 +63,14 @@ internal sealed class SentinelChecker
     private void OnVote(SimulatedMember sender, PeerMessage message, string candidate, long epoch)
     {
         var voter = HostOf(sender);
-        if (epoch > 0 && _world.Options.Layout != Layout.FoundShards)
+        if (epoch > 0 && _world.Options.Layout != DataNodeLayout.FoundShards)
         {
             ExpectOne(_votes, (voter, voter.Disks, message.MasterName, epoch), candidate, "votes");
         }
     }
 
     /// <summary>Checks that a sentinel's epochs never decrease. They would after a crash if the sentinel sent an epoch before saving it to disk.</summary>
-    private void CheckEpochs(Host sender, SentinelHello hello)
+    private void CheckEpochs(SimulatedHost sender, SentinelHello hello)
     {
         var key = (sender, sender.Disks, hello.MasterName);
         if (_hellos.TryGetValue(key, out var last)
@@ -97,7 +98,7 @@ internal sealed class SentinelChecker
         ExpectOne(_leaders, election, hello.SenderId, "leaders");
     }
 
-    private Host HostOf(SimulatedMember member) => _world.Hosts.First(host => host.Address == member.Host);
+    private SimulatedHost HostOf(SimulatedMember member) => _world.Hosts.First(host => host.Address == member.Host);
 
     private void ExpectOne<TKey, TValue>(Dictionary<TKey, TValue> seen, TKey key, TValue value, string checker)
         where TKey : notnull

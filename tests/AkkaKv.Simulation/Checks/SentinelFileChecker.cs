@@ -10,10 +10,10 @@ internal static class SentinelFileChecker
 {
     public static void Watch(ClusterSimulation world)
     {
-        HashSet<HostProcess> hadFile = [];
+        HashSet<SimulatedNodeProcess> hadFile = [];
         world.Logged += (host, _) =>
         {
-            if (host is not { HasData: true, HasSentinel: true, Process: { } process } || world.Options.Layout != Layout.FoundShards)
+            if (host is not { HasData: true, HasSentinel: true, Process: { } process } || world.Options.Layout != DataNodeLayout.FoundShards)
             {
                 return;
             }

@@ -9,25 +9,26 @@ namespace AkkaKv.Simulation.Checks;
 internal sealed class SetAsideDataFilesChecker
 {
     private readonly ClusterSimulation _world;
-    private readonly Host _node;
-    private readonly HostProcess? _process;
+    private readonly SimulatedHost _node;
+    private readonly SimulatedNodeProcess? _process;
     private readonly long _epoch;
     private bool _isOverwritten;
 
-    private SetAsideDataFilesChecker(ClusterSimulation world, Host node, long epoch) => (_world, _node, _process, _epoch) = (world, node, node.Process, epoch);
+    private SetAsideDataFilesChecker(ClusterSimulation world, SimulatedHost node, long epoch) =>
+        (_world, _node, _process, _epoch) = (world, node, node.Process, epoch);
 
     /// <summary>
     /// Starts checking that a quorum member keeps a copy of its files if its keys are overwritten. The check ends when the member enters an epoch after
     /// <paramref name="epoch"/>.
     /// </summary>
-    public static void Watch(ClusterSimulation world, Host node, long epoch)
+    public static void Watch(ClusterSimulation world, SimulatedHost node, long epoch)
     {
         var checker = new SetAsideDataFilesChecker(world, node, epoch);
         world.Logged += checker.OnLogged;
         world.Monitoring.Heard += checker.OnHeard;
     }
 
-    private void OnLogged(Host host, string line)
+    private void OnLogged(SimulatedHost host, string line)
     {
         if (host != _node)
         {
@@ -43,7 +44,7 @@ internal sealed class SetAsideDataFilesChecker
         }
     }
 
-    private void OnHeard(Host host, NodeInfo info)
+    private void OnHeard(SimulatedHost host, DataNodeInfoReply info)
     {
         if (host != _node || info.Quorum is not { } quorum || quorum.Epoch <= _epoch)
         {

@@ -17,17 +17,17 @@ internal sealed class SingleWriterChecker
     private const long MarginMs = 50;
 
     private readonly ClusterSimulation _world;
-    private readonly Dictionary<Host, LeaseInterval> _leases = [];
-    private readonly Dictionary<Host, long> _returnedAtMs = [];
-    private readonly HashSet<Host> _takenForDead = [];
-    private readonly Dictionary<(int Shard, long Epoch), Host> _masters = [];
+    private readonly Dictionary<SimulatedHost, LeaseInterval> _leases = [];
+    private readonly Dictionary<SimulatedHost, long> _returnedAtMs = [];
+    private readonly HashSet<SimulatedHost> _takenForDead = [];
+    private readonly Dictionary<(int Shard, long Epoch), SimulatedHost> _masters = [];
 
     private SingleWriterChecker(ClusterSimulation world) => _world = world;
 
     public static void Watch(ClusterSimulation world)
     {
         // Skip this check if the sentinels assign the nodes to shards, because INFO does not show a node's shard.
-        if (world.Options.Layout == Layout.FoundShards)
+        if (world.Options.Layout == DataNodeLayout.FoundShards)
         {
             return;
         }
@@ -39,7 +39,7 @@ internal sealed class SingleWriterChecker
         world.Ended += checker.OnEnded;
     }
 
-    private void OnInfo(Host host, NodeInfo info)
+    private void OnInfo(SimulatedHost host, DataNodeInfoReply info)
     {
         if (!info.IsMaster || info["write_lease"] != "held" || !SentinelChecker.RemembersThePast(_world))
         {
@@ -58,7 +58,7 @@ internal sealed class SingleWriterChecker
     /// Checks that no other node of the shard certainly held the write lease from when this node's INFO was requested until now, because this node held it at
     /// some moment in that period. A paused node counts too, because it may resume at any moment.
     /// </summary>
-    private void CheckLease(Host host, NodeInfo info)
+    private void CheckLease(SimulatedHost host, DataNodeInfoReply info)
     {
         var nowMs = _world.Queue.NowMs;
         foreach (var (other, lease) in _leases)
@@ -95,14 +95,14 @@ internal sealed class SingleWriterChecker
     /// </summary>
     private void OnRefused(string address, int port)
     {
-        if (!_world.Options.HasQuorum && port == Topology.DataPort
+        if (!_world.Options.HasQuorum && port == SimulatedClusterTopology.DataPort
             && _world.Hosts.FirstOrDefault(one => one.Address == address) is { Process.IsServing: true } host)
         {
             _takenForDead.Add(host);
         }
     }
 
-    private void OnEnded(Host host)
+    private void OnEnded(SimulatedHost host)
     {
         _leases.Remove(host);
         _takenForDead.Remove(host);

@@ -16,7 +16,7 @@ internal sealed class ZoneSpreadCheck(ClusterSimulation world)
     private const long RepairMaxMs = 400_000;
     private const long StableMs = 3_000;
 
-    private bool Applies => world.Options is { Layout: Layout.FoundShards, Zones.Length: > 0 };
+    private bool Applies => world.Options is { Layout: DataNodeLayout.FoundShards, Zones.Length: > 0 };
 
     /// <summary>
     /// Swaps the data nodes' zones, and may start a spare. Runs until the sentinels have begun to spread the shards again, if that is needed.
@@ -43,7 +43,7 @@ internal sealed class ZoneSpreadCheck(ClusterSimulation world)
         }
 
         var hasBegun = false;
-        void OnLogged(Host host, string line) => hasBegun |= line.StartsWith(RepairLine, StringComparison.Ordinal);
+        void OnLogged(SimulatedHost host, string line) => hasBegun |= line.StartsWith(RepairLine, StringComparison.Ordinal);
         world.Logged += OnLogged;
         world.RunUntil(() => hasBegun || FindFlaw() is null, BeginMaxMs);
         world.Logged -= OnLogged;
@@ -109,7 +109,8 @@ internal sealed class ZoneSpreadCheck(ClusterSimulation world)
         return null;
     }
 
-    private int Gain(List<Host> shard, Host incoming, Host outgoing) => CountZones(shard.Except([outgoing]).Append(incoming)) - CountZones(shard);
+    private int Gain(List<SimulatedHost> shard, SimulatedHost incoming, SimulatedHost outgoing) =>
+        CountZones(shard.Except([outgoing]).Append(incoming)) - CountZones(shard);
 
-    private int CountZones(IEnumerable<Host> shard) => Math.Min(world.Options.NodesPerShard, shard.DistinctBy(node => node.Zone).Count());
+    private int CountZones(IEnumerable<SimulatedHost> shard) => Math.Min(world.Options.NodesPerShard, shard.DistinctBy(node => node.Zone).Count());
 }

@@ -6,7 +6,7 @@ using AkkaKv.Simulation.Workloads;
 namespace AkkaKv.Simulation.Clusters;
 
 /// <summary>How the data nodes are arranged.</summary>
-internal enum Layout
+internal enum DataNodeLayout
 {
     OneMaster,
     DeclaredShards,
@@ -22,7 +22,7 @@ internal sealed record ClusterOptions
 {
     private const string ReplyTimeoutPath = "replication.quorum.reply-timeout";
 
-    public Layout Layout { get; init; }
+    public DataNodeLayout Layout { get; init; }
 
     public int Shards { get; init; } = 1;
 
@@ -71,10 +71,10 @@ internal sealed record ClusterOptions
 
     public long DateErrorMaxMs { get; init; }
 
-    /// <inheritdoc cref="Machines.Hardware.ClockReadingNs"/>
+    /// <inheritdoc cref="Machines.MachineClocksAndSpeed.ClockReadingNs"/>
     public long ClockReadingNs { get; init; } = 200;
 
-    /// <inheritdoc cref="Machines.Hardware.BackgroundDelayMaxUs"/>
+    /// <inheritdoc cref="Machines.MachineClocksAndSpeed.BackgroundDelayMaxUs"/>
     public long BackgroundDelayMaxUs { get; init; } = 500;
 
     public NetworkConditions Weather { get; init; } = NetworkConditions.Calm;
@@ -88,7 +88,7 @@ internal sealed record ClusterOptions
     /// </summary>
     public bool HasRestore { get; init; }
 
-    /// <summary>Data nodes and sentinels require <see cref="Topology.Password"/>.</summary>
+    /// <summary>Data nodes and sentinels require <see cref="SimulatedClusterTopology.Password"/>.</summary>
     public bool HasPassword { get; init; }
 
     /// <summary>Whether a simulated metrics exporter keeps polling the data nodes with CLUSTER and INFO commands.</summary>
@@ -100,7 +100,7 @@ internal sealed record ClusterOptions
     /// <inheritdoc cref="Failures.BulkPublisher"/>
     public bool HasBulkPublisher { get; init; }
 
-    /// <inheritdoc cref="Moves.BulkWriter"/>
+    /// <inheritdoc cref="Moves.LargeValueWriterClient"/>
     public bool HasBulkWriter { get; init; }
 
     /// <inheritdoc cref="Operators.ReplicaDiskRollbackCheck"/>
@@ -108,7 +108,7 @@ internal sealed record ClusterOptions
 
     public WorkloadOptions Workload { get; init; } = new();
 
-    public bool HasShards => Layout != Layout.OneMaster;
+    public bool HasShards => Layout != DataNodeLayout.OneMaster;
 
     /// <summary>The cluster's feature names, by which <c>--with</c> selects simulations. Fault names can be used as well.</summary>
     public IEnumerable<string> Features =>
@@ -151,17 +151,18 @@ internal sealed record ClusterOptions
 
     public static ClusterOptions Draw(ulong seed, SimulationRandom random)
     {
-        var layout = random.Pick(Layout.OneMaster, Layout.OneMaster, Layout.DeclaredShards, Layout.DeclaredShards, Layout.FoundShards);
-        var hasQuorum = layout == Layout.FoundShards || random.Chance(0.85);
+        var layout = random.Pick(
+            DataNodeLayout.OneMaster, DataNodeLayout.OneMaster, DataNodeLayout.DeclaredShards, DataNodeLayout.DeclaredShards, DataNodeLayout.FoundShards);
+        var hasQuorum = layout == DataNodeLayout.FoundShards || random.Chance(0.85);
         var workload = WorkloadOptions.Draw(random.Fork());
         var isCache = workload.Kinds.Contains(WorkloadKind.Cache) && random.Chance(0.8);
         var options = new ClusterOptions
         {
             Layout = layout,
             HasQuorum = hasQuorum,
-            Shards = layout == Layout.OneMaster ? 1 : random.Pick(1, 2, 2, 2),
-            NodesPerShard = !hasQuorum ? random.Pick(2, 3) : layout == Layout.OneMaster ? random.Pick(3, 3, 3, 4, 5) : 3,
-            Sentinels = layout == Layout.OneMaster ? random.Pick(3, 3, 3, 4, 5) : layout == Layout.FoundShards && random.Chance(0.1) ? 5 : 3,
+            Shards = layout == DataNodeLayout.OneMaster ? 1 : random.Pick(1, 2, 2, 2),
+            NodesPerShard = !hasQuorum ? random.Pick(2, 3) : layout == DataNodeLayout.OneMaster ? random.Pick(3, 3, 3, 4, 5) : 3,
+            Sentinels = layout == DataNodeLayout.OneMaster ? random.Pick(3, 3, 3, 4, 5) : layout == DataNodeLayout.FoundShards && random.Chance(0.1) ? 5 : 3,
             Routers = random.Pick(1, 1, 2),
             SentinelsShareHosts = hasQuorum && random.Chance(0.15),
             AppendFsync = random.Pick("always", "always", "everysec", "everysec", "no", null),
@@ -180,7 +181,7 @@ internal sealed record ClusterOptions
             JoiningNeedsConvergence = random.Chance(0.5),
             HasRestore = random.Chance(0.1),
             HasPassword = random.Chance(0.25),
-            HasExporter = layout != Layout.OneMaster && random.Chance(0.1),
+            HasExporter = layout != DataNodeLayout.OneMaster && random.Chance(0.1),
             HasCongestedReplication = hasQuorum && random.Chance(0.1),
             Workload = workload with { CacheBytes = 6 << 20 },
         };
@@ -208,7 +209,7 @@ internal sealed record ClusterOptions
         var hasBulkWriter = random.Chance(0.6)
             && options is
             {
-                Layout: Layout.DeclaredShards, Shards: > 1, HasQuorum: true, AppendFsync: null, MaxMemoryBytes: 0,
+                Layout: DataNodeLayout.DeclaredShards, Shards: > 1, HasQuorum: true, AppendFsync: null, MaxMemoryBytes: 0,
                 Weather.WindowBytes: >= 256 * 1024
             };
         return options with
@@ -216,7 +217,7 @@ internal sealed record ClusterOptions
             HasBulkWriter = hasBulkWriter,
             MaxMemoryBytes = hasBulkWriter ? 256 << 20 : options.MaxMemoryBytes,
             HasBulkPublisher = random.Chance(0.025) && options.HasShards,
-            HasCarelessRollback = random.Chance(0.05) && options is { Layout: not Layout.FoundShards, HasQuorum: true, AppendFsync: not null },
+            HasCarelessRollback = random.Chance(0.05) && options is { Layout: not DataNodeLayout.FoundShards, HasQuorum: true, AppendFsync: not null },
         };
     }
 
@@ -227,13 +228,13 @@ internal sealed record ClusterOptions
     };
 
     private static ClusterOptions DrawZones(ClusterOptions options, SimulationRandom random) =>
-        random.Chance(options.Layout == Layout.FoundShards ? 0.4 : 0.1)
+        random.Chance(options.Layout == DataNodeLayout.FoundShards ? 0.4 : 0.1)
             ? options with { Zones = random.Pick("abc", "abc", "aabbcc", "aabbcc", "ab", "abcd") }
             : options;
 
     private static ClusterOptions DrawModules(ClusterOptions options, SimulationRandom random) => !random.Chance(1.0 / 3) ? options : options with
     {
-        Workload = options.Workload with { ModuleKinds = [.. Enum.GetValues<ModuleKind>().Where(_ => random.Chance(0.6))] },
+        Workload = options.Workload with { ModuleKinds = [.. Enum.GetValues<ModuleWorkloadKind>().Where(_ => random.Chance(0.6))] },
     };
 
     /// <summary>Randomly enables search, mostly together with slow machines, so that queries are split into several time slices.</summary>

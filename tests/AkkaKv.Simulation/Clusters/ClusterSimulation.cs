@@ -30,25 +30,25 @@ internal sealed class ClusterSimulation : IDisposable
     private ClusterSimulation(ClusterOptions options, SimulationRandom random, TraceLevel trace, ClusterSimulation? first)
     {
         (Options, Random, _first, _sites) = (options, random, first ?? this, first?._sites ?? []);
-        ClientPassword = options.HasPassword ? Topology.Password : null;
+        ClientPassword = options.HasPassword ? SimulatedClusterTopology.Password : null;
         Queue = first?.Queue ?? new EventQueue();
-        Trace = first?.Trace ?? new Trace(Queue, trace);
+        Trace = first?.Trace ?? new SimulationTrace(Queue, trace);
         Counts = first?.Counts ?? new(StringComparer.Ordinal);
         Fabric = new NetworkFabric(Queue, random.Fork(), options.Weather);
         Membership = new SimulatedCluster(Fabric, options.Sentinels) { NeedsConvergence = options.JoiningNeedsConvergence };
-        Topology = new Topology(options, _sites.Count);
+        Topology = new SimulatedClusterTopology(options, _sites.Count);
         _sites.Add(this);
-        Hosts = [.. Topology.Hosts.Select(plan => new Host(this, plan))];
-        Cli = new Cli(NetworkOf(OperatorHost), Queue, Trace);
-        Monitoring = new Monitoring(this);
+        Hosts = [.. Topology.Hosts.Select(plan => new SimulatedHost(this, plan))];
+        Cli = new SimulatedRedisCli(NetworkOf(OperatorHost), Queue, Trace);
+        Monitoring = new NodeInfoPoller(this);
         Moves = new SlotMoveMonitor(this);
         MoveChecker = new MoveChecker(this);
-        var target = new WorkloadTarget
+        var target = new WorkloadClusterDescription
         {
-            Routers = [.. Hosts.Where(host => host.HasRouter).Select(host => (host.Address, Topology.RouterPort))],
-            DataNodes = () => [.. DataHosts.Select(host => (host.Address, Topology.DataPort))],
+            Routers = [.. Hosts.Where(host => host.HasRouter).Select(host => (host.Address, SimulatedClusterTopology.RouterPort))],
+            DataNodes = () => [.. DataHosts.Select(host => (host.Address, SimulatedClusterTopology.DataPort))],
             HasShards = options.HasShards,
-            UnixStartMs = Hardware.Origin.ToUnixTimeMilliseconds(),
+            UnixStartMs = MachineClocksAndSpeed.Origin.ToUnixTimeMilliseconds(),
             SkewMaxMs = options.DateErrorMaxMs + 1,
             Eviction = options.Eviction,
             KeepsAcknowledgedWrites = options.HasQuorum,
@@ -57,22 +57,22 @@ internal sealed class ClusterSimulation : IDisposable
     }
 
     /// <summary>Raised when a simulated process logs a line.</summary>
-    public event Action<Host, string>? Logged;
+    public event Action<SimulatedHost, string>? Logged;
 
     /// <summary>Raised when an injected fault has corrupted a file that a node will load at its next start.</summary>
-    public event Action<Host>? Damaged;
+    public event Action<SimulatedHost>? Damaged;
 
     /// <summary>Raised when a stopped node's disk has been replaced with an older copy, which the node cannot detect.</summary>
-    public event Action<Host>? RolledBack;
+    public event Action<SimulatedHost>? RolledBack;
 
     /// <summary>Raised just before a simulated process starts.</summary>
-    public event Action<Host>? Starting;
+    public event Action<SimulatedHost>? Starting;
 
     /// <summary>Raised when a simulated process gets SIGTERM.</summary>
-    public event Action<Host>? Signalled;
+    public event Action<SimulatedHost>? Signalled;
 
     /// <summary>Raised when a simulated process has ended, for whatever reason.</summary>
-    public event Action<Host>? Ended;
+    public event Action<SimulatedHost>? Ended;
 
     public ClusterOptions Options { get; }
 
@@ -80,27 +80,27 @@ internal sealed class ClusterSimulation : IDisposable
 
     public EventQueue Queue { get; }
 
-    public Trace Trace { get; }
+    public SimulationTrace Trace { get; }
 
     public NetworkFabric Fabric { get; }
 
     /// <summary>
     /// The liveness beacons of every simulated process that has ever run. A beacon lets other processes on the same kernel see whether its owner is alive.
     /// </summary>
-    public List<SimulatedBeacons> Beacons { get; } = [];
+    public List<SimulatedLivenessBeacons> Beacons { get; } = [];
 
     public SimulatedCluster Membership { get; }
 
-    public Topology Topology { get; }
+    public SimulatedClusterTopology Topology { get; }
 
-    public IReadOnlyList<Host> Hosts { get; }
+    public IReadOnlyList<SimulatedHost> Hosts { get; }
 
     /// <summary>The password of new connections of clients and operators; null: they do not log in.</summary>
     public string? ClientPassword { get; set; }
 
-    public Cli Cli { get; }
+    public SimulatedRedisCli Cli { get; }
 
-    public Monitoring Monitoring { get; }
+    public NodeInfoPoller Monitoring { get; }
 
     public SlotMoveMonitor Moves { get; }
 
@@ -112,9 +112,9 @@ internal sealed class ClusterSimulation : IDisposable
     public SortedDictionary<string, long> Counts { get; }
 
     /// <summary>The data nodes that the operator wants to run.</summary>
-    public IEnumerable<Host> DataHosts => Hosts.Where(host => host is { HasData: true, IsWanted: true });
+    public IEnumerable<SimulatedHost> DataHosts => Hosts.Where(host => host is { HasData: true, IsWanted: true });
 
-    public IEnumerable<Host> SentinelHosts => Hosts.Where(host => host.HasSentinel);
+    public IEnumerable<SimulatedHost> SentinelHosts => Hosts.Where(host => host.HasSentinel);
 
     /// <summary>All clusters that run side by side in this simulation on the same virtual clock, including this cluster.</summary>
     public IReadOnlyList<ClusterSimulation> Sites => _sites;
@@ -169,7 +169,7 @@ internal sealed class ClusterSimulation : IDisposable
 
     public void Count(string what) => Counts[what] = Counts.GetValueOrDefault(what) + 1;
 
-    public void OnLog(Host host, string line)
+    public void OnLog(SimulatedHost host, string line)
     {
         // Skip the log lines about nodes joining. Every process logs one for every other process, so they would make up most of the trace.
         if (line.StartsWith("Node akka.tcp://", StringComparison.Ordinal))
@@ -181,19 +181,19 @@ internal sealed class ClusterSimulation : IDisposable
         Logged?.Invoke(host, line);
     }
 
-    public void OnDamaged(Host host) => Damaged?.Invoke(host);
+    public void OnDamaged(SimulatedHost host) => Damaged?.Invoke(host);
 
-    public void OnRolledBack(Host host) => RolledBack?.Invoke(host);
+    public void OnRolledBack(SimulatedHost host) => RolledBack?.Invoke(host);
 
-    public void OnStarting(Host host) => Starting?.Invoke(host);
+    public void OnStarting(SimulatedHost host) => Starting?.Invoke(host);
 
-    public void OnSignalled(Host host) => Signalled?.Invoke(host);
+    public void OnSignalled(SimulatedHost host) => Signalled?.Invoke(host);
 
-    public void OnEnded(Host host) => Ended?.Invoke(host);
+    public void OnEnded(SimulatedHost host) => Ended?.Invoke(host);
 
     public void Dispose()
     {
-        foreach (var process in _sites.SelectMany(site => site.Hosts).Select(host => host.Process).OfType<HostProcess>())
+        foreach (var process in _sites.SelectMany(site => site.Hosts).Select(host => host.Process).OfType<SimulatedNodeProcess>())
         {
             process.End(isPowerCut: true);
             process.CleanUp();

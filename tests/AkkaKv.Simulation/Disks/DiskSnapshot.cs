@@ -1,7 +1,7 @@
 namespace AkkaKv.Simulation.Disks;
 
 /// <summary>A copy of a disk's visible contents at one moment. Hard links become separate files.</summary>
-internal sealed record DiskSnapshot(IReadOnlyList<string> Directories, IReadOnlyList<DiskSnapshot.SavedFile> Files)
+internal sealed record DiskSnapshot(IReadOnlyList<string> Directories, IReadOnlyList<DiskSnapshot.DiskSnapshotFile> Files)
 {
-    internal sealed record SavedFile(string Path, byte[] Bytes, UnixFileMode Permissions, DateTime LastWriteUtc);
+    internal sealed record DiskSnapshotFile(string Path, byte[] Bytes, UnixFileMode Permissions, DateTime LastWriteUtc);
 }

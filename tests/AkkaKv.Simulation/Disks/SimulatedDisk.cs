@@ -132,7 +132,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     public DiskSnapshot Snapshot() => new(
         [.. _tree.Walk().Where(found => found.Inode is DirectoryInode).Select(found => found.Path)],
         [.. _tree.WalkFiles()
-            .Select(found => new DiskSnapshot.SavedFile(found.Path, found.File.Bytes.ToArray(), found.File.Permissions, found.File.LastWriteUtc))]);
+            .Select(found => new DiskSnapshot.DiskSnapshotFile(found.Path, found.File.Bytes.ToArray(), found.File.Permissions, found.File.LastWriteUtc))]);
 
     /// <summary>Durably replaces the disk's whole content with a backup.</summary>
     public void Restore(DiskSnapshot snapshot)

@@ -8,9 +8,9 @@ namespace AkkaKv.Simulation.Failures;
 /// The publisher connects to a replica, which relays each message to every data node. It avoids the master, which would also put the messages into the
 /// replication stream.
 /// </remarks>
-internal sealed class BulkPublisher(FaultContext scene, ClientLink link)
+internal sealed class BulkPublisher(FaultContext scene, SimulatedRespClient link)
 {
-    public static readonly Fault[] All =
+    public static readonly SimulatedFault[] All =
         [new("bulk-publishing", (scene, _) => Plan(scene)) { Fits = options => options.HasBulkPublisher, ChanceMin = 1, LastsAllRound = true }];
 
     private const string Counted = "large messages";
@@ -49,7 +49,7 @@ internal sealed class BulkPublisher(FaultContext scene, ClientLink link)
         }
 
         world.Trace.Note("fault", $"a client publishes in bulk at {replica}");
-        var link = world.Cli.Connect(replica, Topology.DataPort);
+        var link = world.Cli.Connect(replica, SimulatedClusterTopology.DataPort);
         scene.RepairWhenHealed(link.Close);
         new BulkPublisher(scene, link).Publish();
     }

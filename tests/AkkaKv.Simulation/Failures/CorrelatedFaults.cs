@@ -5,7 +5,7 @@ namespace AkkaKv.Simulation.Failures;
 /// <summary>Faults with a common cause, such as an orchestrator or a rack. Independent faults seldom hit a whole group for the same time.</summary>
 internal static class CorrelatedFaults
 {
-    public static readonly Fault[] All =
+    public static readonly SimulatedFault[] All =
     [
         new("terminate-group", (scene, host) => CauseAt(scene.GroupOf(host), scene, "terminate")),
         new("wipe-group", WipeAllButOne) { Fits = options => options.HasQuorum },
@@ -16,9 +16,10 @@ internal static class CorrelatedFaults
 
     private const long DowntimeMaxMs = 2_000;
 
-    private static bool CauseAt(IEnumerable<Host> hosts, FaultContext scene, string fault) => hosts.ToList().Count(host => scene.Cause(fault, host)) > 0;
+    private static bool CauseAt(IEnumerable<SimulatedHost> hosts, FaultContext scene, string fault) =>
+        hosts.ToList().Count(host => scene.Cause(fault, host)) > 0;
 
-    private static bool LoseZone(FaultContext scene, Host host)
+    private static bool LoseZone(FaultContext scene, SimulatedHost host)
     {
         var (durationMs, fault, hasHappened) = (scene.DrawDurationMs(), scene.Random.Pick("kill", "power-cut", "pause"), false);
         scene.Lasting(durationMs, durationMs + 500,
@@ -27,7 +28,7 @@ internal static class CorrelatedFaults
     }
 
     /// <summary>Wipes the disks of all but one node of a shard, as far as the simulation's limit on data loss allows.</summary>
-    private static bool WipeAllButOne(FaultContext scene, Host host)
+    private static bool WipeAllButOne(FaultContext scene, SimulatedHost host)
     {
         var others = scene.GroupOf(host).Where(other => other != host).ToList();
         var survivor = scene.Pick(others);
@@ -38,7 +39,7 @@ internal static class CorrelatedFaults
     /// Kills two or more sentinels for longer than any request timeout. It usually picks the first in the list, because they are the first to act. It may also
     /// stop a data node at about the same time.
     /// </summary>
-    private static bool StopSentinels(FaultContext scene, Host host)
+    private static bool StopSentinels(FaultContext scene, SimulatedHost host)
     {
         var random = scene.Random;
         var sentinels = (random.Chance(0.7) ? scene.World.SentinelHosts : scene.World.SentinelHosts.OrderBy(_ => random.Next())).ToList();

@@ -11,10 +11,10 @@ namespace AkkaKv.Simulation.Failures;
 internal sealed class DataLossBudget
 {
     private readonly ClusterSimulation _world;
-    private readonly Dictionary<Host, long> _suspectUntilMs = [];
-    private readonly Dictionary<Host, IReadOnlyList<string>> _members = [];
-    private readonly HashSet<Host> _admitted = [];
-    private Host? _forgetfulSentinel;
+    private readonly Dictionary<SimulatedHost, long> _suspectUntilMs = [];
+    private readonly Dictionary<SimulatedHost, IReadOnlyList<string>> _members = [];
+    private readonly HashSet<SimulatedHost> _admitted = [];
+    private SimulatedHost? _forgetfulSentinel;
     private bool _isReckless;
 
     /// <param name="world">The simulated cluster whose nodes are tracked.</param>
@@ -33,14 +33,14 @@ internal sealed class DataLossBudget
     public bool MayNeedOperator { get; private set; }
 
     /// <summary>Whether a node may have lost writes and has not reported complete data since.</summary>
-    public bool IsSuspect(Host node) => _suspectUntilMs.ContainsKey(node);
+    public bool IsSuspect(SimulatedHost node) => _suspectUntilMs.ContainsKey(node);
 
     /// <summary>
     /// Returns whether a fault may make one more node lose writes now. If so, the node counts as having lost writes until it is seen with complete data again.
     /// </summary>
     /// <param name="node">The node that a fault is about to hit.</param>
     /// <param name="durationMs">For how long the fault can go on causing losses.</param>
-    public bool TrySpend(Host node, long durationMs = 0)
+    public bool TrySpend(SimulatedHost node, long durationMs = 0)
     {
         if (!node.HasData || !_world.Options.HasQuorum)
         {
@@ -72,7 +72,7 @@ internal sealed class DataLossBudget
     }
 
     /// <summary>Whether a sentinel may lose its disk now. Only one may, until the cluster has settled again.</summary>
-    public bool TryLoseSentinel(Host sentinel) => (_forgetfulSentinel ??= sentinel) == sentinel;
+    public bool TryLoseSentinel(SimulatedHost sentinel) => (_forgetfulSentinel ??= sentinel) == sentinel;
 
     /// <summary>
     /// Records that data nodes are being removed permanently. The sentinels can allow for the data lost so far, but not for data that an ongoing fault will
@@ -87,7 +87,7 @@ internal sealed class DataLossBudget
         _suspectUntilMs.Clear();
     }
 
-    private bool HasSuspectPeer(Host node) =>
+    private bool HasSuspectPeer(SimulatedHost node) =>
         _suspectUntilMs.Keys.Any(other => other != node && other.Plan.Shard == node.Plan.Shard) || LacksMember(node) || AwaitsMember(node)
             || IsLending(MembersAround(node));
 
@@ -96,19 +96,19 @@ internal sealed class DataLossBudget
     /// members.
     /// </summary>
     private bool IsLending(IReadOnlyList<string> members) =>
-        _world.Options is { Layout: Layout.FoundShards, Zones.Length: > 0 } && members.Count == _world.Options.NodesPerShard - 1;
+        _world.Options is { Layout: DataNodeLayout.FoundShards, Zones.Length: > 0 } && members.Count == _world.Options.NodesPerShard - 1;
 
     /// <summary>
     /// In a shard whose nodes are listed in the configuration, whether one of the other nodes has never been admitted to the quorum. Like a node that has lost
     /// its files, such a node does not count towards the majority.
     /// </summary>
-    private bool AwaitsMember(Host node) =>
-        _world.Options.Layout == Layout.DeclaredShards
+    private bool AwaitsMember(SimulatedHost node) =>
+        _world.Options.Layout == DataNodeLayout.DeclaredShards
             && _world.DataHosts.Any(other => other != node && other.Plan.Shard == node.Plan.Shard && !_admitted.Contains(other));
 
     /// <summary>Whether a node's quorum still includes a member that was removed, or that has lost its files and waits for its shard assignment.</summary>
-    private bool LacksMember(Host node) =>
-        _world.Options.Layout == Layout.FoundShards && MembersAround(node) is var members
+    private bool LacksMember(SimulatedHost node) =>
+        _world.Options.Layout == DataNodeLayout.FoundShards && MembersAround(node) is var members
         && _world.Hosts.Any(other => other != node && members.Contains(other.Plan.DataAddress)
         && (!other.IsWanted || !_members.GetValueOrDefault(other, []).Contains(node.Plan.DataAddress)));
 
@@ -116,11 +116,11 @@ internal sealed class DataLossBudget
     /// A node that was killed during its removal keeps its shard assignment, but has not reported it since. The assignment is therefore read from the node's
     /// peers.
     /// </summary>
-    private IReadOnlyList<string> MembersAround(Host node) =>
+    private IReadOnlyList<string> MembersAround(SimulatedHost node) =>
         _members.GetValueOrDefault(node)
             ?? _world.Hosts.Select(peer => _members.GetValueOrDefault(peer, [])).FirstOrDefault(members => members.Contains(node.Plan.DataAddress), []);
 
-    private void Suspect(Host node, long durationMs)
+    private void Suspect(SimulatedHost node, long durationMs)
     {
         MayNeedOperator |= HasSuspectPeer(node);
         _suspectUntilMs[node] = Math.Max(_suspectUntilMs.GetValueOrDefault(node), _world.Queue.NowMs + durationMs);
@@ -130,7 +130,7 @@ internal sealed class DataLossBudget
     /// Records a possible data loss if the process that ended had no append-only file. That includes a node that has not yet written its new base file after a
     /// full resynchronisation.
     /// </summary>
-    private void OnEnded(Host host)
+    private void OnEnded(SimulatedHost host)
     {
         if (!host.HasData || !_world.Options.HasQuorum)
         {
@@ -149,7 +149,7 @@ internal sealed class DataLossBudget
         }
     }
 
-    private void OnHeard(Host node, NodeInfo info)
+    private void OnHeard(SimulatedHost node, DataNodeInfoReply info)
     {
         // A data node does not know the members of its quorum until it has loaded its files.
         if (info.Quorum is not { IsLoading: true })

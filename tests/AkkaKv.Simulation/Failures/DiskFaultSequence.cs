@@ -6,9 +6,9 @@ namespace AkkaKv.Simulation.Failures;
 /// A sequence of faults at one host: its disk misbehaves, other events make it write its files, and then it crashes. Independent random faults seldom line up
 /// like this, but a disk fault only shows after a write and a restart. When one sequence ends, the next begins.
 /// </summary>
-internal sealed class DiskFaultSequence(FaultContext scene, Host victim, Queue<string> steps)
+internal sealed class DiskFaultSequence(FaultContext scene, SimulatedHost victim, Queue<string> steps)
 {
-    public static readonly Fault[] All = [new("disk-chain", (scene, _) => PlanNext(scene)) { ChanceMin = 0.25, LastsAllRound = true }];
+    public static readonly SimulatedFault[] All = [new("disk-chain", (scene, _) => PlanNext(scene)) { ChanceMin = 0.25, LastsAllRound = true }];
 
     private const long PauseMaxMs = 3_000;
     private const long LookEveryMs = 200;

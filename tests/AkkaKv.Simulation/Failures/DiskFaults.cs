@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Failures;
 /// <summary>Simulated disk faults: disks that fail, fill up or lose their files, and crashes in the middle of a disk operation.</summary>
 internal static class DiskFaults
 {
-    public static readonly Fault[] All =
+    public static readonly SimulatedFault[] All =
     [
         new("slow-disk", SlowDown),
         new("full-disk", (scene, host) => Break(scene, host, disk => disk.Capacity = disk.Used + scene.Random.Pick(0, 0, 100, 20_000))),
@@ -23,14 +23,14 @@ internal static class DiskFaults
 
     private const long ArmedMinMs = 5_000;
 
-    private static bool SlowDown(FaultContext scene, Host host)
+    private static bool SlowDown(FaultContext scene, SimulatedHost host)
     {
         host.Hardware.BackgroundDelayMaxUs = scene.Random.Pick(100_000, 2_000_000);
         scene.RepairAfter(scene.DrawDurationMs(), () => host.Hardware.BackgroundDelayMaxUs = scene.World.Options.BackgroundDelayMaxUs);
         return true;
     }
 
-    private static bool Break(FaultContext scene, Host host, Action<SimulatedDisk> damage)
+    private static bool Break(FaultContext scene, SimulatedHost host, Action<SimulatedDisk> damage)
     {
         var durationMs = scene.DrawDurationMs();
         if (host.HasRouter || !scene.Budget.TrySpend(host, durationMs))
@@ -47,7 +47,7 @@ internal static class DiskFaults
         return true;
     }
 
-    private static bool Wipe(FaultContext scene, Host host)
+    private static bool Wipe(FaultContext scene, SimulatedHost host)
     {
         if (host.HasRouter || (host.HasSentinel && !scene.Budget.TryLoseSentinel(host)) || !scene.Budget.TrySpend(host))
         {
@@ -59,7 +59,7 @@ internal static class DiskFaults
     }
 
     /// <summary>Restarts a node with a wiped disk while another node of its shard is down, so that the shard must wait for the node that is down.</summary>
-    private static bool WipeWhileDegraded(FaultContext scene, Host host)
+    private static bool WipeWhileDegraded(FaultContext scene, SimulatedHost host)
     {
         const long AbsenceMinMs = 3_000, DowntimeMaxMs = 500;
         if (!host.HasData || scene.Pick(scene.GroupOf(host).Where(peer => peer != host)) is not { } absent)
@@ -89,7 +89,7 @@ internal static class DiskFaults
         return true;
     }
 
-    private static void Erase(FaultContext scene, Host host)
+    private static void Erase(FaultContext scene, SimulatedHost host)
     {
         scene.HoldDown(host);
         host.Kill();
@@ -97,7 +97,7 @@ internal static class DiskFaults
     }
 
     /// <summary>The process or the machine dies at one of the next disk calls of a given kind, which may come much later.</summary>
-    private static bool CrashAt(CrashPoint point, FaultContext scene, Host host)
+    private static bool CrashAt(CrashPoint point, FaultContext scene, SimulatedHost host)
     {
         if (host.HasRouter || host.Process is null)
         {

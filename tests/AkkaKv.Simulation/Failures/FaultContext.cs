@@ -49,7 +49,7 @@ internal sealed class FaultContext(ClusterSimulation world, SimulationRandom ran
     }
 
     /// <summary>Makes a fault happen, and notes that in the trace and the statistics. False if it does not apply.</summary>
-    public bool Cause(Fault fault, Host host)
+    public bool Cause(SimulatedFault fault, SimulatedHost host)
     {
         if (!fault.Fits(world.Options))
         {
@@ -71,7 +71,7 @@ internal sealed class FaultContext(ClusterSimulation world, SimulationRandom ran
     }
 
     /// <summary>Injects the fault with the given name, as one part of a fault that combines several.</summary>
-    public bool Cause(string name, Host host) => Cause(FaultSchedule.Known.Single(fault => fault.Name == name), host);
+    public bool Cause(string name, SimulatedHost host) => Cause(FaultSchedule.Known.Single(fault => fault.Name == name), host);
 
     /// <summary>Repairs a fault after a while, or earlier if fault injection ends.</summary>
     public void RepairAfter(long durationMs, Action repair)
@@ -85,7 +85,7 @@ internal sealed class FaultContext(ClusterSimulation world, SimulationRandom ran
     public void RepairWhenHealed(Action repair) => _repairs.Add(repair);
 
     /// <summary>Keeps a host's process from being started for a while.</summary>
-    public void HoldDown(Host host)
+    public void HoldDown(SimulatedHost host)
     {
         host.HoldDown();
         RepairAfter(DrawDurationMs(), host.Release);
@@ -107,7 +107,7 @@ internal sealed class FaultContext(ClusterSimulation world, SimulationRandom ran
     public string PickFault(string[] names) => (random.Chance(0.8) ? Pick(names.Intersect(OwnFaults)) : null) ?? random.Pick(names);
 
     /// <summary>The hosts that fail together with a given host: its shard, or all sentinels, or all routers.</summary>
-    public List<Host> GroupOf(Host host) =>
+    public List<SimulatedHost> GroupOf(SimulatedHost host) =>
         host.HasData ? world.Monitoring.ShardOf(host) : [.. world.Hosts.Where(other => other.Plan.Roles == host.Plan.Roles)];
 
     private void Repair(Action repair)

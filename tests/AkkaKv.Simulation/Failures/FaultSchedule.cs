@@ -15,7 +15,7 @@ internal sealed class FaultSchedule
     private readonly ClusterSimulation _world;
     private readonly SimulationRandom _random;
     private readonly FaultContext _scene;
-    private readonly List<Fault> _kinds;
+    private readonly List<SimulatedFault> _kinds;
     private readonly long _periodMaxMs;
     private readonly int _burstMax;
     private readonly double _triggerChance;
@@ -45,11 +45,12 @@ internal sealed class FaultSchedule
         world.Logged += (host, _) => OnLogged(host);
     }
 
-    public static IEnumerable<Fault> Known =>
+    public static IEnumerable<SimulatedFault> Known =>
     [
-        .. ProcessFaults.All, .. LoadFaults.All, .. CorrelatedFaults.All, .. DiskFaults.All, .. FileFaults.All, .. DiskFaultSequence.All, .. ReplicaLag.All,
+        .. ProcessFaults.All, .. ProcessSlowdownFaults.All, .. CorrelatedFaults.All, .. DiskFaults.All, .. FileFaults.All, .. DiskFaultSequence.All,
+        .. BacklogOverflowFault.All,
         .. NetworkFaults.All,
-        .. ShardActions.All, .. NodeActions.All, .. ForeignDirectoryFault.All, .. BulkPublisher.All,
+        .. ReshardingOperatorActions.All, .. NodeOperatorActions.All, .. WrongClusterDirectoryFault.All, .. BulkPublisher.All,
     ];
 
     public DataLossBudget Budget { get; }
@@ -77,7 +78,7 @@ internal sealed class FaultSchedule
     }
 
     /// <summary>Injects one fault, preferably at this host, unless fault injection has ended.</summary>
-    public void Strike(Host host)
+    public void Strike(SimulatedHost host)
     {
         if (!_isOn || _scene.Pick(_kinds.Where(kind => !kind.LastsAllRound)) is not { } kind)
         {
@@ -110,7 +111,7 @@ internal sealed class FaultSchedule
     /// Injects a burst of faults in quick succession, at one host and mostly at hosts related to it. In half of the bursts, every fault lasts at least until
     /// the last one is injected.
     /// </summary>
-    private void Burst(Host focus)
+    private void Burst(SimulatedHost focus)
     {
         List<long> delaysMs = [0];
         for (var more = _random.Between(0, _burstMax - 1); more > 0; more--)
@@ -129,13 +130,13 @@ internal sealed class FaultSchedule
         }
     }
 
-    private Host PickRelated(Host focus) => _random.Chance(0.75) ? _scene.Pick(_scene.GroupOf(focus))! : PickFocus();
+    private SimulatedHost PickRelated(SimulatedHost focus) => _random.Chance(0.75) ? _scene.Pick(_scene.GroupOf(focus))! : PickFocus();
 
-    private Host PickFocus() =>
+    private SimulatedHost PickFocus() =>
         (_random.Chance(0.45) ? _scene.Pick(_world.Monitoring.Masters) : _random.Chance(0.5) ? _scene.Pick(_world.DataHosts) : null)
         ?? _scene.Pick(_world.Hosts.Where(host => host.IsWanted))!;
 
-    private void OnLogged(Host host)
+    private void OnLogged(SimulatedHost host)
     {
         if (!_isOn || _triggersLeft == 0 || !_random.Chance(_triggerChance))
         {

@@ -8,7 +8,7 @@ namespace AkkaKv.Simulation.Failures;
 /// <summary>The data files of a member of a quorum are damaged, or replaced by older ones.</summary>
 internal static class FileFaults
 {
-    public static readonly Fault[] All =
+    public static readonly SimulatedFault[] All =
     [
         new("flip-bit", FlipBit) { Fits = options => options.HasQuorum },
         new("zero-end", ZeroEnd) { Fits = options => options is { HasQuorum: true, AppendFsync: not null } },
@@ -21,7 +21,7 @@ internal static class FileFaults
         (path.EndsWith("/dump.rdb", StringComparison.Ordinal) || path.Contains("/appendonlydir/", StringComparison.Ordinal))
         && !path.Contains("/kept/", StringComparison.Ordinal) && !path.Contains("/former", StringComparison.Ordinal);
 
-    private static bool FlipBit(FaultContext scene, Host host) => Damage(scene, host, () =>
+    private static bool FlipBit(FaultContext scene, SimulatedHost host) => Damage(scene, host, () =>
     {
         if (host.Disk.FlipBit(IsDataFile) is not var (path, offset))
         {
@@ -40,7 +40,7 @@ internal static class FileFaults
     /// Overwrites the end of a node's append-only file with zeros. After a reboot, such zeros would look like an interrupted write. The fault therefore applies
     /// only to a node that has served since its last reboot, and the zeros are gone after the next reboot.
     /// </summary>
-    private static bool ZeroEnd(FaultContext scene, Host host) => IsSound(scene, host) && Damage(scene, host, () =>
+    private static bool ZeroEnd(FaultContext scene, SimulatedHost host) => IsSound(scene, host) && Damage(scene, host, () =>
     {
         var path = host.Disk.ZeroEnd(path => IsDataFile(path) && path.EndsWith(".incr.aof", StringComparison.Ordinal), scene.Random.Pick(16, 512, 4_096));
         scene.World.Trace.Note(host.Name, $"has zeros at the end of {path ?? "no file"}");
@@ -48,7 +48,7 @@ internal static class FileFaults
     });
 
     /// <summary>Kills a node and damages its files. The delegate returns the file in which it has changed data, or null.</summary>
-    private static bool Damage(FaultContext scene, Host host, Func<string?> damage)
+    private static bool Damage(FaultContext scene, SimulatedHost host, Func<string?> damage)
     {
         var wasSound = IsSound(scene, host);
         if (!host.HasData || !scene.Budget.TrySpend(host))
@@ -71,9 +71,10 @@ internal static class FileFaults
     /// Whether a node's data files are known to be intact: the node is serving, and no earlier fault may have cost it writes. Such files do not end in a
     /// partial write.
     /// </summary>
-    private static bool IsSound(FaultContext scene, Host host) => !scene.Budget.IsSuspect(host) && scene.World.Monitoring.InfoOf(host) is { IsAtWork: true };
+    private static bool IsSound(FaultContext scene, SimulatedHost host) =>
+        !scene.Budget.IsSuspect(host) && scene.World.Monitoring.InfoOf(host) is { IsAtWork: true };
 
-    private static List<string> ListAppendOnlyFiles(Host host)
+    private static List<string> ListAppendOnlyFiles(SimulatedHost host)
     {
         var (disk, directory) = (host.Disk.Mount(), $"{host.Directory}/appendonlydir");
         var manifest = $"{directory}/appendonly.aof.manifest";
@@ -83,7 +84,7 @@ internal static class FileFaults
     /// <summary>
     /// Simulates restoring a node's disk from an older volume snapshot, after which the operator deletes <c>quorum.json</c> as the manual instructs.
     /// </summary>
-    private static bool GoBackToCopy(FaultContext scene, Host host)
+    private static bool GoBackToCopy(FaultContext scene, SimulatedHost host)
     {
         if (!host.HasData || host.HasSentinel)
         {

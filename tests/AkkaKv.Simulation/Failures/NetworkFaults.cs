@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Failures;
 /// <summary>Partitions, firewalls, broken connections and delays.</summary>
 internal static class NetworkFaults
 {
-    public static readonly Fault[] All =
+    public static readonly SimulatedFault[] All =
     [
         new("isolate", (scene, host) => Cut(
             scene, [host.Address], [.. AddressesOf(scene.World.Hosts), .. scene.Random.Chance(0.3) ? [ClusterSimulation.ClientHost] : (string[])[]])),
@@ -21,19 +21,19 @@ internal static class NetworkFaults
         new("bad-weather", (scene, _) => Storm(scene)),
     ];
 
-    private static List<string> AddressesOf(IEnumerable<Host> hosts) => [.. hosts.Select(host => host.Address)];
+    private static List<string> AddressesOf(IEnumerable<SimulatedHost> hosts) => [.. hosts.Select(host => host.Address)];
 
-    private static bool Split(FaultContext scene, Host host, IEnumerable<Host> others)
+    private static bool Split(FaultContext scene, SimulatedHost host, IEnumerable<SimulatedHost> others)
     {
         var side = AddressesOf(others.Append(host));
         return Cut(scene, side, [.. AddressesOf(scene.World.Hosts).Except(side)]);
     }
 
     /// <summary>A firewall that answers with resets. To the others the host looks as if its process had died.</summary>
-    private static bool RaiseFirewall(FaultContext scene, Host host)
+    private static bool RaiseFirewall(FaultContext scene, SimulatedHost host)
     {
         var others = AddressesOf(scene.Random.Chance(0.5) ? scene.World.Hosts : scene.World.SentinelHosts);
-        Block(scene, [host.Address], others, port: null, PacketFate.Rejected, (true, true));
+        Block(scene, [host.Address], others, port: null, PacketDeliveryOutcome.Rejected, (true, true));
         foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == host.Address && end.Peer.Host != host.Address
             && others.Contains(end.Peer.Host)).ToList())
         {
@@ -50,13 +50,14 @@ internal static class NetworkFaults
     private static bool Cut(FaultContext scene, List<string> one, List<string> other)
     {
         var random = scene.Random;
-        var port = random.Pick<int?>(null, null, null, null, Topology.DataPort, Topology.ClusterPort, Topology.ClusterPort);
-        var effect = random.Chance(0.2) ? PacketFate.Rejected : PacketFate.Dropped;
+        var port = random.Pick<int?>(
+            null, null, null, null, SimulatedClusterTopology.DataPort, SimulatedClusterTopology.ClusterPort, SimulatedClusterTopology.ClusterPort);
+        var effect = random.Chance(0.2) ? PacketDeliveryOutcome.Rejected : PacketDeliveryOutcome.Dropped;
         Block(scene, one, other, port, effect, random.Pick((true, true), (true, true), (true, true), (true, false), (false, true)));
         return true;
     }
 
-    private static void Block(FaultContext scene, List<string> one, List<string> other, int? port, PacketFate effect, (bool Out, bool In) directions)
+    private static void Block(FaultContext scene, List<string> one, List<string> other, int? port, PacketDeliveryOutcome effect, (bool Out, bool In) directions)
     {
         var (blocksOut, blocksIn) = directions;
         var pairs = one.SelectMany(from => other.Where(to => to != from).Select(to => (From: from, To: to))).ToList();
@@ -76,7 +77,7 @@ internal static class NetworkFaults
         });
     }
 
-    private static bool ForSomeConnections(FaultContext scene, Host host, Action<SimulatedTcpEndpoint> fault)
+    private static bool ForSomeConnections(FaultContext scene, SimulatedHost host, Action<SimulatedTcpEndpoint> fault)
     {
         var share = scene.Random.Pick(0.2, 1);
         foreach (var end in scene.World.Fabric.OpenEnds.Where(end => end.Host == host.Address && scene.Random.Chance(share)).ToList())
@@ -93,7 +94,7 @@ internal static class NetworkFaults
     /// Stalls the replication stream or its acknowledgements for some seconds at all replicas of a master. Clients that wait for the quorum time out, but the
     /// master usually keeps its role, so their writes survive.
     /// </summary>
-    private static bool StallReplication(FaultContext scene, Host host)
+    private static bool StallReplication(FaultContext scene, SimulatedHost host)
     {
         var shard = scene.GroupOf(host);
         if (!host.HasData || scene.World.Monitoring.Masters.Intersect(shard).FirstOrDefault() is not { } master)
@@ -103,7 +104,7 @@ internal static class NetworkFaults
 
         var (addresses, durationUs, stallsStream) = (AddressesOf(shard), 1000 * scene.Random.Between(500, 4_500), scene.Random.Chance(0.5));
         foreach (var end in scene.World.Fabric.OpenEnds.Where(
-            end => end.Host == master.Address && end.Port == Topology.DataPort && addresses.Contains(end.Peer.Host)))
+            end => end.Host == master.Address && end.Port == SimulatedClusterTopology.DataPort && addresses.Contains(end.Peer.Host)))
         {
             (stallsStream ? end : end.Peer).Stall(durationUs);
         }

@@ -5,7 +5,7 @@ namespace AkkaKv.Simulation.Failures;
 /// <summary>Simulated faults that kill, pause or slow down processes and machines.</summary>
 internal static class ProcessFaults
 {
-    public static readonly Fault[] All =
+    public static readonly SimulatedFault[] All =
     [
         new("kill", Kill),
         new("kill-group", (scene, host) => ForEach(scene.GroupOf(host), scene, Kill)),
@@ -21,16 +21,16 @@ internal static class ProcessFaults
         new("date-jump", JumpDate) { Fits = options => options.DateErrorMaxMs > 0 },
     ];
 
-    private static bool ForEach(IEnumerable<Host> hosts, FaultContext scene, Func<FaultContext, Host, bool> fault) =>
+    private static bool ForEach(IEnumerable<SimulatedHost> hosts, FaultContext scene, Func<FaultContext, SimulatedHost, bool> fault) =>
         hosts.Count(host => fault(scene, host)) > 0;
 
-    private static bool MayKill(FaultContext scene, Host host) =>
+    private static bool MayKill(FaultContext scene, SimulatedHost host) =>
         host.Process is not null && (scene.World.Options.AppendFsync is not null || scene.Budget.TrySpend(host));
 
-    private static bool MayCutPower(FaultContext scene, Host host) =>
+    private static bool MayCutPower(FaultContext scene, SimulatedHost host) =>
         host.Process is not null && (scene.World.Options.AppendFsync == "always" || scene.Budget.TrySpend(host));
 
-    private static bool Kill(FaultContext scene, Host host)
+    private static bool Kill(FaultContext scene, SimulatedHost host)
     {
         if (!MayKill(scene, host))
         {
@@ -42,7 +42,7 @@ internal static class ProcessFaults
         return true;
     }
 
-    private static bool CutPower(FaultContext scene, Host host)
+    private static bool CutPower(FaultContext scene, SimulatedHost host)
     {
         if (!MayCutPower(scene, host))
         {
@@ -55,7 +55,7 @@ internal static class ProcessFaults
     }
 
     /// <summary>The process or the machine dies between two system calls.</summary>
-    private static bool CrashAtDisk(FaultContext scene, Host host)
+    private static bool CrashAtDisk(FaultContext scene, SimulatedHost host)
     {
         var isArmed = true;
         scene.RepairAfter(scene.DrawDurationMs(), () => isArmed = false);
@@ -65,7 +65,7 @@ internal static class ProcessFaults
     }
 
     /// <summary>A restart by the service manager, which kills a process that has not ended in time.</summary>
-    private static bool Terminate(FaultContext scene, Host host)
+    private static bool Terminate(FaultContext scene, SimulatedHost host)
     {
         if (host.Process is not { } process || !MayKill(scene, host))
         {
@@ -84,7 +84,7 @@ internal static class ProcessFaults
         return true;
     }
 
-    private static bool Pause(FaultContext scene, Host host, bool isSuspend)
+    private static bool Pause(FaultContext scene, SimulatedHost host, bool isSuspend)
     {
         if (host.Process?.Life is not { IsPaused: false } life)
         {
@@ -108,14 +108,14 @@ internal static class ProcessFaults
         return true;
     }
 
-    private static bool SlowDown(FaultContext scene, Host host)
+    private static bool SlowDown(FaultContext scene, SimulatedHost host)
     {
         host.Hardware.ClockReadingNs = scene.Random.Pick(50_000, 500_000);
         scene.RepairAfter(scene.DrawDurationMs(), () => host.Hardware.ClockReadingNs = scene.World.Options.ClockReadingNs);
         return true;
     }
 
-    private static bool JumpDate(FaultContext scene, Host host)
+    private static bool JumpDate(FaultContext scene, SimulatedHost host)
     {
         host.Hardware.DateErrorMs = scene.Random.Pick(-1, 1) * scene.World.Options.DateErrorMaxMs;
         return true;

@@ -12,9 +12,11 @@ namespace AkkaKv.Simulation.Links;
 internal sealed class AuthenticatingClientNetwork(IClientNetwork network, Func<string?> getPassword) : IClientNetwork
 {
     public IClientSocket Connect(string host, int port, Action<byte[]> received, Action<bool> closed) =>
-        getPassword() is { } password ? new LoginSocket(network, (host, port), password, received, closed) : network.Connect(host, port, received, closed);
+        getPassword() is { } password
+            ? new AuthenticatingClientSocket(network, (host, port), password, received, closed)
+            : network.Connect(host, port, received, closed);
 
-    private sealed class LoginSocket : IClientSocket
+    private sealed class AuthenticatingClientSocket : IClientSocket
     {
         private readonly (string Host, int Port) _address;
         private readonly Action<byte[]> _received;
@@ -23,7 +25,8 @@ internal sealed class AuthenticatingClientNetwork(IClientNetwork network, Func<s
         private readonly ArrayBufferWriter<byte> _unsent = new();
         private string _reply = "";
 
-        public LoginSocket(IClientNetwork network, (string Host, int Port) address, string password, Action<byte[]> received, Action<bool> closed)
+        public AuthenticatingClientSocket(
+            IClientNetwork network, (string Host, int Port) address, string password, Action<byte[]> received, Action<bool> closed)
         {
             (_address, _received, _closed) = (address, received, closed);
             _socket = network.Connect(address.Host, address.Port, Receive, _ => closed(IsLoggedIn));

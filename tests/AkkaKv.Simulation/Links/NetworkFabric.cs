@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Links;
 
 /// <summary>What a firewall or a broken link does to a packet.</summary>
-internal enum PacketFate
+internal enum PacketDeliveryOutcome
 {
     Open,
     Dropped,
@@ -17,7 +17,7 @@ internal enum PacketFate
 /// <param name="To">The address of the host that the blocked packets are for.</param>
 /// <param name="Port">Only packets of connections to this port, whichever side listens; null: all packets.</param>
 /// <param name="Effect">Whether the packets are dropped or rejected.</param>
-internal sealed record FirewallRule(string From, string To, int? Port, PacketFate Effect);
+internal sealed record FirewallRule(string From, string To, int? Port, PacketDeliveryOutcome Effect);
 
 /// <summary>The simulated network between the hosts: delays, partitions and listening ports.</summary>
 internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, NetworkConditions weather)
@@ -56,11 +56,11 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
     public long DrawDelayUs() =>
         random.Between(Weather.DelayMinUs, Weather.DelayMaxUs) + (random.Chance(Weather.SpikeChance) ? random.Between(0, Weather.SpikeMaxUs) : 0);
 
-    public PacketFate Check(string from, string to, int port)
+    public PacketDeliveryOutcome Check(string from, string to, int port)
     {
         if (_poweredOff.Count > 0 && _poweredOff.Contains(to))
         {
-            return PacketFate.Dropped;
+            return PacketDeliveryOutcome.Dropped;
         }
 
         foreach (var rule in _rules)
@@ -70,12 +70,13 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
                 return rule.Effect;
             }
         }
-        return PacketFate.Open;
+        return PacketDeliveryOutcome.Open;
     }
 
     public bool HasRulesFor(int port) => _rules.Exists(rule => (rule.Port ?? port) == port);
 
-    public bool IsOpenBothWays(string one, string other, int port) => Check(one, other, port) == PacketFate.Open && Check(other, one, port) == PacketFate.Open;
+    public bool IsOpenBothWays(string one, string other, int port) =>
+        Check(one, other, port) == PacketDeliveryOutcome.Open && Check(other, one, port) == PacketDeliveryOutcome.Open;
 
     public void Add(IEnumerable<FirewallRule> rules) => _rules.AddRange(rules);
 
@@ -137,11 +138,11 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
         void Arrive(long backUs)
         {
             var passage = Check(from, to, port);
-            if (passage == PacketFate.Dropped || (passage == PacketFate.Open && Check(to, from, port) != PacketFate.Open))
+            if (passage == PacketDeliveryOutcome.Dropped || (passage == PacketDeliveryOutcome.Open && Check(to, from, port) != PacketDeliveryOutcome.Open))
             {
                 queue.After(Math.Min(RepeatUs, deadlineUs - queue.NowUs), Attempt);
             }
-            else if (passage == PacketFate.Rejected || !_listeners.TryGetValue((to, port), out var accepted))
+            else if (passage == PacketDeliveryOutcome.Rejected || !_listeners.TryGetValue((to, port), out var accepted))
             {
                 Refused?.Invoke(to, port);
                 queue.After(backUs, () => done(null, true));

@@ -8,7 +8,7 @@ using AkkaKv.Simulation.Machines;
 namespace AkkaKv.Simulation.Links;
 
 /// <summary>The network as one process sees it. Hosts are known by their addresses; there is no name service and no TLS.</summary>
-internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessLifetime life, IWorkers workers) : INetwork
+internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessLifetime life, IBackgroundWorkRunner workers) : INetwork
 {
     private readonly List<SimulatedListener> _listeners = [];
     private uint _eventQuestions;

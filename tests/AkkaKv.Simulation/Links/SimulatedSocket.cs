@@ -8,7 +8,7 @@ using AkkaKv.Simulation.Machines;
 namespace AkkaKv.Simulation.Links;
 
 /// <summary>A process's socket, over which the product's connections run unchanged.</summary>
-internal sealed class SimulatedSocket(SimulatedTcpEndpoint end, ProcessLifetime life, IWorkers workers) : ConnectedSocket
+internal sealed class SimulatedSocket(SimulatedTcpEndpoint end, ProcessLifetime life, IBackgroundWorkRunner workers) : ConnectedSocket
 {
     /// <summary>Whether the socket throws an <see cref="InjectedDefect"/> when a connection takes it over.</summary>
     public bool IsDefective { get; init; }
@@ -25,7 +25,7 @@ internal sealed class SimulatedSocket(SimulatedTcpEndpoint end, ProcessLifetime 
 
     internal override bool HasInput => end.UnreadBytes > 0;
 
-    internal override IWorkers Workers => workers;
+    internal override IBackgroundWorkRunner Workers => workers;
 
     public override void SetKeepalive(int seconds) => end.SetKeepalive(seconds * 1_000_000L);
 

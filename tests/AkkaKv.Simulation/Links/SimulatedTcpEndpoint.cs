@@ -172,7 +172,7 @@ internal sealed class SimulatedTcpEndpoint
         if (_keepaliveUs > 0 && Peer._hasVanished && !IsClosed)
         {
             _fabric.Queue.After(
-                _keepaliveUs, () => _fabric.Queue.After(_fabric.Check(Host, Peer.Host, _servicePort) == PacketFate.Open ? 0 : _keepaliveUs, Reset));
+                _keepaliveUs, () => _fabric.Queue.After(_fabric.Check(Host, Peer.Host, _servicePort) == PacketDeliveryOutcome.Open ? 0 : _keepaliveUs, Reset));
         }
     }
 
@@ -225,7 +225,7 @@ internal sealed class SimulatedTcpEndpoint
         }
 
         // Linux does not end an established connection for the ICMP message of a REJECT rule.
-        if (_fabric.Check(Host, Peer.Host, _servicePort) != PacketFate.Open)
+        if (_fabric.Check(Host, Peer.Host, _servicePort) != PacketDeliveryOutcome.Open)
         {
             _fabric.RetryLater(Transmit);
             return;

@@ -4,7 +4,8 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Machines;
 
 /// <summary>The background work of one simulated process. Each work item runs without interruption, after a random delay.</summary>
-internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, SimulatedClock clock, SimulationRandom random) : IWorkers
+internal sealed class SimulatedWorkers(ProcessLifetime life, MachineClocksAndSpeed hardware, SimulatedClock clock, SimulationRandom random)
+    : IBackgroundWorkRunner
 {
     private const long PoolDelayMaxUs = 100;
     private const int StepsPerWaitMax = 100_000;
@@ -17,7 +18,7 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
 
     public void RunLong(string name, Action work) => Plan(random.Between(0, hardware.BackgroundDelayMaxUs), work);
 
-    public IWorker StartWorker(string name, Func<WorkerNextStep> step) => new SimulatedWorker(this, step);
+    public IBackgroundJobThread StartWorker(string name, Func<WorkerNextStep> step) => new SimulatedWorker(this, step);
 
     public IDisposable RunAfter(TimeSpan delay, Action work)
     {
@@ -81,7 +82,7 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, Hardware hardware, 
         });
     }
 
-    private sealed class SimulatedWorker(SimulatedWorkers workers, Func<WorkerNextStep> step) : IWorker
+    private sealed class SimulatedWorker(SimulatedWorkers workers, Func<WorkerNextStep> step) : IBackgroundJobThread
     {
         private IDisposable? _timeout;
         private bool _isParked = true;

@@ -11,7 +11,7 @@ namespace AkkaKv.Simulation.Moves;
 internal sealed class HandoverChecker
 {
     private readonly ClusterSimulation _world;
-    private readonly Dictionary<WatchedMove, HandoverProgress> _moves = [];
+    private readonly Dictionary<ObservedSlotMove, HandoverProgress> _moves = [];
 
     private HandoverChecker(ClusterSimulation world) => _world = world;
 
@@ -23,9 +23,9 @@ internal sealed class HandoverChecker
         }
     }
 
-    private static long OffsetOf(NodeInfo info) => long.Parse(info["master_repl_offset"], CultureInfo.InvariantCulture);
+    private static long OffsetOf(DataNodeInfoReply info) => long.Parse(info["master_repl_offset"], CultureInfo.InvariantCulture);
 
-    private void OnReported(WatchedMove move)
+    private void OnReported(ObservedSlotMove move)
     {
         if (!_moves.TryGetValue(move, out var progress))
         {
@@ -39,7 +39,7 @@ internal sealed class HandoverChecker
             return;
         }
 
-        if (move.State == WatchedMove.Connecting)
+        if (move.State == ObservedSlotMove.Connecting)
         {
             // The slot move is still connecting, so it has copied no keys yet. An offset read from the target before this status was requested therefore
             // predates the copy.
@@ -50,13 +50,13 @@ internal sealed class HandoverChecker
 
             AskInfo(target, info => progress.LastRead = (OffsetOf(info), _world.Queue.NowMs));
         }
-        else if (move is { State: WatchedMove.Succeeded, KeysSent: > 0 } && progress.OffsetBeforeCopy is { } offset)
+        else if (move is { State: ObservedSlotMove.Succeeded, KeysSent: > 0 } && progress.OffsetBeforeCopy is { } offset)
         {
             CheckReplicas(move, progress, offset);
         }
     }
 
-    private void CheckReplicas(WatchedMove move, HandoverProgress progress, long offsetBeforeCopy)
+    private void CheckReplicas(ObservedSlotMove move, HandoverProgress progress, long offsetBeforeCopy)
     {
         var replicas = progress.Shard.Where(node => node.Host != progress.Target && node.Process is not null).ToList();
         var behind = 0;
@@ -70,20 +70,21 @@ internal sealed class HandoverChecker
         }));
     }
 
-    private void AskInfo(Host node, Action<NodeInfo> answered) => _world.Cli.Ask(node, Topology.DataPort, ["INFO", "replication"], reply =>
+    private void AskInfo(SimulatedHost node, Action<DataNodeInfoReply> answered) =>
+        _world.Cli.Ask(node, SimulatedClusterTopology.DataPort, ["INFO", "replication"], reply =>
     {
         if (reply is { IsError: false })
         {
-            answered(new NodeInfo(reply.Text, _world.Queue.NowMs));
+            answered(new DataNodeInfoReply(reply.Text, _world.Queue.NowMs));
         }
     });
 
-    private sealed class HandoverProgress(Host? target, List<(Host Host, HostProcess? Process)> shard)
+    private sealed class HandoverProgress(SimulatedHost? target, List<(SimulatedHost Host, SimulatedNodeProcess? Process)> shard)
     {
-        public Host? Target => target;
+        public SimulatedHost? Target => target;
 
         /// <summary>The hosts of the slot move's target shard, each with the process that it was running when the move began.</summary>
-        public List<(Host Host, HostProcess? Process)> Shard => shard;
+        public List<(SimulatedHost Host, SimulatedNodeProcess? Process)> Shard => shard;
 
         /// <summary>
         /// Whether this slot move is exempt from the check, because its target master has changed or the source considers all of the target's replicas down.

@@ -18,7 +18,7 @@ internal sealed class MoveChecker
     private static readonly string[] RefusalsAtStart = ["says: NOPERM", "has room for"];
 
     private readonly ClusterSimulation _world;
-    private readonly List<(Host Node, int? Slot)> _cancellations = [];
+    private readonly List<(SimulatedHost Node, int? Slot)> _cancellations = [];
     private readonly HashSet<string> _acceptedUnchecked = [];
     private readonly List<Action> _repairs = [];
 
@@ -32,7 +32,7 @@ internal sealed class MoveChecker
     public bool ExpectsFlushes { get; set; }
 
     /// <summary>Records that an operator told a node to cancel the move of a hash slot. A null slot means all of the node's moves.</summary>
-    public void NoteCancellation(Host node, int? slot) => _cancellations.Add((node, slot));
+    public void NoteCancellation(SimulatedHost node, int? slot) => _cancellations.Add((node, slot));
 
     /// <summary>Records that a resharding tool got OK for a move that had not begun to copy.</summary>
     public void NoteAcceptedUnchecked(string moveId) => _acceptedUnchecked.Add(moveId);
@@ -57,10 +57,10 @@ internal sealed class MoveChecker
         _repairs.Clear();
     }
 
-    private void Check(WatchedMove move)
+    private void Check(ObservedSlotMove move)
     {
         bool Says(string text) => move.Message.Contains(text, StringComparison.Ordinal);
-        if (!move.IsOver && move.State != WatchedMove.Cancelling && LastingErrors.Any(Says))
+        if (!move.IsOver && move.State != ObservedSlotMove.Cancelling && LastingErrors.Any(Says))
         {
             _world.Fail("moves", $"{move} goes on after an error that does not pass by itself");
         }
@@ -70,12 +70,13 @@ internal sealed class MoveChecker
             _world.Fail("moves", $"{move} was interrupted, but no client flushes or swaps a database");
         }
 
-        if (move.State == WatchedMove.Cancelled && !_cancellations.Exists(order => order.Node == move.Source && (order.Slot is not { } slot || move.Has(slot))))
+        if (move.State == ObservedSlotMove.Cancelled
+            && !_cancellations.Exists(order => order.Node == move.Source && (order.Slot is not { } slot || move.Has(slot))))
         {
             _world.Fail("moves", $"nobody has cancelled {move}");
         }
 
-        if (move.State == WatchedMove.Failed && _acceptedUnchecked.Contains(move.Id) && RefusalsAtStart.Any(Says))
+        if (move.State == ObservedSlotMove.Failed && _acceptedUnchecked.Contains(move.Id) && RefusalsAtStart.Any(Says))
         {
             _world.Fail("moves", $"CLUSTER SETSLOT NODE answered OK before the target had accepted {move}");
         }

@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Moves;
 /// </summary>
 internal static class MoveFaults
 {
-    public static readonly Fault[] All =
+    public static readonly SimulatedFault[] All =
     [
         new("slow-moves", SlowDown) { Fits = options => options.HasShards, ChanceMin = 0.6, LastsAllRound = true },
         new("cuts-during-moves", (scene, _) => DuringMoves(scene, CutChance, Cut))
@@ -28,7 +28,7 @@ internal static class MoveFaults
     ];
 
     /// <summary>Connections between masters are far slower than all others, as between regions.</summary>
-    private static bool SlowDown(FaultContext scene, Host host)
+    private static bool SlowDown(FaultContext scene, SimulatedHost host)
     {
         var world = scene.World;
         List<SimulatedTcpEndpoint> slowed = [];
@@ -43,7 +43,7 @@ internal static class MoveFaults
         void OnOpened(SimulatedTcpEndpoint client)
         {
             var masters = world.Monitoring.Masters.Where(master => master.Address == client.Host || master.Address == client.Peer.Host).ToList();
-            if (client.Peer.Port != Topology.DataPort || masters is not [var one, var other] || world.Monitoring.ShardOf(one).Contains(other))
+            if (client.Peer.Port != SimulatedClusterTopology.DataPort || masters is not [var one, var other] || world.Monitoring.ShardOf(one).Contains(other))
             {
                 return;
             }
@@ -58,13 +58,13 @@ internal static class MoveFaults
     /// Each time a slot move enters a new state, injects a fault with the probability given for that state. Ends when the simulation repairs all faults. The
     /// callback gets the move and its target node.
     /// </summary>
-    public static bool DuringMoves(FaultContext scene, Func<string, double> chanceOf, Action<FaultContext, WatchedMove, Host> strike)
+    public static bool DuringMoves(FaultContext scene, Func<string, double> chanceOf, Action<FaultContext, ObservedSlotMove, SimulatedHost> strike)
     {
         scene.World.Moves.Entered += OnEntered;
         scene.RepairWhenHealed(() => scene.World.Moves.Entered -= OnEntered);
         return true;
 
-        void OnEntered(WatchedMove move)
+        void OnEntered(ObservedSlotMove move)
         {
             if (move.Target is { } target && scene.Random.Chance(chanceOf(move.State)))
             {
@@ -76,9 +76,9 @@ internal static class MoveFaults
     /// <summary>The probability of cutting a network link when a slot move enters the given state. The cut affects the later stages of the move.</summary>
     private static double CutChance(string state) => state switch
     {
-        WatchedMove.Connecting => 0.2,
-        WatchedMove.Paused => 0.6,
-        WatchedMove.Copying or WatchedMove.Following => 0.1,
+        ObservedSlotMove.Connecting => 0.2,
+        ObservedSlotMove.Paused => 0.6,
+        ObservedSlotMove.Copying or ObservedSlotMove.Following => 0.1,
         _ => 0,
     };
 
@@ -88,8 +88,8 @@ internal static class MoveFaults
     /// </summary>
     private static double FailoverChance(string state) => state switch
     {
-        WatchedMove.Deciding => 0.8,
-        WatchedMove.Copying or WatchedMove.Following or WatchedMove.Paused or WatchedMove.Succeeded => 0.08,
+        ObservedSlotMove.Deciding => 0.8,
+        ObservedSlotMove.Copying or ObservedSlotMove.Following or ObservedSlotMove.Paused or ObservedSlotMove.Succeeded => 0.08,
         _ => 0,
     };
 
@@ -97,20 +97,20 @@ internal static class MoveFaults
     /// Cuts one of the three network paths that a slot move needs: from the target to its replicas, from the source to the target, or from the source to the
     /// sentinels. The cut is usually shorter than a failover takes.
     /// </summary>
-    private static void Cut(FaultContext scene, WatchedMove move, Host target)
+    private static void Cut(FaultContext scene, ObservedSlotMove move, SimulatedHost target)
     {
         var world = scene.World;
-        var roll = scene.Random.Between(0, 9) + (move.State == WatchedMove.Paused ? 5 : 0);
+        var roll = scene.Random.Between(0, 9) + (move.State == ObservedSlotMove.Paused ? 5 : 0);
         var (one, others, port) = roll switch
         {
-            < 6 => (target, world.Monitoring.ShardOf(target), Topology.DataPort),
-            < 8 => (move.Source, [target], Topology.DataPort),
-            _ => (move.Source, world.SentinelHosts.ToList(), Topology.ClusterPort),
+            < 6 => (target, world.Monitoring.ShardOf(target), SimulatedClusterTopology.DataPort),
+            < 8 => (move.Source, [target], SimulatedClusterTopology.DataPort),
+            _ => (move.Source, world.SentinelHosts.ToList(), SimulatedClusterTopology.ClusterPort),
         };
-        var rules = MoveObstacles.Block(world, [one], others, port, PacketFate.Dropped);
-        scene.RepairAfter(scene.Random.Between(200, 3_000), () => MoveObstacles.Open(world, rules));
+        var rules = MoveBlockingMisconfigurations.Block(world, [one], others, port, PacketDeliveryOutcome.Dropped);
+        scene.RepairAfter(scene.Random.Between(200, 3_000), () => MoveBlockingMisconfigurations.Open(world, rules));
     }
 
-    private static void FailOver(FaultContext scene, WatchedMove move, Host target) =>
+    private static void FailOver(FaultContext scene, ObservedSlotMove move, SimulatedHost target) =>
         scene.Cause(scene.Random.Pick("failover", "failover", "kill"), scene.Random.Chance(0.7) ? target : move.Source);
 }

@@ -33,7 +33,7 @@ internal sealed class MoveMemoryChecker(ClusterSimulation world)
         world.Fabric.Sent += checker.OnSent;
     }
 
-    private static bool IsFull(NodeInfo info)
+    private static bool IsFull(DataNodeInfoReply info)
     {
         long Number(string field) => long.Parse(info[field], CultureInfo.InvariantCulture);
         return info["maxmemory_policy"] == "noeviction" && Number("maxmemory") is > 0 and var limit
@@ -44,7 +44,7 @@ internal sealed class MoveMemoryChecker(ClusterSimulation world)
     /// Checks that a slot move buffers no more than its limit, which depends on <c>maxmemory</c>. Injected faults only ever set <c>maxmemory</c> to a few
     /// megabytes, which gives the minimum limit.
     /// </summary>
-    private void CheckBuffer(WatchedMove move)
+    private void CheckBuffer(ObservedSlotMove move)
     {
         var memoryBytes = world.Options.MaxMemoryBytes > 0 ? world.Options.MaxMemoryBytes : SimulatedProcessFacts.MachineMemoryBytes;
         var bytesMax = Math.Clamp(memoryBytes / 4, 64L << 20, 2L << 30);
@@ -60,16 +60,16 @@ internal sealed class MoveMemoryChecker(ClusterSimulation world)
     /// </summary>
     private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {
-        if (end.Port == Topology.DataPort)
+        if (end.Port == SimulatedClusterTopology.DataPort)
         {
             // Look for an INFO reply that reports full memory. This check misses a reply that is split over several sends.
             if (bytes.IndexOf("# Memory\r\n"u8) is >= 0 and var start && bytes[start..].IndexOf("# Keyspace\r\n"u8) is >= 0 and var length
-                && IsFull(new NodeInfo(Encoding.ASCII.GetString(bytes.Slice(start, length)), world.Queue.NowMs)))
+                && IsFull(new DataNodeInfoReply(Encoding.ASCII.GetString(bytes.Slice(start, length)), world.Queue.NowMs)))
             {
                 _toFullNodes.Add(end.Peer);
             }
         }
-        else if (_toFullNodes.Contains(end) && bytes.IndexOf(Encoding.ASCII.GetBytes($"\r\n{MetadataChecker.KeyPrefix}")) >= 0)
+        else if (_toFullNodes.Contains(end) && bytes.IndexOf(Encoding.ASCII.GetBytes($"\r\n{MovedKeyMetadataChecker.KeyPrefix}")) >= 0)
         {
             world.Fail("moves", $"{end.Host} copies keys to {end.Peer.Host}, which has told it that it is full");
         }

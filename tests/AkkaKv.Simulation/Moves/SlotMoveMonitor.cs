@@ -18,12 +18,12 @@ internal sealed class SlotMoveMonitor
     private static readonly string[] AskForNodes = ["CLUSTER", "NODES"];
 
     private readonly ClusterSimulation _world;
-    private readonly List<WatchedMove> _active = [];
+    private readonly List<ObservedSlotMove> _active = [];
     private readonly HashSet<string> _seen = [];
-    private readonly Dictionary<string, Host> _hostsById = [];
+    private readonly Dictionary<string, SimulatedHost> _hostsById = [];
 
     /// <summary>The sources that are being polled, and when each has last begun a move or changed its state.</summary>
-    private readonly Dictionary<Host, long> _changedAtMs = [];
+    private readonly Dictionary<SimulatedHost, long> _changedAtMs = [];
 
     public SlotMoveMonitor(ClusterSimulation world)
     {
@@ -33,18 +33,18 @@ internal sealed class SlotMoveMonitor
     }
 
     /// <summary>Raised when a source node reports the status of a slot move.</summary>
-    public event Action<WatchedMove>? Reported;
+    public event Action<ObservedSlotMove>? Reported;
 
     /// <summary>Raised when a source node reports that a slot move has entered a new state.</summary>
-    public event Action<WatchedMove>? Entered;
+    public event Action<ObservedSlotMove>? Entered;
 
     /// <summary>The slot moves that have not finished, and that their source node still reports.</summary>
-    public IReadOnlyList<WatchedMove> Active => _active;
+    public IReadOnlyList<ObservedSlotMove> Active => _active;
 
     /// <summary>A field of one element of the reply to GETSLOTMIGRATIONS.</summary>
     public static RespValue Field(RespValue report, string name) => report.Items.Chunk(2).First(pair => pair[0].Text == name)[1];
 
-    private void OnLogged(Host host, string line)
+    private void OnLogged(SimulatedHost host, string line)
     {
         if (!line.EndsWith(" begin to move", StringComparison.Ordinal))
         {
@@ -53,13 +53,13 @@ internal sealed class SlotMoveMonitor
 
         if (!_changedAtMs.ContainsKey(host))
         {
-            _world.Queue.After(0, () => Poll(host, _world.Cli.Connect(host, Topology.DataPort)));
+            _world.Queue.After(0, () => Poll(host, _world.Cli.Connect(host, SimulatedClusterTopology.DataPort)));
         }
 
         _changedAtMs[host] = _world.Queue.NowMs;
     }
 
-    private void Poll(Host source, ClientLink link)
+    private void Poll(SimulatedHost source, SimulatedRespClient link)
     {
         var (askedAtMs, process) = (_world.Queue.NowMs, source.Process);
         var needsNodes = !_world.Options.HasQuorum || !_active.Exists(move => move.Source == source && move.Target is not null);
@@ -67,7 +67,7 @@ internal sealed class SlotMoveMonitor
         {
             if (replies[^1] is { } reports && source.Process == process)
             {
-                Take(source, reports.Items, ListedNode.Read(needsNodes ? replies[0] : null), askedAtMs);
+                Take(source, reports.Items, ClusterNodesLine.Read(needsNodes ? replies[0] : null), askedAtMs);
             }
 
             var isSettled = replies[^1] is not null && _changedAtMs[source] < askedAtMs && !_active.Exists(move => move.Source == source);
@@ -83,7 +83,7 @@ internal sealed class SlotMoveMonitor
         });
     }
 
-    private void Take(Host source, IReadOnlyList<RespValue> reports, List<ListedNode> nodes, long askedAtMs)
+    private void Take(SimulatedHost source, IReadOnlyList<RespValue> reports, List<ClusterNodesLine> nodes, long askedAtMs)
     {
         foreach (var node in nodes)
         {
@@ -103,7 +103,7 @@ internal sealed class SlotMoveMonitor
         {
             if (_seen.Add(id))
             {
-                _active.Add(new WatchedMove(id, source, ListedNode.ReadRanges(Field(report, "slot_ranges").Text.Split(' '))));
+                _active.Add(new ObservedSlotMove(id, source, ClusterNodesLine.ReadRanges(Field(report, "slot_ranges").Text.Split(' '))));
             }
 
             if (_active.Find(move => move.Id == id) is { } move)
@@ -113,7 +113,7 @@ internal sealed class SlotMoveMonitor
         }
     }
 
-    private void Update(WatchedMove move, RespValue report, List<ListedNode> nodes, long askedAtMs)
+    private void Update(ObservedSlotMove move, RespValue report, List<ClusterNodesLine> nodes, long askedAtMs)
     {
         var (before, targetId) = (move.State, Field(report, "target_node").Text);
         (move.State, move.Message, move.KeysSent) = (Field(report, "state").Text, Field(report, "message").Text, Field(report, "keys_sent").Integer);

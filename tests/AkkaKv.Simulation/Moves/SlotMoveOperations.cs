@@ -12,14 +12,14 @@ internal static class SlotMoveOperations
 {
     private const long ToolTimeoutMs = 10_000;
 
-    public static readonly Fault[] All =
+    public static readonly SimulatedFault[] All =
     [
         new("move-slots", MoveOnce) { Fits = options => options.HasShards, ChanceMin = 0.8 },
         new("keep-moving-slots", KeepMoving) { Fits = options => options.Shards > 1, ChanceMin = 0.6, LastsAllRound = true },
         new("cancel-moves", Cancel) { Fits = options => options.HasShards },
     ];
 
-    private static bool MoveOnce(FaultContext scene, Host host)
+    private static bool MoveOnce(FaultContext scene, SimulatedHost host)
     {
         var monitoring = scene.World.Monitoring;
         if ((monitoring.InfoOf(host) is { IsMaster: true } ? host : scene.Pick(monitoring.Masters)) is not { } source)
@@ -32,7 +32,7 @@ internal static class SlotMoveOperations
     }
 
     /// <summary>Starts one slot move after another. A master that cannot serve is asked to give slots away at once, even while other moves run.</summary>
-    private static bool KeepMoving(FaultContext scene, Host host)
+    private static bool KeepMoving(FaultContext scene, SimulatedHost host)
     {
         var world = scene.World;
         Next();
@@ -59,9 +59,10 @@ internal static class SlotMoveOperations
         });
     }
 
-    private static void Move(FaultContext scene, Host source) => scene.World.Cli.Ask(source, Topology.DataPort, ["CLUSTER", "NODES"], reply =>
+    private static void Move(FaultContext scene, SimulatedHost source) =>
+        scene.World.Cli.Ask(source, SimulatedClusterTopology.DataPort, ["CLUSTER", "NODES"], reply =>
     {
-        var masters = ListedNode.Read(reply).FindAll(node => node.IsMaster);
+        var masters = ClusterNodesLine.Read(reply).FindAll(node => node.IsMaster);
         if (masters.Find(node => node.IsMyself)?.Slots is not { Count: > 0 } owned || scene.Pick(masters.Where(node => !node.IsMyself)) is not { } target)
         {
             return;
@@ -85,10 +86,10 @@ internal static class SlotMoveOperations
     });
 
     /// <summary>Sends the commands that <c>redis-cli --cluster reshard</c> sends to the source for one slot.</summary>
-    private static void Reshard(ClusterSimulation world, Host source, int slot, string targetId)
+    private static void Reshard(ClusterSimulation world, SimulatedHost source, int slot, string targetId)
     {
         world.Trace.Note("operator", $"reshards slot {slot} of {source}");
-        var link = world.Cli.Connect(source, Topology.DataPort);
+        var link = world.Cli.Connect(source, SimulatedClusterTopology.DataPort);
         string[][] commands = [["CLUSTER", "SETSLOT", $"{slot}", "MIGRATING", targetId], ["CLUSTER", "SETSLOT", $"{slot}", "NODE", targetId],
             ["CLUSTER", "GETSLOTMIGRATIONS"]];
         link.Send(commands, ToolTimeoutMs, (replies, _) =>
@@ -99,14 +100,14 @@ internal static class SlotMoveOperations
             // keys has a message.
             if (replies is [{ IsError: false }, { IsError: false }, { Items: [var newest, ..] }]
                 && SlotMoveMonitor.Field(newest, "slot_ranges").Text == $"{slot}-{slot}"
-                && SlotMoveMonitor.Field(newest, "state").Text == WatchedMove.Connecting && SlotMoveMonitor.Field(newest, "message").Text == "")
+                && SlotMoveMonitor.Field(newest, "state").Text == ObservedSlotMove.Connecting && SlotMoveMonitor.Field(newest, "message").Text == "")
             {
                 world.MoveChecker.NoteAcceptedUnchecked(SlotMoveMonitor.Field(newest, "name").Text);
             }
         });
     }
 
-    private static bool Cancel(FaultContext scene, Host host)
+    private static bool Cancel(FaultContext scene, SimulatedHost host)
     {
         if (!host.HasData)
         {
@@ -119,7 +120,7 @@ internal static class SlotMoveOperations
     }
 
     /// <summary>Does what <c>redis-cli --cluster fix</c> does for a slot, whether or not it is moving.</summary>
-    private static void KeepSlot(FaultContext scene, Host source)
+    private static void KeepSlot(FaultContext scene, SimulatedHost source)
     {
         var slot = (int)scene.Random.Between(0, KeySlot.Count - 1);
         scene.World.MoveChecker.NoteCancellation(source, slot);

@@ -15,7 +15,7 @@ internal static partial class StrayKeyChecker
     private const long AnswerMaxMs = 6_000;
 
     /// <summary>Runs a restore. If the backup has keys of slots that the shard does not own, checks that one of the shard's nodes logs this.</summary>
-    public static void Check(ClusterSimulation world, List<Host> shard, byte[] backup, Action restore)
+    public static void Check(ClusterSimulation world, List<SimulatedHost> shard, byte[] backup, Action restore)
     {
         var keys = LastingKey().Matches(Encoding.Latin1.GetString(backup)).Select(match => match.Value).ToList();
         var strayBefore = ForeignOf(world, shard, keys);
@@ -36,19 +36,19 @@ internal static partial class StrayKeyChecker
                 "stray keys", $"the backup has {stray.Count} keys of other shards' slots, such as {stray[0]}, but no node that loaded it has logged that");
         }
 
-        void OnLogged(Host host, string line) => isLogged |= shard.Contains(host) && line.Contains("keys of slots that", StringComparison.Ordinal);
+        void OnLogged(SimulatedHost host, string line) => isLogged |= shard.Contains(host) && line.Contains("keys of slots that", StringComparison.Ordinal);
     }
 
     /// <summary>The keys whose slots the shard's master does not list as its own; none if there is no master.</summary>
-    private static List<string> ForeignOf(ClusterSimulation world, List<Host> shard, List<string> keys)
+    private static List<string> ForeignOf(ClusterSimulation world, List<SimulatedHost> shard, List<string> keys)
     {
         if (keys.Count == 0 || !world.Options.HasShards || world.Monitoring.Masters.Intersect(shard).FirstOrDefault() is not { } master)
         {
             return [];
         }
 
-        List<ListedNode>? nodes = null;
-        world.Cli.Ask(master, Topology.DataPort, ["CLUSTER", "NODES"], reply => nodes = ListedNode.Read(reply));
+        List<ClusterNodesLine>? nodes = null;
+        world.Cli.Ask(master, SimulatedClusterTopology.DataPort, ["CLUSTER", "NODES"], reply => nodes = ClusterNodesLine.Read(reply));
         world.RunUntil(() => nodes is not null, AnswerMaxMs);
         return nodes?.Find(node => node is { IsMyself: true, IsMaster: true }) is { Slots: var owned }
             ? keys.FindAll(key => KeySlot.Of(Encoding.ASCII.GetBytes(key)) is var slot && !owned.Any(range => range.First <= slot && slot <= range.Last))

@@ -28,7 +28,7 @@ internal static partial class AofIncrementRepair
     /// If a node has reported a damaged offset in its last incremental AOF file, truncates the file there and deletes <c>quorum.json</c>, as the node's log
     /// advises.
     /// </summary>
-    public static bool TryTruncate(ClusterSimulation world, Host node)
+    public static bool TryTruncate(ClusterSimulation world, SimulatedHost node)
     {
         if (Damage().Match(node.StartError) is not { Success: true, Groups: var damage })
         {

@@ -12,12 +12,12 @@ internal sealed class BackupRestore
     private const long LookEveryMs = 100;
 
     private readonly ClusterSimulation _world;
-    private readonly List<Host> _shard;
+    private readonly List<SimulatedHost> _shard;
     private readonly byte[] _backup;
 
-    private BackupRestore(ClusterSimulation world, List<Host> shard, byte[] backup) => (_world, _shard, _backup) = (world, shard, backup);
+    private BackupRestore(ClusterSimulation world, List<SimulatedHost> shard, byte[] backup) => (_world, _shard, _backup) = (world, shard, backup);
 
-    public List<Host> Shard => _shard;
+    public List<SimulatedHost> Shard => _shard;
 
     /// <summary>The bytes of the backed-up RDB file.</summary>
     public byte[] File => _backup;
@@ -26,7 +26,7 @@ internal sealed class BackupRestore
     /// Whether the manual restore procedure, which stops a shard's nodes with SIGTERM, works for a cluster. The cluster needs a quorum, sentinels on separate
     /// hosts so that they keep running, and shards that the sentinels do not assign, since SIGTERM would then move the slots away.
     /// </summary>
-    public static bool Fits(ClusterOptions options) => options is { HasQuorum: true, SentinelsShareHosts: false, Layout: not Layout.FoundShards };
+    public static bool Fits(ClusterOptions options) => options is { HasQuorum: true, SentinelsShareHosts: false, Layout: not DataNodeLayout.FoundShards };
 
     /// <summary>Runs SAVE on a random master and copies its RDB file. Returns null if the save fails.</summary>
     public static BackupRestore? TakeBackup(ClusterSimulation world)
@@ -44,7 +44,7 @@ internal sealed class BackupRestore
     /// Simulates an operator's mistake: restoring a backup on only one node of a shard with a quorum, without deleting that node's <c>quorum.json</c>. The
     /// shard must keep its current data and not roll back to the backup.
     /// </summary>
-    public static bool RestoreOneNode(FaultContext scene, Host node)
+    public static bool RestoreOneNode(FaultContext scene, SimulatedHost node)
     {
         const int StopTriesMax = 30;
         if (!node.HasData || !node.IsServing)
@@ -76,7 +76,7 @@ internal sealed class BackupRestore
     /// </summary>
     public static void WatchStaleRecords(ClusterSimulation world)
     {
-        HashSet<Host> stale = [];
+        HashSet<SimulatedHost> stale = [];
         world.Logged += (host, line) => _ = line.Contains("quorum.json cannot be written", StringComparison.Ordinal) && stale.Add(host);
         world.Ended += host =>
         {
@@ -106,7 +106,7 @@ internal sealed class BackupRestore
     }
 
     /// <summary>Waits for the node to stop, and kills it if it takes too long.</summary>
-    private static void ReplaceWhenStopped(FaultContext scene, Host node, byte[] backup, int triesLeft) => scene.Later(LookEveryMs, () =>
+    private static void ReplaceWhenStopped(FaultContext scene, SimulatedHost node, byte[] backup, int triesLeft) => scene.Later(LookEveryMs, () =>
     {
         if (node.Process is not null && triesLeft > 0)
         {
@@ -128,7 +128,7 @@ internal sealed class BackupRestore
     /// Simulates the operator deleting a node's <c>quorum.json</c> when the node refuses to start with restored files and asks for that. The node then fetches
     /// the shard's data.
     /// </summary>
-    private static void DeleteRecordWhenAsked(ClusterSimulation world, Host node) => world.Queue.AfterMs(LookEveryMs, () =>
+    private static void DeleteRecordWhenAsked(ClusterSimulation world, SimulatedHost node) => world.Queue.AfterMs(LookEveryMs, () =>
     {
         if (node.Process is null && node.StartError.Contains($"delete {PathOf(node, "quorum.json")}", StringComparison.Ordinal))
         {
@@ -142,14 +142,14 @@ internal sealed class BackupRestore
         }
     });
 
-    private static void ReplaceDataFiles(ClusterSimulation world, Host node, byte[] backup)
+    private static void ReplaceDataFiles(ClusterSimulation world, SimulatedHost node, byte[] backup)
     {
         world.Trace.Note(node.Name, "gets the backup in place of its data files");
-        var file = new DiskSnapshot.SavedFile(PathOf(node, "dump.rdb"), backup, UnixFileMode.UserRead | UnixFileMode.UserWrite, node.Disk.UtcNow);
+        var file = new DiskSnapshot.DiskSnapshotFile(PathOf(node, "dump.rdb"), backup, UnixFileMode.UserRead | UnixFileMode.UserWrite, node.Disk.UtcNow);
         node.Disk.Restore(new DiskSnapshot([], [file]), FileFaults.IsDataFile);
     }
 
-    private static void DeleteRecord(Host node) => node.Disk.Restore(new DiskSnapshot([], []), path => path == PathOf(node, "quorum.json"));
+    private static void DeleteRecord(SimulatedHost node) => node.Disk.Restore(new DiskSnapshot([], []), path => path == PathOf(node, "quorum.json"));
 
-    private static string PathOf(Host node, string file) => $"{node.Directory}/{file}";
+    private static string PathOf(SimulatedHost node, string file) => $"{node.Directory}/{file}";
 }

@@ -10,13 +10,13 @@ namespace AkkaKv.Simulation.Operators;
 internal sealed class NodeRemoval
 {
     private readonly ClusterSimulation _world;
-    private readonly Host _node;
+    private readonly SimulatedHost _node;
     private bool _isNeeded;
     private bool _hasStopped;
 
-    private NodeRemoval(ClusterSimulation world, Host node) => (_world, _node) = (world, node);
+    private NodeRemoval(ClusterSimulation world, SimulatedHost node) => (_world, _node) = (world, node);
 
-    public static void Begin(ClusterSimulation world, Host node)
+    public static void Begin(ClusterSimulation world, SimulatedHost node)
     {
         var removal = new NodeRemoval(world, node);
         world.Logged += removal.OnLogged;
@@ -26,7 +26,7 @@ internal sealed class NodeRemoval
         node.Terminate();
     }
 
-    private void OnLogged(Host host, string line)
+    private void OnLogged(SimulatedHost host, string line)
     {
         _isNeeded |= line.StartsWith($"{_node.Plan.DataAddress} may stop, but", StringComparison.Ordinal);
         if (host != _node)
@@ -46,7 +46,7 @@ internal sealed class NodeRemoval
     /// After a shard is removed, the remaining shards may lack the memory for all keys. If a slot move fails for that reason, the simulated operator turns
     /// <c>maxmemory</c> off.
     /// </summary>
-    private void OnMoveChanged(WatchedMove move)
+    private void OnMoveChanged(ObservedSlotMove move)
     {
         if (_world.Options.MaxMemoryBytes == 0 || !move.Message.Contains("move fewer slots", StringComparison.Ordinal)
             || !_world.Monitoring.ShardOf(move.Source).Contains(_node))
@@ -60,7 +60,7 @@ internal sealed class NodeRemoval
         }
     }
 
-    private void OnEnded(Host host)
+    private void OnEnded(SimulatedHost host)
     {
         if (host == _node)
         {

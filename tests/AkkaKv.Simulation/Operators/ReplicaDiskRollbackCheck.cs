@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Operators;
 /// An operator takes one replica back to a copy of its disk and, against the manual, keeps <c>quorum.json</c>. Nothing else fails meanwhile, so no write may be
 /// lost, and the master must warn that the member has returned with less than it had confirmed.
 /// </summary>
-internal sealed partial class ReplicaDiskRollbackCheck(ClusterSimulation world, Host master, Host replica)
+internal sealed partial class ReplicaDiskRollbackCheck(ClusterSimulation world, SimulatedHost master, SimulatedHost replica)
 {
     private const long ReturnMaxMs = 20_000;
 
@@ -78,10 +78,10 @@ internal sealed partial class ReplicaDiskRollbackCheck(ClusterSimulation world, 
         }
     }
 
-    private static string? TermOf(NodeInfo? info) =>
+    private static string? TermOf(DataNodeInfoReply? info) =>
         info is { IsMaster: true, Quorum: { } quorum } ? $"{quorum.Epoch} {string.Join(' ', quorum.Members)}" : null;
 
-    private long? ConfirmedOffsetIn(NodeInfo info) =>
+    private long? ConfirmedOffsetIn(DataNodeInfoReply info) =>
         Regex.Match(info.ToString(), $@"ip={Regex.Escape(replica.Address)},\S*state=online,offset=(\d+)") is { Success: true } listed
             ? long.Parse(listed.Groups[1].Value, CultureInfo.InvariantCulture)
             : null;
@@ -98,7 +98,7 @@ internal sealed partial class ReplicaDiskRollbackCheck(ClusterSimulation world, 
         return world.RunUntil(() => world.Monitoring.InfoOf(master)?.AskedAtMs > sinceMs, ReturnMaxMs);
     }
 
-    private void OnLogged(Host host, string line)
+    private void OnLogged(SimulatedHost host, string line)
     {
         _isWarned |= host == master && line.StartsWith($"{replica.Plan.DataAddress} had confirmed offset", StringComparison.Ordinal);
         if (host == replica && Vouching().Match(line) is { Success: true } vouching)

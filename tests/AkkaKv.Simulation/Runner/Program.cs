@@ -2,5 +2,5 @@ namespace AkkaKv.Simulation.Runner;
 
 internal static class Program
 {
-    public static int Main(string[] arguments) => ClusterCommand.Run(arguments);
+    public static int Main(string[] arguments) => SimulatorCommandLine.Run(arguments);
 }

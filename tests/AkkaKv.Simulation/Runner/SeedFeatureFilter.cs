@@ -18,7 +18,7 @@ internal sealed class SeedFeatureFilter(string text)
         var words = new SortedSet<string>(StringComparer.OrdinalIgnoreCase);
         for (var seed = 0UL; seed < SampleSize; seed++)
         {
-            words.UnionWith(ClusterRun.FeaturesOf(seed));
+            words.UnionWith(ClusterSimulationRun.FeaturesOf(seed));
         }
 
         return words;
@@ -30,7 +30,7 @@ internal sealed class SeedFeatureFilter(string text)
         var unseen = _terms.SelectMany(term => term).ToList();
         for (var seed = 0UL; seed < SampleSize && unseen.Count > 0; seed++)
         {
-            unseen.RemoveAll(ClusterRun.FeaturesOf(seed).Contains);
+            unseen.RemoveAll(ClusterSimulationRun.FeaturesOf(seed).Contains);
         }
 
         return unseen.FirstOrDefault();
@@ -44,7 +44,7 @@ internal sealed class SeedFeatureFilter(string text)
     {
         for (var seed = from; seed - from < SkippedMax; seed++)
         {
-            if (_terms.Length == 0 || (ClusterRun.FeaturesOf(seed) is var features && _terms.All(term => term.Any(features.Contains))))
+            if (_terms.Length == 0 || (ClusterSimulationRun.FeaturesOf(seed) is var features && _terms.All(term => term.Any(features.Contains))))
             {
                 return seed;
             }

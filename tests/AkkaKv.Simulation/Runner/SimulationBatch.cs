@@ -55,9 +55,9 @@ internal sealed class SimulationBatch(SimulationBatchPlan plan, TextWriter outpu
         while (TakeSeed() is { } seed)
         {
             var isRepeated = seed % TwiceEvery == 0;
-            var outcome = ClusterRun.Run(seed, isRepeated ? TraceLevel.Events : TraceLevel.None, plan.Faults);
+            var outcome = ClusterSimulationRun.Run(seed, isRepeated ? TraceLevel.Events : TraceLevel.None, plan.Faults);
             var problem = outcome.Violation is not null ? outcome.Describe()
-                : isRepeated && ClusterRun.Run(seed, TraceLevel.Events, plan.Faults).TraceHash != outcome.TraceHash
+                : isRepeated && ClusterSimulationRun.Run(seed, TraceLevel.Events, plan.Faults).TraceHash != outcome.TraceHash
                     ? $"seed {seed} failed: determinism: two runs give different traces"
                 : null;
             Add(outcome, problem);
@@ -78,7 +78,7 @@ internal sealed class SimulationBatch(SimulationBatchPlan plan, TextWriter outpu
         }
     }
 
-    private void Add(ClusterOutcome outcome, string? problem)
+    private void Add(ClusterSimulationResult outcome, string? problem)
     {
         lock (_gate)
         {

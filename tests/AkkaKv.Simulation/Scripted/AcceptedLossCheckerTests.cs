@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests for a shard whose majority has lost its data, so that it waits for an operator to accept the loss.</summary>
-public sealed class AcceptedLossCheckerTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class AcceptedLossCheckerTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private static readonly ClusterOptions InMemory = new() { AppendFsync = null };
 
@@ -13,7 +13,7 @@ public sealed class AcceptedLossCheckerTests(ITestOutputHelper output) : Scripte
     {
         Start(InMemory);
         Assert.Equal("OK", Ask(Router, "SET", "key", "value"));
-        Host[] forgetful = [Master, Replicas[0]];
+        SimulatedHost[] forgetful = [Master, Replicas[0]];
         Kill(forgetful);
         Restart(forgetful);
 
@@ -93,7 +93,7 @@ public sealed class AcceptedLossCheckerTests(ITestOutputHelper output) : Scripte
     {
         Start(InMemory);
         var keeper = Replicas[^1];
-        Host[] forgetful = [.. World.DataHosts.Except([keeper])];
+        SimulatedHost[] forgetful = [.. World.DataHosts.Except([keeper])];
         Assert.Equal("OK", Ask(Router, "SET", "key", "given-up"));
         AwaitReply("given-up", keeper, "GET", "key");
 

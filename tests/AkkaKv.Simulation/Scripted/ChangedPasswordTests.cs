@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests that a password set by a command stays in effect until the password in the configuration changes.</summary>
-public sealed class ChangedPasswordTests(ITestOutputHelper output) : PasswordTest(output)
+public sealed class ChangedPasswordTests(ITestOutputHelper output) : PasswordChangeTestBase(output)
 {
     [Fact]
     public void A_masterauth_that_was_left_behind_shows_before_the_next_failover()
@@ -44,7 +44,7 @@ public sealed class ChangedPasswordTests(ITestOutputHelper output) : PasswordTes
     public void A_node_with_a_changed_password_takes_only_the_other_rules_from_its_master(bool hasShards)
     {
         Configure(Old, $"gateway.users.app.rules=on >{Old}");
-        StartWithOldPassword(new() { Layout = hasShards ? Layout.DeclaredShards : Layout.OneMaster, HasQuorum = false, Sentinels = 1 });
+        StartWithOldPassword(new() { Layout = hasShards ? DataNodeLayout.DeclaredShards : DataNodeLayout.OneMaster, HasQuorum = false, Sentinels = 1 });
         Order(Router, $"CONFIG SET requirepass {Old} masterauth {Old}", $"ACL SETUSER default >{New} >{Leaked}", $"ACL SETUSER app >{Leaked} +echo");
         var (unchanged, changed) = (Node(2), Node(3));
 

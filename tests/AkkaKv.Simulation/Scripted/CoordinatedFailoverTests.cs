@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>A master hands its role over, while a client behind the router keeps incrementing a counter without an error.</summary>
-public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Fact]
     public void A_master_hands_over_on_request_of_a_sentinel_or_a_client_and_before_it_stops()
@@ -67,7 +67,7 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
 
         CountThrough(client, _ => Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster")));
 
-        void PauseWhenSelected(Host host, string line)
+        void PauseWhenSelected(SimulatedHost host, string line)
         {
             if (host == Sentinel && line.Contains("+selected-slave", StringComparison.Ordinal))
             {
@@ -83,7 +83,8 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         Await("replicas", () => World.Monitoring.Masters.Any() && Call(Sentinel, "SENTINEL", "REPLICAS", "mymaster").Items.Count == 2);
         var (master, replicas) = (Master, Replicas);
         FirewallRule[] cut = [.. World.SentinelHosts.SelectMany(
-            sentinel => replicas.Select(replica => new FirewallRule(sentinel.Address, replica.Address, Topology.ClusterPort, PacketFate.Dropped)))];
+            sentinel => replicas.Select(
+                replica => new FirewallRule(sentinel.Address, replica.Address, SimulatedClusterTopology.ClusterPort, PacketDeliveryOutcome.Dropped)))];
         World.Fabric.Add(cut);
         AwaitLog(master, "The cluster id is");
 
@@ -94,7 +95,7 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         Await("another master", () => Master != master, timeoutMs: 10_000);
     }
 
-    private void CountThrough(CountingClient client, Action<Host> replace)
+    private void CountThrough(CountingClient client, Action<SimulatedHost> replace)
     {
         var old = Master;
         replace(old);

@@ -9,12 +9,12 @@ internal sealed class CountingClient
     private const long TimeoutMs = 30_000;
 
     private readonly EventQueue _queue;
-    private readonly ClientLink _link;
+    private readonly SimulatedRespClient _link;
     private readonly string _key;
     private long _count;
     private string? _surprise;
 
-    public CountingClient(EventQueue queue, ClientLink link, string key)
+    public CountingClient(EventQueue queue, SimulatedRespClient link, string key)
     {
         (_queue, _link, _key) = (queue, link, key);
         Increment();

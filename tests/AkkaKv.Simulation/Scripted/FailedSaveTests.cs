@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests what happens when a background save fails and no automatic save is due soon.</summary>
-public sealed class FailedSaveTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class FailedSaveTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Fact]
     public void The_node_stops_refusing_when_its_disk_works_again()

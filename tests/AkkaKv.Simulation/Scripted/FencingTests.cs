@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>A master writes only while a majority of the sentinels grants it a lease.</summary>
-public sealed class FencingTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class FencingTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private const string NoLease = "READONLY This master has no lease";
 
@@ -17,7 +17,7 @@ public sealed class FencingTests(ITestOutputHelper output) : ScriptedTest(output
         var master = Master;
         Assert.Equal("OK", Ask(master, "SET", "key", "before"));
         Assert.Equal("held", Info(master, "replication", "write_lease"));
-        Host[] majority = [.. World.SentinelHosts.Skip(1)];
+        SimulatedHost[] majority = [.. World.SentinelHosts.Skip(1)];
 
         Pause(majority);
         Await("the end of the lease", () => Info(master, "replication", "write_lease") == "lost");
@@ -77,7 +77,7 @@ public sealed class FencingTests(ITestOutputHelper output) : ScriptedTest(output
     {
         Start(new() { DownAfterMs = 500 });
         var master = Master;
-        Host[] all = [.. World.Hosts.Where(host => host.IsWanted)];
+        SimulatedHost[] all = [.. World.Hosts.Where(host => host.IsWanted)];
         CountingClient[] clients = [new(World.Queue, Connect(master), "direct"), new(World.Queue, Connect(Router), "routed")];
         for (var time = 0; time < 3; time++)
         {

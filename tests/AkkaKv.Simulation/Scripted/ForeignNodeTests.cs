@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>A process of another cluster takes over the address of a member.</summary>
-public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Fact]
     public void A_foreign_node_ignores_failover_notices_that_arrive_before_the_sentinels_cluster_id()
@@ -16,13 +16,13 @@ public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTest(ou
         Start(new ClusterOptions());
         var node = Master;
         var (id, path) = (Info(node, "replication", "cluster_id"), PathOf(node, "cluster.json"));
-        var rules = MoveObstacles.Block(World, [node], World.Hosts, Topology.ClusterPort, PacketFate.Dropped);
+        var rules = MoveBlockingMisconfigurations.Block(World, [node], World.Hosts, SimulatedClusterTopology.ClusterPort, PacketDeliveryOutcome.Dropped);
         Kill(node);
         WriteFile(node, path, ReadFile(node, path).Replace(id, new string('f', ClusterIds.Length), StringComparison.Ordinal));
         Restart(node);
         Await("a failover", () => Master != node);
 
-        MoveObstacles.Open(World, rules);
+        MoveBlockingMisconfigurations.Open(World, rules);
         AwaitLog(node, "so they ignore each other");
         World.Run(2_000);
 
@@ -32,7 +32,7 @@ public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTest(ou
     [Fact]
     public void A_foreign_node_does_not_take_the_shard_assignment_of_the_spare_at_its_address()
     {
-        Start(new() { Layout = Layout.FoundShards });
+        Start(new() { Layout = DataNodeLayout.FoundShards });
         var (first, last, node) = (Node(4), Node(5), Node(6));
         var (id, path) = (Info(Node(1), "replication", "cluster_id"), PathOf(node, "cluster.json"));
         Add(first);
@@ -57,7 +57,7 @@ public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTest(ou
         var node = Master;
         var id = Info(node, "replication", "cluster_id");
         Kill(node);
-        ForeignDirectoryFault.ChangeId(node, id, new string('f', ClusterIds.Length));
+        WrongClusterDirectoryFault.ChangeId(node, id, new string('f', ClusterIds.Length));
         World.Run(2_000);
         Restart(node);
         AwaitLog(Sentinel, "so they ignore each other");
@@ -65,7 +65,7 @@ public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTest(ou
         Assert.False(World.RunUntil(() => Info(node, "replication", "write_lease") == "held", 20_000));
     }
 
-    private static void Add(Host spare)
+    private static void Add(SimulatedHost spare)
     {
         spare.IsWanted = true;
         spare.Start();

@@ -7,9 +7,9 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>
 /// Tests CLUSTER MIGRATION IMPORT, which starts a slot move from the target shard. The key <c>hello</c> is in hash slot 866, which the first shard owns.
 /// </summary>
-public sealed class ImportTaskTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class ImportTaskTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
-    private static readonly ClusterOptions TwoNodes = new() { Layout = Layout.DeclaredShards, Shards = 2, NodesPerShard = 1, HasQuorum = false };
+    private static readonly ClusterOptions TwoNodes = new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, NodesPerShard = 1, HasQuorum = false };
 
     [Fact]
     public void An_import_brings_the_keys_and_has_one_id_at_both_masters()
@@ -30,7 +30,7 @@ public sealed class ImportTaskTests(ITestOutputHelper output) : ScriptedTest(out
     public void Either_master_can_cancel_an_import()
     {
         var (source, target) = StartWithKey(TwoNodes);
-        foreach (var cancelling in (Host[])[target, source])
+        foreach (var cancelling in (SimulatedHost[])[target, source])
         {
             var id = Import(target);
             Await("the source's move", () => Status(source, id, "state") != "");
@@ -60,7 +60,7 @@ public sealed class ImportTaskTests(ITestOutputHelper output) : ScriptedTest(out
     [Fact]
     public void An_import_fails_when_the_source_dies_and_can_be_requested_again()
     {
-        var (source, target) = StartWithKey(new() { Layout = Layout.DeclaredShards, Shards = 2 });
+        var (source, target) = StartWithKey(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
         var id = Import(target);
         AwaitLog(source, "begin to move");
 
@@ -91,18 +91,18 @@ public sealed class ImportTaskTests(ITestOutputHelper output) : ScriptedTest(out
         Assert.Equal(["foo"], found);
     }
 
-    private (Host Source, Host Target) StartWithKey(ClusterOptions options)
+    private (SimulatedHost Source, SimulatedHost Target) StartWithKey(ClusterOptions options)
     {
         Start(options);
         AwaitReply("OK", Node(1), "SET", "hello", "1");
         return (Node(1), Node(1 + options.NodesPerShard));
     }
 
-    private string Import(Host target) => Ask(target, "CLUSTER", "MIGRATION", "IMPORT", "866", "866");
+    private string Import(SimulatedHost target) => Ask(target, "CLUSTER", "MIGRATION", "IMPORT", "866", "866");
 
-    private string Status(Host node, string id, string field) =>
+    private string Status(SimulatedHost node, string id, string field) =>
         Call(node, "CLUSTER", "MIGRATION", "STATUS", "ID", id).Items is [var task] ? SlotMoveMonitor.Field(task, field).Text : "";
 
-    private void AwaitState(string state, string id, params Host[] nodes) =>
+    private void AwaitState(string state, string id, params SimulatedHost[] nodes) =>
         Await($"the state {state} of {id}", () => nodes.All(node => Status(node, id, "state") == state));
 }

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Search index definitions survive every kind of transfer between processes.</summary>
-public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private static readonly ClusterOptions Single = new() { NodesPerShard = 1, Sentinels = 1, Routers = 0, HasQuorum = false };
 
@@ -91,7 +91,7 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
     [Fact]
     public void A_shard_that_had_no_slots_has_the_definitions_of_the_source_when_it_serves_again()
     {
-        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null, DownAfterMs = 30_000 });
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null, DownAfterMs = 30_000 });
         var (source, target) = (MasterOf("shard1"), MasterOf("shard2"));
         Assert.All(World.SentinelHosts, sentinel => Assert.Equal("OK", Ask(sentinel, "SENTINEL", "CONFIG", "SET", "balance", "no")));
         Do(Router, "FT.CREATE stale SCHEMA f TAG");
@@ -119,12 +119,12 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
         Assert.Equal("doc:{a}", Call(Router, "FT.SEARCH", "current", "@size:[3 3]", "NOCONTENT")[1].Text);
     }
 
-    private void BeginMove(Host from, Host to) =>
+    private void BeginMove(SimulatedHost from, SimulatedHost to) =>
         AwaitReply("OK", from, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "8192", "16383", "NODE", Ask(to, "CLUSTER", "MYID"));
 
-    private void Do(Host node, params string[] lines) => Assert.All(lines, line => Assert.False(Call(node, line.Split(' ')).IsError, line));
+    private void Do(SimulatedHost node, params string[] lines) => Assert.All(lines, line => Assert.False(Call(node, line.Split(' ')).IsError, line));
 
-    private void Define(Host node) => Do(
+    private void Define(SimulatedHost node) => Do(
         node,
         "HSET doc:{a} color red size 3",
         "FT.CREATE kept PREFIX 1 doc: SCHEMA color TAG",
@@ -134,9 +134,9 @@ public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTes
         "FT.ALIASUPDATE current kept",
         "FT.DROPINDEX dropped");
 
-    private string Names(Host node) => string.Join(' ', Call(node, "FT._LIST").Items.Select(name => name.Text));
+    private string Names(SimulatedHost node) => string.Join(' ', Call(node, "FT._LIST").Items.Select(name => name.Text));
 
-    private void AwaitDefined(Host node)
+    private void AwaitDefined(SimulatedHost node)
     {
         AwaitReply("red", node, "HGET", "doc:{a}", "color");
         Assert.Equal("kept", Names(node));

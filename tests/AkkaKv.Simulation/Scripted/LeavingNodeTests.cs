@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests stopping data nodes in a cluster where the sentinels assign nodes to shards.</summary>
-public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Fact]
     public void A_leaving_node_waits_for_sentinels_that_restart_and_then_gives_its_slots_away()
@@ -39,13 +39,13 @@ public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTest(ou
     [InlineData(2, false)]
     public void Shards_that_each_keep_one_node_become_one_shard(int shards, bool mastersStay)
     {
-        Start(new() { Layout = Layout.FoundShards, Shards = shards, NodesPerShard = 3, HasQuorum = true });
+        Start(new() { Layout = DataNodeLayout.FoundShards, Shards = shards, NodesPerShard = 3, HasQuorum = true });
         Await("slots at all masters", () => World.DataHosts.Count(node => OwnLine(node).Split(' ').Length > 8) == shards);
         string[] keys = [.. Enumerable.Range(0, 20).Select(number => $"key{number}")];
         Assert.All(keys, key => Assert.Equal("OK", Ask(Router, "SET", key, key)));
         var masters = World.DataHosts.Where(node => Info(node, "replication", "role") == "master").ToList();
         var staying = mastersStay ? masters : World.DataHosts.Except(masters).DistinctBy(node => Info(node, "replication", "master_host"));
-        Host[] leaving = [.. World.DataHosts.Except(staying)];
+        SimulatedHost[] leaving = [.. World.DataHosts.Except(staying)];
 
         Terminate(leaving);
 
@@ -59,7 +59,7 @@ public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTest(ou
         string[] settings = ["nodes-per-shard=1"];
         Launch(new()
         {
-            Layout = Layout.FoundShards,
+            Layout = DataNodeLayout.FoundShards,
             Shards = 2,
             NodesPerShard = 1,
             Sentinels = 1,
@@ -72,6 +72,6 @@ public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTest(ou
     }
 
     /// <summary>The node's own line in CLUSTER NODES; its slots begin with the ninth word.</summary>
-    private string OwnLine(Host node) =>
+    private string OwnLine(SimulatedHost node) =>
         Ask(node, "CLUSTER", "NODES").Split('\n').FirstOrDefault(line => line.Contains("myself", StringComparison.Ordinal), "").TrimEnd();
 }

@@ -7,14 +7,14 @@ namespace AkkaKv.Simulation.Scripted;
 /// Tests which cluster state survives when disks are lost. The cluster has a single sentinel, so it cannot recover state from a peer. The key <c>hello</c> is
 /// in hash slot 866.
 /// </summary>
-public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     /// <summary>The time for a change of the cluster's state to reach every node.</summary>
     private const long NewsMs = 2_000;
 
     private static readonly ClusterOptions TwoShards = new()
     {
-        Layout = Layout.DeclaredShards,
+        Layout = DataNodeLayout.DeclaredShards,
         Shards = 2,
         Sentinels = 1,
         HasQuorum = false,
@@ -106,7 +106,7 @@ public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTe
     public void A_shard_that_begins_anew_is_not_mistaken_for_the_lost_one_that_had_failovers()
     {
         string[] settings = ["nodes-per-shard=2"];
-        Launch(TwoShards with { Layout = Layout.FoundShards, Shards = 1, NodesPerShard = 2, DataTuning = settings, SentinelTuning = settings });
+        Launch(TwoShards with { Layout = DataNodeLayout.FoundShards, Shards = 1, NodesPerShard = 2, DataTuning = settings, SentinelTuning = settings });
         var (first, second) = (Node(1), Node(2));
         AwaitReply("OK", first, "SET", "hello", "lost");
         AwaitClusterId();
@@ -128,10 +128,10 @@ public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTe
     [Fact]
     public void A_sentinel_that_lost_its_disk_finds_a_shard_whose_master_lost_its_disk_too()
     {
-        Start(new() { Layout = Layout.FoundShards, Sentinels = 1 });
+        Start(new() { Layout = DataNodeLayout.FoundShards, Sentinels = 1 });
         Assert.Equal("OK", Ask(Router, "SET", "hello", "kept"));
         var master = MasterOf("shard1");
-        Host[] all = [Sentinel, .. World.DataHosts];
+        SimulatedHost[] all = [Sentinel, .. World.DataHosts];
         Kill(all);
         master.Wipe();
         Sentinel.Wipe();
@@ -162,14 +162,14 @@ public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTe
         AwaitReply("kept", Router, "GET", "hello");
     }
 
-    private void HandOver(Host master, Host successor, Host bystander)
+    private void HandOver(SimulatedHost master, SimulatedHost successor, SimulatedHost bystander)
     {
-        AwaitReply($"ip={successor.Address},port={Topology.DataPort},state=online", master, "INFO", "replication");
+        AwaitReply($"ip={successor.Address},port={SimulatedClusterTopology.DataPort},state=online", master, "INFO", "replication");
         AwaitReply("OK", Sentinel, "SENTINEL", "FAILOVER", "shard1", "COORDINATED");
         Await("the new master at the sentinel", () => MasterOf("shard1") == successor);
         World.Run(NewsMs);
         AwaitRedirection(bystander, successor);
     }
 
-    private void AwaitRedirection(Host from, Host to) => AwaitReply($"MOVED 866 {to.Plan.DataAddress}", from, "GET", "hello");
+    private void AwaitRedirection(SimulatedHost from, SimulatedHost to) => AwaitReply($"MOVED 866 {to.Plan.DataAddress}", from, "GET", "hello");
 }

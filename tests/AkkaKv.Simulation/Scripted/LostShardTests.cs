@@ -7,15 +7,15 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>With <c>shards = ["*"]</c>, nodes stay with their own shard when disks or masters are lost.</summary>
-public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
-    private static readonly ClusterOptions TwoShards = new() { Layout = Layout.FoundShards, Shards = 2 };
+    private static readonly ClusterOptions TwoShards = new() { Layout = DataNodeLayout.FoundShards, Shards = 2 };
 
     [Fact]
     public void Wiped_nodes_take_the_slots_of_their_removed_shards_although_the_sentinels_have_restarted()
     {
         Start(TwoShards);
-        Host[] all = [.. World.DataHosts, .. World.SentinelHosts];
+        SimulatedHost[] all = [.. World.DataHosts, .. World.SentinelHosts];
         Kill(all);
         foreach (var node in World.DataHosts)
         {
@@ -37,11 +37,11 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
     [Fact]
     public void A_wiped_master_counts_as_down_although_its_shard_only_awaits_slots()
     {
-        Start(new() { Layout = Layout.FoundShards });
-        Host[] first = [.. World.DataHosts];
-        Host[] second = [Node(4), Node(5), Node(6)];
-        MoveObstacles.Block(World, first, second, Topology.DataPort, PacketFate.Dropped);
-        new ClusterDisturbances(World).Grow();
+        Start(new() { Layout = DataNodeLayout.FoundShards });
+        SimulatedHost[] first = [.. World.DataHosts];
+        SimulatedHost[] second = [Node(4), Node(5), Node(6)];
+        MoveBlockingMisconfigurations.Block(World, first, second, SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
+        new SessionFaultInjector(World).Grow();
         AwaitLog(Sentinel, "from shard1 to shard2");
         var master = MasterOf("shard2");
 
@@ -63,7 +63,7 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
 
         // Kill the other nodes of the replica's own shard first. While that shard has no master, no sentinel points the replica back to it.
         Kill([.. World.Monitoring.ShardOf(stray).Except([stray])]);
-        Assert.Equal("OK", Ask(stray, "REPLICAOF", followed.Address, $"{Topology.DataPort}"));
+        Assert.Equal("OK", Ask(stray, "REPLICAOF", followed.Address, $"{SimulatedClusterTopology.DataPort}"));
         Kill([.. World.Monitoring.ShardOf(followed).Except([followed, MasterOf("shard2")])]);
         World.Run(2_000);
         Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "shard2"));
@@ -77,7 +77,7 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
     public void A_shard_that_never_had_slots_is_forgotten_for_good_when_its_master_is_in_another()
     {
         Start(TwoShards);
-        Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "MONITOR", "shard3", ReplicaOf("shard1").Address, $"{Topology.DataPort}", "2"));
+        Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "MONITOR", "shard3", ReplicaOf("shard1").Address, $"{SimulatedClusterTopology.DataPort}", "2"));
         AwaitLog(Sentinel, "shard3 has no slots and no nodes any more, and is forgotten");
         World.Run(200);
         var isWatchedAgain = false;
@@ -93,7 +93,7 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
     [Fact]
     public void After_an_accepted_loss_a_majority_of_the_members_serves_although_one_of_them_was_to_be_replaced()
     {
-        Start(new() { Layout = Layout.FoundShards, SentinelTuning = ["sentinel.replace-after=2s"] });
+        Start(new() { Layout = DataNodeLayout.FoundShards, SentinelTuning = ["sentinel.replace-after=2s"] });
         AwaitReply("OK", Router, "SET", "key", "value");
         var (master, spare) = (MasterOf("shard1"), Node(4));
         var replicas = World.DataHosts.Except([master]).ToList();
@@ -122,5 +122,5 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTest(outp
         AwaitReply("newer", Router, "GET", "key");
     }
 
-    private Host ReplicaOf(string shard) => World.Monitoring.ShardOf(MasterOf(shard)).Except([MasterOf(shard)]).First();
+    private SimulatedHost ReplicaOf(string shard) => World.Monitoring.ShardOf(MasterOf(shard)).Except([MasterOf(shard)]).First();
 }

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests how long failover takes when the master of a quorum shard is killed with most of its four-second lease left.</summary>
-public sealed class MasterExitDetectionTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class MasterExitDetectionTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Theory]
     [InlineData(true)]

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Clients of JSON documents, filters and sketches are checked while their keys go through every kind of transfer between processes.</summary>
-public sealed class ModuleTypeTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class ModuleTypeTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private const long WorkMs = 1_500;
     private const int WritesMin = 3;
@@ -16,10 +16,10 @@ public sealed class ModuleTypeTests(ITestOutputHelper output) : ScriptedTest(out
     {
         Start(new()
         {
-            Layout = Layout.DeclaredShards,
+            Layout = DataNodeLayout.DeclaredShards,
             Shards = 2,
             AppendFsync = "always",
-            Workload = new() { Kinds = [], ModuleKinds = Enum.GetValues<ModuleKind>() },
+            Workload = new() { Kinds = [], ModuleKinds = Enum.GetValues<ModuleWorkloadKind>() },
         });
         World.Workload.Start();
         AwaitWritesOfEveryKind();
@@ -38,7 +38,7 @@ public sealed class ModuleTypeTests(ITestOutputHelper output) : ScriptedTest(out
         AwaitReply("started", target, "BGREWRITEAOF");
         AwaitWritesOfEveryKind();
 
-        Host[] nodes = [.. World.DataHosts];
+        SimulatedHost[] nodes = [.. World.DataHosts];
         Kill(nodes);
         Restart(nodes);
         AwaitOrder();
@@ -55,7 +55,7 @@ public sealed class ModuleTypeTests(ITestOutputHelper output) : ScriptedTest(out
     {
         var before = World.Workload.ModuleWrites.ToDictionary();
         World.Run(WorkMs);
-        foreach (var kind in Enum.GetValues<ModuleKind>())
+        foreach (var kind in Enum.GetValues<ModuleWorkloadKind>())
         {
             Await($"writes of {kind}", () => World.Workload.ModuleWrites[kind] >= before[kind] + WritesMin);
         }

@@ -7,12 +7,12 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests that slots move only if the source and target masters are both confirmed by their quorums and serving clients.</summary>
-public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Fact]
     public void A_master_that_has_lost_its_data_neither_gives_nor_takes_slots()
     {
-        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null, DownAfterMs = 10_000 });
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null, DownAfterMs = 10_000 });
         var (first, second) = (Node(1), Node(4));
         AwaitReply("OK", first, "SET", "hello", "1");
         var (firstId, secondId) = (Ask(first, "CLUSTER", "MYID"), Ask(second, "CLUSTER", "MYID"));
@@ -36,7 +36,7 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
     [Fact]
     public void A_move_fails_when_too_many_writes_wait_for_a_slow_target()
     {
-        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null, MaxMemoryBytes = 256 << 20 });
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null, MaxMemoryBytes = 256 << 20 });
         var (source, target, value) = (Node(1), Node(4), new string('v', 1 << 20));
         AwaitReply("OK", source, "SET", "hello", "1");
         World.Fabric.Opened += client => client.ExtraDelayUs = client.Host == source.Address && client.Peer.Host == target.Address ? 700_000 : 0;
@@ -54,7 +54,7 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
     [Fact]
     public void A_value_moves_that_is_larger_than_all_clients_of_the_target_may_be()
     {
-        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null });
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null });
         var (source, target) = (Node(1), Node(4));
         AwaitReply("OK", source, "SET", "hello", new string('v', 4 << 20));
         AwaitReply("OK", target, "CONFIG", "SET", "maxmemory-clients", "1mb");
@@ -69,13 +69,13 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
     [Fact]
     public void A_move_that_waits_for_a_silent_target_does_not_get_busier_with_every_write()
     {
-        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null });
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null });
         var (source, target) = (Node(1), Node(4));
         AwaitReply("OK", source, "SET", "hello", "1");
         World.Fabric.Opened += client => client.ExtraDelayUs = client.Host == source.Address && client.Peer.Host == target.Address ? 700_000 : 0;
         Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", Ask(target, "CLUSTER", "MYID")));
         Await("the end of the copy", () => Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "state") == "replicating");
-        MoveObstacles.Block(World, [source], [target], Topology.DataPort, PacketFate.Dropped);
+        MoveBlockingMisconfigurations.Block(World, [source], [target], SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
         var eventsBefore = EventsOfOneSecond();
 
         for (var count = 2; count < 100; count++)

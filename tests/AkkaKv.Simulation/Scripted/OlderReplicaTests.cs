@@ -9,7 +9,7 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>
 /// Tests a replica that connects with Valkey's handshake. Such a replica acknowledges the master's offset even for commands that it did not understand.
 /// </summary>
-public sealed class OlderReplicaTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class OlderReplicaTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Theory]
     [InlineData("8.0.0", "HSETEX too-new EX 9000 FIELDS 1 field value", "HPEXPIREAT")]
@@ -79,16 +79,16 @@ public sealed class OlderReplicaTests(ITestOutputHelper output) : ScriptedTest(o
     private static void Send(ISessionSocket peer, params string[] command) =>
         peer.Send(Encoding.ASCII.GetBytes($"*{command.Length}\r\n{string.Concat(command.Select(word => $"${word.Length}\r\n{word}\r\n"))}"));
 
-    private ISessionSocket Synchronize(Host master, string version, string[]? abilities = null, string history = "?", long offset = -1)
+    private ISessionSocket Synchronize(SimulatedHost master, string version, string[]? abilities = null, string history = "?", long offset = -1)
     {
-        var peer = new SimulatedServer(World, master, Topology.DataPort).Connect();
+        var peer = new SimulatedServer(World, master, SimulatedClusterTopology.DataPort).Connect();
         Send(peer, ["REPLCONF", "listening-port", "7000", "capa", "eof", "capa", "psync2", "version", version, .. abilities ?? []]);
         Assert.Equal("+OK\r\n", Receive(peer));
         Send(peer, "PSYNC", history, $"{offset}");
         return peer;
     }
 
-    private void Confirm(ISessionSocket peer, Host master) => Send(peer, "REPLCONF", "ACK", Info(master, "replication", "master_repl_offset"));
+    private void Confirm(ISessionSocket peer, SimulatedHost master) => Send(peer, "REPLCONF", "ACK", Info(master, "replication", "master_repl_offset"));
 
     private string Receive(ISessionSocket peer)
     {

@@ -4,11 +4,11 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests the password rotation procedures of docs/rotation.md.</summary>
-public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordTest(output)
+public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordChangeTestBase(output)
 {
-    private static readonly ClusterOptions TwoShards = new() { Layout = Layout.DeclaredShards, Shards = 2 };
+    private static readonly ClusterOptions TwoShards = new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 };
 
-    private Host[] Servers => [.. World.DataHosts, .. World.SentinelHosts];
+    private SimulatedHost[] Servers => [.. World.DataHosts, .. World.SentinelHosts];
 
     [Theory]
     [InlineData(true)]
@@ -20,7 +20,7 @@ public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordTe
         var client = new CountingClient(World.Queue, Connect(Router), "hello");
         var idle = Connect(Router);
         Assert.Equal("OK", Ask(idle, "AUTH", "app", Old));
-        Host[] callers = [Node(1), Node(5), Node(6), .. World.SentinelHosts];
+        SimulatedHost[] callers = [Node(1), Node(5), Node(6), .. World.SentinelHosts];
 
         Rotate(callersFirst ? callers : [.. Servers.Except(callers)]);
         MoveSlot(Node(1), Node(4));
@@ -43,7 +43,7 @@ public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordTe
     public void A_retired_password_returns_neither_from_state_files_nor_at_a_new_shard()
     {
         ConfigureFile("nodes-per-shard=1");
-        StartWithOldPassword(OneNode with { Layout = Layout.FoundShards, Routers = 1 });
+        StartWithOldPassword(OneNode with { Layout = DataNodeLayout.FoundShards, Routers = 1 });
         Order(Router, "ACL SETUSER default -lolwut", "ACL SETUSER app -lolwut", "CONFIG REWRITE");
         Rotate(Servers);
         Retire();
@@ -123,7 +123,7 @@ public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordTe
         Assert.All(World.DataHosts, node => Assert.Equal([New], Accepted(node)));
     }
 
-    private void Rotate(Host[] hosts)
+    private void Rotate(SimulatedHost[] hosts)
     {
         foreach (var host in hosts)
         {
@@ -141,11 +141,11 @@ public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordTe
         AwaitAccepted(Servers, New);
     }
 
-    private void AwaitAccepted(Host[] hosts, params string[] passwords) =>
+    private void AwaitAccepted(SimulatedHost[] hosts, params string[] passwords) =>
         Await($"only {string.Join(" and ", passwords)}",
             () => hosts.All(host => Accepted(host).SequenceEqual(passwords) && Accepted(host, "app").SequenceEqual(passwords)));
 
-    private void MoveSlot(Host source, Host target)
+    private void MoveSlot(SimulatedHost source, SimulatedHost target)
     {
         Order(source, $"CLUSTER MIGRATESLOTS SLOTSRANGE 866 866 NODE {Ask(target, "CLUSTER", "MYID")}");
         AwaitReply("MOVED", source, "GET", "hello");

@@ -4,14 +4,14 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>A data node counts towards its quorum's majority only for the writes that its own files contain.</summary>
-public sealed class QuorumMemberStateTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class QuorumMemberStateTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Fact]
     public void A_backup_on_one_node_is_refused_with_the_steps_that_restore_it_on_all()
     {
         Start(new());
         var master = Master;
-        Host[] nodes = [.. Replicas, master];
+        SimulatedHost[] nodes = [.. Replicas, master];
         Assert.Equal("OK", Ask(master, "SET", "key", "saved"));
         Assert.Equal("OK", Ask(master, "SAVE"));
         var backup = ReadFile(master, PathOf(master, "dump.rdb"));
@@ -83,7 +83,7 @@ public sealed class QuorumMemberStateTests(ITestOutputHelper output) : ScriptedT
         AwaitClaim(replica, "System");
     }
 
-    private static void PutBackup(Host node, string backup)
+    private static void PutBackup(SimulatedHost node, string backup)
     {
         var disk = node.Disk.Mount();
         if (disk.DirectoryExists(PathOf(node, "appendonlydir")))
@@ -94,10 +94,10 @@ public sealed class QuorumMemberStateTests(ITestOutputHelper output) : ScriptedT
         WriteFile(node, PathOf(node, "dump.rdb"), backup);
     }
 
-    private void AwaitClaim(Host node, string keptBy) =>
+    private void AwaitClaim(SimulatedHost node, string keptBy) =>
         Await($"the claim {keptBy}", () => ReadFile(node, PathOf(node, "quorum.json")).Contains($"\"kept-by\": \"{keptBy}\"", StringComparison.Ordinal));
 
-    private void WeakenUnrecorded(Host node)
+    private void WeakenUnrecorded(SimulatedHost node)
     {
         AwaitClaim(node, "Disk");
         node.Disk.FailRenames = 1;

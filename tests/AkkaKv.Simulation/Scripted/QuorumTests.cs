@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>The replies that clients and operators get when a shard's majority is missing or changes.</summary>
-public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Fact]
     public void Nothing_is_executed_while_two_of_three_members_are_down_and_writes_resume_when_one_returns()
@@ -102,7 +102,7 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
 
         SetMembers(World.DataHosts, "5/5");
 
-        void SetMembers(IEnumerable<Host> nodes, string present)
+        void SetMembers(IEnumerable<SimulatedHost> nodes, string present)
         {
             Assert.Equal("OK", Ask(Router, "CONFIG", "SET", "quorum-nodes", string.Join(' ', nodes.Select(node => node.Plan.DataAddress))));
             Assert.Equal("OK", Ask(Router, "CONFIG", "REWRITE"));
@@ -136,7 +136,7 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTest(output)
     [Fact]
     public void With_automatic_shards_a_lost_member_is_replaced_by_a_spare()
     {
-        Start(new() { Layout = Layout.FoundShards, SentinelTuning = ["sentinel.replace-after=3s"] });
+        Start(new() { Layout = DataNodeLayout.FoundShards, SentinelTuning = ["sentinel.replace-after=3s"] });
         Assert.Equal("OK", Ask(Router, "SET", "key", "value"));
         var (lost, spare) = (MasterOf("shard1"), Node(4));
         spare.IsWanted = true;

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>A master's machine loses power, and the node comes back as the master. Nothing tells the router that its connections are dead.</summary>
-public sealed class RebootedMasterTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class RebootedMasterTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Fact]
     public void A_subscriber_that_may_have_missed_messages_is_disconnected()

@@ -7,16 +7,16 @@ namespace AkkaKv.Simulation.Scripted;
 /// Tests a shard whose only node restarts and so loses the settings made through the router, such as ACL users. The key <c>hello</c> is in the first shard, and
 /// <c>key</c> in the second.
 /// </summary>
-public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
-    private static readonly ClusterOptions TwoNodes = new() { Layout = Layout.DeclaredShards, Shards = 2, NodesPerShard = 1, HasQuorum = false };
+    private static readonly ClusterOptions TwoNodes = new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, NodesPerShard = 1, HasQuorum = false };
 
     [Fact]
     public void It_fetches_the_users_also_if_it_reaches_the_other_shard_late()
     {
         Start(TwoNodes);
         Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "worker", "on", ">secret", "+@all"));
-        Links.FirewallRule[] cut = [new(Node(1).Address, Node(2).Address, Topology.ClusterPort, Links.PacketFate.Dropped)];
+        Links.FirewallRule[] cut = [new(Node(1).Address, Node(2).Address, SimulatedClusterTopology.ClusterPort, Links.PacketDeliveryOutcome.Dropped)];
 
         Kill(Node(1));
         World.Run(10_000);

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Short sessions in which the router once differed from a single server.</summary>
-public sealed class RouterSessionRegressionTests(ITestOutputHelper output) : SessionTest(output)
+public sealed class RouterSessionRegressionTests(ITestOutputHelper output) : SessionComparisonTestBase(output)
 {
     [Fact]
     public void A_subscriber_is_refused_commands_in_the_words_of_a_single_server() => Play(
@@ -18,7 +18,7 @@ public sealed class RouterSessionRegressionTests(ITestOutputHelper output) : Ses
 
     [Fact]
     public void A_split_write_before_the_login_gets_NOAUTH() => Play(
-        Shards with { HasPassword = true }, $"0: AUTH {Topology.Password} | ACL SETUSER bob on nopass ~{{a}}* +@all", "1: PING",
+        Shards with { HasPassword = true }, $"0: AUTH {SimulatedClusterTopology.Password} | ACL SETUSER bob on nopass ~{{a}}* +@all", "1: PING",
         "1: MSET {a}n0 1 {b}n0 2 {c}n0 3 {a}n1 4");
 
     [Fact]
@@ -39,6 +39,6 @@ public sealed class RouterSessionRegressionTests(ITestOutputHelper output) : Ses
         Compare(cluster, ClusterDisturbance.None, _ => { }, [1], (_, _) => SessionStep.Parse(turns));
 
     /// <summary>Repeats a session's last two pipelines for long enough that cluster disturbances fall between them.</summary>
-    private void PlayAgainAndAgain(ClusterOptions cluster, ClusterDisturbance disturbance, Action<ClusterDisturbances> begin, params string[] turns) =>
+    private void PlayAgainAndAgain(ClusterOptions cluster, ClusterDisturbance disturbance, Action<SessionFaultInjector> begin, params string[] turns) =>
         Compare(cluster, disturbance, begin, [1], (_, _) => SessionStep.Parse([.. turns, .. Enumerable.Repeat(turns[^2..], 600).SelectMany(last => last)]));
 }

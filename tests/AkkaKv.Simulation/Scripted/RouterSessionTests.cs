@@ -9,7 +9,7 @@ namespace AkkaKv.Simulation.Scripted;
 /// Runs the differential tests' random client sessions through a router while the cluster keeps changing. <c>DIFFERENTIAL_SESSIONS</c> sets the number of
 /// sessions and <c>DIFFERENTIAL_FIRST_SESSION</c> the first session's seed; the same two values reproduce a run.
 /// </summary>
-public sealed class RouterSessionTests(ITestOutputHelper output) : SessionTest(output)
+public sealed class RouterSessionTests(ITestOutputHelper output) : SessionComparisonTestBase(output)
 {
     private const int SessionsDefault = 12;
 
@@ -42,7 +42,7 @@ public sealed class RouterSessionTests(ITestOutputHelper output) : SessionTest(o
     private static int Setting(string variable, int otherwise) =>
         int.TryParse(Environment.GetEnvironmentVariable(variable), out var wanted) ? wanted : otherwise;
 
-    private void Compare(ClusterOptions cluster, ClusterDisturbance disturbance, Action<ClusterDisturbances> begin) => Compare(
+    private void Compare(ClusterOptions cluster, ClusterDisturbance disturbance, Action<SessionFaultInjector> begin) => Compare(
         cluster, disturbance, begin, Enumerable.Range(Setting("DIFFERENTIAL_FIRST_SESSION", 1), Setting("DIFFERENTIAL_SESSIONS", SessionsDefault)),
         SessionGenerator.Draw);
 }

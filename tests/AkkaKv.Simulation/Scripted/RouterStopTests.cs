@@ -7,12 +7,12 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>A router that gets SIGTERM answers what it has sent to a master, and closes each connection between requests.</summary>
-public sealed class RouterStopTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class RouterStopTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private const long DrainTimeoutMs = 8_000;
     private const long TimeoutMs = 60_000;
 
-    private Host OtherRouter => World.Hosts.Last(host => host.HasRouter);
+    private SimulatedHost OtherRouter => World.Hosts.Last(host => host.HasRouter);
 
     [Theory]
     [InlineData(1)]
@@ -29,7 +29,7 @@ public sealed class RouterStopTests(ITestOutputHelper output) : ScriptedTest(out
         World.Run(50);
 
         // Pause the data nodes, so that every client has writes in flight when the router gets SIGTERM.
-        Host[] nodes = [.. World.DataHosts];
+        SimulatedHost[] nodes = [.. World.DataHosts];
         Pause(nodes);
         World.Run(20);
         Terminate(Router);
@@ -94,7 +94,7 @@ public sealed class RouterStopTests(ITestOutputHelper output) : ScriptedTest(out
         Assert.Equal("1", Ask(OtherRouter, "LLEN", "jobs"));
     }
 
-    private static void IncrementUntilClosed(ClientLink link, string key, int depth, Dictionary<string, long> answered) =>
+    private static void IncrementUntilClosed(SimulatedRespClient link, string key, int depth, Dictionary<string, long> answered) =>
         link.Send([.. Enumerable.Repeat<string[]>(["INCR", key], depth)], TimeoutMs, (replies, _) =>
         {
             foreach (var reply in replies.OfType<RespValue>())
@@ -109,5 +109,5 @@ public sealed class RouterStopTests(ITestOutputHelper output) : ScriptedTest(out
         });
 
     private void StartTwoRouters(int shards) =>
-        Start(new() { Layout = shards == 1 ? Layout.OneMaster : Layout.DeclaredShards, Shards = shards, Routers = 2, DownAfterMs = 10_000 });
+        Start(new() { Layout = shards == 1 ? DataNodeLayout.OneMaster : DataNodeLayout.DeclaredShards, Shards = shards, Routers = 2, DownAfterMs = 10_000 });
 }

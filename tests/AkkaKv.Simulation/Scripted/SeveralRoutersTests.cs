@@ -6,12 +6,12 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Clients of two different routers see each other as if they were connected to one server.</summary>
-public sealed class SeveralRoutersTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class SeveralRoutersTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     /// <summary>Two keys that hash to different shards in a cluster of two shards.</summary>
     private static readonly string[] Keys = ["hello", "foo"];
 
-    private Host OtherRouter => World.Hosts.Last(host => host.HasRouter);
+    private SimulatedHost OtherRouter => World.Hosts.Last(host => host.HasRouter);
 
     [Theory]
     [InlineData(1)]
@@ -79,12 +79,13 @@ public sealed class SeveralRoutersTests(ITestOutputHelper output) : ScriptedTest
         Assert.Equal(Keys, heard.Select(message => message[2][0].Text));
     }
 
-    private static List<RespValue> Listen(ClientLink link)
+    private static List<RespValue> Listen(SimulatedRespClient link)
     {
         List<RespValue> heard = [];
         link.Pushed += heard.Add;
         return heard;
     }
 
-    private void StartTwoRouters(int shards) => Start(new() { Layout = shards == 1 ? Layout.OneMaster : Layout.DeclaredShards, Shards = shards, Routers = 2 });
+    private void StartTwoRouters(int shards) =>
+        Start(new() { Layout = shards == 1 ? DataNodeLayout.OneMaster : DataNodeLayout.DeclaredShards, Shards = shards, Routers = 2 });
 }

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Searches through a router while slots move and masters fail.</summary>
-public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private const int SearchesMin = 20;
     private const int DocumentCount = 60;
@@ -20,7 +20,7 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(
     [Fact]
     public void Searches_equal_a_scan_through_moves_a_failover_and_a_restart()
     {
-        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = "always", Workload = new() { Kinds = [], HasSearch = true } });
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = "always", Workload = new() { Kinds = [], HasSearch = true } });
         World.Workload.Start();
         AwaitSearches();
 
@@ -38,7 +38,7 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(
         Restart(first);
         AwaitOrder();
 
-        Host[] nodes = [.. World.DataHosts];
+        SimulatedHost[] nodes = [.. World.DataHosts];
         Kill(nodes);
         Restart(nodes);
         AwaitOrder();
@@ -52,7 +52,7 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(
     [Fact]
     public void A_query_that_outlasts_a_move_and_the_removal_of_its_keys_counts_every_document()
     {
-        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null });
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null });
         Fill();
         var (source, target) = (MasterOf("shard1"), MasterOf("shard2"));
         source.Hardware.ClockReadingNs = SlowClockReadingNs;
@@ -70,7 +70,7 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(
     [Fact]
     public void An_index_that_is_created_while_a_shard_has_no_slots_arrives_with_them()
     {
-        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = null });
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null });
         var (first, second) = (MasterOf("shard1"), MasterOf("shard2"));
         AwaitReply("OK", Router, "FT.CREATE", "dropped", "SCHEMA", "n", "NUMERIC");
         Move(first, second, "0", "8191");
@@ -86,9 +86,9 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(
     [Fact]
     public void A_search_fails_while_a_whole_shard_is_down_and_is_complete_afterwards()
     {
-        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, AppendFsync = "always" });
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = "always" });
         Fill();
-        Host[] shard = [Node(4), Node(5), Node(6)];
+        SimulatedHost[] shard = [Node(4), Node(5), Node(6)];
 
         Kill(shard);
         Assert.StartsWith("TRYAGAIN", Ask(Router, Count));
@@ -107,7 +107,7 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTest(
         }
     }
 
-    private void Move(Host source, Host target, string firstSlot, string lastSlot)
+    private void Move(SimulatedHost source, SimulatedHost target, string firstSlot, string lastSlot)
     {
         AwaitReply("OK", source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", firstSlot, lastSlot, "NODE", Ask(target, "CLUSTER", "MYID"));
 

@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Elections among sentinels whose disks take so long to save a vote that the configured election timing does not fit.</summary>
-public sealed class SlowSentinelDiskTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class SlowSentinelDiskTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private const long FailoverMaxMs = 25_000;
 
@@ -36,7 +36,7 @@ public sealed class SlowSentinelDiskTests(ITestOutputHelper output) : ScriptedTe
     [Fact]
     public void A_new_cluster_forms_its_shards_and_takes_writes()
     {
-        Launch(new() { Layout = Layout.FoundShards, Shards = 2 });
+        Launch(new() { Layout = DataNodeLayout.FoundShards, Shards = 2 });
         SlowDownSentinelDisks(saveMs: 200);
         World.Run(15_000);
 
@@ -53,7 +53,7 @@ public sealed class SlowSentinelDiskTests(ITestOutputHelper output) : ScriptedTe
 
         for (var attempt = 0; attempt < 2 && Master == master; attempt++)
         {
-            Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", Topology.SingleMasterName, "COORDINATED"));
+            Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", SimulatedClusterTopology.SingleMasterName, "COORDINATED"));
             World.Run(5_000);
         }
 

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>An unexpected exception on one connection closes only that connection.</summary>
-public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private const string Defect = "A defect inside the server";
 
@@ -14,7 +14,7 @@ public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : Scripte
     {
         Start(new ClusterOptions());
         var replica = Replicas[0];
-        BreakOneSocket(replica, end => end.Peer.Port == Topology.DataPort);
+        BreakOneSocket(replica, end => end.Peer.Port == SimulatedClusterTopology.DataPort);
         Assert.Equal("1", Ask(replica, "CLIENT", "KILL", "TYPE", "MASTER"));
         AwaitLog(replica, Defect);
 
@@ -23,12 +23,12 @@ public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : Scripte
     }
 
     [Theory]
-    [InlineData(Topology.DataPort)]
-    [InlineData(Topology.RouterPort)]
+    [InlineData(SimulatedClusterTopology.DataPort)]
+    [InlineData(SimulatedClusterTopology.RouterPort)]
     public void A_process_keeps_its_port_and_its_clients_after_a_defect_at_a_new_client(int port)
     {
         Start(new ClusterOptions());
-        var host = port == Topology.DataPort ? Master : Router;
+        var host = port == SimulatedClusterTopology.DataPort ? Master : Router;
         var earlier = Connect(host);
         Assert.Equal("PONG", Ask(earlier, "PING"));
         BreakOneSocket(host, end => end.Port == port);
@@ -39,7 +39,7 @@ public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : Scripte
         Assert.Equal("PONG", Ask(host, "PING"));
     }
 
-    private static void BreakOneSocket(Host host, Func<SimulatedTcpEndpoint, bool> isChosen)
+    private static void BreakOneSocket(SimulatedHost host, Func<SimulatedTcpEndpoint, bool> isChosen)
     {
         var count = 0;
         host.Process!.Network.IsDefective = end => isChosen(end) && ++count == 1;

@@ -4,12 +4,12 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests that, as in Redis, the requests that a client sent before it disconnected are still executed.</summary>
-public sealed class VanishedClientTests(ITestOutputHelper output) : ScriptedTest(output)
+public sealed class VanishedClientTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Fact]
     public void Requests_that_wait_behind_an_unanswered_one_are_executed()
     {
-        Start(new() { Layout = Layout.DeclaredShards, Shards = 2, DownAfterMs = 10_000 });
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, DownAfterMs = 10_000 });
         var client = Connect(Router);
         Assert.Equal("OK", Ask(client, "SET", "hello", "in the first shard"));
         Pause(Node(1));

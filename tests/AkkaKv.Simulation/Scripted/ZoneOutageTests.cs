@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests outages of a zone in a cluster that spans three zones.</summary>
-public sealed class ZoneOutageTests(ITestOutputHelper output) : ZoneTest(output)
+public sealed class ZoneOutageTests(ITestOutputHelper output) : ZoneTestBase(output)
 {
     [Fact]
     public void Every_shard_takes_writes_and_loses_none_while_any_one_zone_is_down()
@@ -14,7 +14,7 @@ public sealed class ZoneOutageTests(ITestOutputHelper output) : ZoneTest(output)
 
         foreach (var zone in (string[])["a", "b", "c"])
         {
-            Host[] lost = [.. World.Hosts.Where(host => host.IsWanted && host.Zone == zone)];
+            SimulatedHost[] lost = [.. World.Hosts.Where(host => host.IsWanted && host.Zone == zone)];
             Assert.Equal(3, lost.Length);
             Assert.All(Keys, key => Assert.Equal("OK", Ask(Router, "SET", key, zone)));
 
@@ -50,7 +50,7 @@ public sealed class ZoneOutageTests(ITestOutputHelper output) : ZoneTest(output)
     {
         Start(new() { Zones = "cab" });
 
-        foreach (var (host, zone) in ((Host, string)[])[(Node(3), "b"), (Sentinel, "a"), (Router, "c")])
+        foreach (var (host, zone) in ((SimulatedHost, string)[])[(Node(3), "b"), (Sentinel, "a"), (Router, "c")])
         {
             Assert.Equal(zone, Info(host, "server", "availability_zone"));
             Assert.Equal(["availability_zone", zone], Call(host, "HELLO", "2").Items.TakeLast(2).Select(item => item.Text));

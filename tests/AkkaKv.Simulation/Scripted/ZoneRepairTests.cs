@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>Tests that the sentinels spread the nodes of existing shards across availability zones.</summary>
-public sealed class ZoneRepairTests(ITestOutputHelper output) : ZoneTest(output)
+public sealed class ZoneRepairTests(ITestOutputHelper output) : ZoneTestBase(output)
 {
     [Theory]
     [InlineData("aab", "bcc", true, "abc abc")]
@@ -87,7 +87,7 @@ public sealed class ZoneRepairTests(ITestOutputHelper output) : ZoneTest(output)
     public void An_exchange_survives_a_crash_after_any_of_its_orders(string victims, int orders)
     {
         StartAs("aab bcc");
-        Host[] hosts = [.. World.Hosts.Where(host => victims.Split(' ').Contains(host.Name))];
+        SimulatedHost[] hosts = [.. World.Hosts.Where(host => victims.Split(' ').Contains(host.Name))];
         Await("the orders", () => Repairs.Count >= orders);
         Assert.All(Keys, key => Assert.Equal("OK", Ask(Router, "SET", key, "kept")));
 
@@ -119,7 +119,7 @@ public sealed class ZoneRepairTests(ITestOutputHelper output) : ZoneTest(output)
     {
         StartInZones("abc", shards: 3);
         var shards = World.Monitoring.Masters.Select(master => MembersOf(master).ToList()).ToList();
-        Host[] leaving = [.. shards.Zip("abc", (members, zone) => members.Single(node => node.Zone == $"{zone}"))];
+        SimulatedHost[] leaving = [.. shards.Zip("abc", (members, zone) => members.Single(node => node.Zone == $"{zone}"))];
 
         UnderWrites(() =>
         {

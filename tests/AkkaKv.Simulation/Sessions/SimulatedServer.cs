@@ -5,7 +5,7 @@ using AkkaKv.Simulation.Links;
 namespace AkkaKv.Simulation.Sessions;
 
 /// <summary>A simulated host's port, as a server for differential test sessions. The simulation advances only while a session waits for the server.</summary>
-internal sealed class SimulatedServer(ClusterSimulation world, Host host, int port) : ISessionServer
+internal sealed class SimulatedServer(ClusterSimulation world, SimulatedHost host, int port) : ISessionTestServer
 {
     private const long PatienceUs = 30_000_000;
     private const long PauseUs = 400;

@@ -9,28 +9,28 @@ namespace AkkaKv.Simulation.Tests;
 public sealed class BackupToolSimulationTests
 {
     [Theory]
-    [InlineData(BackupPlan.Follow, 3013359, true)]
-    [InlineData(BackupPlan.Create, 3010442, false)]
-    [InlineData(BackupPlan.Copy, 3012896, false)]
+    [InlineData(BackupSimulationOptions.Follow, 3013359, true)]
+    [InlineData(BackupSimulationOptions.Create, 3010442, false)]
+    [InlineData(BackupSimulationOptions.Copy, 3012896, false)]
     public void A_tool_keeps_its_promises_through_random_faults(string job, ulong seed, bool isRepeated)
     {
-        var outcome = ClusterRun.Run(seed);
+        var outcome = ClusterSimulationRun.Run(seed);
 
         Assert.True(outcome.Violation is null, outcome.Describe());
         Assert.Contains(job, outcome.Counts);
         if (isRepeated)
         {
-            Assert.Equal(outcome.Trace, ClusterRun.Run(seed).Trace);
+            Assert.Equal(outcome.Trace, ClusterSimulationRun.Run(seed).Trace);
         }
     }
 
     [Fact]
     public void A_restored_backup_has_the_documents_filters_and_sketches_of_its_source()
     {
-        var outcome = ClusterRun.Run(15001998, TraceLevel.None);
+        var outcome = ClusterSimulationRun.Run(15001998, TraceLevel.None);
 
         Assert.True(outcome.Violation is null, outcome.Describe());
         Assert.Contains("targets with equal data", outcome.Counts);
-        Assert.All(Enum.GetValues<ModuleKind>().Except([ModuleKind.VectorSet]), kind => Assert.True(outcome.Counts[$"writes of {kind}"] > 10));
+        Assert.All(Enum.GetValues<ModuleWorkloadKind>().Except([ModuleWorkloadKind.VectorSet]), kind => Assert.True(outcome.Counts[$"writes of {kind}"] > 10));
     }
 }

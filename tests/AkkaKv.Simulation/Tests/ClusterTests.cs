@@ -17,7 +17,7 @@ public sealed class ClusterTests
     [MemberData(nameof(FormerFailures))]
     public void A_cluster_keeps_its_promises_through_random_faults(ulong seed)
     {
-        var outcome = ClusterRun.Run(seed, TraceLevel.None);
+        var outcome = ClusterSimulationRun.Run(seed, TraceLevel.None);
 
         Assert.True(outcome.Violation is null, outcome.Describe());
         Assert.True(outcome.Counts["acknowledged writes"] > 0);

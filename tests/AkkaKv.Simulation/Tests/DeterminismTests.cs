@@ -10,7 +10,7 @@ public sealed class DeterminismTests
     [InlineData(2)]
     public void The_same_seed_gives_the_same_trace(ulong seed)
     {
-        var (first, second) = (ClusterRun.Run(seed, TraceLevel.Messages), ClusterRun.Run(seed, TraceLevel.Messages));
+        var (first, second) = (ClusterSimulationRun.Run(seed, TraceLevel.Messages), ClusterSimulationRun.Run(seed, TraceLevel.Messages));
 
         Assert.True(first.Violation is null, first.Describe());
         Assert.Equal(first.Trace, second.Trace);

@@ -25,7 +25,7 @@ public sealed class StateDirectoryTests
             disk.CrashAfter(4, disk.Unmount);
             Assert.ThrowsAny<IOException>(() => votes.Write("new"u8));
 
-            using var directory = StateDirectory.Open(Machine.Real with { Disk = disk.Mount() }, settings);
+            using var directory = StateDirectory.Open(MachineServices.Real with { Disk = disk.Mount() }, settings);
             disk.PowerCut();
             Assert.Equal("new"u8.ToArray(), Votes().Read());
         }

@@ -6,7 +6,7 @@ internal interface ICheckedKeys
     IReadOnlyList<string> Keys { get; }
 
     /// <summary>The read requests that show the complete final state of the checked keys.</summary>
-    IEnumerable<Request> FinalReads { get; }
+    IEnumerable<WorkloadRequest> FinalReads { get; }
 
     /// <summary>Checks one of <see cref="FinalReads"/> that was executed after all clients had stopped.</summary>
     void CheckFinal(RequestResult answer);

@@ -18,7 +18,7 @@ internal static class ReplyClassifier
     /// Classifies a request's outcome from the replies to its commands. An error that is not a known refusal or unknown-outcome error is treated as the
     /// command's result, so that the workload's checker reports it.
     /// </summary>
-    public static RequestOutcome Judge(Request request, RespValue?[] replies, bool isDirect)
+    public static RequestOutcome Judge(WorkloadRequest request, RespValue?[] replies, bool isDirect)
     {
         var last = replies[^1];
         if (request.Name != "EXEC")

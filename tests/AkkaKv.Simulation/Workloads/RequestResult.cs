@@ -22,7 +22,7 @@ internal enum RequestOutcome
 /// <param name="Server">The address of the server that the request was sent to.</param>
 /// <param name="SentMs">The simulation time at which the request was sent.</param>
 /// <param name="EndedMs">The simulation time at which the reply arrived or the client gave up.</param>
-internal sealed record RequestResult(Request Request, RequestOutcome Outcome, RespValue? Reply, string Server, long SentMs, long EndedMs)
+internal sealed record RequestResult(WorkloadRequest Request, RequestOutcome Outcome, RespValue? Reply, string Server, long SentMs, long EndedMs)
 {
     /// <summary>Returns the reply to an executed request whose command is not expected to return an error.</summary>
     public RespValue Result =>

@@ -9,7 +9,8 @@ namespace AkkaKv.Simulation.Workloads;
 /// The simulated clients and the checkers of their replies. When a guarantee is broken, the simulation event that detects it throws an
 /// <see cref="InvariantViolation"/>.
 /// </summary>
-internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, SimulationRandom random, Trace trace)
+internal sealed class Workload(
+    WorkloadOptions options, WorkloadClusterDescription target, IClientNetwork network, EventQueue queue, SimulationRandom random, SimulationTrace trace)
     : IDisposable
 {
     private const long CachePauseMs = 300;
@@ -19,7 +20,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     private readonly WorkloadContext _context = new(options, target, network, queue, trace);
     private readonly ReferenceEngine _reference = new(target.UnixStartMs, options.RedisVersion);
     private readonly HashSet<string> _coldKeys = [];
-    private readonly Dictionary<ModuleKind, long> _moduleWrites = options.ModuleKinds.ToDictionary(kind => kind, _ => 0L);
+    private readonly Dictionary<ModuleWorkloadKind, long> _moduleWrites = options.ModuleKinds.ToDictionary(kind => kind, _ => 0L);
     private readonly List<DocumentSearchWorkload> _searched = [];
 
     /// <summary>The number of writes that were acknowledged.</summary>
@@ -32,7 +33,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     /// The number of successful writes for each module type. The reference engine answers an invalid command with the same error, so only these counts show
     /// that a type was really exercised.
     /// </summary>
-    public IReadOnlyDictionary<ModuleKind, long> ModuleWrites => _moduleWrites;
+    public IReadOnlyDictionary<ModuleWorkloadKind, long> ModuleWrites => _moduleWrites;
 
     /// <summary>The number of search queries whose results were compared with a scan. Failed queries do not count.</summary>
     public long ComparedSearches => _searched.Sum(documents => documents.Compared);
@@ -41,7 +42,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     public long LastAcknowledgedMs => _context.LastAcknowledgedMs;
 
     /// <summary>The groups of keys that are no longer checked, because they had too many possible states.</summary>
-    public int UncheckedGroups => _context.Checked.Count(keys => keys is KeyGroup { IsUnchecked: true });
+    public int UncheckedGroups => _context.Checked.Count(keys => keys is SingleClientKeyGroup { IsUnchecked: true });
 
     public void Start()
     {
@@ -96,7 +97,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
     public void Verify(Action done)
     {
         Stop();
-        new FinalCheck(_context, random.Fork(), done).Start();
+        new FinalKeyVerification(_context, random.Fork(), done).Start();
     }
 
     /// <summary>Frees the native memory of the reference engine.</summary>
@@ -137,7 +138,8 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
                 // renews its sessions, so they all expire.
                 for (var index = 0; index < 4; index++)
                 {
-                    new SessionClient(_context, chance, isField: kind == WorkloadKind.FieldExpiry) { Renews = index < 3 }.Start(chance.Pick(150, 300, 500));
+                    new LoginSessionTtlClient(_context, chance, isField: kind == WorkloadKind.FieldExpiry) { Renews = index < 3 }.Start(
+                        chance.Pick(150, 300, 500));
                 }
 
                 break;
@@ -149,7 +151,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
 
                 break;
             case WorkloadKind.Queue:
-                new JobQueue(_context, chance).Start(pauseMs);
+                new ListQueueScenario(_context, chance).Start(pauseMs);
                 break;
             case WorkloadKind.Lock:
                 new SharedLock(_context, chance).Start(pauseMs);
@@ -160,7 +162,7 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
             default:
                 if (kind == WorkloadKind.Scripts)
                 {
-                    ScriptLibrary.Start(_context, _reference, chance);
+                    WorkloadLuaScripts.Start(_context, _reference, chance);
                 }
 
                 for (var index = 0; index < 2; index++)
@@ -190,16 +192,16 @@ internal sealed class Workload(WorkloadOptions options, WorkloadTarget target, I
             return;
         }
 
-        var subscriber = new EventSubscriber(_context, chance);
+        var subscriber = new KeyspaceEventSubscriber(_context, chance);
         writer.Writing += subscriber.Expect;
         subscriber.Start();
     }
 
     private KeyGroupWritePattern[] ShapesOf(WorkloadKind kind) => kind switch
     {
-        WorkloadKind.Strings when options.HasNewerCommands => [NewerCommandWritePatterns.Counter, NewerCommandWritePatterns.Texts, CoreWritePatterns.Text],
-        WorkloadKind.Hashes when options.HasNewerCommands => [NewerCommandWritePatterns.Hash],
-        WorkloadKind.Streams when options.HasNewerCommands => [NewerCommandWritePatterns.Stream],
+        WorkloadKind.Strings when options.HasNewerCommands => [Redis8CommandWritePatterns.Counter, Redis8CommandWritePatterns.Texts, CoreWritePatterns.Text],
+        WorkloadKind.Hashes when options.HasNewerCommands => [Redis8CommandWritePatterns.Hash],
+        WorkloadKind.Streams when options.HasNewerCommands => [Redis8CommandWritePatterns.Stream],
         WorkloadKind.Strings => [CoreWritePatterns.Counter, CoreWritePatterns.Text],
         WorkloadKind.Hashes => [CoreWritePatterns.Hash],
         WorkloadKind.Lists => [CoreWritePatterns.Lists],

@@ -3,7 +3,8 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Workloads;
 
 /// <summary>State shared by all clients of a simulation.</summary>
-internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget target, IClientNetwork network, EventQueue queue, Trace trace)
+internal sealed class WorkloadContext(
+    WorkloadOptions options, WorkloadClusterDescription target, IClientNetwork network, EventQueue queue, SimulationTrace trace)
 {
     /// <summary>The prefix of all workload keys. Other keys are not checked.</summary>
     public const string KeyPrefix = "{w";
@@ -22,11 +23,11 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
 
     public WorkloadOptions Options { get; } = options;
 
-    public WorkloadTarget Target { get; } = target;
+    public WorkloadClusterDescription Target { get; } = target;
 
     public EventQueue Queue { get; } = queue;
 
-    public Trace Trace { get; } = trace;
+    public SimulationTrace Trace { get; } = trace;
 
     /// <summary>All sets of keys that are verified at the end of the simulation.</summary>
     public List<ICheckedKeys> Checked { get; } = [];
@@ -55,7 +56,7 @@ internal sealed class WorkloadContext(WorkloadOptions options, WorkloadTarget ta
     /// <summary>Returns a unique expiry time, as Unix time, that no simulation reaches.</summary>
     public string NewDistantDeadline() => $"{Target.UnixStartMs + (30 * DayMs) + NextNumber()}";
 
-    public ClientLink NewLink((string Host, int Port) address) => new(network, Queue, address.Host, address.Port);
+    public SimulatedRespClient NewLink((string Host, int Port) address) => new(network, Queue, address.Host, address.Port);
 
     public void AllowLoss() => _lossAllowedUntilMs = long.MaxValue;
 

@@ -45,7 +45,7 @@ internal enum WorkloadKind
 /// The workloads for data types that Redis provides as modules. They are separate from <see cref="WorkloadKind"/>, because a new member there would change
 /// every seed's simulation.
 /// </summary>
-internal enum ModuleKind
+internal enum ModuleWorkloadKind
 {
     SmallJson,
 
@@ -65,7 +65,7 @@ internal sealed record WorkloadOptions
     public IReadOnlyList<WorkloadKind> Kinds { get; init; } = Enum.GetValues<WorkloadKind>();
 
     /// <summary>The module types in the workload. Each adds one client, whose requests come on top of <see cref="RequestsPerSecond"/>.</summary>
-    public IReadOnlyList<ModuleKind> ModuleKinds { get; init; } = [];
+    public IReadOnlyList<ModuleWorkloadKind> ModuleKinds { get; init; } = [];
 
     /// <summary>
     /// Whether the workload has extra clients that write indexed documents, search them, and create and drop search indexes. These clients require database 0.

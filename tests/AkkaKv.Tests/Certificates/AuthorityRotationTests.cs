@@ -20,7 +20,7 @@ public sealed class AuthorityRotationTests
     [InlineData("TLSv1.3", true)]
     public async Task A_bundle_trusts_both_authorities_and_a_removed_one_is_refused_in_both_directions(string protocol, bool isClusterLink)
     {
-        using TestAuthority old = new(), next = new();
+        using TestCertificateAuthority old = new(), next = new();
         using WatchedCertificates behind = new(old), ahead = new(old);
         ahead.Tls.Change(ahead.Files with { Protocols = protocol });
 
@@ -52,7 +52,7 @@ public sealed class AuthorityRotationTests
     [InlineData(true)]
     public async Task An_intermediate_certificate_that_is_added_later_is_sent_in_both_directions(bool isClusterLink)
     {
-        using TestAuthority root = new(), intermediate = new(root);
+        using TestCertificateAuthority root = new(), intermediate = new(root);
         using WatchedCertificates peer = new(root), process = new(root);
         process.Install(intermediate.Node);
         process.Poll();

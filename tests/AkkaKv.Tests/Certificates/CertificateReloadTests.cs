@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Certificates;
 /// <summary>Which changes to certificate files are applied, and what is logged.</summary>
 public sealed class CertificateReloadTests : IDisposable
 {
-    private readonly TestAuthority _authority = new();
+    private readonly TestCertificateAuthority _authority = new();
     private readonly WatchedCertificates _process;
 
     public CertificateReloadTests() => _process = new WatchedCertificates(_authority);
@@ -105,7 +105,7 @@ public sealed class CertificateReloadTests : IDisposable
     [Fact]
     public void A_directory_of_authorities_is_watched_and_losing_the_own_one_is_a_warning()
     {
-        using var other = new TestAuthority();
+        using var other = new TestCertificateAuthority();
         _process.Tls.Change(_process.Files with { CaFile = "", CaDir = other.Folder });
         var added = Path.Combine(other.Folder, "added.crt");
         File.Copy(_authority.CaFile, added);
@@ -120,7 +120,7 @@ public sealed class CertificateReloadTests : IDisposable
     [Fact]
     public void The_expiry_is_the_earliest_of_the_chain()
     {
-        using var intermediate = new TestAuthority(_authority);
+        using var intermediate = new TestCertificateAuthority(_authority);
         _process.Install(intermediate.Node);
         File.AppendAllLines(_process.Files.CertFile, ["", File.ReadAllText(intermediate.CaFile)]);
         _process.Poll();

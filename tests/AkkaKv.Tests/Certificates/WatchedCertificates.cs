@@ -19,7 +19,7 @@ internal sealed class WatchedCertificates : ILog, IDisposable
     private readonly ManualClockAndWorkers _machine = new() { MonotonicMs = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() };
     private readonly CertificateReloader _reloader;
 
-    public WatchedCertificates(TestAuthority authority, bool startsWithoutTls = false)
+    public WatchedCertificates(TestCertificateAuthority authority, bool startsWithoutTls = false)
     {
         var password = new SecretFile("akkakv.tls.key-password", Write("password", ""));
         Files = new TlsSettings
@@ -33,7 +33,7 @@ internal sealed class WatchedCertificates : ILog, IDisposable
         Trust(authority);
         Tls = new TlsContext(startsWithoutTls ? new TlsSettings() : Files);
         _reloader = new CertificateReloader(
-            Tls, [password], new FileWatcher(Machine.Real.Disk, _machine), _machine.Machine with { Workers = new ManualWorkers() }, this);
+            Tls, [password], new FileWatcher(MachineServices.Real.Disk, _machine), _machine.Machine with { Workers = new ManualWorkers() }, this);
         _reloader.Start();
     }
 
@@ -55,7 +55,7 @@ internal sealed class WatchedCertificates : ILog, IDisposable
         File.Copy(issued.KeyFile, Files.KeyFile, overwrite: true);
     }
 
-    public void Trust(params TestAuthority[] authorities) =>
+    public void Trust(params TestCertificateAuthority[] authorities) =>
         File.WriteAllLines(Files.CaFile, authorities.Select(authority => File.ReadAllText(authority.CaFile)));
 
     /// <summary>Runs the certificate reloader's polls until changed files have been applied and rejected files have been retried.</summary>

@@ -34,7 +34,7 @@ public sealed class AofCommandTests : IDisposable
     [Fact]
     public void WAITAOF_waits_for_the_own_disk()
     {
-        _node.Server.Aof = new AofFacts { IsEnabled = true, IsComplete = true, EndOffset = 100, FsyncedOffset = 100 };
+        _node.Server.Aof = new AofStatusInfo { IsEnabled = true, IsComplete = true, EndOffset = 100, FsyncedOffset = 100 };
         Assert.Equal("[(integer) 1, (integer) 0]", _node.Line("WAITAOF 1 0 0"));
         _node.Server.Aof = _node.Server.Aof with { EndOffset = 150 };
         Assert.Empty(_node.Client.DoMany("WAITAOF", "1", "0", "0"));
@@ -66,7 +66,7 @@ public sealed class AofCommandTests : IDisposable
     [Fact]
     public void An_AOF_without_its_base_does_not_satisfy_WAITAOF()
     {
-        _node.Server.Aof = new AofFacts { IsEnabled = true };
+        _node.Server.Aof = new AofStatusInfo { IsEnabled = true };
         Assert.Empty(_node.Client.DoMany("WAITAOF", "1", "0", "10"));
         _node.NowMs += 10;
         _node.Engine.Housekeeping.Cron(_node.NowMs);
@@ -76,7 +76,7 @@ public sealed class AofCommandTests : IDisposable
     [Fact]
     public void Inside_a_transaction_WAITAOF_does_not_wait()
     {
-        _node.Server.Aof = new AofFacts { IsEnabled = true, IsComplete = true, EndOffset = 1 };
+        _node.Server.Aof = new AofStatusInfo { IsEnabled = true, IsComplete = true, EndOffset = 1 };
         _node.Line("MULTI");
         _node.Line("WAITAOF 1 0 0");
         Assert.Equal("[[(integer) 0, (integer) 0]]", _node.Line("EXEC"));

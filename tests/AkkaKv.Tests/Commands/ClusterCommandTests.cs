@@ -57,7 +57,7 @@ public sealed class ClusterCommandTests : IDisposable
     {
         Assert.Equal("OK", _node.Line("SET hello 1"));
         _node.Replication.IsReplica = true;
-        _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkFacts { Host = Other.Host, Port = Other.Port, State = "connect" } };
+        _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkInfo { Host = Other.Host, Port = Other.Port, State = "connect" } };
         _node.Engine.Events.RoleChanged(_node.NowMs);
         Assert.Empty(_node.Client.DoMany("SET", "hello", "2"));
 
@@ -145,7 +145,7 @@ public sealed class ClusterCommandTests : IDisposable
         _node.Do("SET", "b", new string('x', 300_000));
         _node.Do("SET", "bar", "1");
         Assert.True(_node.Engine.Slots.TryBeginSurvey());
-        Assert.Null(_node.Engine.Slots.Choose(0.4, new LoadWeights(0, 1, 0)));
+        Assert.Null(_node.Engine.Slots.Choose(0.4, new ShardLoadWeights(0, 1, 0)));
         foreach (string key in (string[])["bar", "bar", "hello", "hello", "hello"])
         {
             _node.Do("STRLEN", key);
@@ -153,16 +153,16 @@ public sealed class ClusterCommandTests : IDisposable
 
         _node.Advance(100);
 
-        Assert.Equal([new SlotRange(3300, 5460)], _node.Engine.Slots.Choose(0.4, new LoadWeights(0, 1, 0)));
-        Assert.Equal([new SlotRange(5061, 5460)], _node.Engine.Slots.Choose(0.4, new LoadWeights(0, 0, 1)));
-        Assert.Equal([], _node.Engine.Slots.Choose(0.2, new LoadWeights(0, 0, 1)));
+        Assert.Equal([new SlotRange(3300, 5460)], _node.Engine.Slots.Choose(0.4, new ShardLoadWeights(0, 1, 0)));
+        Assert.Equal([new SlotRange(5061, 5460)], _node.Engine.Slots.Choose(0.4, new ShardLoadWeights(0, 0, 1)));
+        Assert.Equal([], _node.Engine.Slots.Choose(0.2, new ShardLoadWeights(0, 0, 1)));
     }
 
     [Fact]
     public void A_node_that_is_never_to_be_promoted_says_so_to_the_sentinels()
     {
         _node.Replication.IsReplica = true;
-        _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkFacts { Host = "10.0.0.9", Port = 7009, State = "connected" } };
+        _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkInfo { Host = "10.0.0.9", Port = 7009, State = "connected" } };
         Assert.Contains("slave_priority:100", _node.Line("INFO replication"), StringComparison.Ordinal);
         Assert.Equal("OK", _node.Line("CONFIG SET cluster-replica-no-failover yes"));
         Assert.Contains("slave_priority:0", _node.Line("INFO replication"), StringComparison.Ordinal);
@@ -178,7 +178,7 @@ public sealed class ClusterCommandTests : IDisposable
         Assert.Equal("(error) ERR You should send CLUSTER FAILOVER to a replica", _node.Line("CLUSTER FAILOVER"));
         Assert.Equal("(error) ERR syntax error", _node.Line("CLUSTER FAILOVER NOW"));
         _node.Replication.IsReplica = true;
-        _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkFacts { Host = "10.0.0.9", Port = 7009, State = "connect" } };
+        _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkInfo { Host = "10.0.0.9", Port = 7009, State = "connect" } };
         Assert.StartsWith("(error) ERR The master is down or failed", _node.Line("CLUSTER FAILOVER FORCE"), StringComparison.Ordinal);
     }
 
@@ -211,7 +211,7 @@ public sealed class ClusterCommandTests : IDisposable
     {
         _node.Line("SET hello 1");
         _node.Replication.IsReplica = true;
-        _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkFacts { Host = "10.0.0.9", Port = 7009, State = "connected" } };
+        _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkInfo { Host = "10.0.0.9", Port = 7009, State = "connected" } };
         Assert.Equal("(error) MOVED 866 10.0.0.9:7009", _node.Line("GET hello"));
         Assert.Equal("OK", _node.Line("READONLY"));
         Assert.Equal("\"1\"", _node.Line("GET hello"));

@@ -59,7 +59,7 @@ public sealed class ClusterInspectionTests : IDisposable
     [InlineData("SLOTS")]
     public void The_cluster_is_described_while_the_data_are_loaded(string subcommand)
     {
-        _node.Server.Loading = new LoadingFacts(0, 0, 0);
+        _node.Server.Loading = new LoadingProgressInfo(0, 0, 0);
 
         Assert.DoesNotContain("(error)", _node.Line($"CLUSTER {subcommand}"), StringComparison.Ordinal);
     }

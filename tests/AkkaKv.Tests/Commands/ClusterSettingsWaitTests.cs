@@ -70,7 +70,7 @@ public sealed class ClusterSettingsWaitTests : IDisposable
     public void A_replica_whose_master_never_answers_relies_on_its_stream()
     {
         _old.Replication.IsReplica = true;
-        ClusterSettingsWait wait = _old.Engine.Cluster!.SettingsWait!;
+        StartupSettingsSyncGate wait = _old.Engine.Cluster!.SettingsWait!;
         wait.Poll(_old.Engine, 0);
         Assert.StartsWith(Loading, _old.Line("DBSIZE"));
 
@@ -93,7 +93,7 @@ public sealed class ClusterSettingsWaitTests : IDisposable
     private static TestNode Create(string shard)
     {
         var node = new TestNode();
-        node.Engine.Cluster = new ClusterState(shard, new ShardNode("10.0.0.1", 7001)) { SettingsWait = new ClusterSettingsWait() };
+        node.Engine.Cluster = new ClusterState(shard, new ShardNode("10.0.0.1", 7001)) { SettingsWait = new StartupSettingsSyncGate() };
         node.Engine.Slots.Learn(ClusterView.Unknown.With(SlotMap.Even(["a"])).With(new Shard("a", 0, new ShardNode("10.0.0.1", 7001), [])), 0, node.NowMs);
         return node;
     }

@@ -122,7 +122,7 @@ public sealed class CommandTableTests
     [Fact]
     public void Looking_a_command_up_takes_no_memory()
     {
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             for (int i = 0; i < 1000; i++)
             {

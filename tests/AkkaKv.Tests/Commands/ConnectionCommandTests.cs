@@ -281,7 +281,7 @@ public sealed class ConnectionCommandTests : IDisposable
             client.Line(line);
         }
 
-        _node.Engine.Execute(client.Session, new OwnedArguments([[.. "EXEC"u8]]).View, _node.NowMs);
+        _node.Engine.Execute(client.Session, new OwnedRequestArguments([[.. "EXEC"u8]]).View, _node.NowMs);
         Assert.Equal("*3\r\n$1\r\na\r\n"u8.ToArray(), client.Session.Output.ToArray());
     }
 

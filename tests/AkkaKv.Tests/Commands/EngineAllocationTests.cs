@@ -6,7 +6,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Commands;
 
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class EngineAllocationTests : IDisposable
 {
     private readonly TestNode _node = new();
@@ -34,7 +34,7 @@ public sealed class EngineAllocationTests : IDisposable
             _node.Replication.DropPropagated();
         }
 
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             for (int i = 0; i < 5000; i++)
             {
@@ -47,14 +47,14 @@ public sealed class EngineAllocationTests : IDisposable
     public void An_indexed_write_takes_no_managed_memory()
     {
         _node.Line("FT.CREATE i SCHEMA t TAG n NUMERIC text TEXT");
-        OwnedArguments[] requests =
+        OwnedRequestArguments[] requests =
         [
             .. ((string[])["HSET d t blue n 7 text running", "DEL d", "HSET d t red n 8 text walks"])
-                .Select(line => new OwnedArguments([.. line.Split(' ').Select(Encoding.ASCII.GetBytes)])),
+                .Select(line => new OwnedRequestArguments([.. line.Split(' ').Select(Encoding.ASCII.GetBytes)])),
         ];
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
-            foreach (OwnedArguments request in requests)
+            foreach (OwnedRequestArguments request in requests)
             {
                 Execute(request, 1);
                 _node.Replication.DropPropagated();
@@ -67,12 +67,12 @@ public sealed class EngineAllocationTests : IDisposable
     {
         _node.Do("SET", "key", "value");
         string digest = _node.Do("SCRIPT", "LOAD", "return redis.call('get', KEYS[1])").Text;
-        var request = new OwnedArguments([.. new[] { "EVALSHA", digest, "1", "key" }.Select(Encoding.ASCII.GetBytes)]);
+        var request = new OwnedRequestArguments([.. new[] { "EVALSHA", digest, "1", "key" }.Select(Encoding.ASCII.GetBytes)]);
         Execute(request, 1000);
-        Assert.InRange(ManagedMemory.TakenBy(() => Execute(request, 1000)) / 1000, 0, 64);
+        Assert.InRange(ManagedAllocationMeter.TakenBy(() => Execute(request, 1000)) / 1000, 0, 64);
     }
 
-    private void Execute(OwnedArguments request, int times)
+    private void Execute(OwnedRequestArguments request, int times)
     {
         for (int i = 0; i < times; i++)
         {

@@ -9,7 +9,7 @@ using AkkaKv.Tests.Protocol;
 namespace AkkaKv.Tests.Commands;
 
 /// <summary>What INFO, MEMORY STATS and CLIENT LIST say about memory, and the freeing of it in the background.</summary>
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class MemoryReportTests : IDisposable
 {
     private const int LargeLength = 1024 * 1024;
@@ -174,7 +174,7 @@ public sealed class MemoryReportTests : IDisposable
             BacklogActive = true,
             BacklogSize = 1000,
             BufferBytes = 30_000_000,
-            Replicas = [new ReplicaFacts("h", 1, "online", 0, 9)],
+            Replicas = [new ConnectedReplicaInfo("h", 1, "online", 0, 9)],
         };
         Assert.Contains("wait for replicas that lag", _node.Do("MEMORY", "DOCTOR").Text);
     }
@@ -197,10 +197,10 @@ public sealed class MemoryReportTests : IDisposable
     [InlineData(1, 700, 700, 0)]
     public void The_backlog_has_its_size_of_the_replication_buffer_and_lagging_replicas_the_rest(int replicas, long buffer, long backlog, long excess)
     {
-        _node.Replication.Facts = new ReplicationFacts
+        _node.Replication.Facts = new ReplicationStatusInfo
         {
             ReplicationId = new string('c', 40),
-            Replicas = [.. Enumerable.Repeat(new ReplicaFacts("10.0.0.2", 7002, "online", 0, 1), replicas)],
+            Replicas = [.. Enumerable.Repeat(new ConnectedReplicaInfo("10.0.0.2", 7002, "online", 0, 1), replicas)],
             BacklogActive = true,
             BacklogSize = 1000,
             BufferBytes = buffer,

@@ -13,7 +13,7 @@ using AkkaKv.Tests.Support;
 namespace AkkaKv.Tests.Commands;
 
 /// <summary>Tests renamed commands (<c>rename-command</c>), and compares with redis-server 7.0.15 if it is installed.</summary>
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class RenamedCommandTests : IDisposable
 {
     private const string Setting = "akkakv.gateway.rename-commands";
@@ -144,7 +144,7 @@ public sealed class RenamedCommandTests : IDisposable
             }
 
             File.WriteAllBytes(path, file.ToArray());
-            using var store = new Store(16, hashSeed: 0x5EED);
+            using var store = new KeyValueStore(16, hashSeed: 0x5EED);
             using (var replay = new AofReplay(SystemClock.Instance, store, new ServerSettings { Commands = Read(out _, Renames) }))
             using (var handle = SystemDisk.Instance.OpenRead(path))
             {
@@ -223,7 +223,7 @@ public sealed class RenamedCommandTests : IDisposable
         byte[] bytes = "*3\r\n$3\r\nPUT\r\n$1\r\na\r\n$5\r\nhello\r\n*2\r\n$5\r\nfetch\r\n$1\r\na\r\n"u8.ToArray();
         var parser = new RequestParser();
         var batch = new RequestBatch();
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             for (int i = 0; i < 5000; i++)
             {

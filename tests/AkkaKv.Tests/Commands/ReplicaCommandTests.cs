@@ -46,7 +46,7 @@ public sealed class ReplicaCommandTests : IDisposable
     public void Nothing_expires_while_data_are_loaded()
     {
         Put("a", _node.NowMs + 100);
-        _node.Server.Loading = new LoadingFacts(_node.NowMs, 100, 50);
+        _node.Server.Loading = new LoadingProgressInfo(_node.NowMs, 100, 50);
         _node.Advance(200);
         Assert.Equal(1, _node.Store[0].Count);
         Assert.Empty(_node.Propagated);
@@ -140,7 +140,7 @@ public sealed class ReplicaCommandTests : IDisposable
         _node.Replication.GoodReplicas = 1;
         Assert.Equal("OK", _node.Line("FLUSHALL"));
 
-        _node.Server.Loading = new LoadingFacts(_node.NowMs, 100, 50);
+        _node.Server.Loading = new LoadingProgressInfo(_node.NowMs, 100, 50);
         Assert.Equal("(error) LOADING Redis is loading the dataset in memory", _node.Line("DBSIZE"));
         Assert.Contains("loading_loaded_perc:50.00", _node.Do("INFO").Text);
         _node.Server.Loading = null;
@@ -160,7 +160,7 @@ public sealed class ReplicaCommandTests : IDisposable
         Assert.Equal("localhost 7002", _node.Replication.ReplicaOfRequested);
         Assert.Equal("OK", _node.Line("SLAVEOF no one"));
         Assert.Equal("no one", _node.Replication.ReplicaOfRequested);
-        _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkFacts { Host = "h", Port = 1, State = "connected" } };
+        _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkInfo { Host = "h", Port = 1, State = "connected" } };
         Assert.Equal("OK Already connected to specified master", _node.Line("REPLICAOF H 1"));
         Assert.Equal("[\"slave\", \"h\", (integer) 1, \"connected\", (integer) 0]", _node.Line("ROLE"));
         Assert.Empty(_node.Client.DoMany("PSYNC", "?", "-1"));

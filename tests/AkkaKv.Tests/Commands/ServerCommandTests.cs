@@ -148,10 +148,10 @@ public sealed class ServerCommandTests : IDisposable
     [Fact]
     public void INFO_replication_shows_every_field_of_a_master_and_of_a_replica()
     {
-        _node.Replication.Facts = new ReplicationFacts
+        _node.Replication.Facts = new ReplicationStatusInfo
         {
             ReplicationId = new string('c', 40),
-            Replicas = [new ReplicaFacts("10.0.0.2", 7002, "online", 462, 1)],
+            Replicas = [new ConnectedReplicaInfo("10.0.0.2", 7002, "online", 462, 1)],
             BacklogActive = true,
             BacklogSize = 1048576,
             BacklogFirstByteOffset = 1,
@@ -168,7 +168,7 @@ public sealed class ServerCommandTests : IDisposable
         _node.Replication.Facts = _node.Replication.Facts with
         {
             Replicas = [],
-            Master = new MasterLinkFacts { Host = "10.0.0.1", Port = 7001, State = "connect", DownSinceSeconds = 3 },
+            Master = new MasterLinkInfo { Host = "10.0.0.1", Port = 7001, State = "connect", DownSinceSeconds = 3 },
         };
         string replica = _node.Do("INFO", "replication").Text;
         Assert.StartsWith(
@@ -321,7 +321,7 @@ public sealed class ServerCommandTests : IDisposable
     {
         _node.Server.Counters = _node.Server.Counters with { Reads = 7, Writes = 8 };
         _node.Server.Persistence = _node.Server.Persistence with { Saves = 3 };
-        _node.Server.Aof = new AofFacts { IsEnabled = true, Rewrites = 2, DelayedFsyncs = 4 };
+        _node.Server.Aof = new AofStatusInfo { IsEnabled = true, Rewrites = 2, DelayedFsyncs = 4 };
         _node.Replication.Facts = _node.Replication.Facts with { SyncFull = 1, SyncPartialOk = 2, SyncPartialErr = 3 };
         string[] counters =
         [

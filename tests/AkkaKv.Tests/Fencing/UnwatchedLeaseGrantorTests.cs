@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Fencing;
 /// <summary>A master keeps accepting writes after SENTINEL REMOVE has ended its monitoring.</summary>
 public class UnwatchedLeaseGrantorTests
 {
-    private readonly UnwatchedLeaseGrantor _leases = new("s1", DeclaredVoters.Of("s1", "s2", "s3"));
+    private readonly UnmonitoredMasterLeaseGrantor _leases = new("s1", DeclaredVoters.Of("s1", "s2", "s3"));
 
     [Fact]
     public void A_sentinel_grants_a_lease_to_a_master_that_it_does_not_watch() =>

@@ -68,7 +68,7 @@ internal sealed class ClusterFactsBuilder
         var shard = new MasterOutlook("shard1", "0-16383", "ok", "n0:6379", 1, 2, "", 3, [.. _nodes], peers, []) { HasPast = true };
         var views = Three.Except(_deadSentinels)
             .Select(i => new SentinelOutlook([shard], []) { Self = _sentinels[i], Voters = _sentinels, HasShards = true, MapVersion = 1 })
-            .Select(view => OutlookJson.TryRead(OutlookJson.Write(_changes.Aggregate(view, (changed, change) => change(changed))))!);
+            .Select(view => SentinelOutlookJsonCodec.TryRead(SentinelOutlookJsonCodec.Write(_changes.Aggregate(view, (changed, change) => change(changed))))!);
         return ClusterStatusBuilder.Of(new HealthCheckInput("asked", 1_000_000, Own, [.. views]) { ExpectsSentinels = true });
     }
 

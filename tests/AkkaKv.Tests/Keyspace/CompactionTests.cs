@@ -1,15 +1,15 @@
 using AkkaKv.Keyspace;
 using Xunit.Abstractions;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace;
 
 /// <summary>Compaction packs the remaining keys together after most are removed, and changes nothing else about them.</summary>
 public sealed class CompactionTests(ITestOutputHelper output)
 {
-    private static double Fragmentation(Store store) => (double)store.DescribeMemory().Active / store.DescribeMemory().Used;
+    private static double Fragmentation(KeyValueStore store) => (double)store.DescribeMemory().Active / store.DescribeMemory().Used;
 
-    private static void Compact(Store store, int passes)
+    private static void Compact(KeyValueStore store, int passes)
     {
         for (var pass = 0; pass < passes; pass++)
         {
@@ -26,7 +26,7 @@ public sealed class CompactionTests(ITestOutputHelper output)
     [InlineData(50)]
     public void After_most_keys_are_removed_those_that_stay_need_only_their_share_of_pages(int oneStaysOf)
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         var random = new Random(5);
         for (var i = 0; i < 200_000; i++)
         {
@@ -57,7 +57,7 @@ public sealed class CompactionTests(ITestOutputHelper output)
     [Fact]
     public void Keys_values_expiries_and_clocks_stay_as_they_were()
     {
-        using var store = new Store(1, 7, guarded: true);
+        using var store = new KeyValueStore(1, 7, guarded: true);
         var random = new Random(6);
         for (var i = 0; i < 5000; i++)
         {
@@ -84,7 +84,7 @@ public sealed class CompactionTests(ITestOutputHelper output)
         }
 
         var expired = 0;
-        store[0].ExpireSome(200_000, int.MaxValue, ref expired, static (ref int count, Entry entry) => count++);
+        store[0].ExpireSome(200_000, int.MaxValue, ref expired, static (ref int count, KeyValueEntry entry) => count++);
         Assert.Equal(store[0].ExpiringCount, expired);
         for (var i = 3; i < 5000; i += 10)
         {
@@ -97,7 +97,7 @@ public sealed class CompactionTests(ITestOutputHelper output)
     [Fact]
     public void A_full_database_stays_where_it_is()
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         for (var i = 0; i < 20_000; i++)
         {
             store[0].SetString(Numbered(i), new byte[50], Database.NoExpiry);
@@ -110,7 +110,7 @@ public sealed class CompactionTests(ITestOutputHelper output)
     [Fact]
     public void A_flush_in_the_middle_of_a_pass_begins_a_new_one()
     {
-        using var store = new Store(1, 7, guarded: true);
+        using var store = new KeyValueStore(1, 7, guarded: true);
         for (var i = 0; i < 5000; i++)
         {
             store[0].SetString(Numbered(i), new byte[50], Database.NoExpiry);

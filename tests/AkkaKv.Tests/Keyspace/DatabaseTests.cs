@@ -1,11 +1,11 @@
 using AkkaKv.Keyspace;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace;
 
 public sealed class DatabaseTests : IDisposable
 {
-    private readonly Store _store = new(16, hashSeed: 1, guarded: true);
+    private readonly KeyValueStore _store = new(16, hashSeed: 1, guarded: true);
     private readonly Database _database;
 
     public DatabaseTests()

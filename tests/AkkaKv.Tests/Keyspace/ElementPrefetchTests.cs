@@ -9,7 +9,7 @@ public sealed class ElementPrefetchTests : IDisposable
 {
     private const int Elements = 5_000;
 
-    private readonly Store _store = new(1, hashSeed: 3);
+    private readonly KeyValueStore _store = new(1, hashSeed: 3);
     private readonly Database _database;
 
     public ElementPrefetchTests()

@@ -43,7 +43,7 @@ public sealed unsafe class EntryLayoutTests
     [Fact]
     public void A_key_keeps_its_value_and_expiry_while_it_changes_between_the_narrow_and_the_wide_head()
     {
-        using var store = new Store(1, hashSeed: 1, guarded: true);
+        using var store = new KeyValueStore(1, hashSeed: 1, guarded: true);
         var database = store[0];
         var random = new Random(1);
         var (key, value, expiry) = (Bytes[..1], Bytes[..1], Database.NoExpiry);

@@ -1,11 +1,11 @@
 using AkkaKv.Keyspace;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace;
 
 public sealed class ExpiryTests : IDisposable
 {
-    private readonly Store _store = new(1, hashSeed: 21, guarded: true);
+    private readonly KeyValueStore _store = new(1, hashSeed: 21, guarded: true);
     private readonly Database _database;
 
     public ExpiryTests()
@@ -141,7 +141,7 @@ public sealed class ExpiryTests : IDisposable
     private List<string> Expired(long nowMs, int maxKeys)
     {
         var found = new List<string>();
-        var count = _database.ExpireSome(nowMs, maxKeys, ref found, static (ref List<string> all, Entry entry) => all.Add(Text(entry.Key)));
+        var count = _database.ExpireSome(nowMs, maxKeys, ref found, static (ref List<string> all, KeyValueEntry entry) => all.Add(Text(entry.Key)));
         Assert.Equal(found.Count, count);
         return found;
     }
@@ -149,6 +149,6 @@ public sealed class ExpiryTests : IDisposable
     private int RemoveExpired(long nowMs, int maxKeys)
     {
         var database = _database;
-        return database.ExpireSome(nowMs, maxKeys, ref database, static (ref Database target, Entry entry) => target.Remove(entry.Key));
+        return database.ExpireSome(nowMs, maxKeys, ref database, static (ref Database target, KeyValueEntry entry) => target.Remove(entry.Key));
     }
 }

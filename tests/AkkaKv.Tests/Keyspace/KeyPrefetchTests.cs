@@ -11,7 +11,7 @@ public sealed class KeyPrefetchTests
     [InlineData(3_000)]
     public void Looking_ahead_at_present_and_absent_keys_changes_nothing_also_while_the_table_grows(int keys)
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         var database = store[0];
         var prefetch = new KeyPrefetch();
         for (var i = 0; i < keys; i++)
@@ -32,7 +32,7 @@ public sealed class KeyPrefetchTests
     [Fact]
     public void The_prefetcher_takes_a_bounded_number_of_keys_until_they_are_loaded()
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         var prefetch = new KeyPrefetch();
         for (var i = 0; i < KeyPrefetch.KeysMax; i++)
         {

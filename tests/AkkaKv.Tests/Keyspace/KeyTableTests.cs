@@ -1,13 +1,13 @@
 using System.Numerics;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Table;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace;
 
 public sealed class KeyTableTests : IDisposable
 {
-    private readonly Store _store = new(1, hashSeed: 31);
+    private readonly KeyValueStore _store = new(1, hashSeed: 31);
     private readonly Database _database;
 
     public KeyTableTests()
@@ -146,7 +146,7 @@ public sealed class KeyTableTests : IDisposable
             {
                 var hash = hasher.Hash(Of(string.Format(null, format, i)));
                 perBucket[hash & (buckets - 1)]++;
-                perTag[Bucket.TagOf(hash)]++;
+                perTag[HashTableBucket.TagOf(hash)]++;
             }
 
             // Check that keys spread evenly with a chi-square test (degrees of freedom: one fewer than the number of buckets), allowing six standard

@@ -8,14 +8,14 @@ public sealed unsafe class LargeValueTests
 {
     private const int Length = 100_000;
 
-    private readonly LimitedMemory _source = new();
+    private readonly LimitedMemorySource _source = new();
 
     [Theory]
     [InlineData(Database.NoExpiry)]
     [InlineData(5_000_000_000_000)]
     public void A_store_takes_the_memory_over_when_exactly_the_offered_value_is_stored(long expireAtMs)
     {
-        using (var store = new Store(1, hashSeed: 1, guarded: false, _source))
+        using (var store = new KeyValueStore(1, hashSeed: 1, guarded: false, _source))
         {
             store[0].SetString("old"u8, new byte[50_000], Database.NoExpiry);
             foreach (var key in new[] { "old", "new", "old" })
@@ -46,7 +46,7 @@ public sealed unsafe class LargeValueTests
     [Fact]
     public void Partial_and_other_values_are_copied_and_the_last_user_frees_the_block()
     {
-        using (var store = new Store(1, hashSeed: 1, guarded: false, _source))
+        using (var store = new KeyValueStore(1, hashSeed: 1, guarded: false, _source))
         {
             var value = Filled(store, (byte)'x');
             store.Offered = value;
@@ -104,7 +104,7 @@ public sealed unsafe class LargeValueTests
         Assert.Equal((0L, 0L, 0L), (start % page, end % page, _source.Taken));
     }
 
-    private static LargeValueReceiveBuffer Filled(Store store, byte content)
+    private static LargeValueReceiveBuffer Filled(KeyValueStore store, byte content)
     {
         var value = store.CreateLargeValue(Length);
         value.Memory.Span.Fill(content);

@@ -1,6 +1,6 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace;
 
@@ -9,7 +9,7 @@ public sealed unsafe class MemoryTests
     [Fact]
     public void Memory_returns_to_its_start_after_everything_is_removed()
     {
-        using var store = new Store(2, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(2, hashSeed: 0x5EED);
         for (var round = 0; round < 3; round++)
         {
             for (var i = 0; i < 100_000; i++)
@@ -32,9 +32,9 @@ public sealed unsafe class MemoryTests
     [Fact]
     public void A_host_may_give_free_memory_back_to_the_system_on_a_thread_of_its_own()
     {
-        var source = new LimitedMemory();
-        List<DetachedMemory> free = [];
-        using (var store = new Store(1, hashSeed: 1, guarded: false, source, freesElsewhere: free.Add))
+        var source = new LimitedMemorySource();
+        List<MemoryPendingFree> free = [];
+        using (var store = new KeyValueStore(1, hashSeed: 1, guarded: false, source, freesElsewhere: free.Add))
         {
             for (var i = 0; i < 100_000; i++)
             {
@@ -60,7 +60,7 @@ public sealed unsafe class MemoryTests
     [Fact]
     public void Keys_of_16_bytes_with_64_byte_values_take_fewer_than_110_bytes()
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         var value = new byte[64];
         var worst = 0.0;
         for (var i = 0; i < 200_000; i++)
@@ -78,7 +78,7 @@ public sealed unsafe class MemoryTests
     [Fact]
     public void The_memory_usages_of_all_keys_add_up_to_about_the_used_memory()
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         var sum = 0L;
         for (var i = 0; i < 20_000; i++)
         {
@@ -191,7 +191,7 @@ public sealed unsafe class MemoryTests
     [Fact]
     public void Pages_are_aligned_and_chunks_go_back_to_the_system()
     {
-        using var pages = new PagePool(new HeapContext(SystemMemory.Instance));
+        using var pages = new PagePool(new SharedHeapState(OperatingSystemMemorySource.Instance));
         var taken = new HashSet<nint>();
         for (var i = 0; i < 500; i++)
         {

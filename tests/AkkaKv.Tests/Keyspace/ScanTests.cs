@@ -1,11 +1,11 @@
 using AkkaKv.Keyspace;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace;
 
 public sealed class ScanTests : IDisposable
 {
-    private readonly Store _store = new(1, hashSeed: 11, guarded: true);
+    private readonly KeyValueStore _store = new(1, hashSeed: 11, guarded: true);
     private readonly Database _database;
     private readonly HashSet<string> _seen = [];
     private int _visits;
@@ -175,7 +175,7 @@ public sealed class ScanTests : IDisposable
     private ulong ScanOnce(ulong cursor)
     {
         var self = this;
-        return _database.Scan(cursor, ref self, static (ref ScanTests test, Entry entry) =>
+        return _database.Scan(cursor, ref self, static (ref ScanTests test, KeyValueEntry entry) =>
         {
             test._visits++;
             test._seen.Add(Text(entry.Key));

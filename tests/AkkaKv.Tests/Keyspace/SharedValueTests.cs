@@ -7,7 +7,7 @@ public sealed class SharedValueTests
 {
     private const int Length = 200_000;
 
-    private readonly LimitedMemory _source = new();
+    private readonly LimitedMemorySource _source = new();
 
     public static TheoryData<string> Changes => ["set", "set to less", "append", "write into it", "remove", "unlink", "rename", "nothing"];
 
@@ -15,7 +15,7 @@ public sealed class SharedValueTests
     [MemberData(nameof(Changes))]
     public void A_shared_value_stays_unchanged_whatever_happens_to_the_key(string change)
     {
-        using (var store = new Store(1, hashSeed: 1, guarded: false, _source))
+        using (var store = new KeyValueStore(1, hashSeed: 1, guarded: false, _source))
         {
             var database = store[0];
             database.SetString("key"u8, Filled('a', Length), Database.NoExpiry);
@@ -40,8 +40,8 @@ public sealed class SharedValueTests
     [Fact]
     public void A_reader_may_outlive_the_store()
     {
-        SharedValue? shared;
-        using (var store = new Store(1, hashSeed: 1, guarded: false, _source))
+        CopyOnWriteStringReference? shared;
+        using (var store = new KeyValueStore(1, hashSeed: 1, guarded: false, _source))
         {
             store[0].SetString("key"u8, Filled('a', Length), Database.NoExpiry);
             shared = store[0].Share(store[0].Find("key"u8));
@@ -56,7 +56,7 @@ public sealed class SharedValueTests
     [Fact]
     public void A_value_without_readers_is_changed_in_place()
     {
-        using var store = new Store(1, hashSeed: 1, guarded: false, _source);
+        using var store = new KeyValueStore(1, hashSeed: 1, guarded: false, _source);
         var database = store[0];
         database.SetString("key"u8, Filled('a', Length), Database.NoExpiry);
         ((IDisposable)database.Share(database.Find("key"u8))!).Dispose();
@@ -64,7 +64,7 @@ public sealed class SharedValueTests
         database.ResizeString("key"u8, Length)[0] = (byte)'b';
         database.SetString("key"u8, Filled('c', Length), Database.NoExpiry);
         Assert.Equal(before, _source.Taken);
-        Assert.Null(database.Share(new Store(1, hashSeed: 0x5EED)[0].SetString("short"u8, Filled('a', 1000), Database.NoExpiry)));
+        Assert.Null(database.Share(new KeyValueStore(1, hashSeed: 0x5EED)[0].SetString("short"u8, Filled('a', 1000), Database.NoExpiry)));
     }
 
     private static void Change(Database database, string change)

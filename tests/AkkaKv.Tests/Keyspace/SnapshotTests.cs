@@ -1,7 +1,7 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Tests.Support;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace;
 
@@ -14,7 +14,7 @@ public sealed class SnapshotTests
     [InlineData(4, 20_000, 120_000)]
     public void Snapshots_that_walk_during_random_operations_give_the_moment_they_began(int seed, int keyCount, int operations)
     {
-        using var model = new ModelledStore(seed, keyCount);
+        using var model = new StoreWithReferenceModel(seed, keyCount);
         var random = new Random(seed);
         List<ExpectedSnapshot> walking = [];
         var finished = 0;
@@ -200,12 +200,12 @@ public sealed class SnapshotTests
     public void Changes_allocate_nothing_managed_and_with_a_snapshot_only_for_its_pages()
     {
         using var store = Filled(5_000, guarded: false);
-        Assert.Equal(0, ManagedMemory.TakenBy(Change));
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(Change));
         using var snapshot = store.TryBeginSnapshot()!;
         var before = GC.GetAllocatedBytesForCurrentThread();
         Change();
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 16_000);
-        Assert.Equal(0, ManagedMemory.TakenBy(Change));
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(Change));
 
         void Change()
         {
@@ -219,9 +219,9 @@ public sealed class SnapshotTests
         }
     }
 
-    private static Store Filled(int keyCount, bool guarded = true)
+    private static KeyValueStore Filled(int keyCount, bool guarded = true)
     {
-        var store = new Store(3, 1, guarded);
+        var store = new KeyValueStore(3, 1, guarded);
         for (var i = 0; i < keyCount; i++)
         {
             store[0].SetString(Numbered(i), Of($"value {i}"), i % 3 == 0 ? 1_000_000 + i : Database.NoExpiry);
@@ -234,12 +234,12 @@ public sealed class SnapshotTests
     private sealed class ExpectedSnapshot
     {
         private readonly StoreSnapshot _snapshot;
-        private readonly Dictionary<string, ModelledValue>[] _left;
+        private readonly Dictionary<string, ReferenceModelValue>[] _left;
         private bool _isAbandoned;
 
-        public ExpectedSnapshot(Store store, Dictionary<string, ModelledValue>[] models)
+        public ExpectedSnapshot(KeyValueStore store, Dictionary<string, ReferenceModelValue>[] models)
         {
-            _left = [.. models.Select(model => new Dictionary<string, ModelledValue>(model))];
+            _left = [.. models.Select(model => new Dictionary<string, ReferenceModelValue>(model))];
             _snapshot = store.TryBeginSnapshot()!;
             for (var index = 0; index < _left.Length; index++)
             {
@@ -248,7 +248,7 @@ public sealed class SnapshotTests
             }
         }
 
-        public ExpectedSnapshot(Store store)
+        public ExpectedSnapshot(KeyValueStore store)
             : this(store, Read(store))
         {
         }
@@ -262,7 +262,7 @@ public sealed class SnapshotTests
         public bool Continue(int steps)
         {
             var self = this;
-            if (!_snapshot.Continue(steps, ref self, static (ref ExpectedSnapshot it, int database, Entry entry) => it.Strike(database, entry)))
+            if (!_snapshot.Continue(steps, ref self, static (ref ExpectedSnapshot it, int database, KeyValueEntry entry) => it.Strike(database, entry)))
             {
                 return false;
             }
@@ -280,16 +280,16 @@ public sealed class SnapshotTests
             }
         }
 
-        private void Strike(int database, Entry entry)
+        private void Strike(int database, KeyValueEntry entry)
         {
             Assert.False(_isAbandoned);
             Assert.True(_left[database].Remove(Text(entry.Key), out var expected), "a key that was not there, or twice");
-            Assert.Equal(expected, new ModelledValue(Text(entry.StringValue), entry.ExpireAtMs));
+            Assert.Equal(expected, new ReferenceModelValue(Text(entry.StringValue), entry.ExpireAtMs));
         }
 
-        private static Dictionary<string, ModelledValue>[] Read(Store store)
+        private static Dictionary<string, ReferenceModelValue>[] Read(KeyValueStore store)
         {
-            var all = new Dictionary<string, ModelledValue>[store.DatabaseCount];
+            var all = new Dictionary<string, ReferenceModelValue>[store.DatabaseCount];
             for (var index = 0; index < all.Length; index++)
             {
                 all[index] = [];
@@ -302,7 +302,7 @@ public sealed class SnapshotTests
             return all;
         }
 
-        private static void Add(ref Dictionary<string, ModelledValue> all, Entry entry) =>
-            all[Text(entry.Key)] = new ModelledValue(Text(entry.StringValue), entry.ExpireAtMs);
+        private static void Add(ref Dictionary<string, ReferenceModelValue> all, KeyValueEntry entry) =>
+            all[Text(entry.Key)] = new ReferenceModelValue(Text(entry.StringValue), entry.ExpireAtMs);
     }
 }

@@ -13,14 +13,14 @@ public sealed class StoreModelTests
     [InlineData(4, 5_000, 60_000)]
     public void Random_operations_agree_with_a_plain_dictionary(int seed, int keyCount, int operations)
     {
-        using var run = new ModelledStore(seed, keyCount);
+        using var run = new StoreWithReferenceModel(seed, keyCount);
         run.Execute(operations);
     }
 
     [Fact]
     public void Waves_of_growth_and_shrinking_agree_with_a_plain_dictionary()
     {
-        using var run = new ModelledStore(5, 30_000);
+        using var run = new StoreWithReferenceModel(5, 30_000);
         for (var wave = 0; wave < 3; wave++)
         {
             run.FillAndDrain();

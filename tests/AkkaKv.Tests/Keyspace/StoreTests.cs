@@ -1,6 +1,6 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Sets;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace;
 
@@ -9,7 +9,7 @@ public sealed class StoreTests
     [Fact]
     public void A_string_that_is_overwritten_in_place_keeps_its_expiry_and_a_snapshot_its_old_value()
     {
-        using var store = new Store(1, hashSeed: 1, guarded: true);
+        using var store = new KeyValueStore(1, hashSeed: 1, guarded: true);
         var entry = store[0].SetString("key"u8, "10"u8, expireAtMs: 5);
         using var snapshot = store.TryBeginSnapshot()!;
         Assert.False(store[0].TryOverwriteString(default, "9"u8));
@@ -18,15 +18,15 @@ public sealed class StoreTests
         Assert.Equal(("9", 5L), (Text(store[0].Find("key"u8).StringValue), entry.ExpireAtMs));
 
         var saved = "";
-        Assert.True(snapshot.Continue(100, ref saved, static (ref string text, int _, Entry old) => text += Text(old.StringValue)));
+        Assert.True(snapshot.Continue(100, ref saved, static (ref string text, int _, KeyValueEntry old) => text += Text(old.StringValue)));
         Assert.Equal("10", saved);
     }
 
     [Fact]
     public void Values_that_wait_to_be_freed_count_in_the_store_that_has_their_database()
     {
-        using var loaded = new Store(1, hashSeed: 1);
-        using var store = new Store(1, hashSeed: 1);
+        using var loaded = new KeyValueStore(1, hashSeed: 1);
+        using var store = new KeyValueStore(1, hashSeed: 1);
         var set = loaded[0].CreateSet("set"u8);
         for (var i = 0; i < 1000; i++)
         {
@@ -43,7 +43,7 @@ public sealed class StoreTests
     [Fact]
     public void A_store_has_sixteen_empty_databases_that_take_no_memory()
     {
-        using var store = new Store(16, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(16, hashSeed: 0x5EED);
         Assert.Equal(16, store.DatabaseCount);
         Assert.Equal(0, store.UsedMemory);
         Assert.Equal(0, store.ReservedMemory);
@@ -57,7 +57,7 @@ public sealed class StoreTests
     [Fact]
     public void Swapping_exchanges_the_contents_of_existing_database_objects()
     {
-        using var store = new Store(4, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(4, hashSeed: 0x5EED);
         var (first, second) = (store[0], store[3]);
         first.SetString("a"u8, "1"u8, 10);
         second.SetString("b"u8, "2"u8, Database.NoExpiry);
@@ -74,8 +74,8 @@ public sealed class StoreTests
     [Fact]
     public void Adopting_takes_the_other_stores_keys_and_leaves_it_empty()
     {
-        using var store = new Store(2, hashSeed: 1);
-        using var other = new Store(2, hashSeed: 2);
+        using var store = new KeyValueStore(2, hashSeed: 1);
+        using var other = new KeyValueStore(2, hashSeed: 2);
         var database = store[0];
         for (var i = 0; i < 3000; i++)
         {
@@ -105,17 +105,17 @@ public sealed class StoreTests
     [Fact]
     public void A_store_of_another_size_is_not_adopted()
     {
-        using var store = new Store(2, hashSeed: 0x5EED);
-        using var other = new Store(3, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(2, hashSeed: 0x5EED);
+        using var other = new KeyValueStore(3, hashSeed: 0x5EED);
         Assert.Throws<ArgumentException>(() => store.Adopt(other));
         Assert.Throws<ArgumentException>(() => store.Adopt(store));
-        Assert.Throws<ArgumentOutOfRangeException>(() => new Store(0, hashSeed: 0x5EED));
+        Assert.Throws<ArgumentOutOfRangeException>(() => new KeyValueStore(0, hashSeed: 0x5EED));
     }
 
     [Fact]
     public void Clearing_detached_empties_at_once_and_frees_on_another_thread()
     {
-        using var store = new Store(2, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(2, hashSeed: 0x5EED);
         for (var i = 0; i < 50_000; i++)
         {
             store[1].SetString(Numbered(i), new byte[i % 100 == 0 ? 20_000 : 20], i);
@@ -147,7 +147,7 @@ public sealed class StoreTests
     [Fact]
     public void Dispose_frees_everything_and_may_be_called_twice()
     {
-        var store = new Store(2, hashSeed: 0x5EED);
+        var store = new KeyValueStore(2, hashSeed: 0x5EED);
         for (var i = 0; i < 10_000; i++)
         {
             store[0].SetString(Numbered(i), new byte[i % 10_000], i);

@@ -41,17 +41,17 @@ public sealed class ValueTypeTests : IDisposable
 
     private Database Database => _node.Store[0];
 
-    private Entry Value => Database.Find("hello"u8);
+    private KeyValueEntry Value => Database.Find("hello"u8);
 
     public void Dispose() => _node.Dispose();
 
     [Fact]
     public void Types_fit_the_header_and_have_names_of_their_own()
     {
-        var types = Enum.GetValues<DataType>().Select(ValueTypes.Of).ToList();
+        var types = Enum.GetValues<DataType>().Select(ValueTypeRegistry.Of).ToList();
         Assert.InRange(types.Count, 1, 16);
         Assert.Distinct(types.Select(type => Encoding.ASCII.GetString(type.Name).ToLowerInvariant()));
-        Assert.Distinct(types.OfType<ModuleOperations>().Select(type => type.ModuleName));
+        Assert.Distinct(types.OfType<ModuleTypeOperations>().Select(type => type.ModuleName));
     }
 
     [Theory]
@@ -59,7 +59,7 @@ public sealed class ValueTypeTests : IDisposable
     public void A_value_shows_its_type_and_encoding(DataType type, int size)
     {
         Fill(type, size);
-        var operations = ValueTypes.Of(type);
+        var operations = ValueTypeRegistry.Of(type);
         var name = Encoding.ASCII.GetString(operations.Name);
         Assert.Equal(name, _node.Line("TYPE hello"));
         Assert.Contains("hello", _node.Line($"SCAN 0 TYPE {name}"), StringComparison.Ordinal);
@@ -146,7 +146,7 @@ public sealed class ValueTypeTests : IDisposable
 
         Run("DEL hello");
         digest = Fill(type, Small);
-        ValueTypes.Of(type).Expand(Database, Value);
+        ValueTypeRegistry.Of(type).Expand(Database, Value);
         Assert.Equal(digest, DataDigest.OfValue(Value));
     }
 
@@ -177,8 +177,8 @@ public sealed class ValueTypeTests : IDisposable
             }
             while (!dump.Continue(1000));
 
-            using var loaded = new Store(16, hashSeed: 0x5EED);
-            var reader = new RdbReader(new StoreLoader(loaded));
+            using var loaded = new KeyValueStore(16, hashSeed: 0x5EED);
+            var reader = new RdbReader(new RdbKeyspaceLoader(loaded));
             reader.Feed(file.ToArray());
             reader.Complete();
             Assert.Equal(digest, DataDigest.Of(loaded));
@@ -221,9 +221,9 @@ public sealed class ValueTypeTests : IDisposable
         Assert.Equal(type, Value.Type);
 
         // The value must be large enough to be split into parts, or the operations on parts would go untested.
-        if (size == Large && ValueTypes.HasParts(type))
+        if (size == Large && ValueTypeRegistry.HasParts(type))
         {
-            Assert.True(Value.Block.IsStructured && ValueTypes.PartsOf(type).IsWorthWalking(Value.Block));
+            Assert.True(Value.Block.IsStructured && ValueTypeRegistry.PartsOf(type).IsWorthWalking(Value.Block));
         }
 
         return DataDigest.OfValue(Value);

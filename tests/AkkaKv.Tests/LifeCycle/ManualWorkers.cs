@@ -3,7 +3,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Tests.LifeCycle;
 
 /// <summary>A test double for background workers. It runs short work items immediately, and fires timers when the test advances the clock.</summary>
-internal sealed class ManualWorkers : IWorkers
+internal sealed class ManualWorkers : IBackgroundWorkRunner
 {
     private readonly List<DelayedWorkItem> _timers = [];
     private TimeSpan _now;
@@ -35,7 +35,7 @@ internal sealed class ManualWorkers : IWorkers
 
     public void RunLong(string name, Action work) => throw new NotSupportedException();
 
-    public IWorker StartWorker(string name, Func<WorkerNextStep> step) => throw new NotSupportedException();
+    public IBackgroundJobThread StartWorker(string name, Func<WorkerNextStep> step) => throw new NotSupportedException();
 
     public bool WaitUntil(Func<bool> isDone, TimeSpan timeout) => throw new NotSupportedException();
 

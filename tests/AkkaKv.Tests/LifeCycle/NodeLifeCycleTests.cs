@@ -101,14 +101,14 @@ public sealed class NodeLifeCycleTests
         _life.Signal(isInterrupt: false);
         _life.Stop();
         _parts.Answer("leave", NodeStopDecision.GoAndRelease);
-        Assert.Equal(new AssignmentChange(null), Finish().AssignmentChange);
+        Assert.Equal(new ShardAssignmentChange(null), Finish().AssignmentChange);
     }
 
     [Fact]
     public void A_reassigned_node_stops_without_a_handover_and_reports_its_new_shard()
     {
         Serve(hasLease: true);
-        var change = new AssignmentChange(new DeclaredShard("second", []));
+        var change = new ShardAssignmentChange(new DeclaredShard("second", []));
         _life.Reassign(change);
         Assert.Same(change, Finish().AssignmentChange);
         Assert.Equal(["final save", "terminate"], _parts.Calls);

@@ -7,7 +7,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Tests.LifeCycle;
 
 /// <summary>Stands in for a node's actors, listener and log: records each call, and answers when the test says so.</summary>
-internal sealed class ScriptedNodeActors : INodeActors, IClusterActorSystem, INodeListener, ILog
+internal sealed class ScriptedNodeActors : INodeActors, IClusterActorSystem, INodeLifeCycleListener, ILog
 {
     private readonly List<(string Name, Action<object?> Answer)> _open = [];
 

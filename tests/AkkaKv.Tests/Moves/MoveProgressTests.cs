@@ -54,7 +54,7 @@ public sealed class MoveProgressTests
     [Fact]
     public void Automatic_moves_wait_twice_as_long_after_each_failure_at_a_target()
     {
-        var backOff = new TargetBackOff();
+        var backOff = new SlotMoveTargetBackOff();
         backOff.Failed("b", 0);
         Assert.False(backOff.Allows("b", 4_999));
         Assert.True(backOff.Allows("c", 0));

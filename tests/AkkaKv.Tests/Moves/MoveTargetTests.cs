@@ -21,7 +21,7 @@ public sealed class MoveTargetTests
     [InlineData("ERR The keys of these slots are not all here", false)]
     [InlineData("ERR Bad data format", true)]
     public void Only_errors_that_need_an_operator_end_a_move_at_once(string error, bool isLasting) =>
-        Assert.Equal(isLasting, TargetErrors.AdviceFor(error) is not null);
+        Assert.Equal(isLasting, MoveTargetErrorClassifier.AdviceFor(error) is not null);
 
     [Theory]
     [InlineData(0, "noeviction", null)]
@@ -67,7 +67,7 @@ public sealed class MoveTargetTests
     [Fact]
     public void A_refusal_is_reported_with_the_count_that_includes_it()
     {
-        var replies = new MoveReplies();
+        var replies = new MoveLinkReplyTracker();
         int position = 0;
         Assert.True(replies.Read("+OK\r\n-ERR first\r\n-ERR second\r\n"u8, ref position));
         Assert.Equal((3, "ERR first"), replies.Take());
@@ -83,7 +83,7 @@ public sealed class MoveTargetTests
         byte[] bytes = Encoding.ASCII.GetBytes($"+OK\r\n{reply}:7\r\n");
         for (int split = 0; split <= bytes.Length; split++)
         {
-            var replies = new MoveReplies();
+            var replies = new MoveLinkReplyTracker();
             replies.Keep(2);
             int position = 0;
             Assert.True(replies.Read(bytes.AsSpan(0, split), ref position) && replies.Read(bytes, ref position));

@@ -10,7 +10,8 @@ public sealed class DowningPolicyTests
     [Fact]
     public void Neither_end_of_a_broken_link_is_removed()
     {
-        MemberView[] members = [Here("s1"), Here("s2"), Here("s3"), Here("master") with { IsUnreachable = true }, Here("router") with { IsUnreachable = true }];
+        GossipMemberState[] members = [Here("s1"), Here("s2"), Here("s3"), Here("master") with { IsUnreachable = true },
+            Here("router") with { IsUnreachable = true }];
 
         Assert.Null(FirstRemoval(members));
     }
@@ -18,7 +19,7 @@ public sealed class DowningPolicyTests
     [Fact]
     public void The_side_with_most_sentinels_removes_the_other_however_many_processes_that_has()
     {
-        MemberView[] members = [Away("s1"), Here("s2"), Here("s3"), Away("d1"), Away("d2"), Away("d3")];
+        GossipMemberState[] members = [Away("s1"), Here("s2"), Here("s3"), Away("d1"), Away("d2"), Away("d3")];
 
         Assert.Equal((StableAfterMs, "d1 d2 d3 s1"), FirstRemoval(members));
     }
@@ -26,7 +27,7 @@ public sealed class DowningPolicyTests
     [Fact]
     public void The_side_without_most_sentinels_waits_longer_and_never_removes_itself()
     {
-        MemberView[] members = [Here("s1"), Away("s2"), Away("s3"), Here("d1"), Here("d2"), Here("d3")];
+        GossipMemberState[] members = [Here("s1"), Away("s2"), Away("s3"), Here("d1"), Here("d2"), Here("d3")];
 
         Assert.Equal((4 * StableAfterMs, "s2 s3"), FirstRemoval(members));
     }
@@ -51,7 +52,7 @@ public sealed class DowningPolicyTests
         Assert.Equal(["d1"], policy.SelectMembersToDown([Here("s1"), Away("d1")], 1));
     }
 
-    private static (long AfterMs, string Removed)? FirstRemoval(MemberView[] members)
+    private static (long AfterMs, string Removed)? FirstRemoval(GossipMemberState[] members)
     {
         var policy = new DowningPolicy(StableAfterMs);
         for (long now = 0; now < 600_000; now += 500)
@@ -65,7 +66,7 @@ public sealed class DowningPolicyTests
         return null;
     }
 
-    private static MemberView Here(string name) => new(name, IsSentinel: name[0] == 's', IsUnreachable: false, IsReached: true);
+    private static GossipMemberState Here(string name) => new(name, IsSentinel: name[0] == 's', IsUnreachable: false, IsReached: true);
 
-    private static MemberView Away(string name) => Here(name) with { IsUnreachable = true, IsReached = false };
+    private static GossipMemberState Away(string name) => Here(name) with { IsUnreachable = true, IsReached = false };
 }

@@ -23,10 +23,12 @@ public sealed class NodeActorTests : IAsyncLifetime
         Akka.Cluster.Cluster.Get(_data.Sys).Join(_data.Address);
         await Akka.Cluster.Cluster.Get(_sentinel.Sys).JoinAsync(_data.Address).WaitAsync(Deadline);
         _dataNode = _data.Sys.ActorOf(
-            NodeActor.Props(Machine.Real, new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", ""), _data.TestActor, ActorRefs.Nobody, ActorRefs.Nobody),
+            NodeActor.Props(
+                MachineServices.Real, new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", ""), _data.TestActor, ActorRefs.Nobody, ActorRefs.Nobody),
             "node");
         _sentinelNode = _sentinel.Sys.ActorOf(
-            NodeActor.Props(Machine.Real, new NodeAnnouncement(["sentinel"], "10.0.0.2", 26379, new string('a', 40), ""), ActorRefs.Nobody, _sentinel.TestActor,
+            NodeActor.Props(
+                MachineServices.Real, new NodeAnnouncement(["sentinel"], "10.0.0.2", 26379, new string('a', 40), ""), ActorRefs.Nobody, _sentinel.TestActor,
                 ActorRefs.Nobody), "node");
     }
 
@@ -47,7 +49,7 @@ public sealed class NodeActorTests : IAsyncLifetime
         using var process = new TestNodeActorSystem(settings: "akka.cluster.roles = [sentinel, gateway]");
         var self = new NodeAnnouncement(["sentinel", "gateway"], "10.0.0.3", 26379, new string('c', 40), "") { ViewDigest = 0 };
 
-        process.Sys.ActorOf(NodeActor.Props(Machine.Real, self, ActorRefs.Nobody, process.TestActor, process.CreateTestProbe().Ref), "node");
+        process.Sys.ActorOf(NodeActor.Props(MachineServices.Real, self, ActorRefs.Nobody, process.TestActor, process.CreateTestProbe().Ref), "node");
 
         Assert.Equal(ClusterView.Unknown.Digest, (await process.FishForMessageAsync<NodeAnnouncement>(_ => true, Deadline)).ViewDigest);
     }
@@ -71,7 +73,7 @@ public sealed class NodeActorTests : IAsyncLifetime
         _sentinelNode.Tell(new MasterChanged("mymaster", "10.0.0.1", 6379, 7), _sentinel.TestActor);
         _sentinelNode.Tell(new MasterChanged("mymaster", "10.0.0.3", 6380, 8), _sentinel.TestActor);
 
-        Assert.True((await _data.FishForMessageAsync<MasterNotice>(m => m.Change.ConfigEpoch == 7, Deadline)).IsSelf);
-        Assert.False((await _data.FishForMessageAsync<MasterNotice>(m => m.Change.ConfigEpoch == 8, Deadline)).IsSelf);
+        Assert.True((await _data.FishForMessageAsync<MasterNamedBySentinel>(m => m.Change.ConfigEpoch == 7, Deadline)).IsSelf);
+        Assert.False((await _data.FishForMessageAsync<MasterNamedBySentinel>(m => m.Change.ConfigEpoch == 8, Deadline)).IsSelf);
     }
 }

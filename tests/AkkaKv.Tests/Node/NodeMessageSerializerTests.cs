@@ -25,7 +25,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         new DataNodeStatus("10.0.0.1", 6379, "", true, "", 0, false, 5, 100) { Zone = "" },
         new ShardLoadReport(new ShardLoad("shard1", 1L << 40, 30_000) { IsIndivisible = true }),
         new RebalanceRequest(new RebalanceMove("shard1", "shard2", 0.25), 7),
-        new RebalanceRequest(new RebalanceMove("shard1", "shard2", 0.25) { Weights = new LoadWeights(0.125, 0.375, 0.5) }, 7),
+        new RebalanceRequest(new RebalanceMove("shard1", "shard2", 0.25) { Weights = new ShardLoadWeights(0.125, 0.375, 0.5) }, 7),
         new MasterChanged("mymaster", "db-1.example", 65535, 42),
         new MasterChanged("mymaster", "db-1.example", 65535, 42) { ClusterId = new string('c', 32) },
         new HandoverNotice("mymaster"),
@@ -36,8 +36,8 @@ public sealed class NodeMessageSerializerTests : IDisposable
         new SentinelView("{\"masters\":[],\"events\":[\"\u00e4\"]}"),
         new SentinelView(new string(' ', 300_000)),
         new MembershipRequest(-5) { IsStranger = true },
-        new OtherClusterNotice(7),
-        new OtherClusterNotice(7) { Rank = new ClusterRank(2, 7, "10.0.0.1:7000"), Uid = -5 },
+        new NotInThisClusterReply(7),
+        new NotInThisClusterReply(7) { Rank = new ClusterMergePriority(2, 7, "10.0.0.1:7000"), Uid = -5 },
         new QuorumNodesUpdate("shard1", "10.0.0.1:6379 10.0.0.2:6379"),
         new LeavePermissionRequest("10.0.0.1", 6379, "shard1", 1_200),
         new LeavePermissionResponse(NodeStopDecision.GoAndRelease),
@@ -66,7 +66,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         var announcement = earlier with
         {
             ClusterId = ClusterIds.Pending,
-            Witness = new ClusterHistoryEvidence("shard1", 3, HasQuorum: true, 7),
+            Witness = new NodeBootstrapReport("shard1", 3, HasQuorum: true, 7),
             AsksForSettings = true,
             Zone = "a",
         };
@@ -84,34 +84,37 @@ public sealed class NodeMessageSerializerTests : IDisposable
     [Fact]
     public void Settings_come_back_word_by_word()
     {
-        var told = new SettingsUpdate([["CONFIG"u8.ToArray(), "SET"u8.ToArray(), "save"u8.ToArray(), []], ["ACL"u8.ToArray(), "DELUSER"u8.ToArray(), [0xff]]]);
-        Assert.Equal(told.Requests, Assert.IsType<SettingsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told))).Requests);
+        var told = new ClusterSettingsReply(
+            [["CONFIG"u8.ToArray(), "SET"u8.ToArray(), "save"u8.ToArray(), []], ["ACL"u8.ToArray(), "DELUSER"u8.ToArray(), [0xff]]]);
+        Assert.Equal(
+            told.Requests, Assert.IsType<ClusterSettingsReply>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told))).Requests);
     }
 
     [Fact]
     public void The_members_that_a_node_reaches_come_back()
     {
-        var reached = new MembersReached([7, -5]);
+        var reached = new ReachableMembersReport([7, -5]);
 
-        Assert.Equal(reached.Uids, Assert.IsType<MembersReached>(_serializer.FromBinary(_serializer.ToBinary(reached), _serializer.Manifest(reached))).Uids);
+        Assert.Equal(
+            reached.Uids, Assert.IsType<ReachableMembersReport>(_serializer.FromBinary(_serializer.ToBinary(reached), _serializer.Manifest(reached))).Uids);
     }
 
     [Fact]
     public void A_shards_update_survives_a_round_trip()
     {
         var shard = new Shard("shard1", 7, new ShardNode("10.0.0.1", 6379), [new ShardNode("::1", 6380) { IsDown = true }]);
-        var told = new ShardsUpdate(
+        var told = new ShardLayoutUpdate(
             SlotMap.Even(["shard1", "shard2"]), [shard with { Name = "shard2", Replicas = [] }, shard with { Hostnames = ["db-1.example", ""] }]);
-        var back = Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told)));
+        var back = Assert.IsType<ShardLayoutUpdate>(_serializer.FromBinary(_serializer.ToBinary(told), _serializer.Manifest(told)));
         Assert.Equal(told.Map, back.Map);
         Assert.Equal(told.Shards, back.Shards);
         Assert.False(back.IsWhole);
-        Assert.Equal("pending", Assert.IsType<ShardsUpdate>(
+        Assert.Equal("pending", Assert.IsType<ShardLayoutUpdate>(
             _serializer.FromBinary(_serializer.ToBinary(told with { ClusterId = "pending" }), _serializer.Manifest(told))).ClusterId);
         Assert.True(
-            Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told with { IsWhole = true }), _serializer.Manifest(told))).IsWhole);
-        var plain = new ShardsUpdate(told.Map, [shard]) { IsWhole = true };
-        var ofEarlierVersion = Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(plain)[..^2], _serializer.Manifest(told)));
+            Assert.IsType<ShardLayoutUpdate>(_serializer.FromBinary(_serializer.ToBinary(told with { IsWhole = true }), _serializer.Manifest(told))).IsWhole);
+        var plain = new ShardLayoutUpdate(told.Map, [shard]) { IsWhole = true };
+        var ofEarlierVersion = Assert.IsType<ShardLayoutUpdate>(_serializer.FromBinary(_serializer.ToBinary(plain)[..^2], _serializer.Manifest(told)));
         Assert.Equal((false, shard), (ofEarlierVersion.IsWhole, ofEarlierVersion.Shards.Single()));
         var place = new ShardAssignmentNotice("shard3", [shard.Master, new ShardNode("::1", 6380)]);
         var placed = Assert.IsType<ShardAssignmentNotice>(_serializer.FromBinary(_serializer.ToBinary(place), _serializer.Manifest(place)));
@@ -119,7 +122,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         Assert.Equal(place.Nodes, placed.Nodes);
         Assert.Equal("pending", Assert.IsType<ShardAssignmentNotice>(
             _serializer.FromBinary(_serializer.ToBinary(place with { ClusterId = "pending" }), _serializer.Manifest(place))).ClusterId);
-        Assert.Null(Assert.IsType<ShardsUpdate>(_serializer.FromBinary(_serializer.ToBinary(told with { Map = null }), _serializer.Manifest(told))).Map);
+        Assert.Null(Assert.IsType<ShardLayoutUpdate>(_serializer.FromBinary(_serializer.ToBinary(told with { Map = null }), _serializer.Manifest(told))).Map);
 
         var announcement = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { ViewDigest = -3 };
         Assert.Equal(

@@ -10,7 +10,7 @@ public sealed class OutputLimitGuardTests
     [Fact]
     public void A_client_that_never_reads_is_disconnected_after_the_soft_limit_time_even_without_more_output()
     {
-        var guard = new OutputLimitGuard();
+        var guard = new OutputBufferLimitEnforcer();
         Assert.False(guard.MustDisconnect(Limit, 5_000_000, 0));
         Assert.False(guard.MustDisconnect(Limit, 5_000_000, 2000));
         Assert.True(guard.MustDisconnect(Limit, 5_000_000, 2001));
@@ -19,7 +19,7 @@ public sealed class OutputLimitGuardTests
     [Fact]
     public void A_client_that_catches_up_gets_the_whole_soft_limit_time_again()
     {
-        var guard = new OutputLimitGuard();
+        var guard = new OutputBufferLimitEnforcer();
         Assert.False(guard.MustDisconnect(Limit, 5_000_000, 0));
         Assert.False(guard.MustDisconnect(Limit, 500_000, 1900));
         Assert.False(guard.MustDisconnect(Limit, 5_000_000, 2100));
@@ -30,16 +30,16 @@ public sealed class OutputLimitGuardTests
     [Fact]
     public void Beyond_the_hard_limit_no_time_is_given()
     {
-        Assert.True(new OutputLimitGuard().MustDisconnect(Limit, 10_100_000, 0));
-        Assert.False(new OutputLimitGuard().MustDisconnect(Limit with { HardBytes = 0 }, 10_100_000, 0));
+        Assert.True(new OutputBufferLimitEnforcer().MustDisconnect(Limit, 10_100_000, 0));
+        Assert.False(new OutputBufferLimitEnforcer().MustDisconnect(Limit with { HardBytes = 0 }, 10_100_000, 0));
     }
 
     [Fact]
     public void Short_replies_cause_no_disconnect_however_low_the_limit()
     {
         var lowest = new ClientOutputLimit(1, 1, 0);
-        Assert.False(OutputLimitGuard.IsBeyondHardLimit(lowest, 16_000));
-        Assert.True(OutputLimitGuard.IsBeyondHardLimit(lowest, 17_000));
-        Assert.False(OutputLimitGuard.IsBeyondSoftLimit(lowest, 16_000));
+        Assert.False(OutputBufferLimitEnforcer.IsBeyondHardLimit(lowest, 16_000));
+        Assert.True(OutputBufferLimitEnforcer.IsBeyondHardLimit(lowest, 17_000));
+        Assert.False(OutputBufferLimitEnforcer.IsBeyondSoftLimit(lowest, 16_000));
     }
 }

@@ -14,7 +14,7 @@ public sealed class RejoinPolicyTests
     public void Sentinels_decide_then_members_then_the_first_address(
         int sentinels, int members, string first, int otherSentinels, int otherMembers, string otherFirst)
     {
-        var (lower, higher) = (new ClusterRank(sentinels, members, first), new ClusterRank(otherSentinels, otherMembers, otherFirst));
+        var (lower, higher) = (new ClusterMergePriority(sentinels, members, first), new ClusterMergePriority(otherSentinels, otherMembers, otherFirst));
 
         Assert.True(RejoinPolicy.JoinsOtherCluster(ManyAnswers, lower, Answer(higher)));
         Assert.False(RejoinPolicy.JoinsOtherCluster(ManyAnswers, higher, Answer(lower)));
@@ -24,8 +24,8 @@ public sealed class RejoinPolicyTests
     [Fact]
     public void Only_a_lone_node_gives_way_to_a_node_of_an_earlier_version()
     {
-        Assert.True(RejoinPolicy.JoinsOtherCluster(ManyAnswers, new ClusterRank(1, 1, "a"), new OtherClusterNotice(5)));
-        Assert.False(RejoinPolicy.JoinsOtherCluster(ManyAnswers, new ClusterRank(2, 2, "a"), new OtherClusterNotice(5)));
+        Assert.True(RejoinPolicy.JoinsOtherCluster(ManyAnswers, new ClusterMergePriority(1, 1, "a"), new NotInThisClusterReply(5)));
+        Assert.False(RejoinPolicy.JoinsOtherCluster(ManyAnswers, new ClusterMergePriority(2, 2, "a"), new NotInThisClusterReply(5)));
     }
 
     [Fact]
@@ -39,11 +39,11 @@ public sealed class RejoinPolicyTests
     [Fact]
     public void A_removal_by_a_side_without_most_sentinels_does_not_count()
     {
-        var whole = new ClusterRank(3, 7, "a");
+        var whole = new ClusterMergePriority(3, 7, "a");
 
-        Assert.True(RejoinPolicy.AcceptsRemoval(whole, new ClusterRank(2, 2, "b")));
-        Assert.False(RejoinPolicy.AcceptsRemoval(whole, new ClusterRank(1, 5, "b")));
+        Assert.True(RejoinPolicy.AcceptsRemoval(whole, new ClusterMergePriority(2, 2, "b")));
+        Assert.False(RejoinPolicy.AcceptsRemoval(whole, new ClusterMergePriority(1, 5, "b")));
     }
 
-    private static OtherClusterNotice Answer(ClusterRank rank) => new(rank.MemberCount) { Rank = rank };
+    private static NotInThisClusterReply Answer(ClusterMergePriority rank) => new(rank.MemberCount) { Rank = rank };
 }

@@ -13,13 +13,13 @@ public sealed class RespCallTests : IDisposable
     private static readonly TimeSpan Long = TimeSpan.FromSeconds(60);
 
     private readonly TcpListener _server = new(IPAddress.Loopback, 0);
-    private readonly TaskCompletionSource<RespOutcome> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<RespCallResult> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public RespCallTests() => _server.Start();
 
     private ConnectRequest Target => new("127.0.0.1", ((IPEndPoint)_server.LocalEndpoint).Port) { Timeout = Long };
 
-    private Task<RespOutcome> Outcome => _done.Task.WaitAsync(Long);
+    private Task<RespCallResult> Outcome => _done.Task.WaitAsync(Long);
 
     public void Dispose() => _server.Dispose();
 
@@ -38,7 +38,7 @@ public sealed class RespCallTests : IDisposable
             peer.WriteByte(next);
         }
 
-        RespOutcome outcome = await Outcome;
+        RespCallResult outcome = await Outcome;
         Assert.Equal(RespCallStage.Answered, outcome.Stage);
         Assert.Equal(["+OK\r\n", "*2\r\n$2\r\nab\r\n:1\r\n"], outcome.Replies.Select(Encoding.ASCII.GetString));
     }
@@ -50,7 +50,7 @@ public sealed class RespCallTests : IDisposable
         using NetworkStream peer = await AcceptAsync();
         await ExpectAsync(peer, "*2\r\n$4\r\nAUTH\r\n$1\r\nx\r\n");
         peer.Write("-WRONGPASS no\r\n"u8);
-        RespOutcome outcome = await Outcome;
+        RespCallResult outcome = await Outcome;
         Assert.False(outcome.WasSent);
         Assert.Equal("WRONGPASS no", outcome.Answer?.Text);
         Assert.Equal(-1, peer.ReadByte());
@@ -76,7 +76,7 @@ public sealed class RespCallTests : IDisposable
             await ExpectAsync(peer, "*1\r\n$4\r\nPING\r\n");
         }
 
-        RespOutcome outcome = await Outcome;
+        RespCallResult outcome = await Outcome;
         Assert.True(outcome.WasSent);
         Assert.Null(outcome.Answer);
     }
@@ -84,8 +84,8 @@ public sealed class RespCallTests : IDisposable
     [Fact]
     public async Task A_silent_peer_times_out()
     {
-        Start(RespRequest.Of(Target, TimeSpan.FromMilliseconds(50), ["PING"]) with { TimeoutKind = TimeoutKind.Silence });
-        RespOutcome outcome = await Outcome;
+        Start(RespRequest.Of(Target, TimeSpan.FromMilliseconds(50), ["PING"]) with { TimeoutKind = RequestTimeoutScope.Silence });
+        RespCallResult outcome = await Outcome;
         Assert.True(outcome.WasSent);
         Assert.IsType<TimeoutException>(outcome.Error);
     }
@@ -96,12 +96,12 @@ public sealed class RespCallTests : IDisposable
         Start(RespRequest.Of(Target, Long, ["PING"], ["PING"]) with { LineLengthMax = 8 });
         using NetworkStream peer = await AcceptAsync();
         peer.Write("hello\r\n+a very long line"u8);
-        RespOutcome outcome = await Outcome;
+        RespCallResult outcome = await Outcome;
         Assert.NotEqual(RespCallStage.Answered, outcome.Stage);
         Assert.Equal("hello\r\n", Encoding.ASCII.GetString(Assert.Single(outcome.Replies)));
     }
 
-    private RespCall Start(RespRequest request) => RespCall.Start(Machine.Real.Network, Machine.Real.Workers, request, _done.SetResult);
+    private RespCall Start(RespRequest request) => RespCall.Start(MachineServices.Real.Network, MachineServices.Real.Workers, request, _done.SetResult);
 
     private async Task<NetworkStream> AcceptAsync()
     {

@@ -62,7 +62,7 @@ public sealed class RolePolicyTests
     [Fact]
     public void A_replica_that_has_just_started_is_pointed_at_the_present_master_and_later_left_to_the_sentinels()
     {
-        var role = new RolePolicy("mymaster", startsAsMaster: false, deadline: 1_000);
+        var role = new StaleMasterPolicy("mymaster", startsAsMaster: false, deadline: 1_000);
         Assert.False(role.IsPending);
 
         Assert.Equal(RoleDecision.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: true));
@@ -72,7 +72,7 @@ public sealed class RolePolicyTests
     [Fact]
     public void A_node_that_starts_as_a_replica_and_was_the_master_is_one_again()
     {
-        var role = new RolePolicy("mymaster", startsAsMaster: false, deadline: 1_000);
+        var role = new StaleMasterPolicy("mymaster", startsAsMaster: false, deadline: 1_000);
 
         Assert.Equal(RoleDecision.TakeRole, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: true));
         Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false));
@@ -81,7 +81,7 @@ public sealed class RolePolicyTests
     [Fact]
     public void A_replica_that_a_failover_is_about_to_promote_waits_for_the_order()
     {
-        var role = new RolePolicy("mymaster", startsAsMaster: false, deadline: 1_000);
+        var role = new StaleMasterPolicy("mymaster", startsAsMaster: false, deadline: 1_000);
         role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: true);
 
         Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 4 }, isSelf: true, isReplica: true));
@@ -90,7 +90,7 @@ public sealed class RolePolicyTests
     [Fact]
     public void A_node_promoted_before_it_heard_any_sentinel_does_not_follow_the_master_that_it_replaced()
     {
-        var role = new RolePolicy("mymaster", startsAsMaster: false, deadline: 1_000);
+        var role = new StaleMasterPolicy("mymaster", startsAsMaster: false, deadline: 1_000);
 
         role.Promoted(Elsewhere.Host, Elsewhere.Port);
 
@@ -102,7 +102,7 @@ public sealed class RolePolicyTests
     [Fact]
     public void A_promoted_node_follows_a_newer_master_that_is_not_the_one_that_it_replaced()
     {
-        var role = new RolePolicy("mymaster", startsAsMaster: false, deadline: 1_000);
+        var role = new StaleMasterPolicy("mymaster", startsAsMaster: false, deadline: 1_000);
 
         role.Promoted("10.0.0.9", 6379);
 
@@ -119,5 +119,5 @@ public sealed class RolePolicyTests
         Assert.True(role.IsPending);
     }
 
-    private static RolePolicy Starting() => new("mymaster", startsAsMaster: true, deadline: 1_000);
+    private static StaleMasterPolicy Starting() => new("mymaster", startsAsMaster: true, deadline: 1_000);
 }

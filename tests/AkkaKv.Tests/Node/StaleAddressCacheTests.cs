@@ -57,13 +57,13 @@ public sealed class StaleAddressCacheTests
 
     private async Task<StaleAddressCache> PrefetchAsync(TimeSpan patience)
     {
-        var addresses = new StaleAddressCache(new HostLookups(_ => _answer, new StoppedTime()), patience);
+        var addresses = new StaleAddressCache(new CachingDnsResolver(_ => _answer, new FrozenTimeProvider()), patience);
         await addresses.PrefetchAsync(["replica"]);
         return addresses;
     }
 
     /// <summary>A clock that never advances, so that no DNS lookup is cached for being slow when the test machine is busy.</summary>
-    private sealed class StoppedTime : TimeProvider
+    private sealed class FrozenTimeProvider : TimeProvider
     {
         public override long GetTimestamp() => 1;
     }

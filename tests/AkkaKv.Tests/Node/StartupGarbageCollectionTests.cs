@@ -4,7 +4,7 @@ using AkkaKv.Tests.Protocol;
 namespace AkkaKv.Tests.Node;
 
 /// <remarks>A garbage collection stops all threads, so no other test runs beside these.</remarks>
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class StartupGarbageCollectionTests
 {
     [Fact]

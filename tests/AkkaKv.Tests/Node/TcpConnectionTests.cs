@@ -21,7 +21,7 @@ public sealed class TcpConnectionTests
 
     private static readonly Lazy<TlsContext> Tls = new(() =>
     {
-        using var authority = new TestAuthority();
+        using var authority = new TestCertificateAuthority();
         var (certFile, keyFile) = authority.Node;
         return new TlsContext(new TlsSettings { CertFile = certFile, KeyFile = keyFile, CaFile = authority.CaFile });
     });

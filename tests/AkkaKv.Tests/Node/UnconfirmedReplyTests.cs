@@ -17,7 +17,7 @@ namespace AkkaKv.Tests.Node;
 /// </summary>
 public sealed class UnconfirmedReplyTests : IDisposable
 {
-    private const string Unknown = $"-{CommitGate.UnknownOutcome}\r\n";
+    private const string Unknown = $"-{ReplyDurabilityGate.UnknownOutcome}\r\n";
 
     private readonly ManualClockAndWorkers _machine = new();
     private readonly TestNode _node = new();
@@ -29,7 +29,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
     public UnconfirmedReplyTests()
     {
         _desk = new BusyScriptResponder(_machine);
-        _turn = new KeyspaceWorkContext(_node.Engine, new CommitGate(_machine, _quorum), fence: null, _machine.Machine);
+        _turn = new KeyspaceWorkContext(_node.Engine, new ReplyDurabilityGate(_machine, _quorum), fence: null, _machine.Machine);
     }
 
     public void Dispose() => _node.Dispose();
@@ -145,7 +145,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
     private MemorySocket Connect(string requests)
     {
         var socket = new MemorySocket();
-        var connection = new ClientConnection(socket, new ClientContext(
+        var connection = new ClientConnection(socket, new ClientConnectionServices(
             _keyspace, new FakeKeyspaceMailbox(), new TrafficCounters(), _desk, _machine, new ManualWorkers(),
             new RequestBatchGroup(_machine.Machine.Network, _keyspace)));
         InTurn(() => connection.Begin(_turn));
@@ -158,7 +158,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
     {
         while (_keyspace.Messages.TryDequeue(out var message))
         {
-            InTurn(() => (message as IKeyspaceWork)?.Execute(_turn));
+            InTurn(() => (message as IKeyspaceWorkItem)?.Execute(_turn));
         }
     }
 
@@ -178,7 +178,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
         public void Post(object message) => Messages.Enqueue(message);
     }
 
-    private sealed class ControlledReplyQuorum : IReplyQuorum
+    private sealed class ControlledReplyQuorum : IWriteQuorumState
     {
         public bool IsOn => true;
 

@@ -19,13 +19,13 @@ public sealed class UpstreamClientTests : IDisposable
     private const string EmptySnapshot = "REDIS0010\u00ff\0\0\0\0\0\0\0\0";
 
     private readonly TestNode _node = new();
-    private readonly FakeEnvironment _outside = new();
+    private readonly FakeReplicationLinkHost _outside = new();
     private readonly ReplicationController _replication;
     private readonly KeyspaceWorkContext _turn;
 
     public UpstreamClientTests()
     {
-        var machine = Machine.Real with { Network = _outside, Workers = new ManualWorkers() };
+        var machine = MachineServices.Real with { Network = _outside, Workers = new ManualWorkers() };
         var settings = NodeSettings.Read(new Dictionary<string, SettingEntry>(), machine.Disk, out _);
         var context = new ReplicationContext(() => _node.Engine, _outside, machine, _outside.Log);
         _replication = new ReplicationController(
@@ -100,7 +100,7 @@ public sealed class UpstreamClientTests : IDisposable
     {
         while (_outside.ToKeyspace.TryDequeue(out var message))
         {
-            ((IKeyspaceWork)message).Execute(_turn);
+            ((IKeyspaceWorkItem)message).Execute(_turn);
         }
     }
 
@@ -109,7 +109,7 @@ public sealed class UpstreamClientTests : IDisposable
         public void Post(object message) => Enqueue(message);
     }
 
-    private sealed class FakeEnvironment : UnreachableNetwork, IReplicationActors, ILinkActor, IReplicationListener
+    private sealed class FakeReplicationLinkHost : UnreachableNetwork, IReplicationActors, IReplicationLinkActor, IReplicationListener
     {
         public MemorySocket Socket { get; } = new();
 
@@ -129,13 +129,13 @@ public sealed class UpstreamClientTests : IDisposable
 
         public override void Connect(ConnectRequest request, Action<ConnectResult> done) => done(new ConnectResult(Socket));
 
-        public IMailbox StartUpstream(Func<ILinkActor, UpstreamClient> createCore)
+        public IMailbox StartUpstream(Func<IReplicationLinkActor, UpstreamClient> createCore)
         {
             Link = createCore(this);
             return ToLink;
         }
 
-        public IReplicaMailbox StartReplica(string name, Func<ILinkActor, ReplicationStreamSender> createCore) => throw new NotSupportedException();
+        public IReplicaMailbox StartReplica(string name, Func<IReplicationLinkActor, ReplicationStreamSender> createCore) => throw new NotSupportedException();
 
         public string? KeepAside(string reason) => null;
 

@@ -33,7 +33,7 @@ public sealed class BackgroundSaveTests
     /// <summary>Owns a store and handles one message at a time, as the keyspace actor does. It saves repeatedly to a path that cannot be written.</summary>
     private sealed class SavingActor : ReceiveActor
     {
-        private readonly AkkaKv.Keyspace.Store _store = RandomStore.Create(seed: 1, keysOfEachType: 30);
+        private readonly AkkaKv.Keyspace.KeyValueStore _store = RandomStoreGenerator.Create(seed: 1, keysOfEachType: 30);
         private readonly List<string?> _errors = [];
 
         public SavingActor(TaskCompletionSource<List<string?>> ended)
@@ -47,10 +47,10 @@ public sealed class BackgroundSaveTests
                     return;
                 }
 
-                var dump = new SnapshotDump(snapshot, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null), new RdbFormat(false, true),
+                var dump = new ChunkedRdbSnapshotWriter(snapshot, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null), new RdbFormat(false, true),
                     SystemClock.Instance, SystemWorkers.Instance);
                 var file = new RdbFile(SystemDisk.Instance, "/dev/null/nowhere", "dump.rdb", ".new");
-                new BackgroundSave(Machine.Real, dump, file, Self.AsMailbox(), 0, (_, error) => Finished(error)).Start();
+                new BackgroundSave(MachineServices.Real, dump, file, Self.AsMailbox(), 0, (_, error) => Finished(error)).Start();
             }
 
             void Finished(string? error)
@@ -67,7 +67,7 @@ public sealed class BackgroundSaveTests
             }
 
             Receive<string>(_ => Begin());
-            Receive<IKeyspaceWork>(work =>
+            Receive<IKeyspaceWorkItem>(work =>
             {
                 try
                 {

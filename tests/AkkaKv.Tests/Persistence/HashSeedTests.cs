@@ -14,7 +14,7 @@ public sealed class HashSeedTests
     [Fact]
     public void A_scan_that_one_node_began_misses_nothing_on_another_that_loaded_its_data()
     {
-        using var store = new Store(2, hashSeed: 5);
+        using var store = new KeyValueStore(2, hashSeed: 5);
         for (var i = 0; i < 5_000; i++)
         {
             store[0].SetString(Encoding.ASCII.GetBytes($"key:{i}"), "v"u8, Database.NoExpiry);
@@ -41,8 +41,8 @@ public sealed class HashSeedTests
     [Fact]
     public void The_seed_stays_when_the_data_are_flushed_or_adopted()
     {
-        using var store = new Store(2, hashSeed: 5);
-        using var node = new Store(2, hashSeed: 9);
+        using var store = new KeyValueStore(2, hashSeed: 5);
+        using var node = new KeyValueStore(2, hashSeed: 9);
         node.Adopt(store);
         node.Clear();
         node[0].SetString("a"u8, "v"u8, Database.NoExpiry);
@@ -58,15 +58,15 @@ public sealed class HashSeedTests
         var replica = new ReplicaHandshake();
         Assert.Null(replica.Apply("capa"u8, Encoding.ASCII.GetBytes("hash-seed-" + HashSeedFingerprint.Of(5))));
 
-        Assert.True(replica.Decide(SyncDecision.Continue(17), HashSeedFingerprint.Of(5)).IsContinue);
-        Assert.Equal(FullSyncReason.OtherHashSeed, replica.Decide(SyncDecision.Continue(17), HashSeedFingerprint.Of(6)).Reason);
-        Assert.True(new ReplicaHandshake().Decide(SyncDecision.Continue(17), HashSeedFingerprint.Of(6)).IsContinue);
+        Assert.True(replica.Decide(PsyncDecision.Continue(17), HashSeedFingerprint.Of(5)).IsContinue);
+        Assert.Equal(FullSyncReason.OtherHashSeed, replica.Decide(PsyncDecision.Continue(17), HashSeedFingerprint.Of(6)).Reason);
+        Assert.True(new ReplicaHandshake().Decide(PsyncDecision.Continue(17), HashSeedFingerprint.Of(6)).IsContinue);
     }
 
-    private static ulong Scan(Store store, ulong cursor, HashSet<string> seen) =>
-        store[0].Scan(cursor, ref seen, static (ref HashSet<string> all, Entry entry) => all.Add(Encoding.ASCII.GetString(entry.Key)));
+    private static ulong Scan(KeyValueStore store, ulong cursor, HashSet<string> seen) =>
+        store[0].Scan(cursor, ref seen, static (ref HashSet<string> all, KeyValueEntry entry) => all.Add(Encoding.ASCII.GetString(entry.Key)));
 
-    private static byte[] Dump(Store store)
+    private static byte[] Dump(KeyValueStore store)
     {
         var output = new ArrayBufferWriter<byte>();
         using var snapshot = store.TryBeginSnapshot()!;
@@ -78,10 +78,10 @@ public sealed class HashSeedTests
         return output.WrittenSpan.ToArray();
     }
 
-    private static Store Load(byte[] rdb)
+    private static KeyValueStore Load(byte[] rdb)
     {
-        var store = new Store(2, hashSeed: 9);
-        var reader = new RdbReader(new StoreLoader(store));
+        var store = new KeyValueStore(2, hashSeed: 9);
+        var reader = new RdbReader(new RdbKeyspaceLoader(store));
         reader.Feed(rdb);
         reader.Complete();
         return store;

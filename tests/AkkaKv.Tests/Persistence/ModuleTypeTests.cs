@@ -14,7 +14,7 @@ public sealed class ModuleTypeTests : IDisposable
     // The sample module value's fields in hexadecimal: the number 300, the float 1.5, the double -2, the string "abc".
     private const string Fields = "02412C" + "030000C03F" + "0400000000000000C0" + "0503616263";
 
-    private readonly Store _store = new(1, hashSeed: 0x5EED);
+    private readonly KeyValueStore _store = new(1, hashSeed: 0x5EED);
 
     public void Dispose() => _store.Dispose();
 
@@ -23,7 +23,7 @@ public sealed class ModuleTypeTests : IDisposable
     {
         var buffer = new ArrayBufferWriter<byte>();
         var output = new RdbOutput(buffer, checksum: false, compress: false);
-        new SampleModuleType().Save(_store[0].SetString("key"u8, "abc"u8, Database.NoExpiry), new ValueWriter(output));
+        new SampleModuleType().Save(_store[0].SetString("key"u8, "abc"u8, Database.NoExpiry), new RdbValueWriter(output));
         output.Flush();
         Assert.Equal(Id + Fields + "00", Convert.ToHexString(buffer.WrittenSpan));
     }
@@ -50,7 +50,7 @@ public sealed class ModuleTypeTests : IDisposable
     private void Load(string hex)
     {
         var bytes = Convert.FromHexString(hex);
-        var reader = new RdbValueReader(new SampleLoader(_store[0]), RdbLimits.Default);
+        var reader = new RdbValueReader(new SampleModuleValueLoader(_store[0]), RdbLimits.Default);
         var facts = RdbKeyMetadata.Plain with { ExpireAtMs = 5000 };
         for (int start = 0, end = 1; end <= bytes.Length; end++)
         {
@@ -64,39 +64,39 @@ public sealed class ModuleTypeTests : IDisposable
         Assert.False(reader.IsInside);
     }
 
-    private sealed class SampleLoader(Database database) : ValueLoader(database), IModuleValueSink
+    private sealed class SampleModuleValueLoader(Database database) : ValueLoader(database), IModuleValueSink
     {
-        public ModuleOperations? FindModule(string name) => name == "ReJSON-RL" ? new SampleModuleType() : null;
+        public ModuleTypeOperations? FindModule(string name) => name == "ReJSON-RL" ? new SampleModuleType() : null;
     }
 
     /// <summary>A sample module type that keeps its values as strings, and saves a field of every kind.</summary>
-    private sealed class SampleModuleType() : ModuleOperations("ReJSON-RL", version: 3)
+    private sealed class SampleModuleType() : ModuleTypeOperations("ReJSON-RL", version: 3)
     {
         public override DataType Type => DataType.String;
 
         public override ReadOnlySpan<byte> Name => throw new NotSupportedException();
 
-        public override void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)
+        public override void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields)
         {
             Assert.Equal((3, 300UL, 1.5f, -2.0), (fields.Version, fields.TakeNumber(), fields.TakeFloat(), fields.TakeDouble()));
             database.SetString(key, fields.TakeString(), Database.NoExpiry);
         }
 
-        public override ReadOnlySpan<byte> EncodingOf(Entry entry) => throw new NotSupportedException();
+        public override ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) => throw new NotSupportedException();
 
-        public override bool HoldsNothing(Database database, Entry entry) => throw new NotSupportedException();
+        public override bool HoldsNothing(Database database, KeyValueEntry entry) => throw new NotSupportedException();
 
-        public override bool CountsAsLazyFree(Database database, Entry entry) => throw new NotSupportedException();
+        public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => throw new NotSupportedException();
 
-        internal override bool IsExpanded(Entry entry) => throw new NotSupportedException();
+        internal override bool IsExpanded(KeyValueEntry entry) => throw new NotSupportedException();
 
-        internal override void Expand(Database database, Entry entry) => throw new NotSupportedException();
+        internal override void Expand(Database database, KeyValueEntry entry) => throw new NotSupportedException();
 
-        internal override void Digest(Entry entry, ref ValueDigest digest) => throw new NotSupportedException();
+        internal override void Digest(KeyValueEntry entry, ref ValueDigest digest) => throw new NotSupportedException();
 
-        internal override void Rewrite(Entry entry, ICommandOutput output) => throw new NotSupportedException();
+        internal override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output) => throw new NotSupportedException();
 
-        protected override void SaveFields(Entry entry, ModuleFieldWriter fields)
+        protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
         {
             fields.Number(300);
             fields.Float(1.5f);

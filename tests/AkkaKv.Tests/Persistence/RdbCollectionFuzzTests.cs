@@ -5,7 +5,7 @@ namespace AkkaKv.Tests.Persistence;
 public sealed class RdbCollectionFuzzTests
 {
     private static readonly byte[][] Samples =
-        [.. RdbCollections.KnownToRedis70.Concat(RdbCollections.NewerThanRedis70).Select(value => RdbSamples.Framed(value.Bytes))];
+        [.. RdbCollectionSamples.KnownToRedis70.Concat(RdbCollectionSamples.NewerThanRedis70).Select(value => RdbSamples.Framed(value.Bytes))];
 
     [Theory]
     [InlineData(1)]
@@ -31,7 +31,7 @@ public sealed class RdbCollectionFuzzTests
         {
             for (var length = 0; length < sample.Length; length++)
             {
-                var reader = new RdbReader(new RecordingSink());
+                var reader = new RdbReader(new RecordingRdbSink());
                 reader.Feed(sample.AsSpan(0, length));
                 Assert.Contains("ends before", Assert.Throws<RdbFormatException>(reader.Complete).Message);
             }
@@ -63,7 +63,7 @@ public sealed class RdbCollectionFuzzTests
     {
         try
         {
-            var reader = new RdbReader(new RecordingSink());
+            var reader = new RdbReader(new RecordingRdbSink());
             reader.Feed(bytes);
             reader.Complete();
         }

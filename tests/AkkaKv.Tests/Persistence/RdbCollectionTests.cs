@@ -1,5 +1,5 @@
 using AkkaKv.Persistence.Rdb;
-using static AkkaKv.Tests.Persistence.RdbBytes;
+using static AkkaKv.Tests.Persistence.HandWrittenRdbBuilder;
 
 namespace AkkaKv.Tests.Persistence;
 
@@ -8,19 +8,19 @@ public sealed class RdbCollectionTests
     [Fact]
     public void Every_encoding_is_read()
     {
-        var sink = RdbSamples.Read(RdbCollections.Everything());
-        foreach (var (_, key, expected) in RdbCollections.KnownToRedis70.Concat(RdbCollections.NewerThanRedis70))
+        var sink = RdbSamples.Read(RdbCollectionSamples.Everything());
+        foreach (var (_, key, expected) in RdbCollectionSamples.KnownToRedis70.Concat(RdbCollectionSamples.NewerThanRedis70))
         {
             Assert.Equal($"{key} {expected}", $"{key} {sink.Collections[key]}");
         }
 
-        Assert.Equal(RdbCollections.KnownToRedis70.Count + RdbCollections.NewerThanRedis70.Count, sink.Collections.Count);
+        Assert.Equal(RdbCollectionSamples.KnownToRedis70.Count + RdbCollectionSamples.NewerThanRedis70.Count, sink.Collections.Count);
     }
 
     [Fact]
     public void Listpacks_and_intsets_are_handed_over_whole()
     {
-        var calls = RdbSamples.Read(RdbCollections.Everything()).Calls;
+        var calls = RdbSamples.Read(RdbCollectionSamples.Everything()).Calls;
         Assert.Equal("I", calls["intset 16"]);
         Assert.Equal("M", calls["set listpack"]);
         Assert.Equal("F", calls["hash listpack"]);
@@ -33,11 +33,11 @@ public sealed class RdbCollectionTests
     [Fact]
     public void Every_split_of_the_bytes_gives_the_same_values()
     {
-        var bytes = RdbCollections.Everything();
+        var bytes = RdbCollectionSamples.Everything();
         var expected = RdbSamples.Read(bytes).Records;
         for (var split = 1; split < bytes.Length; split++)
         {
-            var sink = new RecordingSink();
+            var sink = new RecordingRdbSink();
             var reader = new RdbReader(sink);
             reader.Feed(bytes.AsSpan(0, split));
             reader.Feed(bytes.AsSpan(split));
@@ -49,8 +49,8 @@ public sealed class RdbCollectionTests
     [Fact]
     public void Bytes_that_arrive_one_by_one_give_the_same_values()
     {
-        var bytes = RdbCollections.Everything();
-        var sink = new RecordingSink();
+        var bytes = RdbCollectionSamples.Everything();
+        var sink = new RecordingRdbSink();
         var reader = new RdbReader(sink);
         foreach (var value in bytes)
         {
@@ -77,7 +77,7 @@ public sealed class RdbCollectionTests
             .. Key(16, "f", Text(Listpack())),
             .. Key(0, "g", Text("v")),
         ];
-        var sink = new RecordingSink();
+        var sink = new RecordingRdbSink();
         var reader = new RdbReader(sink);
         reader.Feed(RdbSamples.Framed(records));
         Assert.Equal((6L, 7L), (reader.EmptyKeyCount, reader.KeyCount));
@@ -108,7 +108,7 @@ public sealed class RdbCollectionTests
     public void A_collection_of_any_size_takes_no_memory_of_its_own()
     {
         var element = Text(new string('e', 50));
-        var reader = new RdbReader(new CountingSink());
+        var reader = new RdbReader(new RecordCountingRdbSink());
         reader.Feed([.. "REDIS0010"u8, 1, .. Text("k"), 0x80, 0x7f, 0xff, 0xff, 0xff]);
 
         // Take the lowest of three measurements, because the runtime's JIT compiler may allocate on this thread during some of them.

@@ -1,5 +1,5 @@
 using AkkaKv.Persistence.Rdb;
-using static AkkaKv.Tests.Persistence.RdbBytes;
+using static AkkaKv.Tests.Persistence.HandWrittenRdbBuilder;
 
 namespace AkkaKv.Tests.Persistence;
 

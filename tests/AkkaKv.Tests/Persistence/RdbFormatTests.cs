@@ -35,7 +35,7 @@ public sealed class RdbFormatTests
         var expected = RdbSamples.Read(Sample).Records;
         for (var split = 1; split < Sample.Length; split++)
         {
-            var sink = new RecordingSink();
+            var sink = new RecordingRdbSink();
             var reader = new RdbReader(sink);
             Assert.Equal(split, reader.Feed(Sample.AsSpan(0, split)));
             Assert.Equal(Sample.Length - split, reader.Feed(Sample.AsSpan(split)));
@@ -47,7 +47,7 @@ public sealed class RdbFormatTests
     [Fact]
     public void Bytes_that_arrive_one_by_one_give_the_same_records()
     {
-        var sink = new RecordingSink();
+        var sink = new RecordingRdbSink();
         var reader = new RdbReader(sink);
         foreach (var value in Sample)
         {
@@ -61,7 +61,7 @@ public sealed class RdbFormatTests
     [Fact]
     public void Bytes_after_the_end_are_left_to_the_caller()
     {
-        var reader = new RdbReader(new RecordingSink());
+        var reader = new RdbReader(new RecordingRdbSink());
         byte[] followed = [.. Sample, .. "*1\r\n$4\r\nPING\r\n"u8];
         Assert.Equal(Sample.Length, reader.Feed(followed));
         Assert.Equal(0, reader.Feed("more"u8));
@@ -111,22 +111,22 @@ public sealed class RdbFormatTests
     public void A_declared_length_beyond_the_limit_is_refused_before_its_bytes_come()
     {
         byte[] start = [.. "REDIS0010"u8, 0, 1, (byte)'k', 0x80, 0x7f, 0xff, 0xff, 0xff];
-        Assert.Contains("a string of 2147483647 bytes", Assert.Throws<RdbFormatException>(() => new RdbReader(new RecordingSink()).Feed(start)).Message);
+        Assert.Contains("a string of 2147483647 bytes", Assert.Throws<RdbFormatException>(() => new RdbReader(new RecordingRdbSink()).Feed(start)).Message);
         byte[] wide = [.. "REDIS0010"u8, 0, 0x81, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff];
-        Assert.Throws<RdbFormatException>(() => new RdbReader(new RecordingSink()).Feed(wide));
+        Assert.Throws<RdbFormatException>(() => new RdbReader(new RecordingRdbSink()).Feed(wide));
     }
 
     [Fact]
     public void A_compressed_string_that_claims_too_much_is_refused_before_memory_is_taken()
     {
         byte[] start = [.. "REDIS0010"u8, 0, 1, (byte)'k', 0xc3, 3, 0x80, 0x10, 0, 0, 0];
-        Assert.Contains("claims to hold", Assert.Throws<RdbFormatException>(() => new RdbReader(new RecordingSink()).Feed(start)).Message);
+        Assert.Contains("claims to hold", Assert.Throws<RdbFormatException>(() => new RdbReader(new RecordingRdbSink()).Feed(start)).Message);
     }
 
     [Fact]
     public void A_declared_length_takes_no_memory_until_its_bytes_come()
     {
-        var reader = new RdbReader(new RecordingSink());
+        var reader = new RdbReader(new RecordingRdbSink());
         byte[] start = [.. "REDIS0010"u8, 0, 1, (byte)'k', 0x80, 0x1f, 0xff, 0xff, 0xff, 1, 2, 3];
         var before = GC.GetAllocatedBytesForCurrentThread();
         reader.Feed(start);

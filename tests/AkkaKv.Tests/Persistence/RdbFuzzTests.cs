@@ -11,7 +11,7 @@ public sealed class RdbFuzzTests
     {
         for (var length = 0; length < Sample.Length; length++)
         {
-            var reader = new RdbReader(new RecordingSink());
+            var reader = new RdbReader(new RecordingRdbSink());
             Assert.Equal(length, reader.Feed(Sample.AsSpan(0, length)));
             Assert.False(reader.IsFinished);
             Assert.Contains("ends before", Assert.Throws<RdbFormatException>(reader.Complete).Message);
@@ -65,7 +65,7 @@ public sealed class RdbFuzzTests
     {
         try
         {
-            var reader = new RdbReader(new RecordingSink());
+            var reader = new RdbReader(new RecordingRdbSink());
             var used = reader.Feed(bytes);
             reader.Complete();
             return used != bytes.Length;

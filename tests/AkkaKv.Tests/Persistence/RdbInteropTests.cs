@@ -66,5 +66,5 @@ public sealed class RdbInteropTests
         Assert.Equal("value:777", Text(sink, 0, "key:777"));
     }
 
-    private static string Text(RecordingSink sink, int database, string key) => Encoding.ASCII.GetString(sink.Strings[(database, key)].Value);
+    private static string Text(RecordingRdbSink sink, int database, string key) => Encoding.ASCII.GetString(sink.Strings[(database, key)].Value);
 }

@@ -9,10 +9,10 @@ public sealed class RdbRedisEncodingTests
     public void Redis_reads_our_hand_made_collections_as_we_do()
     {
         var folder = Directory.CreateTempSubdirectory("akkakv-rdb-").FullName;
-        File.WriteAllBytes(Path.Combine(folder, "dump.rdb"), RdbSamples.Framed([.. RdbCollections.KnownToRedis70.SelectMany(value => value.Bytes)]));
+        File.WriteAllBytes(Path.Combine(folder, "dump.rdb"), RdbSamples.Framed([.. RdbCollectionSamples.KnownToRedis70.SelectMany(value => value.Bytes)]));
         using var redis = RedisServer.Start(folder);
-        Assert.Equal($"{RdbCollections.KnownToRedis70.Count}", redis.Cli("DBSIZE"));
-        foreach (var (_, key, expected) in RdbCollections.KnownToRedis70)
+        Assert.Equal($"{RdbCollectionSamples.KnownToRedis70.Count}", redis.Cli("DBSIZE"));
+        foreach (var (_, key, expected) in RdbCollectionSamples.KnownToRedis70)
         {
             if (expected.StartsWith("list", StringComparison.Ordinal))
             {

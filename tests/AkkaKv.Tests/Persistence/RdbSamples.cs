@@ -35,9 +35,9 @@ internal static class RdbSamples
     /// <summary>Wraps RDB records in a version 10 header and an end-of-file marker with a zero (disabled) checksum.</summary>
     public static byte[] Framed(ReadOnlySpan<byte> records) => [.. "REDIS0010"u8, .. records, 255, 0, 0, 0, 0, 0, 0, 0, 0];
 
-    public static RecordingSink Read(ReadOnlySpan<byte> bytes, RdbLimits? limits = null)
+    public static RecordingRdbSink Read(ReadOnlySpan<byte> bytes, RdbLimits? limits = null)
     {
-        var sink = new RecordingSink();
+        var sink = new RecordingRdbSink();
         var reader = new RdbReader(sink, limits);
         Assert.Equal(bytes.Length, reader.Feed(bytes));
         reader.Complete();

@@ -27,8 +27,8 @@ public sealed class RdbVersionTests
             file.Write(bytes.WrittenSpan);
             file.RaiseVersion();
             file.Commit();
-            using var store = new Store(1, hashSeed: 1);
-            var reader = new RdbReader(new StoreLoader(store));
+            using var store = new KeyValueStore(1, hashSeed: 1);
+            var reader = new RdbReader(new RdbKeyspaceLoader(store));
             reader.Feed(File.ReadAllBytes(file.FilePath));
             reader.Complete();
             Assert.Equal(RdbWriter.NewestFormatVersion, reader.Version);
@@ -44,8 +44,8 @@ public sealed class RdbVersionTests
     [InlineData(RdbPreamble.CompatibleVersion, false)]
     public void A_file_shows_whether_Redis_8_has_written_it(string version, bool isFromRedis8)
     {
-        using var store = new Store(1, hashSeed: 1);
-        var loader = new StoreLoader(store);
+        using var store = new KeyValueStore(1, hashSeed: 1);
+        var loader = new RdbKeyspaceLoader(store);
         loader.OnAux("redis-ver"u8, System.Text.Encoding.ASCII.GetBytes(version));
         Assert.Equal(isFromRedis8, loader.IsFromRedis8);
     }
@@ -55,8 +55,8 @@ public sealed class RdbVersionTests
     [InlineData("REDIS0010", false)]
     public void An_unknown_type_is_damage_unless_the_file_is_new_enough_to_have_it(string header, bool isUnsupported)
     {
-        using var store = new Store(1, hashSeed: 1);
-        var reader = new RdbReader(new StoreLoader(store));
+        using var store = new KeyValueStore(1, hashSeed: 1);
+        var reader = new RdbReader(new RdbKeyspaceLoader(store));
         var error = Assert.Throws<RdbFormatException>(() => reader.Feed(System.Text.Encoding.Latin1.GetBytes(header + "\u001c\u0001k\0")));
         Assert.Equal(isUnsupported, error.IsUnsupported);
     }

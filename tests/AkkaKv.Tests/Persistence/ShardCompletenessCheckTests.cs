@@ -35,7 +35,7 @@ public sealed class ShardCompletenessCheckTests
     public void A_master_that_no_longer_counts_this_node_is_proof_if_it_serves_the_same_shard(char cluster, string shard, int serving, bool expected) =>
         Assert.Equal(
             expected,
-            ShardCompletenessCheck.IsServedBy(new OwnShardIdentity(new string('a', 32), "shard1", "d:1"),
+            ShardCompletenessCheck.IsServedBy(new StartingNodeShardIdentity(new string('a', 32), "shard1", "d:1"),
                 $"cluster_id:{new string(cluster, 32)}\r\nquorum_shard:{shard}\r\nquorum_serving:{serving}\r\n"));
 
     private static string Answer(bool isWhole) => $"# Replication\r\nquorum_standing:{new QuorumReport("b:1", 4, isWhole, Members)}\r\n";

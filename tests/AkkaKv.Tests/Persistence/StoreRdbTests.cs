@@ -17,7 +17,7 @@ public sealed class StoreRdbTests
     public void A_store_that_is_dumped_and_loaded_is_the_same()
     {
         using var store = Filled(5000);
-        using var loaded = new Store(16, hashSeed: 0x5EED);
+        using var loaded = new KeyValueStore(16, hashSeed: 0x5EED);
         var loader = Load(Dump(store, long.MaxValue), loaded);
         Assert.Equal((3, 0L), (loader.StreamDatabase, loader.ExpiredCount));
         Same(store, loaded);
@@ -37,7 +37,7 @@ public sealed class StoreRdbTests
     [Fact]
     public void Keys_are_announced_in_the_order_in_which_they_come()
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         for (var i = 0; i < 1000; i++)
         {
             store[0].SetString(Encoding.ASCII.GetBytes($"key:{i}"), new byte[i % 100], i % 3 == 0 ? 4_000_000_000_000 : Database.NoExpiry);
@@ -51,7 +51,7 @@ public sealed class StoreRdbTests
     [Fact]
     public void The_preamble_has_the_fields_that_redis_writes()
     {
-        using var store = new Store(16, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(16, hashSeed: 0x5EED);
         var sink = RdbSamples.Read(Dump(store, long.MaxValue));
         Assert.Equal(
             [
@@ -65,15 +65,15 @@ public sealed class StoreRdbTests
     [Fact]
     public void A_master_skips_expired_keys_and_a_replica_keeps_them()
     {
-        using var store = new Store(16, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(16, hashSeed: 0x5EED);
         store[0].SetString("old"u8, "x"u8, 1000);
         store[0].SetString("young"u8, "x"u8, 3000);
         var bytes = Dump(store, long.MaxValue, hasHistory: false);
-        using var master = new Store(16, hashSeed: 0x5EED);
-        var reader = new StoreLoader(master, dropExpiredAtMs: 2000);
+        using var master = new KeyValueStore(16, hashSeed: 0x5EED);
+        var reader = new RdbKeyspaceLoader(master, dropExpiredAtMs: 2000);
         new RdbReader(reader).Feed(bytes);
         Assert.Equal((1L, 1L), (master[0].Count, reader.ExpiredCount));
-        using var replica = new Store(16, hashSeed: 0x5EED);
+        using var replica = new KeyValueStore(16, hashSeed: 0x5EED);
         Load(bytes, replica);
         Assert.Equal(2, replica[0].Count);
         Assert.Equal(1000, replica[0].Find("old"u8).ExpireAtMs);
@@ -82,10 +82,10 @@ public sealed class StoreRdbTests
     [Fact]
     public void A_master_keeps_expired_keys_if_replicas_may_continue_the_history_of_the_file()
     {
-        using var store = new Store(16, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(16, hashSeed: 0x5EED);
         store[0].SetString("old"u8, "x"u8, 1000);
-        using var master = new Store(16, hashSeed: 0x5EED);
-        var reader = new StoreLoader(master, dropExpiredAtMs: 2000);
+        using var master = new KeyValueStore(16, hashSeed: 0x5EED);
+        var reader = new RdbKeyspaceLoader(master, dropExpiredAtMs: 2000);
         new RdbReader(reader).Feed(Dump(store, long.MaxValue));
         Assert.Equal((1L, 0L), (master[0].Count, reader.ExpiredCount));
     }
@@ -98,32 +98,32 @@ public sealed class StoreRdbTests
     {
         const long savedAtMs = 1_700_000_000_000;
         var saving = new AccessClockConverter(EvictionPolicy.Named(policy), DecayMinutes: 1, savedAtMs);
-        using var store = new Store(16, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(16, hashSeed: 0x5EED);
         store[0].SetString("key"u8, "x"u8, Database.NoExpiry);
         var key = store[0].Find("key"u8);
-        key.AccessClock = saving.Policy.CountsUses ? LfuCounter.With(77, savedAtMs) : AccessClock.At(savedAtMs - 5_000_000);
+        key.AccessClock = saving.Policy.CountsUses ? LfuCounter.With(77, savedAtMs) : KeyLastAccessClock.At(savedAtMs - 5_000_000);
         var bytes = Dump(store, long.MaxValue, saving);
         Assert.Equal(new RdbKeyMetadata(RdbKeyMetadata.None, idleSeconds, frequency), saving.FactsOf(key.AccessClock, RdbKeyMetadata.None));
 
         var loading = saving with { NowMs = savedAtMs + 3_600_000 };
-        using var loaded = new Store(16, hashSeed: 0x5EED) { NewEntryClock = loading.NewClock };
+        using var loaded = new KeyValueStore(16, hashSeed: 0x5EED) { NewEntryClock = loading.NewClock };
         Load(bytes, loaded, loading);
         var clock = loaded[0].Find("key"u8).AccessClock;
-        Assert.Equal(remembered, saving.Policy.CountsUses ? LfuCounter.At(clock, loading.NowMs, 1) : AccessClock.IdleSeconds(clock, loading.NowMs));
+        Assert.Equal(remembered, saving.Policy.CountsUses ? LfuCounter.At(clock, loading.NowMs, 1) : KeyLastAccessClock.IdleSeconds(clock, loading.NowMs));
     }
 
     [Fact]
     public void A_key_that_is_used_while_the_file_is_written_is_not_idle()
     {
         var use = new AccessClockConverter(EvictionPolicy.Named("allkeys-lru"), DecayMinutes: 1, 1_700_000_000_000);
-        Assert.Equal(0, use.FactsOf(AccessClock.At(use.NowMs + 60_000), RdbKeyMetadata.None).IdleSeconds);
+        Assert.Equal(0, use.FactsOf(KeyLastAccessClock.At(use.NowMs + 60_000), RdbKeyMetadata.None).IdleSeconds);
     }
 
     [Fact]
     public void A_database_that_this_server_does_not_have_is_refused_with_the_offset()
     {
         using var store = Filled(10);
-        using var small = new Store(2, hashSeed: 0x5EED);
+        using var small = new KeyValueStore(2, hashSeed: 0x5EED);
         var error = Assert.Throws<RdbFormatException>(() => Load(Dump(store, long.MaxValue), small));
         Assert.Matches("RDB: a replication stream in a database that this server does not have at offset \\d+", error.Message);
         byte[] foreign = RdbSamples.Framed([254, 9]);
@@ -133,7 +133,7 @@ public sealed class StoreRdbTests
     [Fact]
     public void A_key_that_occurs_twice_is_refused()
     {
-        using var store = new Store(16, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(16, hashSeed: 0x5EED);
         byte[] twice = RdbSamples.Framed([0, 1, (byte)'k', 1, (byte)'a', 0, 1, (byte)'k', 1, (byte)'b']);
         Assert.Contains("occurs twice", Assert.Throws<RdbFormatException>(() => Load(twice, store)).Message);
     }
@@ -141,15 +141,15 @@ public sealed class StoreRdbTests
     [Fact]
     public void A_hint_about_the_number_of_keys_takes_little_memory()
     {
-        using var store = new Store(16, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(16, hashSeed: 0x5EED);
         byte[] lie = RdbSamples.Framed([251, 0x81, 0x7f, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0]);
         Load(lie, store);
         Assert.InRange(store.UsedMemory, 0, 64 * 1024 * 1024);
     }
 
-    private static Store Filled(int keyCount)
+    private static KeyValueStore Filled(int keyCount)
     {
-        var store = new Store(16, hashSeed: 0x5EED);
+        var store = new KeyValueStore(16, hashSeed: 0x5EED);
         for (var index = 0; index < keyCount; index++)
         {
             var database = store[index % 3 * 7];
@@ -161,7 +161,7 @@ public sealed class StoreRdbTests
         return store;
     }
 
-    private static byte[] Dump(Store store, long slice, IAccessClockConverter? use = null, bool hasHistory = true)
+    private static byte[] Dump(KeyValueStore store, long slice, IAccessClockConverter? use = null, bool hasHistory = true)
     {
         using var snapshot = store.TryBeginSnapshot()!;
         var output = new OutputBuffer();
@@ -179,16 +179,16 @@ public sealed class StoreRdbTests
         return bytes.WrittenSpan.ToArray();
     }
 
-    private static StoreLoader Load(byte[] bytes, Store store, IAccessClockConverter? use = null)
+    private static RdbKeyspaceLoader Load(byte[] bytes, KeyValueStore store, IAccessClockConverter? use = null)
     {
-        var loader = new StoreLoader(store, use: use);
+        var loader = new RdbKeyspaceLoader(store, use: use);
         var reader = new RdbReader(loader);
         Assert.Equal(bytes.Length, reader.Feed(bytes));
         reader.Complete();
         return loader;
     }
 
-    private static void Same(Store expected, Store actual)
+    private static void Same(KeyValueStore expected, KeyValueStore actual)
     {
         for (var index = 0; index < expected.DatabaseCount; index++)
         {
@@ -204,7 +204,7 @@ public sealed class StoreRdbTests
         }
     }
 
-    private static void Compare(ref Database other, Entry entry)
+    private static void Compare(ref Database other, KeyValueEntry entry)
     {
         var found = other.Find(entry.Key);
         Assert.True(found.Exists);

@@ -19,7 +19,7 @@ public sealed class StreamSnapshotTests
     [InlineData(4)]
     public void A_stream_is_written_as_it_was_when_the_snapshot_began_whatever_happens_to_it(int seed)
     {
-        using var store = new Store(2, hashSeed: 5, guarded: true);
+        using var store = new KeyValueStore(2, hashSeed: 5, guarded: true);
         var random = new Random(seed);
         var stream = store[0].CreateStream("stream"u8);
         for (var i = 0; i < Entries; i++)
@@ -67,8 +67,8 @@ public sealed class StreamSnapshotTests
             Assert.Equal(0, store.SnapshotMemory);
         }
 
-        using var loaded = new Store(16, hashSeed: 0x5EED);
-        var reader = new RdbReader(new StoreLoader(loaded));
+        using var loaded = new KeyValueStore(16, hashSeed: 0x5EED);
+        var reader = new RdbReader(new RdbKeyspaceLoader(loaded));
         reader.Feed(output.ToArray());
         reader.Complete();
         Assert.Equal(expected, Payload(loaded, "stream"u8));
@@ -84,7 +84,7 @@ public sealed class StreamSnapshotTests
     [Fact]
     public void Adding_to_a_large_stream_copies_one_node()
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         var stream = store[0].CreateStream("stream"u8);
         for (var i = 0; i < 20 * Entries; i++)
         {
@@ -99,7 +99,7 @@ public sealed class StreamSnapshotTests
     [Fact]
     public void Acknowledging_one_of_many_deliveries_copies_that_one()
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         var groups = store[0].CreateStream("stream"u8).Groups;
         Assert.True(groups.TryCreate("group"u8, StreamId.Min, 0, out var group));
         var consumer = groups.CreateConsumer(group, "consumer"u8, 5);
@@ -113,7 +113,7 @@ public sealed class StreamSnapshotTests
         Assert.InRange(store.SnapshotMemory, 1, 300_000);
     }
 
-    private static byte[] Payload(Store store, ReadOnlySpan<byte> key) => DumpPayload.Create(store[0].Find(key), compress: false).ToArray();
+    private static byte[] Payload(KeyValueStore store, ReadOnlySpan<byte> key) => DumpPayload.Create(store[0].Find(key), compress: false).ToArray();
 
     private static void Add(StreamEditor stream) => stream.Add(new StreamId(stream.View.LastId.Ms + 1, 0), default(ConstantStreamField));
 
@@ -129,7 +129,7 @@ public sealed class StreamSnapshotTests
                 stream.Delete(new StreamId((ulong)random.NextInt64((long)first, (long)last + 1), 0));
                 break;
             case < 22:
-                stream.Trim(new StreamTrim(Math.Max(0, stream.View.Length - random.Next(100)), StreamId.Min, IsApproximate: false, Limit: 0));
+                stream.Trim(new StreamTrimOptions(Math.Max(0, stream.View.Length - random.Next(100)), StreamId.Min, IsApproximate: false, Limit: 0));
                 break;
             default:
                 ChangeGroups(stream, random);

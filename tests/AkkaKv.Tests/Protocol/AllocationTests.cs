@@ -6,12 +6,12 @@ namespace AkkaKv.Tests.Protocol;
 
 /// <summary>Tests that count allocations run alone, because parallel tests would take the buffer segments that they return to the shared pool.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
-public sealed class AllocationCollection
+public sealed class AllocationTestCollection
 {
     public const string Name = "Allocations";
 }
 
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class AllocationTests
 {
     [Fact]
@@ -32,7 +32,7 @@ public sealed class AllocationTests
         }
 
         Round();
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             for (int i = 0; i < 100; i++)
             {
@@ -58,7 +58,7 @@ public sealed class AllocationTests
         }
 
         Round();
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             for (int i = 0; i < 1000; i++)
             {
@@ -82,7 +82,7 @@ public sealed class AllocationTests
             batch.Clear();
         }
 
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             arguments = 0;
             for (int split = 0; split < bytes.Length; split++)

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Tests.Protocol;
 
 /// <remarks>The array pool is shared by the whole process, so these tests run alone. A parallel test could otherwise take the released array.</remarks>
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class LargeArraysTests
 {
     private const int Length = 1024 * 1024;

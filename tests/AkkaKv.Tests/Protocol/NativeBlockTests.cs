@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Protocol;
 /// <remarks>
 /// The pool of native memory blocks is shared by the whole process, so these tests run alone. A parallel test could otherwise take a released block.
 /// </remarks>
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class NativeBlockTests : IDisposable
 {
     private const int BlockCount = 32;

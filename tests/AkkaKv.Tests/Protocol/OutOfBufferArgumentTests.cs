@@ -73,10 +73,11 @@ public sealed unsafe class OutOfBufferArgumentTests : IDisposable
             Assert.NotEqual(ParseStatus.Error, parser.Parse(buffer, start, end, batch, out start));
             for (int i = 0; i < batch.Count; i++)
             {
-                Arguments request = batch[i];
+                RequestArguments request = batch[i];
                 string text = string.Join('|', Enumerable.Range(0, request.Count).Select(index => Encoding.Latin1.GetString(batch[i][index])));
                 Assert.Equal(text,
-                    string.Join('|', Enumerable.Range(0, request.Count).Select(index => Encoding.Latin1.GetString(new OwnedArguments(batch[i]).View[index]))));
+                    string.Join(
+                        '|', Enumerable.Range(0, request.Count).Select(index => Encoding.Latin1.GetString(new OwnedRequestArguments(batch[i]).View[index]))));
                 requests.Add(text);
             }
         }

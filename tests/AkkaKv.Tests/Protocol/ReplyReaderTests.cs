@@ -72,7 +72,7 @@ public sealed class ReplyReaderTests
     public void A_reply_reads_the_same_however_its_bytes_arrive(string input, string expected, string scanned)
     {
         byte[] bytes = Encoding.Latin1.GetBytes(input);
-        foreach (int[] ends in InputSplits.Of(bytes.Length))
+        foreach (int[] ends in InputFragmentationCases.Of(bytes.Length))
         {
             Assert.Equal(expected, Read(bytes, ends));
             Assert.Equal(scanned, Scan(bytes, ends));

@@ -26,7 +26,7 @@ public sealed class RequestParserTests
             ParseStatus status = parser.Parse(buffer, 0, held, batch, out int consumed);
             for (int i = 0; i < batch.Count; i++)
             {
-                Arguments request = batch[i];
+                RequestArguments request = batch[i];
                 seen.Append('[');
                 for (int a = 0; a < request.Count; a++)
                 {
@@ -89,7 +89,7 @@ public sealed class RequestParserTests
     public void A_request_reads_the_same_however_its_bytes_arrive(string input, string expected)
     {
         byte[] bytes = Encoding.Latin1.GetBytes(input);
-        foreach (int[] ends in InputSplits.Of(bytes.Length))
+        foreach (int[] ends in InputFragmentationCases.Of(bytes.Length))
         {
             Assert.Equal(expected, Run(bytes, ends));
         }
@@ -103,7 +103,7 @@ public sealed class RequestParserTests
     public void Clients_that_have_not_authenticated_may_only_send_little(string input, string expected)
     {
         byte[] bytes = Encoding.Latin1.GetBytes(input);
-        foreach (int[] ends in InputSplits.Of(bytes.Length))
+        foreach (int[] ends in InputFragmentationCases.Of(bytes.Length))
         {
             Assert.Equal(expected, Run(bytes, ends, unauthenticated: true));
         }
@@ -146,7 +146,7 @@ public sealed class RequestParserTests
         var batch = new RequestBatch();
         new RequestParser().Parse(bytes, 0, bytes.Length, batch, out _);
         byte[] raw = batch[0].Raw.ToArray();
-        var copy = new OwnedArguments(batch[0]);
+        var copy = new OwnedRequestArguments(batch[0]);
         Array.Clear(bytes);
         Assert.Equal(3, copy.View.Count);
         Assert.Equal("set", Encoding.Latin1.GetString(copy.View[0]).ToLowerInvariant());

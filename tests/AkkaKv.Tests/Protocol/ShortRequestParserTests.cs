@@ -29,7 +29,7 @@ public sealed class ShortRequestParserTests
         var text = new StringBuilder($"{parser.Parse(input, 0, input.Length, batch, out int consumed)} {consumed} {parser.BytesNeeded} {parser.ErrorMessage}");
         for (int i = 0; i < batch.Count; i++)
         {
-            Arguments request = batch[i];
+            RequestArguments request = batch[i];
             text.Append(Encoding.Latin1.GetString(request.Raw))
                 .AppendJoin('|', Enumerable.Range(0, request.Count).Select(index => Encoding.Latin1.GetString(request[index])));
         }

@@ -5,7 +5,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Protocol;
 
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class ShortestDoubleTests
 {
     [Theory]
@@ -47,6 +47,6 @@ public sealed class ShortestDoubleTests
     {
         byte[] text = new byte[ShortestDouble.MaxLength];
         ShortestDouble.Format(0.1, text);
-        Assert.Equal(0, ManagedMemory.TakenBy(() => ShortestDouble.Format(Math.PI, text)));
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() => ShortestDouble.Format(Math.PI, text)));
     }
 }

@@ -29,7 +29,7 @@ public sealed class HyperionOnDemandTests : IDisposable
 
         var back = Assert.IsType<SentinelOutlook>(Read(_serializer.ToBinary(outlook)));
 
-        Assert.Equal(OutlookJson.Write(outlook), OutlookJson.Write(back));
+        Assert.Equal(SentinelOutlookJsonCodec.Write(outlook), SentinelOutlookJsonCodec.Write(back));
     }
 
     [Fact]
@@ -45,11 +45,11 @@ public sealed class HyperionOnDemandTests : IDisposable
         var serializer = settingsOfName.Length == 0
             ? new HyperionOnDemand(_system)
             : new HyperionOnDemand(_system, ConfigurationFactory.ParseString(settingsOfName));
-        var unlisted = new HyperionSerializer(_system, ConfigurationFactory.ParseString("version-tolerance = false")).ToBinary(new UnlistedMessage(1));
+        var unlisted = new HyperionSerializer(_system, ConfigurationFactory.ParseString("version-tolerance = false")).ToBinary(new DisallowedTypeMessage(1));
 
         Assert.Contains(
             "type that is not listed", Assert.Throws<SerializationException>(() => serializer.FromBinary(unlisted, "")).Message, StringComparison.Ordinal);
-        Assert.Throws<SerializationException>(() => serializer.ToBinary(new UnlistedMessage(1)));
+        Assert.Throws<SerializationException>(() => serializer.ToBinary(new DisallowedTypeMessage(1)));
     }
 
     [Fact]
@@ -109,5 +109,5 @@ public sealed class HyperionOnDemandTests : IDisposable
 
     private object Read(byte[] bytes) => _system.Serialization.Deserialize(bytes, _serializer.Identifier, "");
 
-    private sealed record UnlistedMessage(int Number);
+    private sealed record DisallowedTypeMessage(int Number);
 }

@@ -42,7 +42,7 @@ public sealed class NodeHandshakeTests
     {
         var (call, answer) = await ShakeHandsAsync("a secret", "a secret", meant: "tcp://nodes@10.0.0.3:3");
 
-        Assert.Equal(RefusalReason.OtherAddress, Assert.IsType<NodeRefusedException>(call).Reason);
+        Assert.Equal(ConnectionRefusalReason.OtherAddress, Assert.IsType<NodeRefusedException>(call).Reason);
         Assert.Contains("it was called as tcp://nodes@10.0.0.3:3, and is tcp://nodes@10.0.0.2:2", Assert.IsType<NodeRefusedException>(answer).Message);
     }
 
@@ -53,7 +53,7 @@ public sealed class NodeHandshakeTests
         var answering = Record.ExceptionAsync(() => new NodeHandshake("a secret", Called).AnswerAsync(far, null, default));
         await LengthPrefixedFrames.WriteAsync(near, [1, .. "AKKA"u8, 1, 27, .. "akka.tcp://nodes@10.0.0.1:1"u8, .. new byte[60]], default);
 
-        Assert.Equal([5, (byte)RefusalReason.OtherVersion], await LengthPrefixedFrames.ReadAsync(near, 100, default).WaitAsync(Deadline));
+        Assert.Equal([5, (byte)ConnectionRefusalReason.OtherVersion], await LengthPrefixedFrames.ReadAsync(near, 100, default).WaitAsync(Deadline));
         Assert.Contains("versions of AkkaKv that cannot be in one cluster", (await answering.WaitAsync(Deadline))!.Message);
     }
 

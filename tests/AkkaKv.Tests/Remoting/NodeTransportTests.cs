@@ -75,7 +75,7 @@ public sealed class NodeTransportTests : IDisposable
     [InlineData("new-secret")]
     public async Task During_a_rotation_the_first_message_to_and_from_a_node_with_one_secret_arrives(string secret)
     {
-        var both = Start(rotating: new RotatingSecret(new SecretPair("new-secret", "old-secret")));
+        var both = Start(rotating: new RotatingSecret(new CurrentAndPreviousSecret("new-secret", "old-secret")));
         var (called, caller) = (Start(secret: secret), Start(secret: secret));
         both.Echo("echo");
         called.Echo("echo");
@@ -92,7 +92,7 @@ public sealed class NodeTransportTests : IDisposable
         node.Echo("echo");
         Assert.Equal("before", await early.At(node, "echo").Ask<string>("before", Deadline));
 
-        secret.Change(new SecretPair("new-secret"));
+        secret.Change(new CurrentAndPreviousSecret("new-secret"));
 
         late.Sys.EventStream.Subscribe(late.TestActor, typeof(AssociationErrorEvent));
         late.At(node, "echo").Tell("let me in", ActorRefs.NoSender);
@@ -108,7 +108,7 @@ public sealed class NodeTransportTests : IDisposable
     [InlineData(true)]
     public async Task A_peer_that_hangs_up_on_every_call_does_no_harm(bool tls)
     {
-        using var authority = new TestAuthority();
+        using var authority = new TestCertificateAuthority();
         using var stranger = new TcpListener(IPAddress.Loopback, 0);
         stranger.Start();
         var node = Start(tls: tls ? Tls(authority) : null);
@@ -133,8 +133,8 @@ public sealed class NodeTransportTests : IDisposable
     [Fact]
     public async Task With_TLS_two_nodes_of_one_authority_talk_and_one_of_another_gets_the_reason_for_its_refusal()
     {
-        using var ours = new TestAuthority();
-        using var theirs = new TestAuthority();
+        using var ours = new TestCertificateAuthority();
+        using var theirs = new TestCertificateAuthority();
         var (a, b, stranger) = (Start(tls: Tls(ours)), Start(tls: Tls(ours)), Start(tls: Tls(theirs) with { CaFile = ours.CaFile }));
         b.Echo("echo");
         var refusals = stranger.CreateTestProbe();
@@ -215,7 +215,7 @@ public sealed class NodeTransportTests : IDisposable
         Assert.Equal(SocketError.AddressAlreadyInUse, Assert.IsAssignableFrom<SocketException>(error.GetBaseException()).SocketErrorCode);
     }
 
-    private static TlsSettings Tls(TestAuthority authority) =>
+    private static TlsSettings Tls(TestCertificateAuthority authority) =>
         new() { CertFile = authority.Node.CertFile, KeyFile = authority.Node.KeyFile, CaFile = authority.CaFile };
 
     private TestNodeActorSystem Start(

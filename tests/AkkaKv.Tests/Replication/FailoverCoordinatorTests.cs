@@ -5,7 +5,7 @@ namespace AkkaKv.Tests.Replication;
 public sealed class FailoverCoordinatorTests
 {
     private readonly FailoverCoordinator _failover = new();
-    private readonly ReplicaRoster _roster = new();
+    private readonly AttachedReplicaList _roster = new();
     private readonly List<FailoverEffect> _outbox = [];
 
     [Fact]

@@ -11,10 +11,10 @@ public sealed class ReplicaDialectTests
     private const string Unknown = "-ERR unknown command";
 
     [Theory]
-    [InlineData("psync2", Dialect.Redis70, Dialect.Redis74)]
-    [InlineData("rdb-channel-repl", Dialect.Redis74, Dialect.Redis88)]
+    [InlineData("psync2", ReceiverFormatSupport.Redis70, ReceiverFormatSupport.Redis74)]
+    [InlineData("rdb-channel-repl", ReceiverFormatSupport.Redis74, ReceiverFormatSupport.Redis88)]
     public void A_Redis_that_cannot_be_asked_is_taken_for_the_oldest_with_its_handshake_unless_configured_otherwise(
-        string ability, Dialect oldest, Dialect newest)
+        string ability, ReceiverFormatSupport oldest, ReceiverFormatSupport newest)
     {
         var handshake = new ReplicaHandshake();
         handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(ability));
@@ -23,11 +23,11 @@ public sealed class ReplicaDialectTests
     }
 
     [Theory]
-    [InlineData("stream-state", Dialect.CurrentWithoutModules)]
-    [InlineData("stream-state module-types", Dialect.CurrentWithoutSearch)]
-    [InlineData("stream-state module-types search-indexes", Dialect.Current)]
-    [InlineData("stream-state observer", Dialect.Current)]
-    public void A_node_of_ours_gets_the_types_of_modules_only_if_it_says_that_it_has_them(string abilities, Dialect expected)
+    [InlineData("stream-state", ReceiverFormatSupport.CurrentWithoutModules)]
+    [InlineData("stream-state module-types", ReceiverFormatSupport.CurrentWithoutSearch)]
+    [InlineData("stream-state module-types search-indexes", ReceiverFormatSupport.Current)]
+    [InlineData("stream-state observer", ReceiverFormatSupport.Current)]
+    public void A_node_of_ours_gets_the_types_of_modules_only_if_it_says_that_it_has_them(string abilities, ReceiverFormatSupport expected)
     {
         var handshake = new ReplicaHandshake();
         foreach (var ability in abilities.Split(' '))
@@ -39,20 +39,20 @@ public sealed class ReplicaDialectTests
     }
 
     [Theory]
-    [InlineData(Known, Known, Known, Dialect.Redis88WithModules)]
-    [InlineData(Unknown, "-NOAUTH Authentication required.", "-READONLY You can't write", Dialect.Redis80WithModules)]
-    [InlineData(Known, Known, Unknown, Dialect.Redis88)]
-    [InlineData(Known, Unknown, Known, Dialect.Redis88)]
-    public void A_Redis_gets_module_types_only_if_it_has_every_module(string streamState, string json, string bloom, Dialect expected) =>
+    [InlineData(Known, Known, Known, ReceiverFormatSupport.Redis88WithModules)]
+    [InlineData(Unknown, "-NOAUTH Authentication required.", "-READONLY You can't write", ReceiverFormatSupport.Redis80WithModules)]
+    [InlineData(Known, Known, Unknown, ReceiverFormatSupport.Redis88)]
+    [InlineData(Known, Unknown, Known, ReceiverFormatSupport.Redis88)]
+    public void A_Redis_gets_module_types_only_if_it_has_every_module(string streamState, string json, string bloom, ReceiverFormatSupport expected) =>
         Assert.Equal(
             expected, ReplicaCapabilityProbe.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", Known, json, bloom }.Select(Encoding.ASCII.GetBytes)]));
 
     [Theory]
-    [InlineData(Unknown, Known, Unknown, Dialect.Redis80)]
-    [InlineData(Unknown, Unknown, Unknown, Dialect.Redis74)]
-    [InlineData(Unknown, Unknown, Known, Dialect.Redis74WithModules)]
-    [InlineData(Known, Unknown, Unknown, Dialect.Redis74)]
-    public void A_Redis_gets_vector_sets_only_if_it_knows_their_commands(string streamState, string vectors, string modules, Dialect expected) =>
+    [InlineData(Unknown, Known, Unknown, ReceiverFormatSupport.Redis80)]
+    [InlineData(Unknown, Unknown, Unknown, ReceiverFormatSupport.Redis74)]
+    [InlineData(Unknown, Unknown, Known, ReceiverFormatSupport.Redis74WithModules)]
+    [InlineData(Known, Unknown, Unknown, ReceiverFormatSupport.Redis74)]
+    public void A_Redis_gets_vector_sets_only_if_it_knows_their_commands(string streamState, string vectors, string modules, ReceiverFormatSupport expected) =>
         Assert.Equal(
             expected,
             ReplicaCapabilityProbe.OfReplies([.. new[] { Known, streamState, Unknown, "-ERR", vectors, modules, modules }.Select(Encoding.ASCII.GetBytes)]));

@@ -5,7 +5,7 @@ namespace AkkaKv.Tests.Replication;
 
 public sealed class ReplicaRosterTests
 {
-    private readonly ReplicaRoster _roster = new();
+    private readonly AttachedReplicaList _roster = new();
 
     [Fact]
     public void A_replica_that_has_come_back_counts_once_and_only_with_what_it_confirms_now()
@@ -20,7 +20,7 @@ public sealed class ReplicaRosterTests
         Assert.Equal(40, _roster.Find("A", 6380)?.Offset);
 
         // Deliver a late acknowledgement from the replica's old connection, sent before the replica lost power. It must not count.
-        _roster.Acknowledge(1, 120, 5_000 + ReplicaRoster.TwinAfterMs - 1);
+        _roster.Acknowledge(1, 120, 5_000 + AttachedReplicaList.TwinAfterMs - 1);
         Assert.Null(_roster.FindSynced(100));
     }
 
@@ -31,7 +31,7 @@ public sealed class ReplicaRosterTests
         Attach(2, acked: 100, now: 0);
         Assert.Equal(1, _roster.CountAcked(100));
 
-        _roster.Acknowledge(1, 100, ReplicaRoster.TwinAfterMs);
+        _roster.Acknowledge(1, 100, AttachedReplicaList.TwinAfterMs);
 
         Assert.Equal(2, _roster.CountAcked(100));
     }
@@ -41,7 +41,7 @@ public sealed class ReplicaRosterTests
     {
         Attach(1, acked: 100, now: 0);
 
-        Assert.Equal(0, ManagedMemory.TakenBy(() => _roster.Acknowledge(1, 120, 0)));
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() => _roster.Acknowledge(1, 120, 0)));
     }
 
     [Fact]

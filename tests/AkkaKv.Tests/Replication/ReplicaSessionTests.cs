@@ -17,13 +17,13 @@ public sealed class ReplicaSessionTests
         var session = NewSession(capa: ["eof", "psync2"]);
         Assert.Equal(
             [$"send +CONTINUE {Id}\r\n", "state online", "stream"],
-            Step(session, 0, new ReplicaInput.PsyncDecided(SyncDecision.Continue(7), Id, 9)));
+            Step(session, 0, new ReplicaInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9)));
         Assert.Equal(7, session.AckedOffset);
     }
 
     [Fact]
     public void A_replica_that_cannot_learn_a_new_id_is_not_sent_one() =>
-        Assert.Equal("send +CONTINUE\r\n", Step(NewSession(), 0, new ReplicaInput.PsyncDecided(SyncDecision.Continue(7), Id, 9))[0]);
+        Assert.Equal("send +CONTINUE\r\n", Step(NewSession(), 0, new ReplicaInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9))[0]);
 
     [Fact]
     public void A_full_synchronisation_with_end_mark_streams_only_after_the_replica_confirmed_it()
@@ -93,7 +93,7 @@ public sealed class ReplicaSessionTests
     public void Silence_closes_the_link_and_any_sign_of_life_prevents_it()
     {
         var session = NewSession();
-        Step(session, 0, new ReplicaInput.PsyncDecided(SyncDecision.Continue(7), Id, 9));
+        Step(session, 0, new ReplicaInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9));
         Step(session, 4000, ReplicaInput.KeepAliveReceived.Instance);
         Assert.Empty(Step(session, 8999, new ReplicaInput.ReplicaSessionTick(0, false)));
         Assert.Equal(["state closed", "close: timed out, streaming"], Step(session, 9000, new ReplicaInput.ReplicaSessionTick(0, false)));
@@ -116,7 +116,7 @@ public sealed class ReplicaSessionTests
     public void A_replica_behind_the_soft_limit_is_closed_only_if_it_stays_so()
     {
         var session = NewSession();
-        Step(session, 0, new ReplicaInput.PsyncDecided(SyncDecision.Continue(7), Id, 9));
+        Step(session, 0, new ReplicaInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9));
         Assert.Empty(Step(session, 1000, new ReplicaInput.ReplicaSessionTick(101, false)));
         Assert.Empty(Step(session, 2000, new ReplicaInput.ReplicaSessionTick(100, false)));
         Assert.Empty(Step(session, 3000, new ReplicaInput.ReplicaSessionTick(500, false)));
@@ -153,7 +153,7 @@ public sealed class ReplicaSessionTests
     public void REPLCONF_answers_as_redis_does(string option, string value, string? error) =>
         Assert.Equal(error, new ReplicaHandshake().Apply(Encoding.ASCII.GetBytes(option), Encoding.ASCII.GetBytes(value)));
 
-    private static ReplicaInput.PsyncDecided Full(long offset) => new(SyncDecision.Full(FullSyncReason.OtherHistory), Id, offset);
+    private static ReplicaInput.PsyncDecided Full(long offset) => new(PsyncDecision.Full(FullSyncReason.OtherHistory), Id, offset);
 
     private static ReplicaSession NewSession(bool isOldForm = false, params string[] capa)
     {

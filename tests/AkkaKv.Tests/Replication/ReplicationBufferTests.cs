@@ -214,7 +214,7 @@ public sealed class ReplicationBufferTests
             AppendAndRead();
         }
 
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             for (var round = 0; round < 10_000; round++)
             {

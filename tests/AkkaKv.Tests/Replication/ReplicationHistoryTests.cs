@@ -43,9 +43,9 @@ public sealed class ReplicationHistoryTests
     public void A_replica_without_data_or_with_another_history_gets_a_full_resynchronisation()
     {
         var history = WithStream(A, 10);
-        Assert.Equal(SyncDecision.Full(FullSyncReason.NothingInCommon), history.Decide(ReplicationId.None, -2));
-        Assert.Equal(SyncDecision.Full(FullSyncReason.OtherHistory), history.Decide(B, 5));
-        Assert.Equal(SyncDecision.Full(FullSyncReason.OutsideBacklog), history.Decide(A, 99));
+        Assert.Equal(PsyncDecision.Full(FullSyncReason.NothingInCommon), history.Decide(ReplicationId.None, -2));
+        Assert.Equal(PsyncDecision.Full(FullSyncReason.OtherHistory), history.Decide(B, 5));
+        Assert.Equal(PsyncDecision.Full(FullSyncReason.OutsideBacklog), history.Decide(A, 99));
     }
 
     [Fact]
@@ -94,10 +94,10 @@ public sealed class ReplicationHistoryTests
         history.Promote(B);
         Assert.Equal((B, A, 421L), (history.Id, history.SecondId, history.SecondOffset));
         history.Buffer.Append(new byte[100]);
-        Assert.Equal(SyncDecision.Continue(420), history.Decide(A, 420));
-        Assert.Equal(SyncDecision.Continue(7), history.Decide(A, 7));
-        Assert.Equal(SyncDecision.Full(FullSyncReason.BeyondSecondOffset), history.Decide(A, 421));
-        Assert.Equal(SyncDecision.Continue(421), history.Decide(B, 421));
+        Assert.Equal(PsyncDecision.Continue(420), history.Decide(A, 420));
+        Assert.Equal(PsyncDecision.Continue(7), history.Decide(A, 7));
+        Assert.Equal(PsyncDecision.Full(FullSyncReason.BeyondSecondOffset), history.Decide(A, 421));
+        Assert.Equal(PsyncDecision.Continue(421), history.Decide(B, 421));
     }
 
     [Fact]

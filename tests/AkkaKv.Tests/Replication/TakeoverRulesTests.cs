@@ -32,7 +32,7 @@ public sealed class TakeoverRulesTests
     public void A_replica_that_lacks_something_does_not_take_over_in_a_quorum_even_by_force()
     {
         var handshake = new ReplicaHandshake();
-        var statement = new QuorumMemberHello("10.0.0.1:7001", new DataPosition(1, 101), IsWhole: true, "t");
+        var statement = new QuorumMemberHello("10.0.0.1:7001", new EpochAndOffset(1, 101), IsWhole: true, "t");
         Assert.Null(handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(statement.Encode())));
 
         Assert.NotNull(TakeoverRules.Refusal(isMaster: false, wasInStep: true, _history, Id, 101, handshake));

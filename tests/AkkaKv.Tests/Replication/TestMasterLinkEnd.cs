@@ -5,7 +5,7 @@ using AkkaKv.Replication;
 namespace AkkaKv.Tests.Replication;
 
 /// <summary>Hosts a <see cref="ReplicaSession"/> for a test node: what the master does with the connection of one replica.</summary>
-internal sealed class TestMasterLinkEnd(TestNode master, TestLink link, long number)
+internal sealed class TestMasterLinkEnd(TestNode master, FakeReplicationConnection link, long number)
 {
     private static readonly string EndMark = new('E', 40);
 
@@ -22,7 +22,7 @@ internal sealed class TestMasterLinkEnd(TestNode master, TestLink link, long num
 
     public bool IsClosed { get; private set; }
 
-    public TestLink Link => link;
+    public FakeReplicationConnection Link => link;
 
     /// <summary>Runs the master's due work for one replica's connection; true if anything happened.</summary>
     public bool Pump(long now, int pieceMax)
@@ -76,7 +76,7 @@ internal sealed class TestMasterLinkEnd(TestNode master, TestLink link, long num
         _received = _received[consumed..];
     }
 
-    private void Execute(long now, Arguments request)
+    private void Execute(long now, RequestArguments request)
     {
         var words = new string[request.Count];
         for (var index = 0; index < words.Length; index++)

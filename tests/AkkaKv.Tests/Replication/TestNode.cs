@@ -22,7 +22,7 @@ internal sealed class TestNode
 
     public ReplicationHistory History { get; }
 
-    public ReplicaRoster Roster { get; } = new();
+    public AttachedReplicaList Roster { get; } = new();
 
     public ReplicaSettings ReplicaSettings { get; init; } = new();
 
@@ -40,7 +40,7 @@ internal sealed class TestNode
     public List<string> Syncs { get; } = [];
 
     /// <summary>The connection that the last replica made.</summary>
-    public TestLink LastLink => _downlinks[^1].Link;
+    public FakeReplicationConnection LastLink => _downlinks[^1].Link;
 
     /// <summary>The next replication connection is cut after this many bytes have been sent to the replica.</summary>
     public long NextCutAfter { get; set; } = long.MaxValue;
@@ -100,14 +100,14 @@ internal sealed class TestNode
         return isBusy;
     }
 
-    private TestLink? Accept()
+    private FakeReplicationConnection? Accept()
     {
         if (!Listens)
         {
             return null;
         }
 
-        var link = new TestLink { CutAfter = NextCutAfter };
+        var link = new FakeReplicationConnection { CutAfter = NextCutAfter };
         NextCutAfter = long.MaxValue;
         _downlinks.Add(new TestMasterLinkEnd(this, link, ++_linksTaken));
         return link;

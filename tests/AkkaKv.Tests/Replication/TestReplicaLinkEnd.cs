@@ -8,18 +8,18 @@ namespace AkkaKv.Tests.Replication;
 internal sealed class TestReplicaLinkEnd
 {
     private readonly TestNode _node;
-    private readonly Func<TestLink?> _connect;
+    private readonly Func<FakeReplicationConnection?> _connect;
     private readonly UpstreamLink _core;
     private readonly List<UpstreamEffect> _outbox = [];
     private readonly RequestParser _parser = new();
     private readonly RequestBatch _batch = new();
 
-    private TestLink? _link;
+    private FakeReplicationConnection? _link;
     private byte[] _stream = [];
     private List<byte>? _load;
     private (ReplicationId Id, long Offset) _promised;
 
-    public TestReplicaLinkEnd(TestNode node, UpstreamSettings settings, Func<TestLink?> connect, long now)
+    public TestReplicaLinkEnd(TestNode node, UpstreamSettings settings, Func<FakeReplicationConnection?> connect, long now)
     {
         (_node, _connect) = (node, connect);
         _core = new UpstreamLink(settings);
@@ -155,7 +155,7 @@ internal sealed class TestReplicaLinkEnd
                 break;
             case UpstreamEffect.FinishSnapshotLoad:
                 _node.Adopt(_load!.ToArray(), _promised.Id, _promised.Offset);
-                Step(now, UpstreamInput.LoadCompleted.Instance);
+                Step(now, UpstreamInput.SnapshotLoadCompleted.Instance);
                 break;
             case UpstreamEffect.ResumePartialResync continued:
                 if (_node.History.AdoptContinue(continued.Id))

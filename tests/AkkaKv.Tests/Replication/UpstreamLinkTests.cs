@@ -28,11 +28,11 @@ public sealed class UpstreamLinkTests
     public void A_snapshot_with_an_unsupported_type_is_reported_once_and_not_asked_for_again_for_minutes()
     {
         var link = Transferring("$100\r\n");
-        var failed = new UpstreamInput.LoadFailed("an array", IsUnsupported: true);
+        var failed = new UpstreamInput.SnapshotLoadFailed("an array", IsUnsupported: true);
         Assert.Contains(Step(link, failed), line => line.Contains("(an array)", StringComparison.Ordinal));
         Assert.Empty(Step(link, new UpstreamInput.ReplicationPositionReported(ReplicationId.None, 0)));
         Assert.Empty(Step(link, UpstreamInput.UpstreamTimerTick.Instance, now: 120_000));
-        Assert.Contains("connect", Step(link, UpstreamInput.EndBackOff.Instance, now: 120_001));
+        Assert.Contains("connect", Step(link, UpstreamInput.CancelReconnectBackoff.Instance, now: 120_001));
         Step(link, UpstreamInput.ConnectedToMaster.Instance);
         Receive(link, $"+PONG\r\n+OK\r\n+OK\r\n+OK\r\n+FULLRESYNC {Id} 420\r\n$100\r\n");
         var again = Step(link, failed);
@@ -70,7 +70,7 @@ public sealed class UpstreamLinkTests
     [Fact]
     public void Fsynced_offsets_of_replicas_count_as_reported_and_only_while_online()
     {
-        var roster = new ReplicaRoster();
+        var roster = new AttachedReplicaList();
         roster.Add(1, "h", 1, now: 0);
         roster.Add(2, "h", 2, now: 0);
         roster.AcknowledgeFsync(1, 100);
@@ -92,7 +92,7 @@ public sealed class UpstreamLinkTests
         Assert.Equal(["load de", "end"], Receive(link, "de*1\r\n", used: 2));
         Assert.Equal(0, link.Receive(0, "*1\r\n"u8.ToArray(), _outbox));
         Assert.Equal(
-            ["say MASTER <-> REPLICA sync: Finished with success", "up", "send REPLCONF ACK 420"], Step(link, UpstreamInput.LoadCompleted.Instance));
+            ["say MASTER <-> REPLICA sync: Finished with success", "up", "send REPLCONF ACK 420"], Step(link, UpstreamInput.SnapshotLoadCompleted.Instance));
     }
 
     [Fact]
@@ -153,7 +153,7 @@ public sealed class UpstreamLinkTests
     public void A_snapshot_that_cannot_be_loaded_is_asked_for_again()
     {
         var link = Transferring("$5\r\n");
-        Assert.Equal(["abandon", "disconnect", "say RDB: bad", "ask position"], Step(link, new UpstreamInput.LoadFailed("RDB: bad")));
+        Assert.Equal(["abandon", "disconnect", "say RDB: bad", "ask position"], Step(link, new UpstreamInput.SnapshotLoadFailed("RDB: bad")));
     }
 
     [Fact]
@@ -217,7 +217,7 @@ public sealed class UpstreamLinkTests
                 Assert.InRange(link.Receive(0, bytes, _outbox), 0, bytes.Length);
                 if (link.State == UpstreamState.Loading)
                 {
-                    link.Step(0, random.Next(2) == 0 ? UpstreamInput.LoadCompleted.Instance : new UpstreamInput.LoadFailed("no"), _outbox);
+                    link.Step(0, random.Next(2) == 0 ? UpstreamInput.SnapshotLoadCompleted.Instance : new UpstreamInput.SnapshotLoadFailed("no"), _outbox);
                 }
             }
         }
@@ -397,7 +397,7 @@ public sealed class UpstreamLinkTests
         UpstreamEffect.FinishSnapshotLoad => ["end"],
         UpstreamEffect.AbandonSnapshotLoad => ["abandon"],
         UpstreamEffect.ResumePartialResync continued => [$"continue {continued.Id}"],
-        UpstreamEffect.FailoverAnswered answered => [$"failover accepted {answered.Accepted}"],
+        UpstreamEffect.HandoverAnswered answered => [$"failover accepted {answered.Accepted}"],
         UpstreamEffect.LinkUp => ["up"],
         UpstreamEffect.LinkDown down => [$"down {down.Reason}"],
         _ => throw new ArgumentOutOfRangeException(nameof(effect)),

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Router.Harness;
 namespace AkkaKv.Tests.Router;
 
 /// <summary>A client's connection state applies at every shard and every later master, or the connection ends.</summary>
-public sealed class ClientStateTests() : RouterTest(shards: 3)
+public sealed class ClientStateTests() : RouterTestBase(shards: 3)
 {
     [Theory]
     [InlineData(true)]

@@ -5,10 +5,10 @@ namespace AkkaKv.Tests.Router;
 public sealed class InfoMergeTests
 {
     [Fact]
-    public void An_unknown_section_stays_empty() => Assert.Equal("", InfoMerge.Of(["", ""]));
+    public void An_unknown_section_stays_empty() => Assert.Equal("", InfoReplyMerger.Of(["", ""]));
 
     [Fact]
-    public void A_name_may_be_repeated() => Assert.Equal("module:name=a\r\nmodule:name=b\r\n", InfoMerge.Of(["module:name=a\r\nmodule:name=b\r\n", ""]));
+    public void A_name_may_be_repeated() => Assert.Equal("module:name=a\r\nmodule:name=b\r\n", InfoReplyMerger.Of(["module:name=a\r\nmodule:name=b\r\n", ""]));
 
     [Fact]
     public void Sizes_for_people_are_those_of_the_sums()
@@ -17,6 +17,6 @@ public sealed class InfoMergeTests
             "blocked_clients:1\r\nused_memory:1048576\r\nused_memory_human:1.00M\r\ntotal_system_memory:2048\r\ntotal_system_memory_human:2.00K\r\n";
         Assert.Equal(
             "blocked_clients:3\r\nused_memory:3145728\r\nused_memory_human:3.00M\r\ntotal_system_memory:2048\r\ntotal_system_memory_human:2.00K\r\n",
-            InfoMerge.Of([One, One, One]));
+            InfoReplyMerger.Of([One, One, One]));
     }
 }

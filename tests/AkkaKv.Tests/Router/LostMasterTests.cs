@@ -3,7 +3,7 @@ using AkkaKv.Tests.Router.Harness;
 namespace AkkaKv.Tests.Router;
 
 /// <summary>How requests are handled when their master dies or hands over.</summary>
-public sealed class LostMasterTests() : RouterTest(shards: 1)
+public sealed class LostMasterTests() : RouterTestBase(shards: 1)
 {
     [Theory]
     [InlineData(true, "INCR k")]

@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Router;
 /// Tests requests during a slot move: the hash slot of the key "hello" moves from the first shard to the second, and the router learns of it later than the
 /// masters do.
 /// </summary>
-public sealed class MovedRequestTests : RouterTest
+public sealed class MovedRequestTests : RouterTestBase
 {
     public MovedRequestTests()
         : base(shards: 3)

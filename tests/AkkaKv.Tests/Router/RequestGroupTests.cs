@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Router;
 /// <summary>
 /// Tests that the router forwards a pipeline's ordinary requests as one group, and that each still gets the same reply as if it were sent alone.
 /// </summary>
-public sealed class RequestGroupTests : RouterTest
+public sealed class RequestGroupTests : RouterTestBase
 {
     public RequestGroupTests()
         : base(shards: 1)

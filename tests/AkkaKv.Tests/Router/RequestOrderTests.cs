@@ -3,7 +3,7 @@ using AkkaKv.Tests.Router.Harness;
 namespace AkkaKv.Tests.Router;
 
 /// <summary>The requests of a pipeline take effect in their order, also when some of them are sent again.</summary>
-public sealed class RequestOrderTests() : RouterTest(shards: 1)
+public sealed class RequestOrderTests() : RouterTestBase(shards: 1)
 {
     [Theory]
     [InlineData("SET k 1|SET k 2", "SET k 2", "-TRYAGAIN|OK|2")]

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Router.Harness;
 namespace AkkaKv.Tests.Router;
 
 /// <summary>Tests that a router's client never ends up with the permissions of another ACL user.</summary>
-public sealed class RoutedLoginTests() : RouterTest(shards: 3)
+public sealed class RoutedLoginTests() : RouterTestBase(shards: 3)
 {
     private const string AddReader = "ACL SETUSER reader on >pw ~* &* +@all -@write";
 

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Router.Harness;
 namespace AkkaKv.Tests.Router;
 
 /// <summary>A transaction runs whole and at most once, whatever happens to its master.</summary>
-public sealed class RoutedTransactionTests() : RouterTest(shards: 3)
+public sealed class RoutedTransactionTests() : RouterTestBase(shards: 3)
 {
     [Fact]
     public void An_open_transaction_goes_on_at_the_next_master()

@@ -23,9 +23,9 @@ public sealed class RouterSecretTests : IDisposable
     {
         var client = _world.Connect();
         Assert.Equal("OK", client.Ask("SELECT 3"));
-        _world.RouterSecret.Change(new SecretPair(router, routerPrevious));
+        _world.RouterSecret.Change(new CurrentAndPreviousSecret(router, routerPrevious));
 
-        _world.Replace(prepare: next => next.Node.Engine.Settings.ClusterSecret.Change(new SecretPair(master, masterPrevious)));
+        _world.Replace(prepare: next => next.Node.Engine.Settings.ClusterSecret.Change(new CurrentAndPreviousSecret(master, masterPrevious)));
 
         Assert.Equal("OK", client.Ask("SET key value"));
         Assert.Contains("db3:keys=1", _world.Master.Ask("INFO keyspace"));
@@ -35,7 +35,7 @@ public sealed class RouterSecretTests : IDisposable
     [Fact]
     public void A_master_that_gets_the_secret_late_trusts_the_router_again()
     {
-        _world.RouterSecret.Change(new SecretPair("new"));
+        _world.RouterSecret.Change(new CurrentAndPreviousSecret("new"));
         _world.Replace();
         var early = _world.Connect();
         Assert.False(IsTrusted(early));
@@ -44,7 +44,7 @@ public sealed class RouterSecretTests : IDisposable
         _world.Pass(12_000);
         Assert.Equal(sockets, _world.OpenSockets);
 
-        _world.Master.Node.Engine.Settings.ClusterSecret.Change(new SecretPair("new"));
+        _world.Master.Node.Engine.Settings.ClusterSecret.Change(new CurrentAndPreviousSecret("new"));
         _world.Pass(7_000);
 
         Assert.True(IsTrusted(_world.Connect()));

@@ -7,7 +7,7 @@ using AkkaKv.Tests.Router.Harness;
 namespace AkkaKv.Tests.Router;
 
 /// <summary>Tests which clients may read the cluster status from a router, and how the state of the masters affects the router's readiness.</summary>
-public sealed class RouterStatusTests() : RouterTest(shards: 1), IStatusSource
+public sealed class RouterStatusTests() : RouterTestBase(shards: 1), IStatusSource
 {
     private const string Ask = "INFO akkakv_status";
 

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Router.Harness;
 namespace AkkaKv.Tests.Router;
 
 /// <summary>Tests that a router in front of three shards replies as a single server would.</summary>
-public sealed class SeveralShardsTests() : RouterTest(shards: 3)
+public sealed class SeveralShardsTests() : RouterTestBase(shards: 3)
 {
     [Theory]
     [InlineData("MSET a 1 b 2 c 3|MGET c a nosuch b|EXISTS a b a|DBSIZE|DEL a c|KEYS *", "OK|[3 1 nil 2]|3|3|2|[b]")]

@@ -5,7 +5,7 @@ namespace AkkaKv.Tests.Router;
 /// <summary>
 /// Tests that the router can multiplex the ordinary requests of many clients over shared connections to a master, without any effect that clients can see.
 /// </summary>
-public sealed class SharedConnectionTests() : RouterTest(shards: 1)
+public sealed class SharedConnectionTests() : RouterTestBase(shards: 1)
 {
     [Fact]
     public void Clients_share_only_with_those_of_the_same_user_and_database()

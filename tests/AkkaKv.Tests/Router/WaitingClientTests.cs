@@ -3,7 +3,7 @@ using AkkaKv.Tests.Router.Harness;
 namespace AkkaKv.Tests.Router;
 
 /// <summary>After a failover, a blocked client stays blocked at the new master. It never gets an error, which would make job workers exit.</summary>
-public sealed class WaitingClientTests() : RouterTest(shards: 3)
+public sealed class WaitingClientTests() : RouterTestBase(shards: 3)
 {
     [Theory]
     [InlineData("BLPOP b 15", "BLPOP b 11")]

@@ -19,7 +19,7 @@ public sealed class SecretReloaderTests : IDisposable
     private readonly IDisk _disk = new SimulatedDisk(new SimulationRandom(1), () => DateTimeOffset.UnixEpoch).Mount();
     private readonly ManualClockAndWorkers _machine = new();
     private readonly SecretFile _file = new("akkakv.cluster.secret", Current) { LengthMin = 3 };
-    private readonly List<SecretPair> _changes = [];
+    private readonly List<CurrentAndPreviousSecret> _changes = [];
     private readonly WarningLog _log = new();
     private readonly FileWatcher _watcher;
     private readonly SecretReloader _reloader;
@@ -108,7 +108,7 @@ public sealed class SecretReloaderTests : IDisposable
     public void Disposing_ends_a_subscription_and_the_thread()
     {
         Dispose();
-        _file.Secret.Change(new SecretPair("new"));
+        _file.Secret.Change(new CurrentAndPreviousSecret("new"));
         _machine.Drain(Worker);
         Assert.Empty(_changes);
         Assert.True(_machine.HasEnded(Worker));

@@ -80,7 +80,7 @@ public class BusyNodeTests
         var probe = new MonitorTestDriver().Connect();
         for (var i = 0; i < 14; i++)
         {
-            probe.Pass(100).Pong("BUSY Redis is busy running a script.", ReplyKind.Error);
+            probe.Pass(100).Pong("BUSY Redis is busy running a script.", InstanceReplyKind.Error);
         }
 
         Assert.Contains("+odown master mymaster 127.0.0.1 7001 #quorum 1/1", probe.Events);

@@ -34,7 +34,7 @@ public sealed class ClusterIdChoiceTests
     /// <summary>Simulates ten seconds in a cluster with three voting sentinels and one shard of three nodes.</summary>
     private static (bool Creates, string? Recalled) Run(string sentinel, string? third, params string[] dataNodes)
     {
-        var choice = new ClusterIdChoice(sentinel, ["s1", "s2", "s3"]);
+        var choice = new ClusterIdSelector(sentinel, ["s1", "s2", "s3"]);
         for (long now = 0; now < 10_000; now += 1_000)
         {
             choice.HearSentinel("s1", Pending, now);
@@ -46,7 +46,7 @@ public sealed class ClusterIdChoiceTests
 
             foreach (var (port, id) in dataNodes.Index())
             {
-                choice.HearDataNode(new ShardNode("host", port), id, new ClusterHistoryEvidence("", ShardSize: 3, HasQuorum: true, MapVersion: 0), now);
+                choice.HearDataNode(new ShardNode("host", port), id, new NodeBootstrapReport("", ShardSize: 3, HasQuorum: true, MapVersion: 0), now);
             }
 
             var (creates, recalled) = (choice.MayCreate(now), choice.Recall(now));

@@ -63,7 +63,7 @@ public class DiscoveredSentinelsTests
     public void A_sentinel_on_a_wildcard_address_announces_the_address_from_which_it_connects(string listens)
     {
         var world = new RedisSentinelTestDriver(voters: null);
-        world.Feed(new IdentityChanged(new SentinelIdentity("s1", new HostPort(listens, 26001))));
+        world.Feed(new SentinelIdentityChanged(new SentinelIdentity("s1", new HostPort(listens, 26001))));
         foreach (var (host, told) in new[] { ("127.0.0.1", "127.0.0.1"), ("10.0.0.21", "10.0.0.21"), ("127.0.0.1", "10.0.0.21") })
         {
             world.Feed(new LinkOpened(world.Effects.OfType<OpenLink>().First().Link) { LocalHost = host });
@@ -112,7 +112,7 @@ public class DiscoveredSentinelsTests
     private static string Quorum(RedisSentinelTestDriver world)
     {
         var output = new OutputBuffer();
-        MasterCommands.Execute(
+        PerMasterSentinelCommands.Execute(
             world.Monitor, world.Now, new SentinelArguments("SENTINEL", "ckquorum", "mymaster"), new ReplyWriter(output), new SentinelOutbox());
         return Encoding.UTF8.GetString(output.ToArray())[1..].TrimEnd();
     }

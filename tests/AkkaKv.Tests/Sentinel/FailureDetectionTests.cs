@@ -9,10 +9,10 @@ public class FailureDetectionTests
     private const string SdownMaster = "+sdown master mymaster 127.0.0.1 7001";
 
     [Theory]
-    [InlineData("PONG", ReplyKind.Status)]
-    [InlineData("LOADING Redis is loading the dataset in memory", ReplyKind.Error)]
-    [InlineData("MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.", ReplyKind.Error)]
-    public void A_reply_that_shows_life_keeps_the_master_up(string text, ReplyKind kind)
+    [InlineData("PONG", InstanceReplyKind.Status)]
+    [InlineData("LOADING Redis is loading the dataset in memory", InstanceReplyKind.Error)]
+    [InlineData("MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.", InstanceReplyKind.Error)]
+    public void A_reply_that_shows_life_keeps_the_master_up(string text, InstanceReplyKind kind)
     {
         var probe = new MonitorTestDriver().Connect();
         for (var i = 0; i < 30; i++)
@@ -31,7 +31,7 @@ public class FailureDetectionTests
         var probe = new MonitorTestDriver().Connect();
         for (var i = 0; i < 10; i++)
         {
-            probe.Pass(200).Pong(text, ReplyKind.Error);
+            probe.Pass(200).Pong(text, InstanceReplyKind.Error);
         }
 
         Assert.Contains(SdownMaster, probe.Events);
@@ -84,7 +84,7 @@ public class FailureDetectionTests
         }
 
         Assert.Single(probe.Events, "-dup-sentinel master mymaster 127.0.0.1 7001 #duplicate of 127.0.0.1:26002 or after");
-        Assert.Equal(2, probe.Effects.OfType<SummaryChanged>().Last().Summary.Sentinels);
+        Assert.Equal(2, probe.Effects.OfType<MasterSummaryChanged>().Last().Summary.Sentinels);
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public class FailureDetectionTests
         var probe = new MonitorTestDriver(quorum: 3, DeclaredVoters.Of("s1", "s2", "s3"));
         probe.Connect();
         probe.Feed(new ReplyArrived(
-            probe.LastLink, SentCommandPurpose.Info, ReplyKind.Text,
+            probe.LastLink, SentCommandPurpose.Info, InstanceReplyKind.Text,
             "run_id:aaaa\r\nrole:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:7003\r\nmaster_link_status:up\r\n"));
         for (var i = 0; i < 150; i++)
         {
@@ -195,7 +195,7 @@ public class FailureDetectionTests
         var probe = new MonitorTestDriver(quorum: 2, voters: DeclaredVoters.Of("s1", "s2", "s3")).Connect();
         for (var i = 0; i < 15; i++)
         {
-            probe.Pass(200).Pong("BUSY Redis is busy running a script.", ReplyKind.Error);
+            probe.Pass(200).Pong("BUSY Redis is busy running a script.", InstanceReplyKind.Error);
         }
 
         Assert.Single(probe.Effects.OfType<SendCommand>(), send => send.Arguments.SequenceEqual(["SCRIPT", "KILL"]));
@@ -225,7 +225,7 @@ public class FailureDetectionTests
     public void A_changed_run_id_is_a_reboot()
     {
         var probe = new MonitorTestDriver().Connect();
-        probe.Feed(new ReplyArrived(probe.LastLink, SentCommandPurpose.Info, ReplyKind.Text, "run_id:bbbb\r\nrole:master\r\n"));
+        probe.Feed(new ReplyArrived(probe.LastLink, SentCommandPurpose.Info, InstanceReplyKind.Text, "run_id:bbbb\r\nrole:master\r\n"));
         Assert.Contains("+reboot master mymaster 127.0.0.1 7001", probe.Events);
     }
 
@@ -236,16 +236,16 @@ public class FailureDetectionTests
     {
         var probe = new MonitorTestDriver().Connect();
         probe.Feed(new SettingsChanged(probe.Monitor.Settings with { MasterRebootDownAfterMs = periodMs }, "x", "y"));
-        probe.Feed(new ReplyArrived(probe.LastLink, SentCommandPurpose.Info, ReplyKind.Text, "run_id:bbbb\r\nrole:master\r\n"));
+        probe.Feed(new ReplyArrived(probe.LastLink, SentCommandPurpose.Info, InstanceReplyKind.Text, "run_id:bbbb\r\nrole:master\r\n"));
         for (var i = 0; i < 14; i++)
         {
-            probe.Pass(200).Pong("LOADING Redis is loading the dataset in memory", ReplyKind.Error);
+            probe.Pass(200).Pong("LOADING Redis is loading the dataset in memory", InstanceReplyKind.Error);
         }
 
         Assert.DoesNotContain(SdownMaster, probe.Events);
         for (var i = 0; i < 10; i++)
         {
-            probe.Pass(200).Pong("LOADING Redis is loading the dataset in memory", ReplyKind.Error);
+            probe.Pass(200).Pong("LOADING Redis is loading the dataset in memory", InstanceReplyKind.Error);
         }
 
         Assert.Equal(isDown, probe.Events.Contains(SdownMaster));
@@ -268,9 +268,9 @@ public class FailureDetectionTests
     public void An_unexpected_role_and_the_return_to_the_configured_one_are_events()
     {
         var probe = new MonitorTestDriver().Connect();
-        probe.Feed(new ReplyArrived(probe.LastLink, SentCommandPurpose.Info, ReplyKind.Text, "run_id:aaaa\r\nrole:slave\r\n"));
+        probe.Feed(new ReplyArrived(probe.LastLink, SentCommandPurpose.Info, InstanceReplyKind.Text, "run_id:aaaa\r\nrole:slave\r\n"));
         Assert.Contains("-role-change master mymaster 127.0.0.1 7001 new reported role is slave", probe.Events);
-        probe.Feed(new ReplyArrived(probe.LastLink, SentCommandPurpose.Info, ReplyKind.Text, "run_id:aaaa\r\nrole:master\r\n"));
+        probe.Feed(new ReplyArrived(probe.LastLink, SentCommandPurpose.Info, InstanceReplyKind.Text, "run_id:aaaa\r\nrole:master\r\n"));
         Assert.Contains("+role-change master mymaster 127.0.0.1 7001 new reported role is master", probe.Events);
     }
 

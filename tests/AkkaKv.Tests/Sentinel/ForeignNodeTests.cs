@@ -44,7 +44,8 @@ public sealed class ForeignNodeTests
         Assert.Equal(Own, SentinelIdentity.ClusterIdOf(name));
     }
 
-    private static IdentityChanged Identity(string clusterId) => new(new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)) { ClusterId = clusterId });
+    private static SentinelIdentityChanged Identity(string clusterId) =>
+        new(new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)) { ClusterId = clusterId });
 
     private static MonitorTestDriver Watch(string sentinelId, string nodeId, long forMs)
     {
@@ -59,8 +60,8 @@ public sealed class ForeignNodeTests
                 probe.Feed(new LinkOpened(link = newest));
             }
 
-            probe.Feed(new ReplyArrived(link, SentCommandPurpose.Ping, ReplyKind.Status, "PONG"))
-                .Feed(new ReplyArrived(link, SentCommandPurpose.Info, ReplyKind.Text, info)).Pass(100);
+            probe.Feed(new ReplyArrived(link, SentCommandPurpose.Ping, InstanceReplyKind.Status, "PONG"))
+                .Feed(new ReplyArrived(link, SentCommandPurpose.Info, InstanceReplyKind.Text, info)).Pass(100);
         }
 
         return probe;

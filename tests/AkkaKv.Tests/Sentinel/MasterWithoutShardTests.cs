@@ -10,7 +10,7 @@ namespace AkkaKv.Tests.Sentinel;
 public sealed class MasterWithoutShardTests
 {
     private readonly SentinelGroupSimulation _world = new();
-    private readonly FakeInstance _master;
+    private readonly FakeMonitoredDataNode _master;
 
     public MasterWithoutShardTests()
     {

@@ -124,7 +124,7 @@ public class RedisSentinelsTests
     public void An_own_password_is_used_to_log_in_and_never_to_greet()
     {
         var world = new RedisSentinelTestDriver(Mixed).Settle();
-        world.Feed(new IdentityChanged(new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)) { Credentials = new("", new("sesame")) }));
+        world.Feed(new SentinelIdentityChanged(new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)) { Credentials = new("", new("sesame")) }));
         world.Feed(new RedisHelloArrived(Greeting));
         world.OpenLinkTo(26002);
         Assert.Equal(["AUTH", "sesame"], world.Sent("AUTH").Single().Arguments);

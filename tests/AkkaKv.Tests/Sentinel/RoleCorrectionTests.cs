@@ -60,11 +60,11 @@ public sealed class RoleCorrectionTests
                 _probe.Feed(new LinkOpened(open.Link));
                 break;
             case SendCommand { Tag: SentCommandPurpose.Ping } ping:
-                _probe.Feed(new ReplyArrived(ping.Link, SentCommandPurpose.Ping, ReplyKind.Status, "PONG"));
+                _probe.Feed(new ReplyArrived(ping.Link, SentCommandPurpose.Ping, InstanceReplyKind.Status, "PONG"));
                 break;
             case SendCommand { Tag: SentCommandPurpose.Info } info:
                 var isMaster = _probe.Effects.OfType<OpenLink>().Last(open => open.Link == info.Link).Address == MonitorTestDriver.Master;
-                _probe.Feed(new ReplyArrived(info.Link, SentCommandPurpose.Info, ReplyKind.Text, isMaster ? MasterInfo : _replicaInfo));
+                _probe.Feed(new ReplyArrived(info.Link, SentCommandPurpose.Info, InstanceReplyKind.Text, isMaster ? MasterInfo : _replicaInfo));
                 break;
         }
     }

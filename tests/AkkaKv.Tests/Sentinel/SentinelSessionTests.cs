@@ -123,7 +123,8 @@ public class SentinelSessionTests
         Assert.Equal(expected, NamePattern.Matches(pattern, text));
 
     private SentinelSession Session(string password = "", string users = "") =>
-        new(7, "127.0.0.1:5", "127.0.0.1:26379", 0, new PortAccessControl(SentinelPortCommandTable.Value, password, users, SystemRandom.Instance), _output);
+        new(7, "127.0.0.1:5", "127.0.0.1:26379", 0,
+            new LocalCommandAccessControl(SentinelPortCommandTable.Value, password, users, SystemRandom.Instance), _output);
 
     private string Type(SentinelSession session, string request)
     {

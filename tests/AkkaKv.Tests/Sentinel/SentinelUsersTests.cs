@@ -11,7 +11,7 @@ public class SentinelUsersTests
 {
     private const string Hash = "#30c952fab122c3f9759f02a6d95c3758b246b4fee239957b2d4fee46e26170c4";
 
-    private readonly PortAccessControl _access = new(
+    private readonly LocalCommandAccessControl _access = new(
         SentinelPortCommandTable.Value, "", "user ann on >pw +@all -shutdown\nuser bob on >pw +ping +sentinel|masters\n", SystemRandom.Instance);
     private readonly OutputBuffer _output = new();
 

@@ -227,7 +227,7 @@ public sealed class SlotMapConsensusTests
 
         public void Start(int i) => _sentinels[i] ??= new SlotMapConsensus(Name(i), _voters, _disks[i], ["a", "b"], _now, (ulong)_random.NextInt64())
         {
-            Witnesses = _withWitnesses ? new ClusterHistoryEvidenceSet() : null,
+            Witnesses = _withWitnesses ? new ExistingClusterDetector() : null,
         };
 
         public string? ObstacleOf(int i) => _sentinels[i]?.Obstacle;
@@ -240,7 +240,7 @@ public sealed class SlotMapConsensusTests
                 foreach (int port in ports)
                 {
                     sentinel.Witnesses!.Hear(
-                        new ShardNode("host", port), new ClusterHistoryEvidence(shard, ShardSize: 3, HasQuorum: true, map?.Version ?? 0), _now);
+                        new ShardNode("host", port), new NodeBootstrapReport(shard, ShardSize: 3, HasQuorum: true, map?.Version ?? 0), _now);
                 }
 
                 if (map is not null)

@@ -149,10 +149,10 @@ public class UnfitMasterDetectorTests
         Assert.Equal(7002, Master);
     }
 
-    private static void Set(FakeInstance node, long epoch, long offset, bool isWhole) =>
+    private static void Set(FakeMonitoredDataNode node, long epoch, long offset, bool isWhole) =>
         (node.Quorum, node.Offset) = (new QuorumReport(node.Address.ToString(), epoch, isWhole, Members), offset);
 
-    private FakeInstance Node(int port) => _world.Instance(port)!;
+    private FakeMonitoredDataNode Node(int port) => _world.Instance(port)!;
 
     private void LoseTwoDisks()
     {
@@ -163,7 +163,7 @@ public class UnfitMasterDetectorTests
 
     private RespValue Ask(params string[] words) => new FakeSentinelDirectory(_world, "s1").Send($"SENTINEL {string.Join(' ', words)}");
 
-    private void Run(long durationMs, Func<FakeInstance, bool>? tells = null)
+    private void Run(long durationMs, Func<FakeMonitoredDataNode, bool>? tells = null)
     {
         for (var end = _world.Now + durationMs; _world.Now < end; _world.Run(500))
         {

@@ -1,5 +1,5 @@
 using AkkaKv.Slots;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Slots;
 

@@ -41,11 +41,11 @@ public sealed class SlotMoveTests
     [Fact]
     public void A_change_is_for_one_version_of_the_map()
     {
-        var begin = new SlotChange(1, SlotChangeKind.Begin, Move);
+        var begin = new SlotMapChangeRequest(1, SlotChangeKind.Begin, Move);
         SlotMap moving = begin.ApplyTo(First)!;
         Assert.Null(begin.ApplyTo(moving));
-        Assert.Null(new SlotChange(1, SlotChangeKind.Cancel, Move).ApplyTo(moving));
-        Assert.Equal("b", new SlotChange(2, SlotChangeKind.Complete, Move).ApplyTo(moving)!.OwnerOf(10));
+        Assert.Null(new SlotMapChangeRequest(1, SlotChangeKind.Cancel, Move).ApplyTo(moving));
+        Assert.Equal("b", new SlotMapChangeRequest(2, SlotChangeKind.Complete, Move).ApplyTo(moving)!.OwnerOf(10));
     }
 
     [Fact]

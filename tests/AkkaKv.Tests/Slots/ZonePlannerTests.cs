@@ -99,7 +99,7 @@ public sealed class ZonePlannerTests
         from shard in layout.Shards
         from replica in shard.Replicas
         from other in layout.Free.Concat(
-            layout.Shards.Where(one => one != shard).SelectMany(one => one.Replicas.Select(node => new NonMemberNode(node, one.Name))))
+            layout.Shards.Where(one => one != shard).SelectMany(one => one.Replicas.Select(node => new AssignableDataNode(node, one.Name))))
         select layout.After(new ZoneRepairStep(shard.Name, other.Node, replica)).After(new ZoneRepairStep(other.ShardName, replica, other.Node));
 
     private static ZoneLayout Arrange(int[] zones, int shards, int size, bool hasQuorum)
@@ -107,11 +107,12 @@ public sealed class ZonePlannerTests
         var nodes = zones.Select((zone, port) => new NodeWithZone(new ShardNode("host", port), $"{(char)('a' + zone)}")).ToList();
         return new ZoneLayout(
             [.. nodes.Chunk(size).Take(shards).Select((members, index) => new ShardWithZones($"shard{index}", members, hasQuorum))],
-            [.. nodes.Skip(shards * size).Select(node => new NonMemberNode(node, ""))]);
+            [.. nodes.Skip(shards * size).Select(node => new AssignableDataNode(node, ""))]);
     }
 
     private static int Excess(ZoneLayout layout) => layout.Shards.Sum(shard =>
-        shard.Members.CountBy(node => node.Zone).Sum(zone => Math.Max(0, zone.Value - Math.Max(1, Zones.LossMax(shard.Members.Count, shard.HasQuorum)))));
+        shard.Members.CountBy(node => node.Zone)
+            .Sum(zone => Math.Max(0, zone.Value - Math.Max(1, FailureZoneRules.LossMax(shard.Members.Count, shard.HasQuorum)))));
 
     private static string Show(ZoneLayout layout) =>
         $"{string.Join(' ', layout.Shards.Select(shard => string.Concat(shard.Members.Select(node => node.Zone))))} + "

@@ -13,7 +13,7 @@ namespace AkkaKv.Backup.Archives.Format;
 /// <param name="Chains">The backup chains (a snapshot and its log) whose logs may still grow.</param>
 /// <param name="EndedChains">The backup chains whose logs have ended, in the order in which they ended.</param>
 internal sealed record Manifest(
-    long Sequence, int Run, string Writer, string ClusterId, ManifestPagedList<RestorePoint> Points, ManifestPagedList<RestorePeriod> Periods,
+    long Sequence, int Run, string Writer, string ClusterId, ManifestPagedList<RestorePoint> Points, ManifestPagedList<RestorableTimeRange> Periods,
     StoredChain[] Chains,
     ManifestPagedList<StoredChain> EndedChains)
 {
@@ -31,15 +31,15 @@ internal sealed record ManifestPagedList<T>(ManifestPageLink[] Pages, T[] Items)
 /// A reference to a page, a file that holds older items of a list in the backup manifest. Pages form a tree; the reference has the page's height in that tree,
 /// and the smallest and largest key of the items below it.
 /// </summary>
-internal sealed record ManifestPageLink(StoredFile File, int Level, long Min, long Max);
+internal sealed record ManifestPageLink(ArchiveFileEntry File, int Level, long Min, long Max);
 
 /// <summary>
 /// The name, size and checksum of a file in a backup archive. The name is relative to the folder of the backup chain or manifest list that the file belongs to.
 /// </summary>
-internal sealed record StoredFile(string Name, long Bytes, string Sha256);
+internal sealed record ArchiveFileEntry(string Name, long Bytes, string Sha256);
 
 /// <summary>One stored segment of a backup's replication log, and the replication offset at which the segment begins.</summary>
-internal sealed record LogSegment(long Offset, StoredFile File)
+internal sealed record LogSegment(long Offset, ArchiveFileEntry File)
 {
     public const int BytesMax = 4 << 20;
 
@@ -47,14 +47,15 @@ internal sealed record LogSegment(long Offset, StoredFile File)
 }
 
 /// <summary>The first and last time of a gapless series of restore points, and the number of shards at the last point.</summary>
-internal sealed record RestorePeriod(long FromMs, long ToMs, int Shards)
+internal sealed record RestorableTimeRange(long FromMs, long ToMs, int Shards)
 {
     public const long GapMaxMs = 2_000;
 }
 
 /// <summary>A <see cref="BackupChain"/> with its files, and the times of the first and last restore point that refer to it.</summary>
 internal sealed record StoredChain(
-    string Id, string Shard, long BaseOffset, StoredFile Base, StreamPosition End, ManifestPagedList<LogSegment> Log, ManifestPagedList<DatabaseEvent> Events,
+    string Id, string Shard, long BaseOffset, ArchiveFileEntry Base, StreamPosition End, ManifestPagedList<LogSegment> Log,
+    ManifestPagedList<FlushOrSwapEvent> Events,
     string? Replaces = null, long? FirstPointMs = null, long? LastPointMs = null)
 {
     public long CountBytes() => Base.Bytes + End.Offset - BaseOffset;

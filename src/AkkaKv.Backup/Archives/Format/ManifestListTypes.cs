@@ -22,28 +22,28 @@ internal static class ManifestListTypes
     public static ManifestPagedListType<RestorePoint> Points { get; } = new(
         256, point => (point.TimeMs, point.TimeMs), point => IsTime(point.TimeMs) && point.Shards.All(shard => IsOffset(shard.Offset)));
 
-    public static ManifestPagedListType<RestorePeriod> Periods { get; } = new(
+    public static ManifestPagedListType<RestorableTimeRange> Periods { get; } = new(
         64, period => (period.FromMs, period.ToMs), period => IsTime(period.FromMs) && IsTime(period.ToMs));
 
     public static ManifestPagedListType<LogSegment> Segments { get; } = new(
         32, segment => (segment.Offset, segment.End() - 1),
         segment => IsOffset(segment.Offset) && segment.File.Bytes > 0 && IsValid(segment.File, LogSegment.BytesMax));
 
-    public static ManifestPagedListType<DatabaseEvent> Events { get; } = new(
+    public static ManifestPagedListType<FlushOrSwapEvent> Events { get; } = new(
         64, item => (item.Offset, item.Offset), item => IsTime(item.TimeMs) && item.Databases.All(database => database >= 0));
 
     public static ManifestPagedListType<StoredChain> Chains { get; } = new(
-        16, chain => (ArchiveNames.KeyOf(chain.Id), ArchiveNames.KeyOf(chain.Id)), IsValid);
+        16, chain => (ArchivePathNames.KeyOf(chain.Id), ArchivePathNames.KeyOf(chain.Id)), IsValid);
 
     public static bool IsValid(Manifest manifest) =>
         manifest is { Sequence: > 0, Run: > 0 } && (manifest.Points.Items.Length > 0 || manifest.Points.Pages.Length == 0)
         && Points.IsValid(manifest.Points) && Periods.IsValid(manifest.Periods) && Chains.IsValid(manifest.EndedChains)
         && manifest.Chains.All(IsValid) && manifest.Chains.DistinctBy(chain => chain.Id).Count() == manifest.Chains.Length;
 
-    public static bool IsValid(StoredFile file, long bytesMax) => ArchiveNames.IsFile(file.Name) && file.Bytes >= 0 && file.Bytes <= bytesMax;
+    public static bool IsValid(ArchiveFileEntry file, long bytesMax) => ArchivePathNames.IsFile(file.Name) && file.Bytes >= 0 && file.Bytes <= bytesMax;
 
     private static bool IsValid(StoredChain chain) =>
-        ArchiveNames.IsChainId(chain.Id) && IsValid(chain.Base, OffsetMax) && IsOffset(chain.BaseOffset) && IsOffset(chain.End.Offset)
+        ArchivePathNames.IsChainId(chain.Id) && IsValid(chain.Base, OffsetMax) && IsOffset(chain.BaseOffset) && IsOffset(chain.End.Offset)
             && chain.BaseOffset <= chain.End.Offset
         && Segments.IsValid(chain.Log) && Events.IsValid(chain.Events);
 

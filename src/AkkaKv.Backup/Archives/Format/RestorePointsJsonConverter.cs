@@ -20,7 +20,7 @@ internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
         foreach (var group in JsonSerializer.Deserialize(ref reader, ManifestJsonContext.Default.ListRestorePointGroup)!)
         {
             var slots = Array.ConvertAll(group.Slots, text => SlotSet.TryParse(text, out var set) ? set : throw new JsonException());
-            if (slots.Length != group.Chains.Length || !group.Chains.All(ArchiveNames.IsChainId)
+            if (slots.Length != group.Chains.Length || !group.Chains.All(ArchivePathNames.IsChainId)
                 || group.Rows.Any(row => row.Length != FirstOffset + slots.Length))
             {
                 throw new JsonException();
@@ -29,7 +29,7 @@ internal sealed class RestorePointsJsonConverter : JsonConverter<RestorePoint[]>
             foreach (var row in group.Rows)
             {
                 points.Add(new RestorePoint(
-                    row[0], [.. group.Chains.Select((chain, i) => new ShardPosition(chain, row[FirstOffset + i], slots[i]))], row[1] == 1, group.Users));
+                    row[0], [.. group.Chains.Select((chain, i) => new ShardRestorePosition(chain, row[FirstOffset + i], slots[i]))], row[1] == 1, group.Users));
             }
         }
 

@@ -29,7 +29,7 @@ internal sealed class BackupChainUpdate
 {
     public List<PooledBytes> Segments { get; } = [];
 
-    public List<DatabaseEvent> Events { get; } = [];
+    public List<FlushOrSwapEvent> Events { get; } = [];
 
     public StreamPosition? End { get; set; }
 

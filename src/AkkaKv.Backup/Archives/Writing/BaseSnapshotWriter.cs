@@ -5,10 +5,11 @@ using AkkaKv.Backup.Stores;
 namespace AkkaKv.Backup.Archives.Writing;
 
 /// <summary>Uploads a snapshot in parts; one part is uploaded while the next is being filled.</summary>
-internal sealed class BaseSnapshotWriter(ArchiveFiles files, string chainId, Action<StoredFile> completed, Action<Task> discarding, CancellationToken closed)
+internal sealed class BaseSnapshotWriter(
+    ArchiveFiles files, string chainId, Action<ArchiveFileEntry> completed, Action<Task> discarding, CancellationToken closed)
     : IBaseSnapshotWriter
 {
-    private readonly IUpload _upload = files.Store.BeginUpload($"{ArchiveNames.FolderOf(chainId)}/{ArchiveNames.Base}");
+    private readonly IArchiveFileUpload _upload = files.Store.BeginUpload($"{ArchivePathNames.FolderOf(chainId)}/{ArchivePathNames.Base}");
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(closed);
     private PooledBytes _filling = new();
@@ -42,7 +43,7 @@ internal sealed class BaseSnapshotWriter(ArchiveFiles files, string chainId, Act
         _sending = SendAsync(_upload.CompleteAsync);
         await WaitForPartAsync(stop);
         _isFinished = true;
-        completed(new StoredFile(ArchiveNames.Base, _length, Convert.ToHexStringLower(_hash.GetCurrentHash())));
+        completed(new ArchiveFileEntry(ArchivePathNames.Base, _length, Convert.ToHexStringLower(_hash.GetCurrentHash())));
         Release();
     }
 
@@ -82,7 +83,7 @@ internal sealed class BaseSnapshotWriter(ArchiveFiles files, string chainId, Act
         await ConcurrentStoreCalls.SettleAsync(_sending);
         await _upload.AbortAsync();
         Release();
-        await ConcurrentStoreCalls.SettleAsync(files.Store.DeleteFolderAsync(ArchiveNames.FolderOf(chainId), closed));
+        await ConcurrentStoreCalls.SettleAsync(files.Store.DeleteFolderAsync(ArchivePathNames.FolderOf(chainId), closed));
     }
 
     private void Release()

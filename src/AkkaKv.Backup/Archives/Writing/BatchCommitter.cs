@@ -14,7 +14,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Ma
     private const long PruneIntervalMaxMs = 600_000;
 
     private readonly ManifestBuilder _builder = new(backup, pages, stop);
-    private readonly EventLoopSignal _cleaned = new(files.Loop);
+    private readonly EventLoopConditionVariable _cleaned = new(files.Loop);
     private Manifest _manifest = backup.Manifest;
     private Task _cleaning = Task.CompletedTask;
     private long _spareSequence = backup.Manifest.Sequence;
@@ -59,14 +59,14 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Ma
         else if (_manifest.NewestPoint() is not null)
         {
             await CommitAsync(writesSpare: false);
-            Clean(() => SingleBackupCleanup.PruneAsync(files, FindRetentionStart(), stop));
+            Clean(() => OneOffBackupCleanup.PruneAsync(files, FindRetentionStart(), stop));
         }
     }
 
     private async Task CommitAsync(bool writesSpare)
     {
         _manifest = _manifest with { Sequence = _manifest.Sequence + 1 };
-        if (!await ManifestCommits.TryCommitAsync(files, backup, _manifest, writesSpare, stop))
+        if (!await ManifestCommitter.TryCommitAsync(files, backup, _manifest, writesSpare, stop))
         {
             throw new BackupException(BackupFailureKind.InUse, options.IsContinuous
                 ? $"Another follower has taken over {files.Store.Location}, or the archive was deleted. Run only one follower for each archive."

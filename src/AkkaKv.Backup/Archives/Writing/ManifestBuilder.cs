@@ -43,13 +43,13 @@ internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pa
                 points.Add(point);
             }
 
-            if (backup.IsContinuous && periods is [.., var last] && point.TimeMs - last.ToMs <= RestorePeriod.GapMaxMs)
+            if (backup.IsContinuous && periods is [.., var last] && point.TimeMs - last.ToMs <= RestorableTimeRange.GapMaxMs)
             {
-                periods[^1] = new RestorePeriod(last.FromMs, point.TimeMs, point.Shards.Count);
+                periods[^1] = new RestorableTimeRange(last.FromMs, point.TimeMs, point.Shards.Count);
             }
             else
             {
-                periods.Add(new RestorePeriod(point.TimeMs, point.TimeMs, point.Shards.Count));
+                periods.Add(new RestorableTimeRange(point.TimeMs, point.TimeMs, point.Shards.Count));
             }
         }
 
@@ -93,7 +93,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pa
                 return false;
             }
 
-            dropped.Folders.Add(ArchiveNames.FolderOf(chain.Id));
+            dropped.Folders.Add(ArchivePathNames.FolderOf(chain.Id));
             return true;
         }
     }
@@ -103,7 +103,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pa
 
     private async Task<StoredChain> ChangeAsync(StoredChain chain, BackupChainUpdate change)
     {
-        var folder = ArchiveNames.FolderOf(chain.Id);
+        var folder = ArchivePathNames.FolderOf(chain.Id);
         chain = chain with
         {
             Log = change.Segments.Count == 0 ? chain.Log : await ExtendLogAsync(folder, chain, change.Segments),

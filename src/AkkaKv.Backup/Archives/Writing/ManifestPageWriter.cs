@@ -19,14 +19,14 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
 
     public ManifestPageReader Reader { get; } = new(files);
 
-    public string NextSerial() => ArchiveNames.Serial(run, ++_lastNumber);
+    public string NextSerial() => ArchivePathNames.Serial(run, ++_lastNumber);
 
-    public async Task<StoredFile> WriteFileAsync(string folder, string extension, ReadOnlyMemory<byte> bytes)
+    public async Task<ArchiveFileEntry> WriteFileAsync(string folder, string extension, ReadOnlyMemory<byte> bytes)
     {
         var name = NextSerial() + extension;
         var sha256 = await files.Loop.OffloadAsync(() => ManifestJson.Hash(bytes.Span));
         return await files.TryCreateAsync($"{folder}/{name}", bytes, stop)
-            ? new StoredFile(name, bytes.Length, sha256)
+            ? new ArchiveFileEntry(name, bytes.Length, sha256)
             : throw new BackupException(
                 BackupFailureKind.InUse, $"Another process has written {files.PathOf($"{folder}/{name}")}. Run only one follower for each archive.");
     }

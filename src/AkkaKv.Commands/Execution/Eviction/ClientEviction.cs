@@ -47,9 +47,9 @@ internal sealed class ClientEviction(CommandEngine engine)
                 continue;
             }
 
-            long own = ClientMemory.Of(session);
+            long own = ClientMemoryUsage.Of(session);
             bytes += own;
-            if (!session.IsNoEvict && session.Router is not { Role: RouterLinkRole.Shared })
+            if (!session.IsNoEvict && session.Router is not { Role: RouterConnectionRole.Shared })
             {
                 _clients.Add((own, session));
             }

@@ -47,7 +47,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         {
             while (_pool.TryTake(out EvictionCandidate? candidate))
             {
-                Entry entry = engine.Store[candidate.Database].Find(candidate.Key);
+                KeyValueEntry entry = engine.Store[candidate.Database].Find(candidate.Key);
                 if (entry.Exists && IsEvictable(entry) && Score(entry, nowMs) >= candidate.Score)
                 {
                     return candidate;
@@ -132,20 +132,20 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         }
     }
 
-    private long Score(Entry entry, long nowMs) =>
+    private long Score(KeyValueEntry entry, long nowMs) =>
         _policy.CountsUses
             ? byte.MaxValue - LfuCounter.At(entry.AccessClock, nowMs, engine.Settings.LfuDecayMinutes)
-            : AccessClock.IdleSeconds(entry.AccessClock, nowMs);
+            : KeyLastAccessClock.IdleSeconds(entry.AccessClock, nowMs);
 
-    private bool IsEvictable(Entry entry) => (!_policy.OnlyExpiring || entry.ExpireAtMs != Database.NoExpiry) && engine.Owns(entry.Key);
+    private bool IsEvictable(KeyValueEntry entry) => (!_policy.OnlyExpiring || entry.ExpireAtMs != Database.NoExpiry) && engine.Owns(entry.Key);
 
     private long CountOf(Database database) => _policy.OnlyExpiring ? database.ExpiringCount : database.Count;
 
-    private Entry RandomOf(Database database)
+    private KeyValueEntry RandomOf(Database database)
     {
         for (int i = 0; i < DrawsMax; i++)
         {
-            Entry entry = _policy.OnlyExpiring ? database.RandomExpiringEntry(engine.Random.Next()) : database.RandomEntry(engine.Random.Next());
+            KeyValueEntry entry = _policy.OnlyExpiring ? database.RandomExpiringEntry(engine.Random.Next()) : database.RandomEntry(engine.Random.Next());
             if (engine.Owns(entry.Key))
             {
                 return entry;

@@ -23,5 +23,6 @@ internal static class MaxMemoryAccounting
     /// The bytes of the replication buffer that count as backlog, at most the configured backlog size. Any excess is kept for a connected or just disconnected
     /// replica, and does not count towards <c>maxmemory</c>.
     /// </summary>
-    public static long BacklogOf(ReplicationFacts replication) => replication.BacklogActive ? Math.Min(replication.BufferBytes, replication.BacklogSize) : 0;
+    public static long BacklogOf(ReplicationStatusInfo replication) =>
+        replication.BacklogActive ? Math.Min(replication.BufferBytes, replication.BacklogSize) : 0;
 }

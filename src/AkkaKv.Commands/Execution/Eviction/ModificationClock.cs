@@ -14,7 +14,7 @@ internal static class ModificationClock
         // RESTORE has already set the key's last-access time, from IDLETIME if that was given.
         if (context.Row is not { Name: "restore" or "restore-asking" } && database.Find(key) is { Exists: true } entry)
         {
-            entry.AccessClock = AccessClock.At(context.NowMs);
+            entry.AccessClock = KeyLastAccessClock.At(context.NowMs);
         }
     }
 }

@@ -28,7 +28,7 @@ internal static class BitFieldCommands
         }
 
         context.Reply.Array(request.Steps.Count);
-        foreach (BitFieldStep step in request.Steps)
+        foreach (BitFieldSubcommand step in request.Steps)
         {
             changed |= Execute(context, value, step);
         }
@@ -59,21 +59,21 @@ internal static class BitFieldCommands
 
     private static void Read(CommandContext context, BitFieldRequest request)
     {
-        if (!context.TryReadString(context.Args[1], out Entry entry))
+        if (!context.TryReadString(context.Args[1], out KeyValueEntry entry))
         {
             return;
         }
 
         ReadOnlySpan<byte> value = entry.Exists ? entry.StringValue : default;
         context.Reply.Array(request.Steps.Count);
-        foreach (BitFieldStep step in request.Steps)
+        foreach (BitFieldSubcommand step in request.Steps)
         {
             context.Reply.Integer(step.Type.FromPattern(BitFieldAccess.Read(value, step.Offset, step.Type.Bits)));
         }
     }
 
     /// <summary>Executes one BITFIELD operation and writes its reply. Returns true if it changed the string.</summary>
-    private static bool Execute(CommandContext context, Span<byte> value, in BitFieldStep step)
+    private static bool Execute(CommandContext context, Span<byte> value, in BitFieldSubcommand step)
     {
         BitFieldType type = step.Type;
         long old = type.FromPattern(BitFieldAccess.Read(value, step.Offset, type.Bits));

@@ -19,7 +19,7 @@ internal enum BitFieldAction
 }
 
 /// <summary>One operation of BITFIELD.</summary>
-internal readonly record struct BitFieldStep(BitFieldAction Action, BitFieldType Type, long Offset, long Operand, OverflowPolicy Overflow);
+internal readonly record struct BitFieldSubcommand(BitFieldAction Action, BitFieldType Type, long Offset, long Operand, OverflowPolicy Overflow);
 
 /// <summary>BITFIELD's operations, all read and checked before the first one is executed.</summary>
 internal sealed class BitFieldRequest
@@ -31,7 +31,7 @@ internal sealed class BitFieldRequest
     }
 
     /// <summary>The BITFIELD operations in request order.</summary>
-    public List<BitFieldStep> Steps { get; } = [];
+    public List<BitFieldSubcommand> Steps { get; } = [];
 
     /// <summary>The highest bit offset that any operation writes; -1 if none writes.</summary>
     public long LastWrittenBit { get; private set; } = -1;
@@ -48,7 +48,7 @@ internal sealed class BitFieldRequest
                 : Ascii.EqualsIgnoreCase(word, "GET"u8) && left >= 2 ? request.TryReadStep(context, BitFieldAction.Get, ref i)
                 : Ascii.EqualsIgnoreCase(word, "SET"u8) && left >= 3 ? request.TryReadStep(context, BitFieldAction.Set, ref i)
                 : Ascii.EqualsIgnoreCase(word, "INCRBY"u8) && left >= 3 ? request.TryReadStep(context, BitFieldAction.Increment, ref i)
-                : Refuse(context, ErrorText.Syntax);
+                : Refuse(context, CommonErrorReplies.Syntax);
             if (!read)
             {
                 return false;
@@ -112,7 +112,7 @@ internal sealed class BitFieldRequest
             }
         }
 
-        Steps.Add(new BitFieldStep(action, type, offset, operand, _overflow));
+        Steps.Add(new BitFieldSubcommand(action, type, offset, operand, _overflow));
         position += action == BitFieldAction.Get ? 3 : 4;
         return true;
     }

@@ -19,7 +19,7 @@ internal static class BitOpCommand
     {
         if (!TryParseOperation(context.Args[1], out BitwiseOperation operation))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return;
         }
 
@@ -38,10 +38,10 @@ internal static class BitOpCommand
         int length = 0;
         for (int i = FirstSource; i < context.Args.Count; i++)
         {
-            Entry source = context.LookupRead(context.Args[i]);
+            KeyValueEntry source = context.LookupRead(context.Args[i]);
             if (source.Exists && source.Type != DataType.String)
             {
-                context.Reply.Error(ErrorText.WrongType);
+                context.Reply.Error(CommonErrorReplies.WrongType);
                 return;
             }
 
@@ -53,7 +53,7 @@ internal static class BitOpCommand
         {
             byte[] result = new byte[length];
             Combine(context, operation, result);
-            Entry entry = context.OverwriteString(destination, result, Database.NoExpiry);
+            KeyValueEntry entry = context.OverwriteString(destination, result, Database.NoExpiry);
             entry.Form = StringEncodingHint.Raw;
             context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, destination);
             if (IsNewerThanRedis70(operation))
@@ -136,7 +136,7 @@ internal static class BitOpCommand
     {
         // This lookup cannot remove a key: on a master, the earlier lookups have already removed the expired source keys, and a replica only hides expired
         // keys.
-        Entry source = context.LookupQuiet(context.Args[argument]);
+        KeyValueEntry source = context.LookupQuiet(context.Args[argument]);
         return source.Exists ? source.StringValue : default;
     }
 

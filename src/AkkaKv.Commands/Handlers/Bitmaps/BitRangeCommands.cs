@@ -13,9 +13,9 @@ internal static class BitRangeCommands
     /// <summary>BITCOUNT key [start [end [BYTE | BIT]]].</summary>
     public static void Count(CommandContext context)
     {
-        RangeArguments range = default;
+        BitmapRangeArguments range = default;
         bool rangeFirst = context.Settings.RepliesAsRedis8;
-        if ((rangeFirst && !TryReadCountRange(context, out range)) || !context.TryReadString(context.Args[1], out Entry entry))
+        if ((rangeFirst && !TryReadCountRange(context, out range)) || !context.TryReadString(context.Args[1], out KeyValueEntry entry))
         {
             return;
         }
@@ -52,9 +52,9 @@ internal static class BitRangeCommands
             return;
         }
 
-        RangeArguments range = default;
+        BitmapRangeArguments range = default;
         bool rangeFirst = context.Settings.RepliesAsRedis8;
-        if ((rangeFirst && !TryReadPositionRange(context, out range)) || !context.TryReadString(context.Args[1], out Entry entry))
+        if ((rangeFirst && !TryReadPositionRange(context, out range)) || !context.TryReadString(context.Args[1], out KeyValueEntry entry))
         {
             return;
         }
@@ -87,7 +87,7 @@ internal static class BitRangeCommands
         context.Reply.Integer(found < 0 && wanted == 0 && !hasEnd ? value.Length * 8L : found);
     }
 
-    private static bool TryReadCountRange(CommandContext context, out RangeArguments range)
+    private static bool TryReadCountRange(CommandContext context, out BitmapRangeArguments range)
     {
         range = default;
         int count = context.Args.Count;
@@ -97,7 +97,7 @@ internal static class BitRangeCommands
         // Only Valkey accepts a range with a start but no end. If such a start is not an integer, reply with the error that Redis gives.
         if (count > 5 || (count == 3 && !DecimalNumber.TryParse(context.Args[2], out start)))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return false;
         }
 
@@ -114,17 +114,17 @@ internal static class BitRangeCommands
             return false;
         }
 
-        range = new RangeArguments(start, end, inBits);
+        range = new BitmapRangeArguments(start, end, inBits);
         return true;
     }
 
-    private static bool TryReadPositionRange(CommandContext context, out RangeArguments range)
+    private static bool TryReadPositionRange(CommandContext context, out BitmapRangeArguments range)
     {
         range = default;
         int count = context.Args.Count;
         if (count > 6)
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return false;
         }
 
@@ -137,7 +137,7 @@ internal static class BitRangeCommands
             return false;
         }
 
-        range = new RangeArguments(start, end, inBits);
+        range = new BitmapRangeArguments(start, end, inBits);
         return true;
     }
 
@@ -160,9 +160,9 @@ internal static class BitRangeCommands
             return true;
         }
 
-        context.Reply.Error(ErrorText.Syntax);
+        context.Reply.Error(CommonErrorReplies.Syntax);
         return false;
     }
 
-    private readonly record struct RangeArguments(long Start, long End, bool InBits);
+    private readonly record struct BitmapRangeArguments(long Start, long End, bool InBits);
 }

@@ -19,7 +19,7 @@ internal static class BitmapValue
     {
         value = default;
         grown = false;
-        if (!context.TryWriteString(key, out Entry entry))
+        if (!context.TryWriteString(key, out KeyValueEntry entry))
         {
             return false;
         }

@@ -44,7 +44,7 @@ internal static class SingleBitCommands
     /// <summary>GETBIT key offset: replies with the bit at the offset, or 0 if the offset is past the end of the value.</summary>
     public static void Get(CommandContext context)
     {
-        if (context.TryParseBitOffset(2, fieldBits: 0, out long offset) && context.TryReadString(context.Args[1], out Entry entry))
+        if (context.TryParseBitOffset(2, fieldBits: 0, out long offset) && context.TryReadString(context.Args[1], out KeyValueEntry entry))
         {
             context.Reply.Integer(entry.Exists ? (long)BitFieldAccess.Read(entry.StringValue, offset, 1) : 0);
         }

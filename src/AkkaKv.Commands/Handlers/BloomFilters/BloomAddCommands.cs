@@ -12,7 +12,7 @@ internal static class BloomAddCommands
 {
     public static void Reserve(CommandContext context)
     {
-        BloomRequest request = default;
+        BloomFilterCreateOptions request = default;
         if (request.TryReadReserve(context) && ProbabilisticFilterHelpers.IsKeyFree(context, DataType.Bloom) && request.TryCreate(context, out _))
         {
             context.Reply.Ok();
@@ -36,7 +36,7 @@ internal static class BloomAddCommands
 
     public static void Insert(CommandContext context)
     {
-        BloomRequest request = default;
+        BloomFilterCreateOptions request = default;
         if (request.TryReadInsert(context, out int first))
         {
             AddItems(context, request, first);
@@ -46,14 +46,14 @@ internal static class BloomAddCommands
     /// <summary>
     /// Adds the request's items to a Bloom filter. As in Redis, it stops at the first item that does not fit, and that item's error ends the reply.
     /// </summary>
-    private static void AddItems(CommandContext context, in BloomRequest request, int first)
+    private static void AddItems(CommandContext context, in BloomFilterCreateOptions request, int first)
     {
         if (!TryOpen(context, request, out BloomEditor filter, out bool isNew))
         {
             return;
         }
 
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         long itemsBefore = filter.View.Items;
         UnfinishedAggregateReply replies = context.Reply.BeginArray();
         int end = first;
@@ -70,10 +70,10 @@ internal static class BloomAddCommands
         }
     }
 
-    private static bool TryOpen(CommandContext context, in BloomRequest request, out BloomEditor filter, out bool isNew)
+    private static bool TryOpen(CommandContext context, in BloomFilterCreateOptions request, out BloomEditor filter, out bool isNew)
     {
         (filter, isNew) = (default, false);
-        if (!context.TryWrite(context.Args[1], DataType.Bloom, out Entry entry))
+        if (!context.TryWrite(context.Args[1], DataType.Bloom, out KeyValueEntry entry))
         {
             return false;
         }
@@ -125,7 +125,7 @@ internal static class BloomAddCommands
 
         if (!LargeAllocationCheck.Fits(context, filter.View.DataBytes, bytes))
         {
-            return ProbabilisticFilterHelpers.Refuse(context, ErrorText.OutOfMemory);
+            return ProbabilisticFilterHelpers.Refuse(context, CommonErrorReplies.OutOfMemory);
         }
 
         filter.Grow();

@@ -14,7 +14,7 @@ internal static class BloomChunkCommands
 
     public static void ScanDump(CommandContext context)
     {
-        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Bloom, out Entry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Bloom, out KeyValueEntry entry))
         {
             return;
         }
@@ -43,7 +43,7 @@ internal static class BloomChunkCommands
         {
             context.Reply.Error("ERR Second argument must be numeric"u8);
         }
-        else if (context.TryWrite(context.Args[1], DataType.Bloom, out Entry entry)
+        else if (context.TryWrite(context.Args[1], DataType.Bloom, out KeyValueEntry entry)
             && (entry.Exists ? TryOverwrite(context, entry, position) : TryCreate(context, position)))
         {
             context.SignalModified(context.Args[1]);
@@ -58,7 +58,7 @@ internal static class BloomChunkCommands
             return ProbabilisticFilterHelpers.Refuse(context, ProbabilisticFilterHelpers.NotFound);
         }
 
-        long bytes = BloomAccess.Measure(context.Args[3]);
+        long bytes = BloomValueAccessor.Measure(context.Args[3]);
         if (bytes < 0)
         {
             return ProbabilisticFilterHelpers.Refuse(context, BadData);
@@ -73,7 +73,7 @@ internal static class BloomChunkCommands
         return true;
     }
 
-    private static bool TryOverwrite(CommandContext context, Entry entry, long position)
+    private static bool TryOverwrite(CommandContext context, KeyValueEntry entry, long position)
     {
         ReadOnlySpan<byte> chunk = context.Args[3];
         if (position <= 0 || position < chunk.Length)

@@ -32,7 +32,7 @@ internal static class BloomReadCommands
 
     public static void Cardinality(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.Bloom, out Entry entry))
+        if (context.TryRead(context.Args[1], DataType.Bloom, out KeyValueEntry entry))
         {
             context.Reply.Integer(entry.Exists ? entry.ReadBloom().Items : 0);
         }
@@ -46,7 +46,7 @@ internal static class BloomReadCommands
             return;
         }
 
-        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Bloom, out Entry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Bloom, out KeyValueEntry entry))
         {
             return;
         }
@@ -67,7 +67,7 @@ internal static class BloomReadCommands
 
     public static void Debug(CommandContext context)
     {
-        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Bloom, out Entry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Bloom, out KeyValueEntry entry))
         {
             return;
         }
@@ -88,8 +88,8 @@ internal static class BloomReadCommands
     /// <summary>Replies whether a Bloom filter contains each item. As in Redis, a key of another type has no items and causes no error.</summary>
     private static void ReplyForItems(CommandContext context)
     {
-        Arguments args = context.Args;
-        Entry entry = context.LookupRead(args[1]);
+        RequestArguments args = context.Args;
+        KeyValueEntry entry = context.LookupRead(args[1]);
         bool isFilter = entry is { Exists: true, Type: DataType.Bloom };
         for (int i = 2; i < args.Count; i++)
         {

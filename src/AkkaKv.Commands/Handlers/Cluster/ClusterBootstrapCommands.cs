@@ -51,7 +51,7 @@ internal static class ClusterBootstrapCommands
 
         if (!DecimalNumber.TryParse(context.Args[2], out long epoch))
         {
-            context.Reply.Error(ErrorText.NotAnInteger);
+            context.Reply.Error(CommonErrorReplies.NotAnInteger);
         }
         else if (epoch < 0)
         {
@@ -105,7 +105,7 @@ internal static class ClusterBootstrapCommands
             }
             catch (FormatException)
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
             }
         }
     }

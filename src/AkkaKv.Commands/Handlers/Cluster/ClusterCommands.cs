@@ -78,7 +78,7 @@ internal static class ClusterCommands
         }
 
         ReplyWriter reply = context.Reply;
-        IReadOnlyList<ReplicaFacts> replicas = context.Engine.Replication.GetFacts().Replicas;
+        IReadOnlyList<ConnectedReplicaInfo> replicas = context.Engine.Replication.GetFacts().Replicas;
         reply.Array(cluster.View.Shards.Count);
         foreach (Shard shard in cluster.View.Shards)
         {
@@ -157,7 +157,7 @@ internal static class ClusterCommands
         string id = Encoding.Latin1.GetString(context.Args[2]);
         if (cluster.View.Shards.FirstOrDefault(shard => shard.Nodes.Any(node => node.Id == id)) is not { } found)
         {
-            context.Reply.Error($"ERR Unknown node {ErrorText.Shown(context.Args[2])}");
+            context.Reply.Error($"ERR Unknown node {CommonErrorReplies.Shown(context.Args[2])}");
         }
         else if (found.Master.Id != id)
         {
@@ -256,7 +256,7 @@ internal static class ClusterCommands
     }
 
     /// <summary>The offset that a replica of this node has confirmed; 0 for other nodes, whose offsets are unknown here.</summary>
-    private static long OffsetOf(ShardNode node, IReadOnlyList<ReplicaFacts> replicas) =>
+    private static long OffsetOf(ShardNode node, IReadOnlyList<ConnectedReplicaInfo> replicas) =>
         replicas.FirstOrDefault(replica => replica.Port == node.Port && replica.Host == node.Host)?.Offset ?? 0;
 
     /// <summary>Writes a node for CLUSTER SLOTS: its preferred endpoint, its id, and then its other addresses.</summary>
@@ -333,7 +333,7 @@ internal static class ClusterCommands
         slot = (int)Math.Clamp(number, -1, KeySlot.Count);
         if (!isNumber)
         {
-            context.Reply.Error(ErrorText.NotAnInteger);
+            context.Reply.Error(CommonErrorReplies.NotAnInteger);
             return false;
         }
 
@@ -365,7 +365,7 @@ internal static class ClusterCommands
             while (cursor != 0 && (Found is null || Count < CountMax));
         }
 
-        private static void Visit(ref SlotKeyCollector keys, Entry entry)
+        private static void Visit(ref SlotKeyCollector keys, KeyValueEntry entry)
         {
             if (KeySlot.Of(entry.Key) != keys.Slot || entry.IsExpired(keys.NowMs))
             {

@@ -85,7 +85,7 @@ internal static class ClusterScanCommand
 
                 if (search.Count < 1)
                 {
-                    context.Reply.Error(ErrorText.Syntax);
+                    context.Reply.Error(CommonErrorReplies.Syntax);
                     return false;
                 }
             }
@@ -94,7 +94,7 @@ internal static class ClusterScanCommand
                 search.Type = FindType(context.Args[i + 1]);
                 if (search.Type is null)
                 {
-                    context.Reply.Error($"ERR unknown type name '{ErrorText.Shown(context.Args[i + 1])}'");
+                    context.Reply.Error($"ERR unknown type name '{CommonErrorReplies.Shown(context.Args[i + 1])}'");
                     return false;
                 }
             }
@@ -115,7 +115,7 @@ internal static class ClusterScanCommand
             }
             else
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
         }
@@ -127,7 +127,7 @@ internal static class ClusterScanCommand
     {
         foreach (DataType type in Enum.GetValues<DataType>())
         {
-            if (Ascii.EqualsIgnoreCase(ValueTypes.Of(type).Name, name))
+            if (Ascii.EqualsIgnoreCase(ValueTypeRegistry.Of(type).Name, name))
             {
                 return type;
             }
@@ -168,7 +168,7 @@ internal static class ClusterScanCommand
             return position;
         }
 
-        private static void Visit(ref ClusterScanState search, Entry entry)
+        private static void Visit(ref ClusterScanState search, KeyValueEntry entry)
         {
             int slot = KeySlot.Of(entry.Key);
             if (slot < search._firstSlot || slot > search.OnlySlot || !search.Cluster.Owns(slot))

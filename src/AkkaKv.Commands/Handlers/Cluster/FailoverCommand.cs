@@ -17,7 +17,7 @@ internal static class FailoverCommand
 
         if (context.Args.Count > 3 || (context.Args.Count == 3 && !context.IsWord(2, "FORCE"u8) && !context.IsWord(2, "TAKEOVER"u8)))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
         }
         else if (context.Engine.Replication.GetFacts().Master is not { } master)
         {

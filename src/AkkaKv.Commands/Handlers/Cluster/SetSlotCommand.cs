@@ -50,7 +50,7 @@ internal static class SetSlotCommand
         string id = Encoding.Latin1.GetString(context.Args[4]);
         if (cluster.View.Shards.FirstOrDefault(shard => shard.Nodes.Any(node => node.Id == id)) is not { } named)
         {
-            context.Reply.Error($"ERR I don't know about node {ErrorText.Shown(context.Args[4])}");
+            context.Reply.Error($"ERR I don't know about node {CommonErrorReplies.Shown(context.Args[4])}");
             return;
         }
 
@@ -105,7 +105,7 @@ internal static class SetSlotCommand
         SlotMoveReport? newest = context.Engine.Server.GetSlotMoves().FirstOrDefault(report => report.Move.Has(slot));
         if (newest is { IsBeingChecked: true } && !context.IsInTransaction && !context.IsInScript)
         {
-            context.Engine.Block(context.Session, new BlockedBySlotMove(new OwnedArguments(context.Args)) { DeadlineMs = long.MaxValue });
+            context.Engine.Block(context.Session, new BlockedBySlotMove(new OwnedRequestArguments(context.Args)) { DeadlineMs = long.MaxValue });
         }
         else if (context.Engine.Server.IsMoving(slot))
         {

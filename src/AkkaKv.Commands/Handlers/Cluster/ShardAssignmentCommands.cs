@@ -23,7 +23,7 @@ internal static class ShardAssignmentCommands
 
         if (!DecimalNumber.TryParse(context.Args[3], out long port) || port is < 1 or > ushort.MaxValue)
         {
-            context.Reply.Error($"ERR Invalid node address specified: {ErrorText.Shown(context.Args[2])}:{ErrorText.Shown(context.Args[3])}");
+            context.Reply.Error($"ERR Invalid node address specified: {CommonErrorReplies.Shown(context.Args[2])}:{CommonErrorReplies.Shown(context.Args[3])}");
             return;
         }
 
@@ -48,7 +48,7 @@ internal static class ShardAssignmentCommands
         string id = Encoding.Latin1.GetString(context.Args[2]);
         if (cluster.View.Shards.FirstOrDefault(shard => shard.Nodes.Any(node => node.Id == id)) is not { } found)
         {
-            context.Reply.Error($"ERR Unknown node {ErrorText.Shown(context.Args[2])}");
+            context.Reply.Error($"ERR Unknown node {CommonErrorReplies.Shown(context.Args[2])}");
         }
         else if (id == cluster.Self.Id)
         {
@@ -89,7 +89,7 @@ internal static class ShardAssignmentCommands
 
         if (context.Args.Count > 3 || (context.Args.Count == 3 && !context.IsWord(2, "HARD"u8) && !context.IsWord(2, "SOFT"u8)))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return;
         }
 
@@ -127,7 +127,7 @@ internal static class ShardAssignmentCommands
         }
         else if (!cluster.View.Shards.Any(shard => shard.Nodes.Any(node => node.Id == id)))
         {
-            context.Reply.Error($"ERR Unknown node {ErrorText.Shown(context.Args[2])}");
+            context.Reply.Error($"ERR Unknown node {CommonErrorReplies.Shown(context.Args[2])}");
         }
         else
         {

@@ -37,7 +37,7 @@ internal static class SlotFlushCommands
         bool inBackground = context.Args.Count == 3 ? context.Settings.LazyFreeLazyUserFlush : context.IsWord(3, "ASYNC"u8);
         if (context.Args.Count == 4 && !inBackground && !context.IsWord(3, "SYNC"u8))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
         }
         else if (cluster is not null && !cluster.Owns(slot))
         {
@@ -146,7 +146,7 @@ internal static class SlotFlushCommands
             ulong cursor = 0;
             do
             {
-                cursor = database.Scan(cursor, ref search, static (ref FlushedKeyCollector it, Entry entry) => it.Visit(entry));
+                cursor = database.Scan(cursor, ref search, static (ref FlushedKeyCollector it, KeyValueEntry entry) => it.Visit(entry));
                 if (search.Found.Count >= (cursor == 0 ? 1 : KeysPerCommand))
                 {
                     RemoveFound(context, database, search.Found, inBackground, publishesEvents);
@@ -158,7 +158,7 @@ internal static class SlotFlushCommands
 
     private static void RemoveFound(CommandContext context, Database database, List<byte[]> keys, bool inBackground, bool publishesEvents)
     {
-        Propagation propagation = context.Engine.Propagation;
+        WriteCommandPropagator propagation = context.Engine.Propagation;
         propagation.Add(database.Index, 1 + keys.Count);
         propagation.AddArgument(inBackground ? "UNLINK"u8 : "DEL"u8);
         foreach (byte[] key in keys)
@@ -181,7 +181,7 @@ internal static class SlotFlushCommands
 
     private readonly record struct FlushedKeyCollector(bool[] IsWanted, List<byte[]> Found)
     {
-        public void Visit(Entry entry)
+        public void Visit(KeyValueEntry entry)
         {
             if (IsWanted[KeySlot.Of(entry.Key)])
             {

@@ -93,7 +93,7 @@ internal static class SlotMoveCommands
         bool leaves = context.IsWord(2, "ON"u8);
         if (!leaves && !context.IsWord(2, "OFF"u8))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return;
         }
 
@@ -121,7 +121,7 @@ internal static class SlotMoveCommands
         bool isStart = context.IsWord(2, "START"u8);
         if (!isStart && !context.IsWord(2, "END"u8))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return;
         }
 
@@ -134,16 +134,16 @@ internal static class SlotMoveCommands
 
         if (isStart)
         {
-            IndexRestore.DropStale(context);
+            RestoreIndexDefinitionsCommand.DropStale(context);
         }
 
         context.Reply.Ok();
     }
 
-    /// <summary>Handles a PING from the source of a slot move whose argument carries <see cref="KeyAttributes"/>.</summary>
+    /// <summary>Handles a PING from the source of a slot move whose argument carries <see cref="CopiedKeyMetadataBatch"/>.</summary>
     public static void ApplyKeyAttributes(CommandContext context)
     {
-        if (KeyAttributes.TryApply(context.Args[1], context.Database, context.Engine.KeyUseAt(context.NowMs).Adopt))
+        if (CopiedKeyMetadataBatch.TryApply(context.Args[1], context.Database, context.Engine.KeyUseAt(context.NowMs).Adopt))
         {
             context.Reply.Ok();
         }
@@ -200,7 +200,7 @@ internal static class SlotMoveCommands
         // valkey-cli 9.1 sends SLOTSRANGE with a terminating NUL, which Valkey's string comparison ignores.
         if (!context.IsWord(at, "SLOTSRANGE"u8) && !context.IsWord(at, "SLOTSRANGE\0"u8))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return false;
         }
 
@@ -224,7 +224,7 @@ internal static class SlotMoveCommands
 
         if (slots.Count == 0 || at + 1 >= context.Args.Count || !context.IsWord(at, "NODE"u8))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return false;
         }
 
@@ -233,7 +233,7 @@ internal static class SlotMoveCommands
         at += 2;
         if (cluster.View.Shards.FirstOrDefault(shard => shard.Nodes.Any(node => node.Id == nodeId)) is not { } target)
         {
-            context.Reply.Error($"ERR Unknown node {ErrorText.Shown(id)}");
+            context.Reply.Error($"ERR Unknown node {CommonErrorReplies.Shown(id)}");
             return false;
         }
 

@@ -38,7 +38,7 @@ internal static class SlotStatsCommand
         long[]? bytes = engine.Settings.SlotMetrics.HasFlag(SlotMetrics.Memory) ? engine.Slots.Memory.Find(context.NowMs, context.MayWait) : [];
         if (bytes is null)
         {
-            engine.Block(context.Session, new BlockedBySlotMove(new OwnedArguments(context.Args)) { DeadlineMs = long.MaxValue });
+            engine.Block(context.Session, new BlockedBySlotMove(new OwnedRequestArguments(context.Args)) { DeadlineMs = long.MaxValue });
             return;
         }
 
@@ -118,7 +118,7 @@ internal static class SlotStatsCommand
             }
             else
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return null;
             }
 

@@ -35,7 +35,7 @@ internal static class AuthenticationCommands
 
                 return;
             default:
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return;
         }
     }
@@ -43,7 +43,7 @@ internal static class AuthenticationCommands
     public static void Hello(CommandContext context)
     {
         ClientSession session = context.Session;
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         int version = session.Reply.RespVersion;
         if (args.Count > 1)
         {
@@ -78,9 +78,9 @@ internal static class AuthenticationCommands
             }
             else if (context.IsWord(i, "SETNAME"u8) && left >= 1)
             {
-                if (!ClientNames.TryRead(args[++i], out name))
+                if (!ClientNameValidator.TryRead(args[++i], out name))
                 {
-                    context.Reply.Error(ClientNames.Invalid);
+                    context.Reply.Error(ClientNameValidator.Invalid);
                     return;
                 }
             }
@@ -143,9 +143,9 @@ internal static class AuthenticationCommands
         }
 
         // While this node still waits for the cluster-wide settings, do not report a wrong password: those settings may define the user.
-        context.Reply.Error(context.Engine.Cluster?.SettingsWait is { IsOn: true } && !ClusterSettingsWait.IsSource(context.Engine)
-            ? ClusterSettingsWait.Error
-            : ErrorText.WrongPass);
+        context.Reply.Error(context.Engine.Cluster?.SettingsWait is { IsOn: true } && !StartupSettingsSyncGate.IsSource(context.Engine)
+            ? StartupSettingsSyncGate.Error
+            : CommonErrorReplies.WrongPass);
         return false;
     }
 }

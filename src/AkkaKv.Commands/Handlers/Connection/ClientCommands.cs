@@ -19,7 +19,7 @@ internal static class ClientCommands
 
     public static void List(CommandContext context)
     {
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         IEnumerable<ClientSession> sessions;
         if (ListsOnlyIds(context))
         {
@@ -54,7 +54,8 @@ internal static class ClientCommands
         // A router opens connections to several shards for one client, and normally only one shard lists that client. Also list an additional connection while
         // it is blocked, so that the router's CLIENT LIST can show the blocked state.
         foreach (ClientSession session in sessions.Where(
-            session => RouterReconnectHistory.IsClientTo(context.Session, session) || session is { Router.Role: RouterLinkRole.Extra, Blocked: not null }))
+            session => RouterReconnectHistory.IsClientTo(context.Session, session)
+                || session is { Router.Role: RouterConnectionRole.Extra, Blocked: not null }))
         {
             ClientDescription.Append(text, session, context.NowMs, session == context.Session ? context.Args : default, context.Settings.RepliesAsRedis8);
             text.Append('\n');
@@ -77,9 +78,9 @@ internal static class ClientCommands
 
     public static void SetName(CommandContext context)
     {
-        if (!ClientNames.TryRead(context.Args[2], out string name))
+        if (!ClientNameValidator.TryRead(context.Args[2], out string name))
         {
-            context.Reply.Error(ClientNames.Invalid);
+            context.Reply.Error(ClientNameValidator.Invalid);
             return;
         }
 
@@ -97,7 +98,7 @@ internal static class ClientCommands
             return;
         }
 
-        if (!ClientNames.TryRead(context.Args[3], out string value))
+        if (!ClientNameValidator.TryRead(context.Args[3], out string value))
         {
             context.Reply.Error(
                 $"ERR {(context.Settings.RepliesAsRedis8 ? option : option.ToLowerInvariant())} cannot contain spaces, newlines or special characters.");
@@ -183,7 +184,7 @@ internal static class ClientCommands
         }
         else
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
         }
     }
 
@@ -210,7 +211,7 @@ internal static class ClientCommands
             return true;
         }
 
-        context.Reply.Error(ErrorText.Syntax);
+        context.Reply.Error(CommonErrorReplies.Syntax);
         return false;
     }
 }

@@ -16,7 +16,7 @@ internal static class ClientDescription
     /// <param name="nowMs">The current time in Unix milliseconds.</param>
     /// <param name="running">The connection's running request, or default if there is none.</param>
     /// <param name="asRedis8">Whether the fields of Redis 8.8 are added.</param>
-    public static void Append(StringBuilder text, ClientSession session, long nowMs, in Arguments running = default, bool asRedis8 = false)
+    public static void Append(StringBuilder text, ClientSession session, long nowMs, in RequestArguments running = default, bool asRedis8 = false)
     {
         ConnectionBufferSizes buffers = session.Host.Buffers;
         long replyBytes = session.Output.Length;
@@ -33,7 +33,7 @@ internal static class ClientDescription
             + $" multi={session.Transaction?.Commands.Count ?? -1}{watched} qbuf={buffers.Received} qbuf-free={buffers.ReceiveFree} "
             + $"argv-mem={ArgumentBytes(session, running)} multi-mem={queuedBytes}"
             + $" rbs={session.Output.Capacity} rbp={session.Output.Capacity} obl={replyBytes} oll=0 omem={buffers.Unsent}{sharing} "
-            + $"tot-mem={ClientMemory.Of(session)}"
+            + $"tot-mem={ClientMemoryUsage.Of(session)}"
             + $" events=r cmd={LastCommand(session, running)?.FullName ?? "NULL"} user={session.User} redir={session.Tracking?.RedirectTo ?? -1} "
             + $"resp={session.Reply.RespVersion}"
             + $" lib-name={session.LibraryName} lib-ver={session.LibraryVersion}");
@@ -48,7 +48,7 @@ internal static class ClientDescription
     }
 
     /// <summary>The bytes held by a connection's request, which occupies memory while it runs, is blocked or is postponed.</summary>
-    private static long ArgumentBytes(ClientSession session, in Arguments running) => session.Blocked switch
+    private static long ArgumentBytes(ClientSession session, in RequestArguments running) => session.Blocked switch
     {
         BlockedOnKeys waiting => waiting.Request.View.TotalLength,
         HeldBackRequest held => held.Request.View.TotalLength,
@@ -59,7 +59,7 @@ internal static class ClientDescription
     /// A connection's last command. For a router's client it is usually the one that the router reported, because most of that client's requests use other
     /// connections.
     /// </summary>
-    private static CommandRow? LastCommand(ClientSession session, in Arguments running) =>
+    private static CommandRow? LastCommand(ClientSession session, in RequestArguments running) =>
         session is { Router: not null, Blocked: null } && running.Count == 0 && (session.ReportedCommand is not null || session.LastCommand?.Name == "routed")
             ? session.ReportedCommand
             : session.LastCommand;

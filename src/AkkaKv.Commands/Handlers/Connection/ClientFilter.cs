@@ -84,10 +84,10 @@ internal sealed class ClientFilter
         return name.Replace(Negation, "", StringComparison.Ordinal) switch
         {
             "ID" => ReadIds(name, value),
-            "TYPE" => ClientTypes.TryParse(value, out ClientType type)
-                ? Add(name, session => ClientTypes.Of(session) == type)
+            "TYPE" => ClientTypeClassifier.TryParse(value, out ClientType type)
+                ? Add(name, session => ClientTypeClassifier.Of(session) == type)
                 : $"ERR Unknown client type '{Encoding.Latin1.GetString(value)}'",
-            "USER" => _context.Engine.Access.Find(AclText.Of(value)) is { } user
+            "USER" => _context.Engine.Access.Find(AclByteStringConverter.Of(value)) is { } user
                 ? Add(name, session => session.Account == user)
                 : $"ERR No such user '{Encoding.Latin1.GetString(value)}'",
             "ADDR" => Add(name, session => session.ShownAddress == text),

@@ -9,7 +9,7 @@ internal static class ClientKillCommand
 {
     public static void Run(CommandContext context)
     {
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         if (args.Count == 3)
         {
             string address = Encoding.UTF8.GetString(args[2]);
@@ -47,7 +47,8 @@ internal static class ClientKillCommand
         {
             // CLIENT KILL normally matches a router's client only on the one shard that shows the client in CLIENT LIST. But that shard does not know that the
             // client is blocked on this node's shard.
-            bool counts = RouterReconnectHistory.IsClientTo(context.Session, session) || (wantsBlocked && session.Router is { Role: RouterLinkRole.Extra });
+            bool counts = RouterReconnectHistory.IsClientTo(context.Session, session)
+                || (wantsBlocked && session.Router is { Role: RouterConnectionRole.Extra });
             if (session.IsClosing || !counts || !chosen(session))
             {
                 continue;

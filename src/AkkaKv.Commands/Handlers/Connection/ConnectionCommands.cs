@@ -20,7 +20,7 @@ internal static class ConnectionCommands
             return;
         }
 
-        if (context.Session.Import is not null && context.Args.Count == 2 && KeyAttributes.IsBatch(context.Args[1]))
+        if (context.Session.Import is not null && context.Args.Count == 2 && CopiedKeyMetadataBatch.IsBatch(context.Args[1]))
         {
             SlotMoveCommands.ApplyKeyAttributes(context);
             return;

@@ -17,7 +17,7 @@ internal static class MaintNotificationsCommand
         bool hasType = context.Args.Count == 5 && context.IsWord(3, "MOVING-ENDPOINT-TYPE"u8);
         if ((!wants && !context.IsWord(2, "OFF"u8)) || (context.Args.Count > 3 && !hasType))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
         }
         else if (hasType && !Array.Exists(EndpointTypes, type => context.IsWord(4, type)))
         {

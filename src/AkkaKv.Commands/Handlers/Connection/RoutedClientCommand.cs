@@ -19,7 +19,7 @@ internal static class RoutedClientCommand
         // under another name.
         if (!context.IsWord(0, "CLIENT"u8))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
         }
         else if (context.Args.Count == 3 && context.IsWord(2, "CHALLENGE"u8))
         {
@@ -88,7 +88,7 @@ internal static class RoutedClientCommand
     /// </summary>
     private static void Trust(CommandContext context)
     {
-        (ClientSession session, CommandEngine engine, Arguments args) = (context.Session, context.Engine, context.Args);
+        (ClientSession session, CommandEngine engine, RequestArguments args) = (context.Session, context.Engine, context.Args);
         string? challenge = session.RouterChallenge;
         session.RouterChallenge = null;
         if (challenge is null || !RouterChallengeResponse.IsValid(args[3], engine.Settings.ClusterSecret.Value, challenge))
@@ -114,9 +114,9 @@ internal static class RoutedClientCommand
         }
 
         session.CreatedAtMs = context.NowMs - ageMs;
-        session.Router = new RouterLink(Encoding.UTF8.GetString(args[5]), Encoding.UTF8.GetString(args[6]))
+        session.Router = new RouterConnectionState(Encoding.UTF8.GetString(args[5]), Encoding.UTF8.GetString(args[6]))
         {
-            Role = args[5].IsEmpty ? RouterLinkRole.Shared : RouterLinkRole.Extra,
+            Role = args[5].IsEmpty ? RouterConnectionRole.Shared : RouterConnectionRole.Extra,
         };
         context.Reply.Array(3);
         context.Reply.Bulk(engine.Server.Facts.RunId);

@@ -27,7 +27,7 @@ internal static class TrackingCommands
         string? error = context.IsWord(2, "ON"u8) ? Check(context.Session.Tracking, options) : null;
         if (error is not null || !context.IsWord(2, "ON"u8))
         {
-            context.Reply.Error(error ?? Encoding.ASCII.GetString(ErrorText.Syntax));
+            context.Reply.Error(error ?? Encoding.ASCII.GetString(CommonErrorReplies.Syntax));
             return;
         }
 
@@ -36,7 +36,7 @@ internal static class TrackingCommands
             options.Prefixes.Add([]);
         }
 
-        context.Engine.Tracking.Enable(context.Session, new SessionTracking
+        context.Engine.Tracking.Enable(context.Session, new SessionKeyTrackingState
         {
             IsBroadcast = options.Broadcast,
             IsNoLoop = options.NoLoop,
@@ -50,7 +50,7 @@ internal static class TrackingCommands
     /// <summary>CLIENT CACHING YES|NO: whether the keys of the next command are tracked.</summary>
     public static void Caching(CommandContext context)
     {
-        SessionTracking? tracking = context.Session.Tracking;
+        SessionKeyTrackingState? tracking = context.Session.Tracking;
         if (tracking is null)
         {
             context.Reply.Error("ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled"u8);
@@ -60,7 +60,7 @@ internal static class TrackingCommands
         bool yes = context.IsWord(2, "YES"u8);
         if (!yes && !context.IsWord(2, "NO"u8))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
         }
         else if (tracking.Selection != (yes ? TrackingOptMode.OptIn : TrackingOptMode.OptOut))
         {
@@ -82,7 +82,7 @@ internal static class TrackingCommands
     /// <summary>CLIENT TRACKINGINFO.</summary>
     public static void TrackingInfo(CommandContext context)
     {
-        SessionTracking? tracking = context.Session.Tracking;
+        SessionKeyTrackingState? tracking = context.Session.Tracking;
         ReplyWriter reply = context.Reply;
         reply.Map(3);
         reply.Bulk("flags"u8);
@@ -103,7 +103,7 @@ internal static class TrackingCommands
         }
     }
 
-    private static List<string> FlagsOf(SessionTracking? tracking)
+    private static List<string> FlagsOf(SessionKeyTrackingState? tracking)
     {
         if (tracking is null)
         {
@@ -174,7 +174,7 @@ internal static class TrackingCommands
             }
             else
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
         }
@@ -207,7 +207,7 @@ internal static class TrackingCommands
         return true;
     }
 
-    private static string? Check(SessionTracking? current, ClientTrackingOptions options)
+    private static string? Check(SessionKeyTrackingState? current, ClientTrackingOptions options)
     {
         if (!options.Broadcast && options.Prefixes.Count > 0)
         {

@@ -22,7 +22,7 @@ internal static class TrustedRouterCommands
     private const int FirstArgument = 3;
 
     /// <summary>Runs a CLIENT ROUTED subcommand that is reserved for trusted routers. Returns false for any other request.</summary>
-    public static bool TryRun(CommandContext context, RouterLink link)
+    public static bool TryRun(CommandContext context, RouterConnectionState link)
     {
         int count = context.Args.Count - FirstArgument;
         if (count == 3 && context.IsWord(2, "USER"u8))
@@ -35,7 +35,7 @@ internal static class TrustedRouterCommands
         }
         else if (count == 1 && context.IsWord(2, "HOME"u8))
         {
-            link.Role = context.IsWord(FirstArgument, "YES"u8) ? RouterLinkRole.Home : RouterLinkRole.Extra;
+            link.Role = context.IsWord(FirstArgument, "YES"u8) ? RouterConnectionRole.Home : RouterConnectionRole.Extra;
             context.Reply.Ok();
         }
         else if (count > 0 && context.IsWord(2, "DO"u8))
@@ -72,7 +72,7 @@ internal static class TrustedRouterCommands
     /// </summary>
     private static void LogIn(CommandContext context)
     {
-        string name = AclText.Of(context.Args[FirstArgument]);
+        string name = AclByteStringConverter.Of(context.Args[FirstArgument]);
         if (IsWaitingForUsers(context) || !context.TryReadInteger(FirstArgument + 1, out long ageMs))
         {
             return;
@@ -84,7 +84,7 @@ internal static class TrustedRouterCommands
         bool isUnproven = context.IsWord(FirstArgument + 2, "NOPASS"u8) && !routers.HaveUsersChangedWithin(ageMs);
         if (context.Engine.Access.Find(name) is not { } user || routers.WasRemovedWithin(name, ageMs) || (isUnproven && !user.NeedsNoPassword))
         {
-            context.Reply.Error(ErrorText.WrongPass);
+            context.Reply.Error(CommonErrorReplies.WrongPass);
             return;
         }
 
@@ -107,17 +107,17 @@ internal static class TrustedRouterCommands
         else
         {
             context.Reply.Array(2);
-            context.Reply.Bulk(AclText.Bytes(context.Session.User));
+            context.Reply.Bulk(AclByteStringConverter.Bytes(context.Session.User));
             context.Reply.Integer(context.Session.Account is { NeedsNoPassword: false } ? 1 : 0);
         }
     }
 
     private static bool IsWaitingForUsers(CommandContext context)
     {
-        bool waits = context.Engine.Cluster?.SettingsWait is { IsOn: true } && !ClusterSettingsWait.IsSource(context.Engine);
+        bool waits = context.Engine.Cluster?.SettingsWait is { IsOn: true } && !StartupSettingsSyncGate.IsSource(context.Engine);
         if (waits)
         {
-            context.Reply.Error(ClusterSettingsWait.Error);
+            context.Reply.Error(StartupSettingsSyncGate.Error);
         }
 
         return waits;
@@ -126,13 +126,13 @@ internal static class TrustedRouterCommands
     /// <summary>
     /// CLIENT ROUTED DO <c>command</c>: runs the given command, which changes the connection's state. It runs at once, even inside a transaction.
     /// </summary>
-    private static void Replay(CommandContext context, RouterLink link)
+    private static void Replay(CommandContext context, RouterConnectionState link)
     {
-        Arguments whole = context.Args;
-        Arguments request = whole.From(FirstArgument);
+        RequestArguments whole = context.Args;
+        RequestArguments request = whole.From(FirstArgument);
         if (CommandTable.Default.FindForCall(request) is not { MayRevealData: false, Handler: { } handler } row || !row.AcceptsCount(request.Count))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return;
         }
 
@@ -152,18 +152,18 @@ internal static class TrustedRouterCommands
     /// </summary>
     private static void Check(CommandContext context)
     {
-        Arguments request = context.Args.From(FirstArgument);
+        RequestArguments request = context.Args.From(FirstArgument);
         if (CommandTable.Default.FindForCall(request) is not { } row || !row.AcceptsCount(request.Count))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
         }
         else if (context.Engine.MustAuthenticate(context.Session))
         {
-            context.Reply.Error(ErrorText.NoAuth);
+            context.Reply.Error(CommonErrorReplies.NoAuth);
         }
         else if (context.Engine.CheckAccess(context.Session, row, request, AclRequestOrigin.TopLevel) is { IsAllowed: false } denial)
         {
-            context.Reply.Error(AclText.Bytes(denial.Error(row)));
+            context.Reply.Error(AclByteStringConverter.Bytes(denial.Error(row)));
         }
         else
         {
@@ -178,7 +178,7 @@ internal static class TrustedRouterCommands
     {
         if (context.IsInScript)
         {
-            context.Reply.Error(ErrorText.BusyWith(isEval: true));
+            context.Reply.Error(CommonErrorReplies.BusyWith(isEval: true));
             return;
         }
 
@@ -206,7 +206,7 @@ internal static class TrustedRouterCommands
             return;
         }
 
-        Entry entry = context.LookupQuiet(key);
+        KeyValueEntry entry = context.LookupQuiet(key);
         context.Reply.Id(entry.Exists && entry.Type == DataType.Stream ? context.Database.ReadStream(entry).LastId : StreamId.Min);
     }
 

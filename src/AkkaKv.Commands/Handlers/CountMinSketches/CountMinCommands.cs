@@ -52,8 +52,8 @@ internal static class CountMinCommands
     /// <summary>CMS.INCRBY key item increment [item increment …].</summary>
     public static void IncrementBy(CommandContext context)
     {
-        Arguments args = context.Args;
-        if (!context.RequireArity(args.Count % 2 == 0) || !TryFind(context, 1, forWrite: true, out Entry entry))
+        RequestArguments args = context.Args;
+        if (!context.RequireArity(args.Count % 2 == 0) || !TryFind(context, 1, forWrite: true, out KeyValueEntry entry))
         {
             return;
         }
@@ -87,7 +87,7 @@ internal static class CountMinCommands
     /// <summary>CMS.QUERY key item [item …].</summary>
     public static void Query(CommandContext context)
     {
-        if (!TryFind(context, 1, forWrite: false, out Entry entry))
+        if (!TryFind(context, 1, forWrite: false, out KeyValueEntry entry))
         {
             return;
         }
@@ -103,7 +103,7 @@ internal static class CountMinCommands
     /// <summary>CMS.MERGE destination numkeys source [source …] [WEIGHTS weight [weight …]].</summary>
     public static void Merge(CommandContext context)
     {
-        if (!TryFind(context, 1, forWrite: true, out Entry target)
+        if (!TryFind(context, 1, forWrite: true, out KeyValueEntry target)
             || !context.Require(DecimalNumber.TryParse(context.Args[2], out long count), "CMS: invalid numkeys"u8)
             || !context.Require(count > 0, "CMS: Number of keys must be positive"u8))
         {
@@ -119,7 +119,7 @@ internal static class CountMinCommands
             return;
         }
 
-        using var sources = new PooledBuffer<WeightedSketch>((int)count);
+        using var sources = new PooledBuffer<SketchMergeSource>((int)count);
         if (TryFindSources(context, new CountMinView(target), weightsAt, sources.Span)
             && context.Require(new CountMinEditor(context.Database, target).TryMerge(sources.Span), "CMS: MERGE overflow"u8))
         {
@@ -131,7 +131,7 @@ internal static class CountMinCommands
     /// <summary>CMS.INFO key.</summary>
     public static void Info(CommandContext context)
     {
-        if (!TryFind(context, 1, forWrite: false, out Entry entry))
+        if (!TryFind(context, 1, forWrite: false, out KeyValueEntry entry))
         {
             return;
         }
@@ -145,7 +145,7 @@ internal static class CountMinCommands
 
     private static bool IsNew(CommandContext context) => context.Require(!context.LookupWrite(context.Args[1]).Exists, "CMS: key already exists"u8);
 
-    private static bool TryFind(CommandContext context, int index, bool forWrite, out Entry entry) =>
+    private static bool TryFind(CommandContext context, int index, bool forWrite, out KeyValueEntry entry) =>
         context.TryFindSketch(index, DataType.CountMin, forWrite, "CMS: key does not exist"u8, out entry);
 
     private static bool TryCreate(CommandContext context, long width, long depth)
@@ -167,13 +167,13 @@ internal static class CountMinCommands
     /// Looks up the source sketches of CMS.MERGE. A lookup that deletes an expired key invalidates the entries found before it, but this is safe because the
     /// missing key also fails the command.
     /// </summary>
-    private static bool TryFindSources(CommandContext context, CountMinView target, int weightsAt, Span<WeightedSketch> sources)
+    private static bool TryFindSources(CommandContext context, CountMinView target, int weightsAt, Span<SketchMergeSource> sources)
     {
         for (int index = 0; index < sources.Length; index++)
         {
             long weight = 1;
             if (!context.Require(weightsAt < 0 || DecimalNumber.TryParse(context.Args[weightsAt + 1 + index], out weight), "CMS: invalid weight value"u8)
-                || !TryFind(context, FirstSource + index, forWrite: false, out Entry entry))
+                || !TryFind(context, FirstSource + index, forWrite: false, out KeyValueEntry entry))
             {
                 return false;
             }
@@ -184,7 +184,7 @@ internal static class CountMinCommands
                 return false;
             }
 
-            sources[index] = new WeightedSketch(entry, weight);
+            sources[index] = new SketchMergeSource(entry, weight);
         }
 
         return context.RequireMergeable((long)sources.Length * CountMinView.SizeOf(target.Width, target.Depth), MergedMegabytesMax);

@@ -59,7 +59,7 @@ internal static class CuckooChangeCommands
         FilterInsertResult outcome = AddItem(context, filter, context.Args[2], onlyIfAbsent);
         if (outcome == FilterInsertResult.NeedsLayer)
         {
-            context.Reply.Error(filter.NextLayerBytes == 0 ? "Filter is full"u8 : ErrorText.OutOfMemory);
+            context.Reply.Error(filter.NextLayerBytes == 0 ? "Filter is full"u8 : CommonErrorReplies.OutOfMemory);
             return;
         }
 
@@ -88,7 +88,7 @@ internal static class CuckooChangeCommands
             return;
         }
 
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         int end = args.Count;
         bool isChanged = false;
         context.Reply.Array(args.Count - first);
@@ -115,7 +115,7 @@ internal static class CuckooChangeCommands
 
     private static bool TryReadOptions(CommandContext context, out long? capacity, out bool mustExist, out int first)
     {
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         (capacity, mustExist) = (null, false);
         for (first = 2; first < args.Count;)
         {
@@ -134,7 +134,7 @@ internal static class CuckooChangeCommands
                         return ProbabilisticFilterHelpers.Refuse(context, "Bad capacity"u8);
                     }
 
-                    if (!context.IsReplicated && !CuckooFilterCreation.IsCapacity(number, context.Settings.Get(Setting.CuckooBucketSize)))
+                    if (!context.IsReplicated && !CuckooFilterCreator.IsCapacity(number, context.Settings.Get(Setting.CuckooBucketSize)))
                     {
                         return ProbabilisticFilterHelpers.Refuse(context, "Capacity must be in the range [cf-bucket-size * 2, 1073741824]"u8);
                     }
@@ -157,7 +157,7 @@ internal static class CuckooChangeCommands
     private static bool TryOpen(CommandContext context, long? capacity, bool mustExist, out CuckooEditor filter, out bool isNew)
     {
         (filter, isNew) = (default, false);
-        if (!context.TryWrite(context.Args[1], DataType.Cuckoo, out Entry entry))
+        if (!context.TryWrite(context.Args[1], DataType.Cuckoo, out KeyValueEntry entry))
         {
             return false;
         }
@@ -175,7 +175,7 @@ internal static class CuckooChangeCommands
 
         if (isNew)
         {
-            return CuckooFilterCreation.TryCreate(context, capacity, out filter);
+            return CuckooFilterCreator.TryCreate(context, capacity, out filter);
         }
 
         filter = context.Database.EditCuckoo(entry);

@@ -20,7 +20,7 @@ internal static class CuckooChunkCommands
             return;
         }
 
-        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Cuckoo, out Entry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Cuckoo, out KeyValueEntry entry))
         {
             return;
         }
@@ -86,7 +86,7 @@ internal static class CuckooChunkCommands
 
     private static bool TryOverwrite(CommandContext context, long position)
     {
-        if (!context.TryWrite(context.Args[1], DataType.Cuckoo, out Entry entry))
+        if (!context.TryWrite(context.Args[1], DataType.Cuckoo, out KeyValueEntry entry))
         {
             return false;
         }

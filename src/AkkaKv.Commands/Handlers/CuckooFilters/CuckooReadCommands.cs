@@ -29,7 +29,7 @@ internal static class CuckooReadCommands
 
     public static void Info(CommandContext context)
     {
-        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Cuckoo, out Entry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Cuckoo, out KeyValueEntry entry))
         {
             return;
         }
@@ -50,7 +50,7 @@ internal static class CuckooReadCommands
 
     public static void Debug(CommandContext context)
     {
-        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Cuckoo, out Entry entry))
+        if (!ProbabilisticFilterHelpers.TryReadExisting(context, DataType.Cuckoo, out KeyValueEntry entry))
         {
             return;
         }
@@ -64,8 +64,8 @@ internal static class CuckooReadCommands
 
     private static void ReplyForItems(CommandContext context)
     {
-        Arguments args = context.Args;
-        Entry entry = context.LookupRead(args[1]);
+        RequestArguments args = context.Args;
+        KeyValueEntry entry = context.LookupRead(args[1]);
         bool isFilter = entry is { Exists: true, Type: DataType.Cuckoo };
         for (int i = 2; i < args.Count; i++)
         {

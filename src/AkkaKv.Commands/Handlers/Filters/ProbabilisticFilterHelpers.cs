@@ -13,7 +13,7 @@ internal static class ProbabilisticFilterHelpers
     public static ReadOnlySpan<byte> UnknownArgument => "Unknown argument received"u8;
 
     /// <summary>Looks up the filter at the command's key for reading. If there is none, writes the error and returns false.</summary>
-    public static bool TryReadExisting(CommandContext context, DataType type, out Entry entry) =>
+    public static bool TryReadExisting(CommandContext context, DataType type, out KeyValueEntry entry) =>
         context.TryRead(context.Args[1], type, out entry) && (entry.Exists || Refuse(context, NotFound));
 
     /// <summary>
@@ -21,7 +21,7 @@ internal static class ProbabilisticFilterHelpers
     /// false.
     /// </summary>
     public static bool IsKeyFree(CommandContext context, DataType type) =>
-        context.TryWrite(context.Args[1], type, out Entry entry) && (!entry.Exists || Refuse(context, KeyExists));
+        context.TryWrite(context.Args[1], type, out KeyValueEntry entry) && (!entry.Exists || Refuse(context, KeyExists));
 
     /// <summary>Writes an error and returns false.</summary>
     public static bool Refuse(CommandContext context, ReadOnlySpan<byte> error)
@@ -66,7 +66,7 @@ internal static class ProbabilisticFilterHelpers
     /// </summary>
     public static void ReplyChunk(CommandContext context, long position, ReadOnlySpan<byte> rest)
     {
-        ReadOnlySpan<byte> chunk = rest[..Math.Min(rest.Length, FilterLimits.ChunkBytesMax)];
+        ReadOnlySpan<byte> chunk = rest[..Math.Min(rest.Length, BloomAndCuckooLimits.ChunkBytesMax)];
         context.Reply.Array(2);
         context.Reply.Integer(chunk.IsEmpty ? 0 : position + chunk.Length);
         context.Reply.Bulk(chunk);

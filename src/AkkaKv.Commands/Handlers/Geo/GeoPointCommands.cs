@@ -36,7 +36,7 @@ internal static class GeoPointCommands
         int members = (context.Args.Count - first) / 3;
         if ((context.Args.Count - first) % 3 != 0 || members == 0 || (flags & Contradiction) == Contradiction)
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return;
         }
 
@@ -52,7 +52,7 @@ internal static class GeoPointCommands
             elements[i] = new ZAddElement(GeoCell.Of(point, GeoCell.MaxStep).Bits, at + 2);
         }
 
-        if (AddCommands.Add(context, flags, elements))
+        if (SortedSetAddCommands.Add(context, flags, elements))
         {
             Propagate(context, first, elements);
         }
@@ -64,11 +64,11 @@ internal static class GeoPointCommands
         double unit = 1;
         if (context.Args.Count > 5)
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return;
         }
 
-        if ((context.Args.Count == 5 && !context.TryReadUnit(4, out unit)) || !context.TryRead(context.Args[1], DataType.ZSet, out Entry entry))
+        if ((context.Args.Count == 5 && !context.TryReadUnit(4, out unit)) || !context.TryRead(context.Args[1], DataType.ZSet, out KeyValueEntry entry))
         {
             return;
         }
@@ -86,7 +86,7 @@ internal static class GeoPointCommands
     /// <summary>GEOHASH key [member ...]: the standard geohash string, which uses latitudes from -90 to 90.</summary>
     public static void Hash(CommandContext context)
     {
-        if (!context.TryRead(context.Args[1], DataType.ZSet, out Entry entry))
+        if (!context.TryRead(context.Args[1], DataType.ZSet, out KeyValueEntry entry))
         {
             return;
         }
@@ -116,7 +116,7 @@ internal static class GeoPointCommands
     /// <summary>GEOPOS key [member ...].</summary>
     public static void Position(CommandContext context)
     {
-        if (!context.TryRead(context.Args[1], DataType.ZSet, out Entry entry))
+        if (!context.TryRead(context.Args[1], DataType.ZSet, out KeyValueEntry entry))
         {
             return;
         }
@@ -136,7 +136,7 @@ internal static class GeoPointCommands
     }
 
     /// <summary>Looks up the coordinates of the geo member that a command argument names.</summary>
-    public static bool TryFind(CommandContext context, Entry entry, int index, out GeoPoint point)
+    public static bool TryFind(CommandContext context, KeyValueEntry entry, int index, out GeoPoint point)
     {
         point = default;
         if (!entry.Exists || !context.Database.ReadSortedSet(entry).TryGetScore(context.Args[index], out double score))

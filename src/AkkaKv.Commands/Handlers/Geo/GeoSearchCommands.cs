@@ -12,24 +12,24 @@ internal static class GeoSearchCommands
     /// [WITHHASH].
     /// </summary>
     /// <remarks>GEOSEARCH's option BYPOLYGON count lon lat [lon lat ...] replaces both the FROM… and the BY… option.</remarks>
-    public static void Search(CommandContext context) => Execute(context, GeoSearchForm.Search, mayStore: false);
+    public static void Search(CommandContext context) => Execute(context, GeoSearchSyntax.Search, mayStore: false);
 
     /// <summary>GEOSEARCHSTORE takes a destination key, then the arguments of GEOSEARCH, and optionally STOREDIST.</summary>
-    public static void SearchStore(CommandContext context) => Execute(context, GeoSearchForm.SearchStore, mayStore: true);
+    public static void SearchStore(CommandContext context) => Execute(context, GeoSearchSyntax.SearchStore, mayStore: true);
 
     /// <summary>GEORADIUS key lon lat radius unit [options] [STORE key | STOREDIST key].</summary>
-    public static void Radius(CommandContext context) => Execute(context, GeoSearchForm.Radius, mayStore: true);
+    public static void Radius(CommandContext context) => Execute(context, GeoSearchSyntax.Radius, mayStore: true);
 
     /// <summary>GEORADIUS_RO.</summary>
-    public static void RadiusReadOnly(CommandContext context) => Execute(context, GeoSearchForm.Radius, mayStore: false);
+    public static void RadiusReadOnly(CommandContext context) => Execute(context, GeoSearchSyntax.Radius, mayStore: false);
 
     /// <summary>GEORADIUSBYMEMBER key member radius unit [options] [STORE key | STOREDIST key].</summary>
-    public static void RadiusByMember(CommandContext context) => Execute(context, GeoSearchForm.RadiusByMember, mayStore: true);
+    public static void RadiusByMember(CommandContext context) => Execute(context, GeoSearchSyntax.RadiusByMember, mayStore: true);
 
     /// <summary>GEORADIUSBYMEMBER_RO.</summary>
-    public static void RadiusByMemberReadOnly(CommandContext context) => Execute(context, GeoSearchForm.RadiusByMember, mayStore: false);
+    public static void RadiusByMemberReadOnly(CommandContext context) => Execute(context, GeoSearchSyntax.RadiusByMember, mayStore: false);
 
-    private static void Execute(CommandContext context, GeoSearchForm form, bool mayStore)
+    private static void Execute(CommandContext context, GeoSearchSyntax form, bool mayStore)
     {
         if (GeoSearchRequest.TryRead(context, form, mayStore) is not { } request)
         {
@@ -62,7 +62,7 @@ internal static class GeoSearchCommands
     private static void Store(CommandContext context, GeoSearchRequest request, SortedSetView view, IEnumerable<GeoMatch> matches)
     {
         using SortedSetBuilder result = context.Database.BuildSortedSet();
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         foreach (GeoMatch match in matches)
         {
             result.Editor.Set(
@@ -77,7 +77,7 @@ internal static class GeoSearchCommands
         }
     }
 
-    private static void Write(CommandContext context, GeoSearchRequest request, Element member, GeoMatch match)
+    private static void Write(CommandContext context, GeoSearchRequest request, CollectionElement member, GeoMatch match)
     {
         int options = (request.WithDistance ? 1 : 0) + (request.WithHash ? 1 : 0) + (request.WithPoint ? 1 : 0);
         if (options > 0)
@@ -102,7 +102,7 @@ internal static class GeoSearchCommands
         }
     }
 
-    private static Element MemberAt(SortedSetView view, long rank)
+    private static CollectionElement MemberAt(SortedSetView view, long rank)
     {
         SortedSetEnumerator walk = view.Walk(rank, 1, downwards: false);
         walk.MoveNext();

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Geo;
 namespace AkkaKv.Commands.Handlers.Geo;
 
 /// <summary>The syntax of a geo search command.</summary>
-internal enum GeoSearchForm
+internal enum GeoSearchSyntax
 {
     /// <summary>GEORADIUS: coordinates and radius at fixed argument positions.</summary>
     Radius,
@@ -32,14 +32,14 @@ internal enum GeoOrder
 internal sealed class GeoSearchRequest
 {
     private readonly CommandContext _context;
-    private readonly GeoSearchForm _form;
+    private readonly GeoSearchSyntax _form;
     private readonly bool _mayStore;
     private GeoShape _shape;
     private bool _hasCenter;
     private bool _isFromMember;
     private bool _hasShape;
 
-    private GeoSearchRequest(CommandContext context, GeoSearchForm form, bool mayStore, Entry entry)
+    private GeoSearchRequest(CommandContext context, GeoSearchSyntax form, bool mayStore, KeyValueEntry entry)
     {
         _context = context;
         _form = form;
@@ -48,7 +48,7 @@ internal sealed class GeoSearchRequest
     }
 
     /// <summary>The keyspace entry of the sorted set that the geo command searches. The key may not exist.</summary>
-    public Entry Entry { get; }
+    public KeyValueEntry Entry { get; }
 
     /// <summary>The area to search.</summary>
     public GeoShape Shape => _shape;
@@ -77,13 +77,13 @@ internal sealed class GeoSearchRequest
     /// <summary>The order of the matches by distance, from ASC or DESC.</summary>
     public GeoOrder Order { get; private set; }
 
-    private bool IsSearch => _form is GeoSearchForm.Search or GeoSearchForm.SearchStore;
+    private bool IsSearch => _form is GeoSearchSyntax.Search or GeoSearchSyntax.SearchStore;
 
     /// <summary>Parses the request in Redis's order. On failure, writes the error and returns null.</summary>
-    public static GeoSearchRequest? TryRead(CommandContext context, GeoSearchForm form, bool mayStore)
+    public static GeoSearchRequest? TryRead(CommandContext context, GeoSearchSyntax form, bool mayStore)
     {
-        int source = form == GeoSearchForm.SearchStore ? 2 : 1;
-        if (!context.TryRead(context.Args[source], DataType.ZSet, out Entry entry))
+        int source = form == GeoSearchSyntax.SearchStore ? 2 : 1;
+        if (!context.TryRead(context.Args[source], DataType.ZSet, out KeyValueEntry entry))
         {
             return null;
         }
@@ -97,7 +97,7 @@ internal sealed class GeoSearchRequest
         next = 2;
         switch (_form)
         {
-            case GeoSearchForm.Radius:
+            case GeoSearchSyntax.Radius:
                 next = 6;
                 if (!_context.TryReadPoint(2, out GeoPoint center))
                 {
@@ -106,13 +106,13 @@ internal sealed class GeoSearchRequest
 
                 _shape = _shape with { Center = center };
                 return _context.TryReadCircle(4, ref _shape);
-            case GeoSearchForm.RadiusByMember:
+            case GeoSearchSyntax.RadiusByMember:
                 next = 5;
 
                 // If the key does not exist, skip the center member and the radius, because the member cannot be looked up. The options are still parsed,
                 // because they determine the reply.
                 return !Entry.Exists || (TryReadMember(2) && _context.TryReadCircle(3, ref _shape));
-            case GeoSearchForm.SearchStore:
+            case GeoSearchSyntax.SearchStore:
                 StoreIndex = 1;
                 next = 3;
                 return true;
@@ -151,7 +151,7 @@ internal sealed class GeoSearchRequest
 
             if (used == 0)
             {
-                _context.Reply.Error(ErrorText.Syntax);
+                _context.Reply.Error(CommonErrorReplies.Syntax);
             }
 
             if (used <= 0)
@@ -185,7 +185,7 @@ internal sealed class GeoSearchRequest
     private int ReadStore(int index, int rest)
     {
         bool distances = _context.IsWord(index, "STOREDIST"u8);
-        if (_form == GeoSearchForm.SearchStore && distances)
+        if (_form == GeoSearchSyntax.SearchStore && distances)
         {
             StoresDistance = true;
             return 1;

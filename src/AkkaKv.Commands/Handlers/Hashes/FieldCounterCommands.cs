@@ -16,13 +16,13 @@ internal static class FieldCounterCommands
     {
         ReadOnlySpan<byte> key = context.Args[1];
         ReadOnlySpan<byte> field = context.Args[2];
-        if (!context.TryReadInteger(3, out long increment) || !TryFindHash(context, key, out Entry entry))
+        if (!context.TryReadInteger(3, out long increment) || !TryFindHash(context, key, out KeyValueEntry entry))
         {
             return;
         }
 
         long value = 0;
-        if (TryFind(context, entry, field, out Element old, out long expireAtMs) && !old.TryGetInteger(out value))
+        if (TryFind(context, entry, field, out CollectionElement old, out long expireAtMs) && !old.TryGetInteger(out value))
         {
             context.Reply.Error("ERR hash value is not an integer"u8);
             return;
@@ -55,7 +55,7 @@ internal static class FieldCounterCommands
         ReadOnlySpan<byte> field = context.Args[2];
         if (!ExtendedFloatReader.TryParse(context.Args[3], out ExtendedFloat increment))
         {
-            context.Reply.Error(ErrorText.NotAFloat);
+            context.Reply.Error(CommonErrorReplies.NotAFloat);
             return;
         }
 
@@ -65,14 +65,14 @@ internal static class FieldCounterCommands
             return;
         }
 
-        if (!TryFindHash(context, key, out Entry entry))
+        if (!TryFindHash(context, key, out KeyValueEntry entry))
         {
             return;
         }
 
         ExtendedFloat value = default;
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
-        if (TryFind(context, entry, field, out Element old, out long expireAtMs) && !ExtendedFloatReader.TryParse(old.AsBytes(scratch), out value))
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
+        if (TryFind(context, entry, field, out CollectionElement old, out long expireAtMs) && !ExtendedFloatReader.TryParse(old.AsBytes(scratch), out value))
         {
             context.Reply.Error("ERR hash value is not a float"u8);
             return;
@@ -91,7 +91,7 @@ internal static class FieldCounterCommands
         DeterministicPropagation.SetField(context, key, field, text, expireAtMs);
     }
 
-    private static bool TryFindHash(CommandContext context, ReadOnlySpan<byte> key, out Entry entry)
+    private static bool TryFindHash(CommandContext context, ReadOnlySpan<byte> key, out KeyValueEntry entry)
     {
         if (!context.TryWrite(key, DataType.Hash, out entry))
         {
@@ -102,14 +102,14 @@ internal static class FieldCounterCommands
         return true;
     }
 
-    private static bool TryFind(CommandContext context, Entry entry, ReadOnlySpan<byte> field, out Element value, out long expireAtMs)
+    private static bool TryFind(CommandContext context, KeyValueEntry entry, ReadOnlySpan<byte> field, out CollectionElement value, out long expireAtMs)
     {
         value = default;
         expireAtMs = Database.NoExpiry;
         return entry.Exists && context.ReadHash(entry).TryGet(field, out value, out expireAtMs);
     }
 
-    private static void Store(CommandContext context, ReadOnlySpan<byte> key, Entry entry, ReadOnlySpan<byte> value, ReadOnlySpan<byte> eventName)
+    private static void Store(CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry, ReadOnlySpan<byte> value, ReadOnlySpan<byte> eventName)
     {
         context.OpenHash(key, entry).Set(context.Args[2], value, keepsExpiry: true);
         context.ChangedFields.Only(2).End(eventName);

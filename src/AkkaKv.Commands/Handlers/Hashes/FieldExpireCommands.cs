@@ -29,14 +29,15 @@ internal static class FieldExpireCommands
     public static void Persist(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.Hash, out Entry entry) || !HashFieldListParser.TryRead(context, 2, HashFieldListParser.NoCount, out int first))
+        if (!context.TryWrite(key, DataType.Hash, out KeyValueEntry entry)
+            || !HashFieldListParser.TryRead(context, 2, HashFieldListParser.NoCount, out int first))
         {
             return;
         }
 
         entry = context.DropExpiredFields(key, entry, first, 1);
         context.Reply.Array(context.Args.Count - first);
-        ChangedFields changed = context.ChangedFields.Begin();
+        ChangedHashFieldTracker changed = context.ChangedFields.Begin();
         for (int i = first; i < context.Args.Count; i++)
         {
             if (!entry.Exists || !context.ReadHash(entry).TryGet(context.Args[i], out _, out long expireAtMs))
@@ -68,14 +69,14 @@ internal static class FieldExpireCommands
     private static void Expire(CommandContext context, bool inSeconds, bool absolute)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.Hash, out Entry entry) || !FieldExpiryArgument.TryRead(context, 2, inSeconds, absolute, out long expireAtMs)
+        if (!context.TryWrite(key, DataType.Hash, out KeyValueEntry entry) || !FieldExpiryArgument.TryRead(context, 2, inSeconds, absolute, out long expireAtMs)
             || !FieldExpireRequest.TryRead(context, out FieldExpireRequest request))
         {
             return;
         }
 
         entry = context.DropExpiredFields(key, entry, request.First, 1);
-        ChangedFields changed = context.ChangedFields.Begin();
+        ChangedHashFieldTracker changed = context.ChangedFields.Begin();
         bool isEmptied = false;
         context.Reply.Array(request.Count);
         for (int i = request.First; i < request.First + request.Count; i++)
@@ -112,7 +113,7 @@ internal static class FieldExpireCommands
         changed.PropagateExpiry(expireAtMs, condition: context.IsWord(3, "FIELDS"u8) ? default : context.Args[3]);
     }
 
-    private static int Expire(CommandContext context, ref Entry entry, ReadOnlySpan<byte> field, ExpiryConditions condition, long expireAtMs)
+    private static int Expire(CommandContext context, ref KeyValueEntry entry, ReadOnlySpan<byte> field, ExpiryConditions condition, long expireAtMs)
     {
         if (!context.ReadHash(entry).TryGet(field, out _, out long present))
         {

@@ -12,7 +12,8 @@ internal static class FieldGetAndChangeCommands
     public static void GetAndDelete(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (context.TryWrite(key, DataType.Hash, out Entry entry) && HashFieldListParser.TryRead(context, 2, HashFieldListParser.NoCount, out int first))
+        if (context.TryWrite(key, DataType.Hash, out KeyValueEntry entry)
+            && HashFieldListParser.TryRead(context, 2, HashFieldListParser.NoCount, out int first))
         {
             ReplyAndRemove(context, context.DropExpiredFields(key, entry, first, 1), first, context.Args.Count);
         }
@@ -22,7 +23,7 @@ internal static class FieldGetAndChangeCommands
     public static void GetAndExpire(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.Hash, out Entry entry)
+        if (!context.TryWrite(key, DataType.Hash, out KeyValueEntry entry)
             || !HashFieldCommandOptions.TryRead(context, forSet: false, out HashFieldCommandOptions options))
         {
             return;
@@ -36,7 +37,7 @@ internal static class FieldGetAndChangeCommands
             return;
         }
 
-        ChangedFields changed = context.ChangedFields.Begin();
+        ChangedHashFieldTracker changed = context.ChangedFields.Begin();
         context.Reply.Array(options.End - options.First);
         for (int i = options.First; i < options.End; i++)
         {
@@ -66,9 +67,9 @@ internal static class FieldGetAndChangeCommands
     }
 
     /// <summary>Replies with the values of the named hash fields, removes those fields, and returns how many were removed.</summary>
-    private static int ReplyAndRemove(CommandContext context, Entry entry, int first, int end)
+    private static int ReplyAndRemove(CommandContext context, KeyValueEntry entry, int first, int end)
     {
-        ChangedFields changed = context.ChangedFields.Begin();
+        ChangedHashFieldTracker changed = context.ChangedFields.Begin();
         bool isEmptied = false;
         context.Reply.Array(end - first);
         for (int i = first; i < end; i++)
@@ -93,10 +94,10 @@ internal static class FieldGetAndChangeCommands
     }
 
     /// <summary>Replies with the value of the field that an argument names. If the field is missing, replies with null and returns false.</summary>
-    private static bool TryReply(CommandContext context, Entry entry, int argument, out long expireAtMs)
+    private static bool TryReply(CommandContext context, KeyValueEntry entry, int argument, out long expireAtMs)
     {
         expireAtMs = Database.NoExpiry;
-        if (entry.Exists && context.ReadHash(entry).TryGet(context.Args[argument], out Element value, out expireAtMs))
+        if (entry.Exists && context.ReadHash(entry).TryGet(context.Args[argument], out CollectionElement value, out expireAtMs))
         {
             context.Reply.Bulk(value);
             return true;

@@ -10,12 +10,12 @@ internal static class FieldReadCommands
     /// <summary>HGET key field: null if there is none.</summary>
     public static void Get(CommandContext context)
     {
-        if (!context.TryRead(context.Args[1], DataType.Hash, out Entry entry))
+        if (!context.TryRead(context.Args[1], DataType.Hash, out KeyValueEntry entry))
         {
             return;
         }
 
-        if (entry.Exists && context.ReadHash(entry).TryGet(context.Args[2], out Element value))
+        if (entry.Exists && context.ReadHash(entry).TryGet(context.Args[2], out CollectionElement value))
         {
             context.Reply.Bulk(value);
         }
@@ -28,7 +28,7 @@ internal static class FieldReadCommands
     /// <summary>HMGET key field…: the values, with null for each missing field.</summary>
     public static void MultiGet(CommandContext context)
     {
-        if (!context.TryRead(context.Args[1], DataType.Hash, out Entry entry))
+        if (!context.TryRead(context.Args[1], DataType.Hash, out KeyValueEntry entry))
         {
             return;
         }
@@ -38,7 +38,7 @@ internal static class FieldReadCommands
         context.Reply.Array(count - 2);
         for (int i = 2; i < count; i++)
         {
-            if (entry.Exists && hash.TryGet(context.Args[i], out Element value))
+            if (entry.Exists && hash.TryGet(context.Args[i], out CollectionElement value))
             {
                 context.Reply.Bulk(value);
             }
@@ -52,7 +52,7 @@ internal static class FieldReadCommands
     /// <summary>HEXISTS key field.</summary>
     public static void Exists(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.Hash, out Entry entry))
+        if (context.TryRead(context.Args[1], DataType.Hash, out KeyValueEntry entry))
         {
             context.Reply.Integer(entry.Exists && context.ReadHash(entry).Contains(context.Args[2]) ? 1 : 0);
         }
@@ -61,16 +61,16 @@ internal static class FieldReadCommands
     /// <summary>HSTRLEN key field: 0 if there is none.</summary>
     public static void ValueLength(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.Hash, out Entry entry))
+        if (context.TryRead(context.Args[1], DataType.Hash, out KeyValueEntry entry))
         {
-            context.Reply.Integer(entry.Exists && context.ReadHash(entry).TryGet(context.Args[2], out Element value) ? value.Length : 0);
+            context.Reply.Integer(entry.Exists && context.ReadHash(entry).TryGet(context.Args[2], out CollectionElement value) ? value.Length : 0);
         }
     }
 
     /// <summary>HLEN key.</summary>
     public static void Length(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.Hash, out Entry entry))
+        if (context.TryRead(context.Args[1], DataType.Hash, out KeyValueEntry entry))
         {
             context.Reply.Integer(entry.Exists ? context.ReadHash(entry).Count : 0);
         }

@@ -21,7 +21,7 @@ internal static class FieldTimeToLiveCommands
 
     private static void Answer(CommandContext context, bool inSeconds, bool absolute)
     {
-        if (!context.TryRead(context.Args[1], DataType.Hash, out Entry entry)
+        if (!context.TryRead(context.Args[1], DataType.Hash, out KeyValueEntry entry)
             || !HashFieldListParser.TryRead(context, 2, HashFieldListParser.NoCount, out int first))
         {
             return;

@@ -48,13 +48,13 @@ internal static class FieldWriteCommands
     public static void Delete(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.Hash, out Entry entry))
+        if (!context.TryWrite(key, DataType.Hash, out KeyValueEntry entry))
         {
             return;
         }
 
         entry = context.DropExpiredFields(key, entry, 2, 1);
-        ChangedFields deleted = context.ChangedFields.Begin();
+        ChangedHashFieldTracker deleted = context.ChangedFields.Begin();
         bool isEmptied = false;
         if (entry.Exists)
         {
@@ -92,7 +92,7 @@ internal static class FieldWriteCommands
             return false;
         }
 
-        ChangedFields changed = context.ChangedFields.Begin();
+        ChangedHashFieldTracker changed = context.ChangedFields.Begin();
         for (int i = 2; i < context.Args.Count; i += 2)
         {
             added += hash.Set(context.Args[i], context.Args[i + 1]) ? 1 : 0;

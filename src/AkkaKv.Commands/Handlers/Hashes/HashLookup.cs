@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 internal static class HashLookup
 {
     /// <summary>Reads an entry's hash. Expired fields are hidden from clients, but visible to the master's commands until the master removes them.</summary>
-    public static HashView ReadHash(this CommandContext context, Entry entry) =>
+    public static HashView ReadHash(this CommandContext context, KeyValueEntry entry) =>
         context.IgnoresExpiry ? context.Database.ReadHash(entry) : context.Database.ReadHash(entry, context.NowMs);
 
     /// <summary>
@@ -17,7 +17,7 @@ internal static class HashLookup
     public static bool TryOpenHash(this CommandContext context, ReadOnlySpan<byte> key, int step, out HashEditor hash)
     {
         hash = default;
-        if (!context.TryWrite(key, DataType.Hash, out Entry entry))
+        if (!context.TryWrite(key, DataType.Hash, out KeyValueEntry entry))
         {
             return false;
         }
@@ -31,7 +31,7 @@ internal static class HashLookup
     /// key lookup removes only a limited number of expired fields, and a replica replaying the command must not see a field that the master treated as gone.
     /// Returns the key's updated entry; the key may no longer exist.
     /// </summary>
-    public static Entry DropExpiredFields(this CommandContext context, ReadOnlySpan<byte> key, Entry entry, int first, int step)
+    public static KeyValueEntry DropExpiredFields(this CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry, int first, int step)
     {
         if (!entry.Exists || !entry.HasExpiringFields || context.IgnoresExpiry || !context.MayExpire(key)
             || context.Database.ReadHash(entry).CountExpired(context.NowMs) == 0)
@@ -48,7 +48,7 @@ internal static class HashLookup
     }
 
     /// <summary>Returns the hash stored at a key that was already looked up, and creates the hash if the key is missing.</summary>
-    public static HashEditor OpenHash(this CommandContext context, ReadOnlySpan<byte> key, Entry entry)
+    public static HashEditor OpenHash(this CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry)
     {
         if (entry.Exists)
         {

@@ -21,7 +21,7 @@ internal static class RandomFieldCommand
         }
 
         if (!RandomCountArgument.TryRead(context, "WITHVALUES"u8, out long count, out bool withValues)
-            || !context.TryRead(context.Args[1], DataType.Hash, out Entry entry))
+            || !context.TryRead(context.Args[1], DataType.Hash, out KeyValueEntry entry))
         {
             return;
         }
@@ -68,7 +68,7 @@ internal static class RandomFieldCommand
 
     private static void ReplyOne(CommandContext context)
     {
-        if (!context.TryRead(context.Args[1], DataType.Hash, out Entry entry))
+        if (!context.TryRead(context.Args[1], DataType.Hash, out KeyValueEntry entry))
         {
             return;
         }
@@ -108,7 +108,7 @@ internal static class RandomFieldCommand
     {
         HashSet<byte[]> drawn = new(ByteKeyComparer.Instance);
         HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> names = drawn.GetAlternateLookup<ReadOnlySpan<byte>>();
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         while (drawn.Count < wanted)
         {
             HashField field = hash.Random(context.Engine.Random.Next());

@@ -9,7 +9,7 @@ internal static class WholeHashCommands
     /// <summary>HGETALL key: replies with a map of all fields and their values.</summary>
     public static void GetAll(CommandContext context)
     {
-        if (!context.TryRead(context.Args[1], DataType.Hash, out Entry entry))
+        if (!context.TryRead(context.Args[1], DataType.Hash, out KeyValueEntry entry))
         {
             return;
         }
@@ -60,7 +60,7 @@ internal static class WholeHashCommands
     /// <summary>HSCAN key cursor [MATCH pattern] [COUNT n] [NOVALUES].</summary>
     public static void Scan(CommandContext context)
     {
-        ElementScan? scan = ElementScan.TryBegin(context, DataType.Hash, out ulong cursor, out Entry entry);
+        CollectionScanState? scan = CollectionScanState.TryBegin(context, DataType.Hash, out ulong cursor, out KeyValueEntry entry);
         if (scan is null)
         {
             return;
@@ -78,7 +78,7 @@ internal static class WholeHashCommands
     private static bool TryBeginArray(CommandContext context, out HashView hash)
     {
         hash = default;
-        if (!context.TryRead(context.Args[1], DataType.Hash, out Entry entry))
+        if (!context.TryRead(context.Args[1], DataType.Hash, out KeyValueEntry entry))
         {
             return false;
         }
@@ -94,9 +94,9 @@ internal static class WholeHashCommands
         return true;
     }
 
-    private static void Write(ref ElementScan scan, HashField field)
+    private static void Write(ref CollectionScanState scan, HashField field)
     {
-        Span<byte> scratch = stackalloc byte[Keyspace.Values.Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[Keyspace.Values.CollectionElement.ScratchSize];
         if (scan.Matches(field.Name.AsBytes(scratch)))
         {
             scan.Reply.Bulk(field.Name);

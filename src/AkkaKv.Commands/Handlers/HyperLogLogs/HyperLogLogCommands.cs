@@ -11,7 +11,7 @@ internal static class HyperLogLogCommands
     public static void Add(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!HyperLogLogValue.TryWrite(context, key, out Entry entry))
+        if (!HyperLogLogValue.TryWrite(context, key, out KeyValueEntry entry))
         {
             return;
         }
@@ -58,7 +58,7 @@ internal static class HyperLogLogCommands
         }
 
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!HyperLogLogValue.TryRead(context, key, out Entry entry))
+        if (!HyperLogLogValue.TryRead(context, key, out KeyValueEntry entry))
         {
             return;
         }
@@ -134,7 +134,7 @@ internal static class HyperLogLogCommands
         anyDense = false;
         for (int i = 1; i < context.Args.Count; i++)
         {
-            if (!HyperLogLogValue.TryRead(context, context.Args[i], out Entry entry))
+            if (!HyperLogLogValue.TryRead(context, context.Args[i], out KeyValueEntry entry))
             {
                 return false;
             }

@@ -26,7 +26,7 @@ internal ref struct HyperLogLogEditor
     public readonly ReadOnlySpan<byte> Value => _buffer[.._length];
 
     /// <summary>Opens a key's HyperLogLog for editing. A missing key gets an empty HyperLogLog.</summary>
-    public static HyperLogLogEditor Open(CommandContext context, ReadOnlySpan<byte> key, Entry entry)
+    public static HyperLogLogEditor Open(CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry)
     {
         if (entry.Exists)
         {

@@ -23,7 +23,7 @@ internal static class HyperLogLogInspection
         }
 
         ReadOnlySpan<byte> key = context.Args[2];
-        Entry entry = context.LookupWrite(key);
+        KeyValueEntry entry = context.LookupWrite(key);
         if (!entry.Exists)
         {
             context.Reply.Error("ERR The specified key does not exist"u8);

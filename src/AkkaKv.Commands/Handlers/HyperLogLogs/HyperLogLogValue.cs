@@ -10,11 +10,11 @@ internal static class HyperLogLogValue
     public static ReadOnlySpan<byte> Damaged => "INVALIDOBJ Corrupted HLL object detected"u8;
 
     /// <summary>Looks up a key for reading; it may be missing. If it is not a HyperLogLog, writes the error and returns false.</summary>
-    public static bool TryRead(CommandContext context, ReadOnlySpan<byte> key, out Entry entry) =>
+    public static bool TryRead(CommandContext context, ReadOnlySpan<byte> key, out KeyValueEntry entry) =>
         context.TryReadString(key, out entry) && IsValidOrMissing(context, entry);
 
     /// <summary>Looks up a key for writing; it may be missing. If it is not a HyperLogLog, writes the error and returns false.</summary>
-    public static bool TryWrite(CommandContext context, ReadOnlySpan<byte> key, out Entry entry) =>
+    public static bool TryWrite(CommandContext context, ReadOnlySpan<byte> key, out KeyValueEntry entry) =>
         context.TryWriteString(key, out entry) && IsValidOrMissing(context, entry);
 
     /// <summary>
@@ -65,7 +65,7 @@ internal static class HyperLogLogValue
         return CardinalityEstimate.Of(histogram);
     }
 
-    private static bool IsValidOrMissing(CommandContext context, Entry entry)
+    private static bool IsValidOrMissing(CommandContext context, KeyValueEntry entry)
     {
         if (!entry.Exists || HyperLogLogFormat.IsValid(entry.StringValue))
         {

@@ -113,8 +113,8 @@ internal static class CommandDescription
     /// <summary>First key, last key and step of a command whose keys form a range, for clients that predate key specifications.</summary>
     public static (int First, int Last, int Step) PlainRange(CommandRow row)
     {
-        KeySpec? spec = row.Keys.FirstOrDefault(spec => spec is { Begin: KeyStartAtPosition, Find: KeyRange });
-        if (spec is not { Begin: KeyStartAtPosition begin, Find: KeyRange range } || !ReferenceEquals(spec, row.Keys[0]))
+        KeySpec? spec = row.Keys.FirstOrDefault(spec => spec is { Begin: KeyStartAtPosition, Find: KeyArgumentRange });
+        if (spec is not { Begin: KeyStartAtPosition begin, Find: KeyArgumentRange range } || !ReferenceEquals(spec, row.Keys[0]))
         {
             return (0, 0, 0);
         }
@@ -137,7 +137,7 @@ internal static class CommandDescription
         int last = lastFromBegin < 0 ? lastFromBegin : begin + lastFromBegin;
         foreach (KeySpec spec in row.Keys.Skip(1))
         {
-            if (last >= 0 && spec is { Begin: KeyStartAtPosition next, Find: KeyRange range } && next.Position == last + 1)
+            if (last >= 0 && spec is { Begin: KeyStartAtPosition next, Find: KeyArgumentRange range } && next.Position == last + 1)
             {
                 last = range.Last < 0 ? range.Last : next.Position + range.Last;
             }
@@ -182,13 +182,13 @@ internal static class CommandDescription
         reply.Bulk("find_keys"u8);
         switch (spec.Find)
         {
-            case KeyRange range:
+            case KeyArgumentRange range:
                 TypeAndSpec(reply, "range", 3);
                 Pair(reply, "lastkey", range.Last);
                 Pair(reply, "keystep", range.Step);
                 Pair(reply, "limit", range.Limit);
                 break;
-            case KeyCount count:
+            case NumKeysKeyFinder count:
                 TypeAndSpec(reply, "keynum", 3);
                 Pair(reply, "keynumidx", count.NumberIndex);
                 Pair(reply, "firstkey", count.FirstKey);

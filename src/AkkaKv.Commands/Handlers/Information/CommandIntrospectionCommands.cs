@@ -1,25 +1,25 @@
 namespace AkkaKv.Commands.Handlers.Information;
 
-/// <summary>COMMAND and its subcommands on a data node. <see cref="CommandReplies"/> writes the replies.</summary>
+/// <summary>COMMAND and its subcommands on a data node. <see cref="CommandIntrospectionReplies"/> writes the replies.</summary>
 internal static class CommandIntrospectionCommands
 {
-    public static void All(CommandContext context) => CommandReplies.All(context.Session.Commands, context.Reply, context.Settings.RedisVersion);
+    public static void All(CommandContext context) => CommandIntrospectionReplies.All(context.Session.Commands, context.Reply, context.Settings.RedisVersion);
 
-    public static void Count(CommandContext context) => CommandReplies.Count(context.Session.Commands, context.Reply);
+    public static void Count(CommandContext context) => CommandIntrospectionReplies.Count(context.Session.Commands, context.Reply);
 
     public static void Info(CommandContext context) =>
-        CommandReplies.Info(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
+        CommandIntrospectionReplies.Info(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
 
-    public static void Docs(CommandContext context) => CommandReplies.Docs(context.Session.Commands, context.Args, context.Reply);
+    public static void Docs(CommandContext context) => CommandIntrospectionReplies.Docs(context.Session.Commands, context.Args, context.Reply);
 
     public static void List(CommandContext context) =>
-        CommandReplies.List(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
+        CommandIntrospectionReplies.List(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
 
     public static void GetKeys(CommandContext context)
     {
         if (!RefusesBareName(context))
         {
-            CommandReplies.GetKeys(context.Session.Commands, context.Args, context.Reply);
+            CommandIntrospectionReplies.GetKeys(context.Session.Commands, context.Args, context.Reply);
         }
     }
 
@@ -27,7 +27,7 @@ internal static class CommandIntrospectionCommands
     {
         if (!RefusesBareName(context))
         {
-            CommandReplies.GetKeysAndFlags(context.Session.Commands, context.Args, context.Reply);
+            CommandIntrospectionReplies.GetKeysAndFlags(context.Session.Commands, context.Args, context.Reply);
         }
     }
 

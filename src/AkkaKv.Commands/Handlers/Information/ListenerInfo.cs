@@ -36,7 +36,7 @@ internal static class ListenerInfo
     /// </summary>
     public static void WriteCertificates(CommandContext context, InfoText text)
     {
-        TlsFacts facts = context.Engine.Server.Certificates;
+        TlsCertificatesInfo facts = context.Engine.Server.Certificates;
         if (facts == default)
         {
             return;
@@ -47,7 +47,7 @@ internal static class ListenerInfo
         Write("client", facts.Client);
         Write("ca", facts.Authority);
 
-        void Write(string kind, CertificateFacts? certificate)
+        void Write(string kind, CertificateInfo? certificate)
         {
             text.Field($"tls_{kind}_cert_serial", certificate?.Serial ?? "none");
             text.Field($"tls_{kind}_cert_expires_in_seconds", certificate is null ? 0 : Math.Max(0, certificate.ExpiresAtSeconds - (context.NowMs / 1000)));

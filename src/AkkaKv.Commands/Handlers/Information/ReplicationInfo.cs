@@ -9,7 +9,7 @@ internal static class ReplicationInfo
 {
     public static void Write(CommandContext context, InfoText text)
     {
-        ReplicationFacts facts = context.Engine.Replication.GetFacts();
+        ReplicationStatusInfo facts = context.Engine.Replication.GetFacts();
         ServerSettings settings = context.Settings;
         text.Section("Replication");
         text.Field("role", facts.Master is null ? "master" : "slave");
@@ -33,7 +33,7 @@ internal static class ReplicationInfo
 
         for (int i = 0; i < facts.Replicas.Count; i++)
         {
-            ReplicaFacts replica = facts.Replicas[i];
+            ConnectedReplicaInfo replica = facts.Replicas[i];
             text.Field(
                 string.Create(CultureInfo.InvariantCulture, $"slave{i}"),
                 string.Create(
@@ -79,7 +79,7 @@ internal static class ReplicationInfo
         text.Field("repl_backlog_histlen", facts.BacklogHistoryLength);
     }
 
-    private static void WriteQuorum(InfoText text, QuorumFacts quorum)
+    private static void WriteQuorum(InfoText text, QuorumStatusInfo quorum)
     {
         text.Field("quorum_standing", quorum.MemberState);
         text.Field("quorum_shard", quorum.ShardName);
@@ -96,7 +96,7 @@ internal static class ReplicationInfo
         }
     }
 
-    private static void WriteMaster(CommandContext context, InfoText text, ReplicationFacts facts, MasterLinkFacts master)
+    private static void WriteMaster(CommandContext context, InfoText text, ReplicationStatusInfo facts, MasterLinkInfo master)
     {
         ServerSettings settings = context.Settings;
         bool isUp = master.State == "connected";

@@ -14,7 +14,7 @@ internal static class ServerInfo
 {
     public static void WriteServer(CommandContext context, InfoText text)
     {
-        ServerFacts facts = context.Engine.Server.Facts;
+        ServerProcessInfo facts = context.Engine.Server.Facts;
         long uptimeSeconds = Math.Max(0, (context.NowMs - facts.StartedAtMs) / 1000);
         text.Section("Server");
         text.Field("redis_version", context.Settings.RedisVersion.Number());
@@ -42,7 +42,7 @@ internal static class ServerInfo
         text.Field("uptime_in_days", uptimeSeconds / 86400);
         text.Field("hz", context.Settings.Hz);
         text.Field("configured_hz", context.Settings.Hz);
-        text.Field("lru_clock", AccessClock.At(context.NowMs));
+        text.Field("lru_clock", KeyLastAccessClock.At(context.NowMs));
         text.Field("executable", facts.Executable);
         text.Field("config_file", facts.ConfigurationFile);
         text.Field("io_threads_active", 0);
@@ -93,7 +93,7 @@ internal static class ServerInfo
     /// Writes Valkey's INFO fields about paused clients. A master that pauses writes while it waits for its lease is reported as being in a failover. Neither
     /// of those two pauses has a known end time.
     /// </summary>
-    private static void WritePause(PauseState pause, long nowMs, InfoText text)
+    private static void WritePause(CommandPauseState pause, long nowMs, InfoText text)
     {
         long remainingMs = pause.RemainingMs(nowMs);
         text.Field("paused_reason", remainingMs > 0 ? "client_pause" : pause.IsActive(nowMs) ? "failover_in_progress" : "none");
@@ -104,8 +104,8 @@ internal static class ServerInfo
     public static void WritePersistence(CommandContext context, InfoText text)
     {
         CommandEngine engine = context.Engine;
-        PersistenceFacts facts = engine.Server.GetPersistence();
-        LoadingFacts? loading = engine.Server.Loading;
+        RdbSaveInfo facts = engine.Server.GetPersistence();
+        LoadingProgressInfo? loading = engine.Server.Loading;
         NonResettableCounters counted = NonResettableCounters.SinceReset(engine);
         text.Section("Persistence");
         text.Flag("loading", loading is not null);
@@ -136,7 +136,7 @@ internal static class ServerInfo
         text.Field("loading_eta_seconds", share > 0 ? (long)Math.Ceiling(elapsedSeconds * (1 - share) / share) : 1);
     }
 
-    private static void WriteAof(AofFacts facts, in NonResettableCounters counted, InfoText text)
+    private static void WriteAof(AofStatusInfo facts, in NonResettableCounters counted, InfoText text)
     {
         text.Flag("aof_enabled", facts.IsEnabled);
         text.Flag("aof_rewrite_in_progress", facts.RewriteInProgress);

@@ -12,14 +12,14 @@ internal static class ArrayCommands
     /// <summary>JSON.ARRAPPEND key path value….</summary>
     public static void Append(CommandContext context)
     {
-        using var request = new JsonRequest(context);
+        using var request = new JsonCommandContext(context);
         Insert(request, firstValue: 3, index: null, "json.arrappend"u8);
     }
 
     /// <summary>JSON.ARRINSERT key path index value…. The index must lie within every array, or at its end.</summary>
     public static void Insert(CommandContext context)
     {
-        using var request = new JsonRequest(context);
+        using var request = new JsonCommandContext(context);
         if (request.TryReadInteger(3, out long index))
         {
             Insert(request, firstValue: 4, index, "json.arrinsert"u8);
@@ -29,7 +29,7 @@ internal static class ArrayCommands
     /// <summary>JSON.ARRTRIM key path start stop. Both ends are kept.</summary>
     public static void Trim(CommandContext context)
     {
-        using var request = new JsonRequest(context);
+        using var request = new JsonCommandContext(context);
         if (!request.TryReadInteger(3, out long start) || !request.TryReadInteger(4, out long stop)
             || !TryOpen(request, context.Args[2], out JsonEditor editor, out int arrays))
         {
@@ -70,7 +70,7 @@ internal static class ArrayCommands
     /// Opens a JSON document for editing and counts the arrays that the path selects. Their elements are charged to the command's work budget, because a path
     /// may select the same long array many times.
     /// </summary>
-    public static bool TryOpen(in JsonRequest request, ReadOnlySpan<byte> path, out JsonEditor editor, out int arrays)
+    public static bool TryOpen(in JsonCommandContext request, ReadOnlySpan<byte> path, out JsonEditor editor, out int arrays)
     {
         arrays = 0;
         if (!request.TryOpen(path, out editor) || !request.TryCount(JsonKind.Array, JsonErrors.NoArray, out arrays))
@@ -90,7 +90,7 @@ internal static class ArrayCommands
     }
 
     /// <summary>Inserts values into each matched JSON array before <paramref name="index"/>, or at the end if there is no index.</summary>
-    private static void Insert(in JsonRequest request, int firstValue, long? index, ReadOnlySpan<byte> name)
+    private static void Insert(in JsonCommandContext request, int firstValue, long? index, ReadOnlySpan<byte> name)
     {
         Span<JsonValue> values = request.Workspace.Values(request.Context.Args.Count - firstValue);
         (long size, int depth) = (0, 0);
@@ -125,7 +125,7 @@ internal static class ArrayCommands
         Finish(request, results, arrays, name);
     }
 
-    private static bool CanInsertIntoAll(in JsonRequest request, long? index, int depth)
+    private static bool CanInsertIntoAll(in JsonCommandContext request, long? index, int depth)
     {
         JsonMatches matches = request.Matches;
         for (int match = 0; match < matches.Count; match++)
@@ -149,7 +149,7 @@ internal static class ArrayCommands
         return true;
     }
 
-    private static void Finish(in JsonRequest request, ReadOnlySpan<long> results, int arrays, ReadOnlySpan<byte> name)
+    private static void Finish(in JsonCommandContext request, ReadOnlySpan<long> results, int arrays, ReadOnlySpan<byte> name)
     {
         if (arrays > 0)
         {

@@ -12,10 +12,10 @@ internal static class ArrayPopCommand
 
     public static void Run(CommandContext context)
     {
-        using var request = new JsonRequest(context);
+        using var request = new JsonCommandContext(context);
         bool hasFormat = context.Args.Count > 3 && context.IsWord(2, "FORMAT"u8);
         int path = hasFormat ? 4 : 2;
-        ReplyFormat format = ReplyFormat.Text;
+        JsonReplyFormat format = JsonReplyFormat.Text;
         if ((hasFormat && !TryReadFormat(request, out format)) || !ArrayCommands.TryOpen(request, request.PathAt(path), out JsonEditor editor, out _))
         {
             return;
@@ -47,7 +47,7 @@ internal static class ArrayPopCommand
 
         if (request.Path.IsLegacy)
         {
-            Reply(request, results[results.LastIndexOfAnyExcept(JsonRequest.NoResult)], format);
+            Reply(request, results[results.LastIndexOfAnyExcept(JsonCommandContext.NoResult)], format);
             return;
         }
 
@@ -58,10 +58,10 @@ internal static class ArrayPopCommand
         }
     }
 
-    private static bool TryReadFormat(in JsonRequest request, out ReplyFormat format) =>
+    private static bool TryReadFormat(in JsonCommandContext request, out JsonReplyFormat format) =>
         JsonReplies.TryReadFormat(request, request.Context.Args[3], "STRINGS"u8, out format)
         && (request.Reply.RespVersion == 3 || request.Context.IsReplicated || request.Fail(JsonErrors.FormatNeedsResp3))
-        && (format == ReplyFormat.Text || !JsonPath.IsLegacyText(request.PathAt(4)) || request.Fail(JsonErrors.FormatNeedsJsonPath));
+        && (format == JsonReplyFormat.Text || !JsonPath.IsLegacyText(request.PathAt(4)) || request.Fail(JsonErrors.FormatNeedsJsonPath));
 
     /// <summary>Propagates JSON.ARRPOP without its FORMAT option, because the replication stream uses RESP2, in which Redis refuses that option.</summary>
     private static void PropagateWithoutFormat(CommandContext context, ReadOnlySpan<byte> path, long index)
@@ -73,7 +73,7 @@ internal static class ArrayPopCommand
         context.PropagateArgument(index);
     }
 
-    private static long Pop(in JsonRequest request, JsonEditor editor, ReadOnlySpan<int> location, JsonValue array, int index)
+    private static long Pop(in JsonCommandContext request, JsonEditor editor, ReadOnlySpan<int> location, JsonValue array, int index)
     {
         JsonWriter writer = request.Writer;
         long start = writer.Written.Length;
@@ -83,16 +83,16 @@ internal static class ArrayPopCommand
         return (start << 32) | (writer.Written.Length - start);
     }
 
-    private static void Reply(in JsonRequest request, long result, ReplyFormat format)
+    private static void Reply(in JsonCommandContext request, long result, JsonReplyFormat format)
     {
-        if (result is JsonRequest.NoResult or NoElement)
+        if (result is JsonCommandContext.NoResult or NoElement)
         {
             request.Reply.NullBulk();
             return;
         }
 
         ReadOnlySpan<byte> text = request.Writer.Written.Slice((int)(result >> 32), (int)result);
-        if (format != ReplyFormat.Text && request.Parser.TryParse(text, out JsonValue value, out _) && !JsonReplies.IsText(format, value))
+        if (format != JsonReplyFormat.Text && request.Parser.TryParse(text, out JsonValue value, out _) && !JsonReplies.IsText(format, value))
         {
             JsonReplies.Expanded(request.Reply, value);
         }

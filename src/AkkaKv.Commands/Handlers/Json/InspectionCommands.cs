@@ -16,8 +16,8 @@ internal static class InspectionCommands
     /// <summary>JSON.TYPE key [path]. In RESP3, the reply is wrapped in an extra array.</summary>
     public static void Type(CommandContext context)
     {
-        using var request = new JsonRequest(context);
-        if (!request.TryRead(1, out Entry entry) || (entry.Exists && !request.TrySelect(entry, request.PathAt(2))))
+        using var request = new JsonCommandContext(context);
+        if (!request.TryRead(1, out KeyValueEntry entry) || (entry.Exists && !request.TrySelect(entry, request.PathAt(2))))
         {
             return;
         }
@@ -64,8 +64,8 @@ internal static class InspectionCommands
     /// <summary>JSON.OBJKEYS key [path].</summary>
     public static void ObjectKeys(CommandContext context)
     {
-        using var request = new JsonRequest(context);
-        if (!request.TryRead(1, out Entry entry)
+        using var request = new JsonCommandContext(context);
+        if (!request.TryRead(1, out KeyValueEntry entry)
             || !TrySelect(request, entry, JsonKind.Object,
                 new JsonInspectionErrors(NoKey: JsonErrors.NoSuchKey, NoMatch: null, OtherKind: JsonErrors.NoObject)))
         {
@@ -90,7 +90,7 @@ internal static class InspectionCommands
     /// <summary>JSON.ARRINDEX key path value [start [stop]]: the first index, or -1. The stop is excluded, and 0 means the end.</summary>
     public static void ArrayIndex(CommandContext context)
     {
-        using var request = new JsonRequest(context);
+        using var request = new JsonCommandContext(context);
         (long start, long stop) = (0, 0);
         if (context.Args.Count > 6)
         {
@@ -99,7 +99,8 @@ internal static class InspectionCommands
         }
 
         if ((context.Args.Count > 4 && !request.TryReadInteger(4, out start)) || (context.Args.Count > 5 && !request.TryReadInteger(5, out stop))
-            || !request.TryRead(1, out Entry entry) || !request.TryParseValue(3, out JsonValue wanted) || !(entry.Exists || request.Fail(JsonErrors.NoSuchPath))
+            || !request.TryRead(1, out KeyValueEntry entry) || !request.TryParseValue(3, out JsonValue wanted)
+            || !(entry.Exists || request.Fail(JsonErrors.NoSuchPath))
             || !TrySelect(request, entry, JsonKind.Array,
                 new JsonInspectionErrors(NoKey: JsonErrors.NoSuchPath, NoMatch: JsonErrors.NoSuchPath, OtherKind: JsonErrors.ExpectedArray))
             || !TrySpendOnVisits(request))
@@ -119,8 +120,8 @@ internal static class InspectionCommands
     /// <summary>JSON.DEBUG MEMORY key [path].</summary>
     public static void Memory(CommandContext context)
     {
-        using var request = new JsonRequest(context);
-        if (!request.TryRead(2, out Entry entry))
+        using var request = new JsonCommandContext(context);
+        if (!request.TryRead(2, out KeyValueEntry entry))
         {
             return;
         }
@@ -149,8 +150,8 @@ internal static class InspectionCommands
 
     private static void Length(CommandContext context, JsonKind kind, JsonInspectionErrors refusals)
     {
-        using var request = new JsonRequest(context);
-        if (!request.TryRead(1, out Entry entry) || !TrySelect(request, entry, kind, refusals))
+        using var request = new JsonCommandContext(context);
+        if (!request.TryRead(1, out KeyValueEntry entry) || !TrySelect(request, entry, kind, refusals))
         {
             return;
         }
@@ -166,7 +167,7 @@ internal static class InspectionCommands
     }
 
     /// <summary>Evaluates the JSON path in the second argument. Returns false if the reply has already been written.</summary>
-    private static bool TrySelect(in JsonRequest request, Entry entry, JsonKind kind, JsonInspectionErrors refusals)
+    private static bool TrySelect(in JsonCommandContext request, KeyValueEntry entry, JsonKind kind, JsonInspectionErrors refusals)
     {
         ReadOnlySpan<byte> path = request.PathAt(2);
         if (!entry.Exists)
@@ -178,7 +179,7 @@ internal static class InspectionCommands
             || (request.Matches.Count == 0 ? Refuse(request, refusals.NoMatch) : request.Matches[0].Kind == kind || request.Fail(refusals.OtherKind)));
     }
 
-    private static bool Refuse(in JsonRequest request, string? error)
+    private static bool Refuse(in JsonCommandContext request, string? error)
     {
         if (error is null)
         {
@@ -189,7 +190,7 @@ internal static class InspectionCommands
     }
 
     /// <summary>Begins a JSON command's reply, and returns how many path matches the reply will report.</summary>
-    private static int BeginReply(in JsonRequest request)
+    private static int BeginReply(in JsonCommandContext request)
     {
         if (request.Path.IsLegacy)
         {
@@ -200,7 +201,7 @@ internal static class InspectionCommands
         return request.Matches.Count;
     }
 
-    private static bool IsOrNull(in JsonRequest request, JsonValue value, JsonKind kind)
+    private static bool IsOrNull(in JsonCommandContext request, JsonValue value, JsonKind kind)
     {
         if (value.Kind != kind)
         {
@@ -211,7 +212,7 @@ internal static class InspectionCommands
     }
 
     /// <summary>Charges the full size of each match to the work budget, since a path may select a large value many times.</summary>
-    private static bool TrySpendOnVisits(in JsonRequest request)
+    private static bool TrySpendOnVisits(in JsonCommandContext request)
     {
         for (int i = 1; i < request.Matches.Count && !request.Path.IsLegacy; i++)
         {

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Json;
 
 /// <summary>The reply formats that a JSON command's FORMAT option can select.</summary>
-internal enum ReplyFormat
+internal enum JsonReplyFormat
 {
     /// <summary>Values are returned as JSON text.</summary>
     Text,
@@ -23,15 +23,17 @@ internal static class JsonReplies
     /// Parses the case-sensitive argument of a JSON command's FORMAT option. <paramref name="text"/> is the keyword that selects JSON text in this command:
     /// STRING or STRINGS.
     /// </summary>
-    public static bool TryReadFormat(in JsonRequest request, ReadOnlySpan<byte> word, ReadOnlySpan<byte> text, out ReplyFormat format)
+    public static bool TryReadFormat(in JsonCommandContext request, ReadOnlySpan<byte> word, ReadOnlySpan<byte> text, out JsonReplyFormat format)
     {
-        format = word.SequenceEqual("EXPAND"u8) ? ReplyFormat.Expand : word.SequenceEqual("EXPAND1"u8) ? ReplyFormat.ExpandScalars : ReplyFormat.Text;
-        return format != ReplyFormat.Text || word.SequenceEqual(text) || request.Fail(JsonErrors.WrongReplyFormat);
+        format = word.SequenceEqual("EXPAND"u8) ? JsonReplyFormat.Expand : word.SequenceEqual("EXPAND1"u8)
+            ? JsonReplyFormat.ExpandScalars
+            : JsonReplyFormat.Text;
+        return format != JsonReplyFormat.Text || word.SequenceEqual(text) || request.Fail(JsonErrors.WrongReplyFormat);
     }
 
     /// <summary>Whether the given FORMAT option returns this JSON value as JSON text rather than as a native RESP type.</summary>
-    public static bool IsText(ReplyFormat format, JsonValue value) =>
-        format == ReplyFormat.Text || (format == ReplyFormat.ExpandScalars && (value.IsContainer || value.Kind == JsonKind.String));
+    public static bool IsText(JsonReplyFormat format, JsonValue value) =>
+        format == JsonReplyFormat.Text || (format == JsonReplyFormat.ExpandScalars && (value.IsContainer || value.Kind == JsonKind.String));
 
     /// <summary>Writes a JSON value as native RESP3 types, for FORMAT EXPAND.</summary>
     public static void Expanded(ReplyWriter reply, JsonValue value)

@@ -7,12 +7,12 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// Limits the size of a JSON command's reply in proportion to the documents that it reads. Otherwise a short request could exhaust memory, through indentation
 /// or through paths that select a value many times. If the limit is exceeded, the partial reply is discarded.
 /// </summary>
-internal ref struct JsonReplySizeLimit(JsonRequest request)
+internal ref struct JsonReplySizeLimit(JsonCommandContext request)
 {
     public const long BytesBase = 32 * 1024 * 1024;
     public const int BytesPerByte = 32;
 
-    private readonly JsonRequest _request = request;
+    private readonly JsonCommandContext _request = request;
     private readonly long _start = request.Reply.Output.Length;
     private long _bytesMax = BytesBase;
 
@@ -21,7 +21,8 @@ internal ref struct JsonReplySizeLimit(JsonRequest request)
     /// <summary>
     /// Raises the reply size limit in proportion to one more JSON document. The total is capped, because a request can name the same document many times.
     /// </summary>
-    public void Add(Entry entry) => _bytesMax = Math.Min(_bytesMax + (_request.Context.Database.KnownJsonTextSize(entry) * BytesPerByte), JsonWriter.LengthMax);
+    public void Add(KeyValueEntry entry) =>
+        _bytesMax = Math.Min(_bytesMax + (_request.Context.Database.KnownJsonTextSize(entry) * BytesPerByte), JsonWriter.LengthMax);
 
     /// <summary>Begins writing a JSON text, which may be as long as the rest of the reply size limit allows.</summary>
     public readonly JsonWriter BeginText()

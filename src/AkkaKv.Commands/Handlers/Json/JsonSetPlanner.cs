@@ -18,7 +18,7 @@ internal enum JsonSetAction
 }
 
 /// <summary>The NX or XX condition of JSON.SET.</summary>
-internal enum SetCondition
+internal enum JsonSetCondition
 {
     Always,
     IfMissing,
@@ -32,11 +32,11 @@ internal static class JsonSetPlanner
     /// Decides what setting a value at the JSON path will do, and checks the nesting limit wherever the value would be stored. Only a definite path (one that
     /// can match at most one location) can add an object member.
     /// </summary>
-    public static bool TryMake(in JsonRequest request, Entry entry, JsonValue value, SetCondition condition, out JsonSetAction action)
+    public static bool TryMake(in JsonCommandContext request, KeyValueEntry entry, JsonValue value, JsonSetCondition condition, out JsonSetAction action)
     {
         action = JsonSetAction.None;
         JsonMatches matches = request.Matches;
-        if (condition == SetCondition.IfMissing && !request.Path.IsDefinite)
+        if (condition == JsonSetCondition.IfMissing && !request.Path.IsDefinite)
         {
             return request.Fail(JsonErrors.NotDefinite);
         }
@@ -47,7 +47,7 @@ internal static class JsonSetPlanner
             return false;
         }
 
-        if (condition == (matches.Count > 0 ? SetCondition.IfMissing : SetCondition.IfPresent))
+        if (condition == (matches.Count > 0 ? JsonSetCondition.IfMissing : JsonSetCondition.IfPresent))
         {
             return true;
         }
@@ -69,7 +69,7 @@ internal static class JsonSetPlanner
     }
 
     /// <summary>The most that the document's text can grow by.</summary>
-    public static long GrowthOf(in JsonRequest request, JsonSetAction action, JsonValue value)
+    public static long GrowthOf(in JsonCommandContext request, JsonSetAction action, JsonValue value)
     {
         // An escaped character takes at most six bytes. A JSON object member also needs two quotes, a colon and a comma.
         long name = action == JsonSetAction.Add && request.Path.TryGetLastName(out ReadOnlySpan<byte> text) ? (6L * text.Length) + 4 : 0;
@@ -79,7 +79,7 @@ internal static class JsonSetPlanner
     /// <summary>
     /// Adds the value as a new member of a JSON object (<see cref="JsonSetAction.Add"/>), unless the document would exceed a size or memory limit.
     /// </summary>
-    public static bool TryAdd(in JsonRequest request, JsonEditor editor, JsonValue value)
+    public static bool TryAdd(in JsonCommandContext request, JsonEditor editor, JsonValue value)
     {
         if (!request.HasRoomFor(editor, GrowthOf(request, JsonSetAction.Add, value)))
         {
@@ -92,11 +92,11 @@ internal static class JsonSetPlanner
     }
 
     /// <summary>Records the location of a JSON path match, using the names of the object members that lead to it.</summary>
-    public static bool TryKeep(in JsonRequest request, JsonValue document, int match) =>
+    public static bool TryKeep(in JsonCommandContext request, JsonValue document, int match) =>
         request.TrySpend(request.Workspace.NamedLocations.Add(document, request.Matches.LocationOf(match)) / 4);
 
     /// <summary>Creates a JSON document, or replaces a whole existing document and keeps its time to live.</summary>
-    public static void SetRoot(CommandContext context, int keyIndex, Entry entry, JsonValue value)
+    public static void SetRoot(CommandContext context, int keyIndex, KeyValueEntry entry, JsonValue value)
     {
         if (entry.Exists)
         {
@@ -108,7 +108,7 @@ internal static class JsonSetPlanner
         context.Touch(context.Database.Find(context.Args[keyIndex]));
     }
 
-    private static bool HasDepth(in JsonRequest request, int depth)
+    private static bool HasDepth(in JsonCommandContext request, int depth)
     {
         int level = 0;
         for (int i = 0; depth > 0 && i < request.Matches.Count; i++)

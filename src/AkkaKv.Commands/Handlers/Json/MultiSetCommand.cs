@@ -22,7 +22,7 @@ internal static class MultiSetCommand
             return;
         }
 
-        using var request = new JsonRequest(context);
+        using var request = new JsonCommandContext(context);
         Span<JsonValue> values = request.Workspace.Values(context.Args.Count / Width);
         Span<long> actions = request.Workspace.Numbers(values.Length, (long)JsonSetAction.None);
         if (!TryPlan(request, values, actions, out long growth) || (growth > 0 && !HasRoom(request, values, growth)))
@@ -34,7 +34,7 @@ internal static class MultiSetCommand
         for (int triplet = 0; triplet < values.Length; triplet++)
         {
             int key = KeyOf(triplet);
-            Entry entry = context.Database.Find(context.Args[key]);
+            KeyValueEntry entry = context.Database.Find(context.Args[key]);
             request.Path.TryParse(context.Args[key + 1]);
             if (request.Path.IsRoot)
             {
@@ -54,9 +54,9 @@ internal static class MultiSetCommand
     }
 
     /// <summary>The index of JSON.MSET's first key-path-value triplet whose path or value cannot be parsed; -1 if there is none.</summary>
-    public static int FindMalformed(in Arguments request)
+    public static int FindMalformed(in RequestArguments request)
     {
-        JsonWorkspace workspace = JsonWorkspace.OfThread;
+        JsonCommandBuffers workspace = JsonCommandBuffers.OfThread;
         for (int triplet = 0; KeyOf(triplet) + 2 < request.Count; triplet++)
         {
             bool isWellFormed = workspace.Path.TryParse(request[KeyOf(triplet) + 1]) && workspace.Parser.TryParse(request[KeyOf(triplet) + 2], out _, out _);
@@ -76,20 +76,20 @@ internal static class MultiSetCommand
     /// Validates each key-path-value triplet of JSON.MSET and records the locations that its path matches. The index at which each triplet's locations end is
     /// stored in <c>Workspace.Positions</c>.
     /// </summary>
-    private static bool TryPlan(in JsonRequest request, Span<JsonValue> values, Span<long> actions, out long growth)
+    private static bool TryPlan(in JsonCommandContext request, Span<JsonValue> values, Span<long> actions, out long growth)
     {
         growth = 0;
         for (int triplet = 0; triplet < values.Length; triplet++)
         {
             int key = KeyOf(triplet);
-            if (!request.TryWrite(key, out Entry entry) || !request.TryParsePath(request.Context.Args[key + 1])
+            if (!request.TryWrite(key, out KeyValueEntry entry) || !request.TryParsePath(request.Context.Args[key + 1])
                 || !(entry.Exists || request.Path.IsRoot || request.Fail(JsonErrors.NotAtRoot)) || !request.TryParseValue(key + 2, out values[triplet]))
             {
                 return false;
             }
 
             JsonSetAction action = JsonSetAction.None;
-            if (!request.Path.IsRoot && !JsonSetPlanner.TryMake(request, entry, values[triplet], SetCondition.Always, out action))
+            if (!request.Path.IsRoot && !JsonSetPlanner.TryMake(request, entry, values[triplet], JsonSetCondition.Always, out action))
             {
                 return false;
             }
@@ -126,7 +126,7 @@ internal static class MultiSetCommand
     /// Checks the document size limit. Several triplets may name the same key, so each document, old or new, must have room for the total growth from all of
     /// the command's non-root paths.
     /// </summary>
-    private static bool HasRoom(in JsonRequest request, ReadOnlySpan<JsonValue> values, long growth)
+    private static bool HasRoom(in JsonCommandContext request, ReadOnlySpan<JsonValue> values, long growth)
     {
         Database database = request.Context.Database;
         for (int triplet = 0; triplet < values.Length; triplet++)
@@ -144,9 +144,9 @@ internal static class MultiSetCommand
     }
 
     /// <summary>Stores a JSON value at each previously matched location that still exists in the document. Returns false if nothing was stored.</summary>
-    private static bool Apply(in JsonRequest request, JsonEditor editor, JsonSetAction action, JsonValue value, int first, int end)
+    private static bool Apply(in JsonCommandContext request, JsonEditor editor, JsonSetAction action, JsonValue value, int first, int end)
     {
-        JsonNamedLocations places = request.Workspace.NamedLocations;
+        EditStableJsonLocations places = request.Workspace.NamedLocations;
         Span<int> location = stackalloc int[JsonLimits.DepthMax];
         bool hasChanged = false;
         for (int position = first; position < end; position++)

@@ -15,10 +15,10 @@ internal static class CopyAsRestorePropagation
     /// Serializes the source of a COPY if it must be propagated as RESTORE; otherwise the payload is empty. If the value is too large, writes the error and
     /// returns false.
     /// </summary>
-    public static bool TryPrepare(CommandContext context, Entry source, out ReadOnlyMemory<byte> payload)
+    public static bool TryPrepare(CommandContext context, KeyValueEntry source, out ReadOnlyMemory<byte> payload)
     {
         payload = default;
-        if (ValueTypes.Of(source.Type).IsCopiedByRedis || context.IsFromMaster)
+        if (ValueTypeRegistry.Of(source.Type).IsCopiedByRedis || context.IsFromMaster)
         {
             return true;
         }

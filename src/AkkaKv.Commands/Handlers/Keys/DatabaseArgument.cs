@@ -26,7 +26,7 @@ internal static class DatabaseArgument
 
         if (number < 0 || number >= context.Store.DatabaseCount)
         {
-            context.Reply.Error(ErrorText.DatabaseOutOfRange);
+            context.Reply.Error(CommonErrorReplies.DatabaseOutOfRange);
             return false;
         }
 

@@ -22,7 +22,7 @@ internal static class ExpireCommands
     public static void Persist(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        Entry entry = context.LookupWrite(key);
+        KeyValueEntry entry = context.LookupWrite(key);
         bool had = entry.Exists && entry.ExpireAtMs != Database.NoExpiry;
         if (had)
         {
@@ -52,7 +52,7 @@ internal static class ExpireCommands
         }
 
         ReadOnlySpan<byte> key = context.Args[1];
-        Entry entry = context.LookupWrite(key);
+        KeyValueEntry entry = context.LookupWrite(key);
         if (!entry.Exists || !conditions.Allows(entry.ExpireAtMs, expireAtMs))
         {
             context.Reply.Integer(0);

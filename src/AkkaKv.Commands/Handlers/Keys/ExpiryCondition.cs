@@ -36,7 +36,7 @@ public static class ExpiryCondition
 
     /// <summary>Parses EXPIRE's options (NX, XX, GT, LT), starting at argument <paramref name="first"/>.</summary>
     /// <returns>Null if the EXPIRE options are valid; otherwise the full text of the error reply.</returns>
-    public static string? Parse(in Arguments arguments, int first, out ExpiryConditions conditions)
+    public static string? Parse(in RequestArguments arguments, int first, out ExpiryConditions conditions)
     {
         conditions = ExpiryConditions.None;
         for (int i = first; i < arguments.Count; i++)

@@ -34,7 +34,7 @@ internal static class MigrateCommand
             return;
         }
 
-        var migration = new Migration(request.Target, context.Database.Index, request.Copy, keys, output, preliminaries)
+        var migration = new RunningKeyMigration(request.Target, context.Database.Index, request.Copy, keys, output, preliminaries)
         {
             Retry = RetryForValkey(context, request, keys),
         };
@@ -80,7 +80,7 @@ internal static class MigrateCommand
         for (int i = request.FirstKey; i < request.FirstKey + request.KeyCount; i++)
         {
             ReadOnlySpan<byte> key = context.Args[i];
-            Entry entry = context.LookupRead(key);
+            KeyValueEntry entry = context.LookupRead(key);
             if (!entry.Exists)
             {
                 continue;
@@ -109,8 +109,8 @@ internal static class MigrateCommand
         List<int> replies = [];
         for (int i = 0; i < keys.Count; i++)
         {
-            Entry entry = context.Database.Find(keys[i].Name);
-            if (entry.Exists && DialectCapabilities.FeatureOf(entry) == ValueFeature.FieldExpiry)
+            KeyValueEntry entry = context.Database.Find(keys[i].Name);
+            if (entry.Exists && DialectCapabilities.FeatureOf(entry) == PostRedis70ValueFeature.FieldExpiry)
             {
                 WriteRestore(context, request, entry, DumpPayload.CreateHashForValkey(entry).Span, output);
                 replies.Add(preliminaries + i);
@@ -122,7 +122,7 @@ internal static class MigrateCommand
         return retry;
     }
 
-    private static void WriteRestore(CommandContext context, MigrationRequest request, Entry entry, ReadOnlySpan<byte> payload, OutputBuffer output)
+    private static void WriteRestore(CommandContext context, MigrationRequest request, KeyValueEntry entry, ReadOnlySpan<byte> payload, OutputBuffer output)
     {
         RequestWriter.WriteHeader(output, request.Replace ? 5 : 4);
         RequestWriter.WriteArgument(output, "RESTORE"u8);

@@ -15,7 +15,7 @@ internal static class ObjectCommands
     /// <summary>OBJECT ENCODING key.</summary>
     public static void Encoding(CommandContext context)
     {
-        if (TryFind(context, out Entry entry))
+        if (TryFind(context, out KeyValueEntry entry))
         {
             context.Reply.Bulk(EncodingOf(context, entry));
         }
@@ -24,7 +24,7 @@ internal static class ObjectCommands
     /// <summary>OBJECT REFCOUNT key: 1, except for the small integers that Redis shares, which report its marker value.</summary>
     public static void ReferenceCount(CommandContext context)
     {
-        if (TryFind(context, out Entry entry))
+        if (TryFind(context, out KeyValueEntry entry))
         {
             bool shared = !context.Settings.RepliesAsRedis8 && IsInteger(entry, out long number) && number is >= 0 and < SharedIntegers;
             context.Reply.Integer(shared ? SharedReferenceCount : 1);
@@ -34,7 +34,7 @@ internal static class ObjectCommands
     /// <summary>OBJECT IDLETIME key: seconds since the last access.</summary>
     public static void IdleTime(CommandContext context)
     {
-        if (!TryFind(context, out Entry entry))
+        if (!TryFind(context, out KeyValueEntry entry))
         {
             return;
         }
@@ -47,13 +47,13 @@ internal static class ObjectCommands
             return;
         }
 
-        context.Reply.Integer(AccessClock.IdleSeconds(entry.AccessClock, context.NowMs));
+        context.Reply.Integer(KeyLastAccessClock.IdleSeconds(entry.AccessClock, context.NowMs));
     }
 
     /// <summary>OBJECT FREQ key: the logarithmic counter of uses, 0 to 255.</summary>
     public static void Frequency(CommandContext context)
     {
-        if (!TryFind(context, out Entry entry))
+        if (!TryFind(context, out KeyValueEntry entry))
         {
             return;
         }
@@ -69,7 +69,7 @@ internal static class ObjectCommands
         context.Reply.Integer(LfuCounter.At(entry.AccessClock, context.NowMs, context.Settings.LfuDecayMinutes));
     }
 
-    private static bool TryFind(CommandContext context, out Entry entry)
+    private static bool TryFind(CommandContext context, out KeyValueEntry entry)
     {
         entry = context.LookupQuiet(context.Args[2]);
         if (!entry.Exists)
@@ -81,13 +81,13 @@ internal static class ObjectCommands
     }
 
     /// <summary>The reply of OBJECT ENCODING.</summary>
-    internal static ReadOnlySpan<byte> EncodingOf(CommandContext context, Entry entry) =>
-        context.Settings.RepliesAsRedis8 ? ValueTypes.Of(entry.Type).Redis8EncodingOf(entry) : EncodingOf(entry);
+    internal static ReadOnlySpan<byte> EncodingOf(CommandContext context, KeyValueEntry entry) =>
+        context.Settings.RepliesAsRedis8 ? ValueTypeRegistry.Of(entry.Type).Redis8EncodingOf(entry) : EncodingOf(entry);
 
     /// <summary>Returns the name that Redis 7.0's OBJECT ENCODING reports for a key's value.</summary>
-    internal static ReadOnlySpan<byte> EncodingOf(Entry entry) => ValueTypes.Of(entry.Type).EncodingOf(entry);
+    internal static ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) => ValueTypeRegistry.Of(entry.Type).EncodingOf(entry);
 
-    private static bool IsInteger(Entry entry, out long number)
+    private static bool IsInteger(KeyValueEntry entry, out long number)
     {
         number = 0;
         return entry.Type == DataType.String && entry.Form == StringEncodingHint.Plain && DecimalNumber.TryParse(entry.StringValue, out number);

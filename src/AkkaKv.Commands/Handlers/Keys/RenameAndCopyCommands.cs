@@ -34,7 +34,7 @@ internal static class RenameAndCopyCommands
         renamed = false;
         if (!context.LookupWrite(from).Exists)
         {
-            context.Reply.Error(ErrorText.NoSuchKey);
+            context.Reply.Error(CommonErrorReplies.NoSuchKey);
             return false;
         }
 
@@ -147,7 +147,7 @@ internal static class RenameAndCopyCommands
             }
             else
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
         }

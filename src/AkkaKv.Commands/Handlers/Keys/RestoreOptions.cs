@@ -47,7 +47,7 @@ internal readonly record struct RestoreOptions(bool Replace, bool IsAbsolute, lo
             }
             else
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
         }

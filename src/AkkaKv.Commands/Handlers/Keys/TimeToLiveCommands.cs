@@ -19,7 +19,7 @@ internal static class TimeToLiveCommands
 
     private static void Answer(CommandContext context, bool inSeconds, bool absolute)
     {
-        Entry entry = context.LookupMetadata(context.Args[1]);
+        KeyValueEntry entry = context.LookupMetadata(context.Args[1]);
         if (!entry.Exists || entry.ExpireAtMs == Database.NoExpiry)
         {
             context.Reply.Integer(entry.Exists ? -1 : -2);

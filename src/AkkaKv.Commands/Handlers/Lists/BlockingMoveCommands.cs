@@ -32,19 +32,19 @@ internal static class BlockingMoveCommands
     /// <summary>Moves a list element, or blocks the client if the source is empty. Returns true if an element was moved without blocking.</summary>
     private static bool MoveOrWait(CommandContext context, ListEnd from, ListEnd to, long deadlineMs)
     {
-        if (!context.TryWrite(context.Args[1], DataType.List, out Entry source))
+        if (!context.TryWrite(context.Args[1], DataType.List, out KeyValueEntry source))
         {
             return false;
         }
 
         if (source.Exists)
         {
-            return MoveCommands.TryMove(context, from, to);
+            return ListMoveCommands.TryMove(context, from, to);
         }
 
         // If the client may not block, as inside MULTI, reply with a null bulk string like LMOVE. A client that blocks and times out gets the usual timeout
         // reply of blocking commands instead.
-        if (!context.TryWaitForKeys(new MoveWait(from, to), 1, 1, deadlineMs))
+        if (!context.TryWaitForKeys(new BlockedListMoveHandler(from, to), 1, 1, deadlineMs))
         {
             context.Reply.NullBulk();
         }
@@ -60,13 +60,13 @@ internal static class BlockingMoveCommands
         context.PropagateArgument(context.Args[2]);
     }
 
-    private sealed class MoveWait(ListEnd from, ListEnd to) : BlockingCommandHandler
+    private sealed class BlockedListMoveHandler(ListEnd from, ListEnd to) : BlockingCommandHandler
     {
         public override DataType Type => DataType.List;
 
         public override bool Serve(CommandContext context, ReadOnlySpan<byte> key)
         {
-            if (!MoveCommands.TryMove(context, from, to))
+            if (!ListMoveCommands.TryMove(context, from, to))
             {
                 return true;
             }

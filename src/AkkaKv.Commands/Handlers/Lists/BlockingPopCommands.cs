@@ -6,8 +6,8 @@ namespace AkkaKv.Commands.Handlers.Lists;
 /// <summary>BLPOP, BRPOP and BLMPOP, which block while the lists are empty. They are propagated as LPOP or RPOP.</summary>
 internal static class BlockingPopCommands
 {
-    private static readonly PopWait WaitFirst = new(ListEnd.First);
-    private static readonly PopWait WaitLast = new(ListEnd.Last);
+    private static readonly BlockedPopHandler WaitFirst = new(ListEnd.First);
+    private static readonly BlockedPopHandler WaitLast = new(ListEnd.Last);
 
     /// <summary>BLPOP key… timeout.</summary>
     public static void PopFirst(CommandContext context) => Pop(context, WaitFirst);
@@ -19,7 +19,7 @@ internal static class BlockingPopCommands
     public static void PopFromMany(CommandContext context)
     {
         if (!ListMultiPopRequest.TryRead(context, 2, out ListMultiPopRequest request) || !context.TryReadTimeoutSeconds(1, out long deadlineMs)
-            || FailsToFindList(context, request.FirstKey, request.KeyCount, out int index, out Entry entry))
+            || FailsToFindList(context, request.FirstKey, request.KeyCount, out int index, out KeyValueEntry entry))
         {
             return;
         }
@@ -30,13 +30,13 @@ internal static class BlockingPopCommands
             return;
         }
 
-        context.WaitForKeys(new PopRangeWait(request.End, request.Count), request.FirstKey, request.KeyCount, deadlineMs);
+        context.WaitForKeys(new BlockedListMultiPopHandler(request.End, request.Count), request.FirstKey, request.KeyCount, deadlineMs);
     }
 
-    private static void Pop(CommandContext context, PopWait wait)
+    private static void Pop(CommandContext context, BlockedPopHandler wait)
     {
         int last = context.Args.Count - 1;
-        if (!context.TryReadTimeoutSeconds(last, out long deadlineMs) || FailsToFindList(context, 1, last - 1, out int index, out Entry entry))
+        if (!context.TryReadTimeoutSeconds(last, out long deadlineMs) || FailsToFindList(context, 1, last - 1, out int index, out KeyValueEntry entry))
         {
             return;
         }
@@ -54,7 +54,7 @@ internal static class BlockingPopCommands
     /// Finds the first of the command's keys that exists and returns its argument index in <paramref name="index"/>, or 0 if none exists. If that key is not a
     /// list, writes the error reply and returns true.
     /// </summary>
-    private static bool FailsToFindList(CommandContext context, int firstKey, int keyCount, out int index, out Entry entry)
+    private static bool FailsToFindList(CommandContext context, int firstKey, int keyCount, out int index, out KeyValueEntry entry)
     {
         index = 0;
         entry = default;
@@ -75,7 +75,7 @@ internal static class BlockingPopCommands
         return false;
     }
 
-    private sealed class PopWait(ListEnd end) : BlockingCommandHandler
+    private sealed class BlockedPopHandler(ListEnd end) : BlockingCommandHandler
     {
         public ListEnd End => end;
 
@@ -88,7 +88,7 @@ internal static class BlockingPopCommands
         }
     }
 
-    private sealed class PopRangeWait(ListEnd end, long count) : BlockingCommandHandler
+    private sealed class BlockedListMultiPopHandler(ListEnd end, long count) : BlockingCommandHandler
     {
         public override DataType Type => DataType.List;
 

@@ -16,14 +16,14 @@ internal static class ListEditCommands
     public static void Set(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.List, out Entry entry))
+        if (!context.TryWrite(key, DataType.List, out KeyValueEntry entry))
         {
             return;
         }
 
         if (!entry.Exists)
         {
-            context.Reply.Error(ErrorText.NoSuchKey);
+            context.Reply.Error(CommonErrorReplies.NoSuchKey);
             return;
         }
 
@@ -53,12 +53,12 @@ internal static class ListEditCommands
         bool after = context.IsWord(2, "AFTER"u8);
         if (!after && !context.IsWord(2, "BEFORE"u8))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return;
         }
 
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.List, out Entry entry))
+        if (!context.TryWrite(key, DataType.List, out KeyValueEntry entry))
         {
             return;
         }
@@ -100,7 +100,7 @@ internal static class ListEditCommands
             return;
         }
 
-        if (!context.TryWrite(key, DataType.List, out Entry entry))
+        if (!context.TryWrite(key, DataType.List, out KeyValueEntry entry))
         {
             return;
         }
@@ -137,7 +137,7 @@ internal static class ListEditCommands
     {
         ReadOnlySpan<byte> key = context.Args[1];
         if (!context.TryReadInteger(2, out long start) || !context.TryReadInteger(3, out long stop)
-            || !context.TryWrite(key, DataType.List, out Entry entry))
+            || !context.TryWrite(key, DataType.List, out KeyValueEntry entry))
         {
             return;
         }
@@ -181,7 +181,7 @@ internal static class ListEditCommands
     private static long IndexOf(ListView list, ReadOnlySpan<byte> wanted)
     {
         long index = 0;
-        foreach (Element element in list)
+        foreach (CollectionElement element in list)
         {
             if (element.Equals(wanted))
             {

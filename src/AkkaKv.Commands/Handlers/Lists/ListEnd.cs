@@ -24,7 +24,7 @@ internal static class ListEndNames
             return true;
         }
 
-        context.Reply.Error(ErrorText.Syntax);
+        context.Reply.Error(CommonErrorReplies.Syntax);
         return false;
     }
 

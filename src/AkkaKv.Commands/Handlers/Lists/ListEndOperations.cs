@@ -37,14 +37,14 @@ internal static class ListEndOperations
     }
 
     /// <summary>The element at an end of a list that is not empty.</summary>
-    public static Element At(this ListView list, ListEnd end)
+    public static CollectionElement At(this ListView list, ListEnd end)
     {
-        list.TryGet(end == ListEnd.First ? 0 : -1, out Element element);
+        list.TryGet(end == ListEnd.First ? 0 : -1, out CollectionElement element);
         return element;
     }
 
     /// <summary>Pops an element and replies with it.</summary>
-    public static void PopOne(CommandContext context, ReadOnlySpan<byte> key, Entry entry, ListEnd end)
+    public static void PopOne(CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry, ListEnd end)
     {
         ListEditor list = context.Database.EditList(entry);
         context.Reply.Bulk(list.View.At(end));
@@ -53,7 +53,7 @@ internal static class ListEndOperations
     }
 
     /// <summary>Pops up to <paramref name="count"/> elements and replies with them as an array, in pop order. Returns their number.</summary>
-    public static long PopRange(CommandContext context, ReadOnlySpan<byte> key, Entry entry, ListEnd end, long count)
+    public static long PopRange(CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry, ListEnd end, long count)
     {
         ListEditor list = context.Database.EditList(entry);
         long length = list.View.Count;
@@ -61,14 +61,14 @@ internal static class ListEndOperations
         context.Reply.Array(count);
         if (end == ListEnd.First)
         {
-            foreach (Element element in list.View.Range(0, count))
+            foreach (CollectionElement element in list.View.Range(0, count))
             {
                 context.Reply.Bulk(element);
             }
         }
         else
         {
-            foreach (Element element in list.View.Reverse(length - 1, count))
+            foreach (CollectionElement element in list.View.Reverse(length - 1, count))
             {
                 context.Reply.Bulk(element);
             }
@@ -82,7 +82,7 @@ internal static class ListEndOperations
     /// <summary>
     /// Pops several list elements like <see cref="PopRange"/>, replies with the key and the elements, and propagates LPOP or RPOP with their count.
     /// </summary>
-    public static void PopRangeWithKey(CommandContext context, ReadOnlySpan<byte> key, Entry entry, ListEnd end, long count)
+    public static void PopRangeWithKey(CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry, ListEnd end, long count)
     {
         context.Reply.Array(2);
         context.Reply.Bulk(key);
@@ -91,7 +91,7 @@ internal static class ListEndOperations
     }
 
     /// <summary>Pops an element, replies with the key and the element, and propagates LPOP or RPOP.</summary>
-    public static void PopOneWithKey(CommandContext context, ReadOnlySpan<byte> key, Entry entry, ListEnd end)
+    public static void PopOneWithKey(CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry, ListEnd end)
     {
         context.Reply.Array(2);
         context.Reply.Bulk(key);

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Lists;
 internal static class ListLookup
 {
     /// <summary>Opens a key's list for editing. If the key does not exist, creates an empty list, to which the caller must add an element.</summary>
-    public static ListEditor OpenList(this CommandContext context, ReadOnlySpan<byte> key, Entry entry)
+    public static ListEditor OpenList(this CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry)
     {
         if (entry.Exists)
         {

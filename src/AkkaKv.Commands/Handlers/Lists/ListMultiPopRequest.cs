@@ -20,7 +20,7 @@ internal readonly record struct ListMultiPopRequest(int FirstKey, int KeyCount, 
 
         if (keyCount >= context.Args.Count - index - 1)
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return false;
         }
 
@@ -36,7 +36,7 @@ internal readonly record struct ListMultiPopRequest(int FirstKey, int KeyCount, 
         {
             if (hasCount || position + 1 == context.Args.Count || !context.IsWord(position, "COUNT"u8))
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
 

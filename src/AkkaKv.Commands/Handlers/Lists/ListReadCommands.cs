@@ -12,7 +12,7 @@ internal static class ListReadCommands
     /// <summary>LLEN key.</summary>
     public static void Length(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.List, out Entry entry))
+        if (context.TryRead(context.Args[1], DataType.List, out KeyValueEntry entry))
         {
             context.Reply.Integer(entry.Exists ? context.Database.ReadList(entry).Count : 0);
         }
@@ -22,7 +22,7 @@ internal static class ListReadCommands
     public static void Range(CommandContext context)
     {
         if (!context.TryReadInteger(2, out long start) || !context.TryReadInteger(3, out long stop)
-            || !context.TryRead(context.Args[1], DataType.List, out Entry entry))
+            || !context.TryRead(context.Args[1], DataType.List, out KeyValueEntry entry))
         {
             return;
         }
@@ -45,7 +45,7 @@ internal static class ListReadCommands
 
         ReplyWriter reply = context.Reply;
         reply.Array(stop - start + 1);
-        foreach (Element element in list.Range(start, stop - start + 1))
+        foreach (CollectionElement element in list.Range(start, stop - start + 1))
         {
             reply.Bulk(element);
         }
@@ -54,7 +54,7 @@ internal static class ListReadCommands
     /// <summary>LINDEX key index.</summary>
     public static void Index(CommandContext context)
     {
-        if (!context.TryRead(context.Args[1], DataType.List, out Entry entry))
+        if (!context.TryRead(context.Args[1], DataType.List, out KeyValueEntry entry))
         {
             return;
         }
@@ -65,7 +65,7 @@ internal static class ListReadCommands
         }
         else if (context.TryReadInteger(2, out long index))
         {
-            if (context.Database.ReadList(entry).TryGet(index, out Element element))
+            if (context.Database.ReadList(entry).TryGet(index, out CollectionElement element))
             {
                 context.Reply.Bulk(element);
             }

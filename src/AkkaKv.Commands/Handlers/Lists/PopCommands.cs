@@ -23,7 +23,7 @@ internal static class PopCommands
         for (int i = request.FirstKey; i < request.FirstKey + request.KeyCount; i++)
         {
             ReadOnlySpan<byte> key = context.Args[i];
-            if (!context.TryWrite(key, DataType.List, out Entry entry))
+            if (!context.TryWrite(key, DataType.List, out KeyValueEntry entry))
             {
                 return;
             }
@@ -48,13 +48,13 @@ internal static class PopCommands
 
         bool hasCount = context.Args.Count == 3;
         long count = 1;
-        if (hasCount && !context.TryReadAtLeast(2, 0, ErrorText.NotPositive, out count))
+        if (hasCount && !context.TryReadAtLeast(2, 0, CommonErrorReplies.NotPositive, out count))
         {
             return;
         }
 
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.List, out Entry entry))
+        if (!context.TryWrite(key, DataType.List, out KeyValueEntry entry))
         {
             return;
         }

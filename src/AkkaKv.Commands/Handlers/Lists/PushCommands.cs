@@ -22,7 +22,7 @@ internal static class PushCommands
     private static void Push(CommandContext context, ListEnd end, bool onlyIfThere)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.List, out Entry entry))
+        if (!context.TryWrite(key, DataType.List, out KeyValueEntry entry))
         {
             return;
         }

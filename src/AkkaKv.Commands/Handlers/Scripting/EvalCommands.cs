@@ -11,7 +11,7 @@ internal static class EvalCommands
 
     public static void Eval(CommandContext context)
     {
-        if (!TryReadKeyCount(context, ErrorText.NotAnInteger, out int keyCount))
+        if (!TryReadKeyCount(context, CommonErrorReplies.NotAnInteger, out int keyCount))
         {
             return;
         }
@@ -42,7 +42,7 @@ internal static class EvalCommands
             return;
         }
 
-        if (!TryReadKeyCount(context, ErrorText.NotAnInteger, out int keyCount))
+        if (!TryReadKeyCount(context, CommonErrorReplies.NotAnInteger, out int keyCount))
         {
             return;
         }

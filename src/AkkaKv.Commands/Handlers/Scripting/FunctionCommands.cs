@@ -170,7 +170,7 @@ internal static class FunctionCommands
         RunningScript running = scripts.Running;
         if (running is { Name: not null, IsEval: true })
         {
-            context.Reply.Error(ErrorText.BusyWith(isEval: true));
+            context.Reply.Error(CommonErrorReplies.BusyWith(isEval: true));
             return;
         }
 

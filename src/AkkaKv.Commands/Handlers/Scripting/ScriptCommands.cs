@@ -84,7 +84,7 @@ internal static class ScriptCommands
         }
         else if (running.IsEval != isEval)
         {
-            context.Reply.Error(ErrorText.BusyWith(running.IsEval));
+            context.Reply.Error(CommonErrorReplies.BusyWith(running.IsEval));
         }
         else
         {
@@ -102,7 +102,7 @@ internal static class ScriptCommands
         }
         else if (context.Args.Count == 4 && !context.IsWord(3, "LUA"u8))
         {
-            context.Reply.Error($"ERR No scripting engine found with name '{ErrorText.Shown(context.Args[3])}' to enable debug");
+            context.Reply.Error($"ERR No scripting engine found with name '{CommonErrorReplies.Shown(context.Args[3])}' to enable debug");
         }
         else if (context.IsWord(2, "NO"u8))
         {

@@ -10,7 +10,7 @@ internal static class CursorCommands
     public static void Read(CommandContext context)
     {
         (IndexCatalog indexes, string index, string user) = (context.Engine.Indexes, IndexName(context), OwnerOf(context));
-        var request = new OwnedArguments(context.Args);
+        var request = new OwnedRequestArguments(context.Args);
         context.Engine.Queries.Run(context, entry: null, timeoutMs: 0, (reply, _) => indexes.Cursors.Read(request.View, index, user, reply));
     }
 

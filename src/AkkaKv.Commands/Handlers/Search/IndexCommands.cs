@@ -31,7 +31,7 @@ internal static class IndexCommands
         SearchIndexCatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
         context.Engine.Indexes.Updates.Apply(context.NowMs);
         CursorTable cursors = context.Engine.Indexes.Cursors;
-        var usage = new IndexUsage(entry.Queries, cursors.CountOf(entry.Definition.Name), CursorTable.CountMax, cursors.Count);
+        var usage = new IndexQueryStatistics(entry.Queries, cursors.CountOf(entry.Definition.Name), CursorTable.CountMax, cursors.Count);
         IndexInfoReply.Write(context.Reply, entry.Definition, entry.Index.Figures, entry.BuiltShare, usage);
     }
 }

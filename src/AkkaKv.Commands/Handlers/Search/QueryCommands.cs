@@ -21,12 +21,13 @@ internal static class QueryCommands
     /// The LangGraph library looks for Redis Stack's error text, in lower case. The index name must not be the error's first word, which clients and routers
     /// read as the error code.
     /// </summary>
-    public static SearchIndexCatalogEntry FindIndex(CommandContext context) => context.FindIndex(1, $"ERR {ErrorText.Shown(context.Args[1])}: no such index");
+    public static SearchIndexCatalogEntry FindIndex(CommandContext context) =>
+        context.FindIndex(1, $"ERR {CommonErrorReplies.Shown(context.Args[1])}: no such index");
 
-    private static IQueryRequest ReadSearch(CommandContext context, in Arguments request, IndexDefinition index) =>
+    private static IQueryRequest ReadSearch(CommandContext context, in RequestArguments request, IndexDefinition index) =>
         SearchRequest.Parse(request, index, context.Settings.Get(Setting.SearchDefaultDialect));
 
-    private static IQueryRequest ReadAggregate(CommandContext context, in Arguments request, IndexDefinition index) =>
+    private static IQueryRequest ReadAggregate(CommandContext context, in RequestArguments request, IndexDefinition index) =>
         AggregateRequest.Parse(
             request, index, context.Settings.Get(Setting.SearchDefaultDialect), context.Engine.Indexes.Cursors, CursorCommands.OwnerOf(context));
 

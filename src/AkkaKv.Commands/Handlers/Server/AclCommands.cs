@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Server;
 internal static class AclCommands
 {
     /// <summary>ACL WHOAMI.</summary>
-    public static void WhoAmI(CommandContext context) => context.Reply.Bulk(AclText.Bytes(context.Session.User));
+    public static void WhoAmI(CommandContext context) => context.Reply.Bulk(AclByteStringConverter.Bytes(context.Session.User));
 
     /// <summary>ACL USERS.</summary>
     public static void Users(CommandContext context) => AclReplies.Names(context.Engine.Access, context.Reply);
@@ -20,7 +20,7 @@ internal static class AclCommands
     /// <summary>ACL SETUSER name [rule…]. Closes connections that are subscribed to channels which the user may no longer access.</summary>
     public static void SetUser(CommandContext context)
     {
-        string name = AclText.Of(context.Args[2]);
+        string name = AclByteStringConverter.Of(context.Args[2]);
         string? markBefore = context.Engine.Access.Find(name) is { } known ? PasswordFingerprint.Of(known) : null;
         bool keepsPasswords = context.Engine.ShardSettings.KeepsPassword(context.Session, ConfiguredPasswords.SubjectOf(name));
         if (AclReplies.SetUser(context.Engine.Access, context.Args, context.Reply, keepsPasswords) is { } user)

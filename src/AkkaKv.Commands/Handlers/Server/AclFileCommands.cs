@@ -20,7 +20,7 @@ internal static class AclFileCommands
             return;
         }
 
-        if (ShardSettings.Refusal(context.Session, "aclfile") is { } refusal)
+        if (ShardWideUsersAndConfig.Refusal(context.Session, "aclfile") is { } refusal)
         {
             context.Reply.Error(refusal);
             return;

@@ -19,7 +19,7 @@ internal static class AclLogCommand
     /// <param name="request">The arguments of ACL LOG.</param>
     /// <param name="nowMs">The current time in Unix milliseconds.</param>
     /// <param name="reply">The writer that receives the reply.</param>
-    public static void Run(AccessControl access, in Arguments request, long nowMs, ReplyWriter reply)
+    public static void Run(AccessControl access, in RequestArguments request, long nowMs, ReplyWriter reply)
     {
         AclLog log = access.Log;
         long count = DefaultCount;
@@ -40,7 +40,7 @@ internal static class AclLogCommand
 
             if (!DecimalNumber.TryParse(request[2], out count))
             {
-                reply.Error(ErrorText.NotAnInteger);
+                reply.Error(CommonErrorReplies.NotAnInteger);
                 return;
             }
         }
@@ -76,9 +76,9 @@ internal static class AclLogCommand
             _ => "toplevel"u8,
         });
         reply.Bulk("object"u8);
-        reply.Bulk(AclText.Bytes(entry.Object));
+        reply.Bulk(AclByteStringConverter.Bytes(entry.Object));
         reply.Bulk("username"u8);
-        reply.Bulk(AclText.Bytes(entry.User));
+        reply.Bulk(AclByteStringConverter.Bytes(entry.User));
         reply.Bulk("age-seconds"u8);
         WriteAge(reply, Math.Max(0, nowMs - entry.AtMs) / 1000.0);
         reply.Bulk("client-info"u8);

@@ -34,9 +34,9 @@ internal static class CheckpointCommands
 
     public static void Nodes(CommandContext context) => Find(context)?.ListNodes(context.Session);
 
-    private static ICheckpoints? Find(CommandContext context)
+    private static ICheckpointCommandHost? Find(CommandContext context)
     {
-        ICheckpoints? checkpoints = context.Engine.Server.Checkpoints;
+        ICheckpointCommandHost? checkpoints = context.Engine.Server.Checkpoints;
         if (checkpoints is null)
         {
             context.Reply.Error("ERR This host has no checkpoints"u8);

@@ -34,10 +34,10 @@ internal static class ConfigCommands
     /// <summary>CONFIG SET is atomic: a failure rolls back the parameters already set.</summary>
     public static void Set(CommandContext context)
     {
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         if (args.Count % 2 != 0)
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return;
         }
 
@@ -45,7 +45,7 @@ internal static class ConfigCommands
         for (int i = 2; i < args.Count; i += 2)
         {
             values.Add((Encoding.UTF8.GetString(args[i]), Encoding.UTF8.GetString(args[i + 1])));
-            if (ShardSettings.Refusal(context.Session, values[^1].Name) is { } refusal)
+            if (ShardWideUsersAndConfig.Refusal(context.Session, values[^1].Name) is { } refusal)
             {
                 context.Reply.Error(refusal);
                 return;
@@ -57,7 +57,7 @@ internal static class ConfigCommands
         {
             context.Reply.Ok();
         }
-        else if (ParameterChanges.Apply(context.Engine, values, context.Session) is not { } problem)
+        else if (AtomicConfigSetApplier.Apply(context.Engine, values, context.Session) is not { } problem)
         {
             context.Engine.ShardSettings.Changed(context.Session, values);
             context.Reply.Ok();
@@ -110,7 +110,7 @@ internal static class ConfigCommands
             bool isPattern = context.Args[i].IndexOfAny("[*?"u8) >= 0;
             if (!(isPattern && parameter.Is(SettingTraits.Hidden)) && GlobPattern.IsMatch(context.Args[i], bytes, ignoreCase: true))
             {
-                string value = (parameter == NewerParametersWithoutEffect.ClusterDatabases ? Setting.Databases : parameter).Show(context.Settings);
+                string value = (parameter == Redis8ParametersWithoutEffect.ClusterDatabases ? Setting.Databases : parameter).Show(context.Settings);
 
                 // As in Redis, CONFIG GET with an exact parameter name, not a pattern, returns the name as the client spelled it.
                 shown.Add((isPattern ? name : Encoding.Latin1.GetString(context.Args[i]),

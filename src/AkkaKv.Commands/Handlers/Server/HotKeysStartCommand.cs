@@ -141,7 +141,7 @@ internal static class HotKeysStartCommand
 
             if (!cluster.Owns(slot))
             {
-                return $"ERR slot {ErrorText.Shown(context.Args[index])} not handled by this node";
+                return $"ERR slot {CommonErrorReplies.Shown(context.Args[index])} not handled by this node";
             }
 
             if (options.Slots[slot])

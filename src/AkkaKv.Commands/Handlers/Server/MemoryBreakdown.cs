@@ -77,7 +77,7 @@ internal sealed record MemoryBreakdown
     /// <summary>Measures the engine's current memory usage.</summary>
     public static MemoryBreakdown Of(CommandEngine engine)
     {
-        ReplicationFacts replication = engine.Replication.GetFacts();
+        ReplicationStatusInfo replication = engine.Replication.GetFacts();
         long backlog = MaxMemoryAccounting.BacklogOf(replication);
         long normal = 0;
         long replicas = replication.BufferBytes - backlog;
@@ -85,11 +85,11 @@ internal sealed record MemoryBreakdown
         {
             if (session.Kind == SessionKind.Replica)
             {
-                replicas += ClientMemory.Of(session);
+                replicas += ClientMemoryUsage.Of(session);
             }
             else
             {
-                normal += ClientMemory.Of(session);
+                normal += ClientMemoryUsage.Of(session);
             }
         }
 

@@ -14,7 +14,7 @@ internal static class MemoryCommands
         {
             if (!context.IsWord(i, "SAMPLES"u8) || i + 1 >= context.Args.Count)
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return;
             }
 
@@ -25,12 +25,12 @@ internal static class MemoryCommands
 
             if (samples < 0)
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return;
             }
         }
 
-        Entry entry = context.LookupQuiet(context.Args[2]);
+        KeyValueEntry entry = context.LookupQuiet(context.Args[2]);
         if (entry.Exists)
         {
             context.Reply.Integer(entry.MemoryUsage);

@@ -13,7 +13,7 @@ internal static class ReplicationCommands
 {
     public static void Role(CommandContext context)
     {
-        ReplicationFacts facts = context.Engine.Replication.GetFacts();
+        ReplicationStatusInfo facts = context.Engine.Replication.GetFacts();
         ReplyWriter reply = context.Reply;
         if (facts.Master is { } master)
         {
@@ -26,12 +26,12 @@ internal static class ReplicationCommands
             return;
         }
 
-        ReplicaFacts[] online = [.. facts.Replicas.Where(replica => replica.State == "online")];
+        ConnectedReplicaInfo[] online = [.. facts.Replicas.Where(replica => replica.State == "online")];
         reply.Array(3);
         reply.Bulk("master"u8);
         reply.Integer(facts.Offset);
         reply.Array(online.Length);
-        foreach (ReplicaFacts replica in online)
+        foreach (ConnectedReplicaInfo replica in online)
         {
             reply.Array(3);
             reply.Bulk(replica.Host);
@@ -168,7 +168,7 @@ internal static class ReplicationCommands
 
         if (replicas < 0)
         {
-            context.Reply.Error(ErrorText.NotPositive);
+            context.Reply.Error(CommonErrorReplies.NotPositive);
             return;
         }
 
@@ -184,7 +184,7 @@ internal static class ReplicationCommands
             return;
         }
 
-        AofFacts aof = context.Engine.Server.GetAof();
+        AofStatusInfo aof = context.Engine.Server.GetAof();
         if (local > 0 && !aof.IsEnabled)
         {
             context.Reply.Error("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled."u8);

@@ -19,15 +19,15 @@ internal static class PopCommand
         }
         else if (context.Args.Count > 3)
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
         }
-        else if (context.TryWrite(context.Args[1], DataType.Set, out Entry entry))
+        else if (context.TryWrite(context.Args[1], DataType.Set, out KeyValueEntry entry))
         {
             PopOne(context, context.Args[1], entry);
         }
     }
 
-    private static void PopOne(CommandContext context, ReadOnlySpan<byte> key, Entry entry)
+    private static void PopOne(CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry)
     {
         if (!entry.Exists)
         {
@@ -51,12 +51,12 @@ internal static class PopCommand
     {
         if (!DecimalNumber.TryParse(context.Args[2], out long count) || count < 0)
         {
-            context.Reply.Error(ErrorText.NotPositive);
+            context.Reply.Error(CommonErrorReplies.NotPositive);
             return;
         }
 
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.Set, out Entry entry))
+        if (!context.TryWrite(key, DataType.Set, out KeyValueEntry entry))
         {
             return;
         }
@@ -72,7 +72,7 @@ internal static class PopCommand
         context.NotifyKeyspaceEvent(KeyspaceEvents.Set, "spop"u8, key);
         if (count >= size)
         {
-            MembershipCommands.ReplyAll(context, set.View);
+            SetReadCommands.ReplyAll(context, set.View);
             context.SignalModified(key);
             context.RemoveEmptied(key);
             context.PropagateInstead("DEL"u8, key);
@@ -94,8 +94,8 @@ internal static class PopCommand
     /// <summary>Pops one member: writes it to the reply and propagates its removal.</summary>
     private static void TakeOne(CommandContext context, ReadOnlySpan<byte> key, SetEditor set)
     {
-        Element member = set.View.Random(context.Engine.Random.Next());
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        CollectionElement member = set.View.Random(context.Engine.Random.Next());
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         context.Reply.Bulk(member);
         context.PropagateInstead("SREM"u8, key, member.AsBytes(scratch));
         set.Remove(member);

@@ -22,7 +22,7 @@ internal static class RandomMemberCommand
         }
         else if (context.Args.Count > 3)
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
         }
         else if (context.TryReadSet(context.Args[1], out SetView set, out bool isMissing))
         {
@@ -94,7 +94,7 @@ internal static class RandomMemberCommand
     private static void ReplyPartOfAll(CommandContext context, SetView set, long count)
     {
         long left = set.Count;
-        foreach (Element member in set)
+        foreach (CollectionElement member in set)
         {
             if (Math.BigMul(context.Engine.Random.Next(), (ulong)left--, out _) < (ulong)count)
             {
@@ -113,7 +113,7 @@ internal static class RandomMemberCommand
         using SetBuilder drawn = context.Database.BuildSet();
         while (count > 0)
         {
-            Element member = set.Random(context.Engine.Random.Next());
+            CollectionElement member = set.Random(context.Engine.Random.Next());
             if (drawn.Editor.Add(member))
             {
                 context.Reply.Bulk(member);

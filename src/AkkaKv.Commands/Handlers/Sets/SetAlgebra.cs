@@ -18,7 +18,7 @@ internal static class SetAlgebra
                 continue;
             }
 
-            foreach (Element member in sets.Set(i))
+            foreach (CollectionElement member in sets.Set(i))
             {
                 result.Editor.Add(member);
             }
@@ -26,7 +26,7 @@ internal static class SetAlgebra
     }
 
     /// <summary>Whether a member of the first set is in all the others.</summary>
-    public static bool IsCommon(in SetOperands sets, Element member)
+    public static bool IsCommon(in SetOperands sets, CollectionElement member)
     {
         for (int i = 1; i < sets.Count; i++)
         {
@@ -78,7 +78,7 @@ internal static class SetAlgebra
 
     private static void SubtractByLookup(in SetOperands sets, SetBuilder result)
     {
-        foreach (Element member in sets.Set(0))
+        foreach (CollectionElement member in sets.Set(0))
         {
             bool isElsewhere = false;
             for (int i = 1; i < sets.Count && !isElsewhere; i++)
@@ -95,7 +95,7 @@ internal static class SetAlgebra
 
     private static void SubtractByRemoval(in SetOperands sets, SetBuilder result)
     {
-        foreach (Element member in sets.Set(0))
+        foreach (CollectionElement member in sets.Set(0))
         {
             result.Editor.Add(member);
         }
@@ -107,7 +107,7 @@ internal static class SetAlgebra
                 continue;
             }
 
-            foreach (Element member in sets.Set(i))
+            foreach (CollectionElement member in sets.Set(i))
             {
                 result.Editor.Remove(member);
             }

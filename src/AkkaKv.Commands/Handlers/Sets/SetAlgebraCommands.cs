@@ -31,7 +31,7 @@ internal static class SetAlgebraCommands
     /// <summary>SINTER key….</summary>
     public static void Intersection(CommandContext context)
     {
-        Span<Entry> room = stackalloc Entry[SetOperands.StackMax];
+        Span<KeyValueEntry> room = stackalloc KeyValueEntry[SetOperands.StackMax];
         if (!SetOperands.TryRead(context, 1, context.Args.Count - 1, room, out SetOperands sets))
         {
             return;
@@ -46,7 +46,7 @@ internal static class SetAlgebraCommands
         sets.SortBySize(from: 0, descending: false);
         UnfinishedAggregateReply reply = context.Reply.BeginArray();
         long count = 0;
-        foreach (Element member in sets.Set(0))
+        foreach (CollectionElement member in sets.Set(0))
         {
             if (SetAlgebra.IsCommon(sets, member))
             {
@@ -66,7 +66,7 @@ internal static class SetAlgebraCommands
             return;
         }
 
-        Span<Entry> room = stackalloc Entry[SetOperands.StackMax];
+        Span<KeyValueEntry> room = stackalloc KeyValueEntry[SetOperands.StackMax];
         if (!SetOperands.TryRead(context, 2, keys, room, out SetOperands sets))
         {
             return;
@@ -76,7 +76,7 @@ internal static class SetAlgebraCommands
         if (!sets.AnyMissing)
         {
             sets.SortBySize(from: 0, descending: false);
-            foreach (Element member in sets.Set(0))
+            foreach (CollectionElement member in sets.Set(0))
             {
                 if (SetAlgebra.IsCommon(sets, member) && ++count == limit)
                 {
@@ -109,7 +109,7 @@ internal static class SetAlgebraCommands
         {
             if (!context.IsWord(i, "LIMIT"u8) || i + 1 == context.Args.Count)
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
 
@@ -125,18 +125,18 @@ internal static class SetAlgebraCommands
 
     private static void Answer(CommandContext context, SetAlgebraOperation operation)
     {
-        Span<Entry> room = stackalloc Entry[SetOperands.StackMax];
+        Span<KeyValueEntry> room = stackalloc KeyValueEntry[SetOperands.StackMax];
         if (SetOperands.TryRead(context, 1, context.Args.Count - 1, room, out SetOperands sets))
         {
             using SetBuilder result = context.Database.BuildSet();
             operation(sets, result);
-            MembershipCommands.ReplyAll(context, result.View);
+            SetReadCommands.ReplyAll(context, result.View);
         }
     }
 
     private static void Store(CommandContext context, ReadOnlySpan<byte> eventName, SetAlgebraOperation operation)
     {
-        Span<Entry> room = stackalloc Entry[SetOperands.StackMax];
+        Span<KeyValueEntry> room = stackalloc KeyValueEntry[SetOperands.StackMax];
         if (!SetOperands.TryRead(context, 2, context.Args.Count - 2, room, out SetOperands sets))
         {
             return;
@@ -171,7 +171,7 @@ internal static class SetAlgebraCommands
         }
 
         sets.SortBySize(from: 0, descending: false);
-        foreach (Element member in sets.Set(0))
+        foreach (CollectionElement member in sets.Set(0))
         {
             if (SetAlgebra.IsCommon(sets, member))
             {

@@ -14,7 +14,7 @@ internal static class SetLookup
     {
         set = default;
         isMissing = false;
-        if (!context.TryRead(key, DataType.Set, out Entry entry))
+        if (!context.TryRead(key, DataType.Set, out KeyValueEntry entry))
         {
             return false;
         }
@@ -31,7 +31,7 @@ internal static class SetLookup
     /// <summary>
     /// Returns the set stored at a key that was already looked up. If the key is missing, creates the set, to which the caller must add a member.
     /// </summary>
-    public static SetEditor OpenSet(this CommandContext context, ReadOnlySpan<byte> key, Entry entry)
+    public static SetEditor OpenSet(this CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry)
     {
         if (entry.Exists)
         {

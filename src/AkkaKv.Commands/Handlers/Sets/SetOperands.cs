@@ -11,9 +11,9 @@ internal readonly ref struct SetOperands
     public const int StackMax = 16;
 
     private readonly Database _database;
-    private readonly Span<Entry> _entries;
+    private readonly Span<KeyValueEntry> _entries;
 
-    private SetOperands(Database database, Span<Entry> entries)
+    private SetOperands(Database database, Span<KeyValueEntry> entries)
     {
         _database = database;
         _entries = entries;
@@ -27,7 +27,7 @@ internal readonly ref struct SetOperands
     {
         get
         {
-            foreach (Entry entry in _entries)
+            foreach (KeyValueEntry entry in _entries)
             {
                 if (!entry.Exists)
                 {
@@ -45,10 +45,10 @@ internal readonly ref struct SetOperands
     /// <param name="count">The number of operand keys.</param>
     /// <param name="room">The caller's buffer for the entries of up to <see cref="StackMax"/> sets.</param>
     /// <param name="operands">Receives the operand sets.</param>
-    public static bool TryRead(CommandContext context, int firstKey, int count, Span<Entry> room, out SetOperands operands)
+    public static bool TryRead(CommandContext context, int firstKey, int count, Span<KeyValueEntry> room, out SetOperands operands)
     {
         operands = default;
-        Span<Entry> entries = count <= room.Length ? room[..count] : new Entry[count];
+        Span<KeyValueEntry> entries = count <= room.Length ? room[..count] : new KeyValueEntry[count];
         for (int i = 0; i < count; i++)
         {
             if (!context.TryRead(context.Args[firstKey + i], DataType.Set, out _))

@@ -6,8 +6,8 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 /// <summary>BZPOPMIN, BZPOPMAX and BZMPOP, which block while the sets are empty. They are propagated as ZPOPMIN or ZPOPMAX.</summary>
 internal static class BlockingPopCommands
 {
-    private static readonly PopWait LowestWait = new(fromTop: false);
-    private static readonly PopWait HighestWait = new(fromTop: true);
+    private static readonly BlockedPopHandler LowestWait = new(fromTop: false);
+    private static readonly BlockedPopHandler HighestWait = new(fromTop: true);
 
     /// <summary>BZPOPMIN key [key ...] timeout.</summary>
     public static void PopLowest(CommandContext context) => Pop(context, LowestWait);
@@ -18,13 +18,13 @@ internal static class BlockingPopCommands
     /// <summary>BZMPOP timeout numkeys key [key ...] MIN|MAX [COUNT count].</summary>
     public static void PopFromFirst(CommandContext context)
     {
-        if (PopRequest.TryRead(context, 2, out PopRequest request) && context.TryReadTimeoutSeconds(1, out long deadlineMs))
+        if (SortedSetMultiPopArguments.TryRead(context, 2, out SortedSetMultiPopArguments request) && context.TryReadTimeoutSeconds(1, out long deadlineMs))
         {
-            ServeOrWait(context, new MultiPopWait(request), request.FirstKey, request.KeyCount, deadlineMs);
+            ServeOrWait(context, new BlockedMultiPopHandler(request), request.FirstKey, request.KeyCount, deadlineMs);
         }
     }
 
-    private static void Pop(CommandContext context, PopWait wait)
+    private static void Pop(CommandContext context, BlockedPopHandler wait)
     {
         int last = context.Args.Count - 1;
         if (context.TryReadTimeoutSeconds(last, out long deadlineMs))
@@ -35,7 +35,7 @@ internal static class BlockingPopCommands
 
     private static void ServeOrWait(CommandContext context, BlockingCommandHandler wait, int firstKey, int keyCount, long deadlineMs)
     {
-        if (!PopCommands.TryFindFirst(context, firstKey, keyCount, out int key, out Entry entry))
+        if (!PopCommands.TryFindFirst(context, firstKey, keyCount, out int key, out KeyValueEntry entry))
         {
             return;
         }
@@ -51,7 +51,7 @@ internal static class BlockingPopCommands
     }
 
     /// <summary>BZPOPMIN and BZPOPMAX pop one member, and reply with an array of the key, the member and its score.</summary>
-    private sealed class PopWait(bool fromTop) : BlockingCommandHandler
+    private sealed class BlockedPopHandler(bool fromTop) : BlockingCommandHandler
     {
         public override DataType Type => DataType.ZSet;
 
@@ -66,7 +66,7 @@ internal static class BlockingPopCommands
     }
 
     /// <summary>BZMPOP: pops the requested number of members from one key.</summary>
-    private sealed class MultiPopWait(PopRequest request) : BlockingCommandHandler
+    private sealed class BlockedMultiPopHandler(SortedSetMultiPopArguments request) : BlockingCommandHandler
     {
         public override DataType Type => DataType.ZSet;
 

@@ -18,8 +18,8 @@ internal static class PopCommands
     /// <summary>ZMPOP numkeys key [key ...] MIN|MAX [COUNT count]. Replicas receive a ZPOPMIN or ZPOPMAX of the one key.</summary>
     public static void PopFromFirst(CommandContext context)
     {
-        if (!PopRequest.TryRead(context, 1, out PopRequest request)
-            || !TryFindFirst(context, request.FirstKey, request.KeyCount, out int key, out Entry entry))
+        if (!SortedSetMultiPopArguments.TryRead(context, 1, out SortedSetMultiPopArguments request)
+            || !TryFindFirst(context, request.FirstKey, request.KeyCount, out int key, out KeyValueEntry entry))
         {
             return;
         }
@@ -36,7 +36,7 @@ internal static class PopCommands
     }
 
     /// <summary>Finds the first existing key. If it is not a sorted set, writes the error and returns false.</summary>
-    public static bool TryFindFirst(CommandContext context, int firstKey, int keyCount, out int key, out Entry entry)
+    public static bool TryFindFirst(CommandContext context, int firstKey, int keyCount, out int key, out KeyValueEntry entry)
     {
         entry = default;
         for (key = firstKey; key < firstKey + keyCount; key++)
@@ -71,7 +71,7 @@ internal static class PopCommands
     /// <param name="asPairs">Whether each member and its score are written as a nested array.</param>
     /// <param name="withHeader">Whether the array's header is written.</param>
     public static long Take(
-        CommandContext context, ReadOnlySpan<byte> key, Entry entry, bool fromTop, long count, bool asPairs, bool withHeader)
+        CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry, bool fromTop, long count, bool asPairs, bool withHeader)
     {
         SortedSetEditor editor = context.Database.EditSortedSet(entry);
         SortedSetView view = editor.View;
@@ -112,7 +112,7 @@ internal static class PopCommands
     {
         if (context.Args.Count > 3)
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return;
         }
 
@@ -120,11 +120,11 @@ internal static class PopCommands
         bool hasCount = context.Args.Count == 3;
         if (hasCount && (!DecimalNumber.TryParse(context.Args[2], out count) || count < 0))
         {
-            context.Reply.Error(ErrorText.NotPositive);
+            context.Reply.Error(CommonErrorReplies.NotPositive);
             return;
         }
 
-        if (!context.TryWrite(context.Args[1], DataType.ZSet, out Entry entry))
+        if (!context.TryWrite(context.Args[1], DataType.ZSet, out KeyValueEntry entry))
         {
             return;
         }

@@ -20,7 +20,7 @@ internal static class RandomMemberCommand
         }
 
         if (!RandomCountArgument.TryRead(context, "WITHSCORES"u8, out long count, out bool withScores)
-            || !context.TryRead(context.Args[1], DataType.ZSet, out Entry entry))
+            || !context.TryRead(context.Args[1], DataType.ZSet, out KeyValueEntry entry))
         {
             return;
         }
@@ -62,7 +62,7 @@ internal static class RandomMemberCommand
 
     private static void AnswerOne(CommandContext context)
     {
-        if (!context.TryRead(context.Args[1], DataType.ZSet, out Entry entry))
+        if (!context.TryRead(context.Args[1], DataType.ZSet, out KeyValueEntry entry))
         {
             return;
         }

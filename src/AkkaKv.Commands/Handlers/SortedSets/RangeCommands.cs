@@ -8,28 +8,28 @@ namespace AkkaKv.Commands.Handlers.SortedSets;
 internal static class RangeCommands
 {
     /// <summary>ZRANGE key start stop [BYSCORE | BYLEX] [REV] [LIMIT offset count] [WITHSCORES].</summary>
-    public static void Range(CommandContext context) => Answer(context, RangeKind.Any, RangeDirection.Any);
+    public static void Range(CommandContext context) => Answer(context, ZRangeKind.Any, RangeDirection.Any);
 
     /// <summary>ZREVRANGE key start stop [WITHSCORES].</summary>
-    public static void ReverseRange(CommandContext context) => Answer(context, RangeKind.Rank, RangeDirection.Downwards);
+    public static void ReverseRange(CommandContext context) => Answer(context, ZRangeKind.Rank, RangeDirection.Downwards);
 
     /// <summary>ZRANGEBYSCORE key min max [WITHSCORES] [LIMIT offset count].</summary>
-    public static void RangeByScore(CommandContext context) => Answer(context, RangeKind.Score, RangeDirection.Upwards);
+    public static void RangeByScore(CommandContext context) => Answer(context, ZRangeKind.Score, RangeDirection.Upwards);
 
     /// <summary>ZREVRANGEBYSCORE key max min [WITHSCORES] [LIMIT offset count].</summary>
-    public static void ReverseRangeByScore(CommandContext context) => Answer(context, RangeKind.Score, RangeDirection.Downwards);
+    public static void ReverseRangeByScore(CommandContext context) => Answer(context, ZRangeKind.Score, RangeDirection.Downwards);
 
     /// <summary>ZRANGEBYLEX key min max [LIMIT offset count].</summary>
-    public static void RangeByMember(CommandContext context) => Answer(context, RangeKind.Member, RangeDirection.Upwards);
+    public static void RangeByMember(CommandContext context) => Answer(context, ZRangeKind.Member, RangeDirection.Upwards);
 
     /// <summary>ZREVRANGEBYLEX key max min [LIMIT offset count].</summary>
-    public static void ReverseRangeByMember(CommandContext context) => Answer(context, RangeKind.Member, RangeDirection.Downwards);
+    public static void ReverseRangeByMember(CommandContext context) => Answer(context, ZRangeKind.Member, RangeDirection.Downwards);
 
     /// <summary>ZRANGESTORE destination source start stop [BYSCORE | BYLEX] [REV] [LIMIT offset count]: how many were stored.</summary>
     public static void RangeStore(CommandContext context)
     {
-        if (!RangeRequest.TryRead(context, 3, RangeKind.Any, RangeDirection.Any, mayWithScores: false, out RangeRequest request)
-            || !context.TryRead(context.Args[2], DataType.ZSet, out Entry entry))
+        if (!ZRangeArguments.TryRead(context, 3, ZRangeKind.Any, RangeDirection.Any, mayWithScores: false, out ZRangeArguments request)
+            || !context.TryRead(context.Args[2], DataType.ZSet, out KeyValueEntry entry))
         {
             return;
         }
@@ -45,19 +45,19 @@ internal static class RangeCommands
 
         // With a negative LIMIT offset the result is empty, so propagate a DEL. A Valkey replica would count the offset from the end of a large sorted set and
         // get a different result.
-        if (request.Kind != RangeKind.Rank && request.Offset < 0 && context.Changes > 0)
+        if (request.Kind != ZRangeKind.Rank && request.Offset < 0 && context.Changes > 0)
         {
             context.PropagateInstead("DEL"u8, context.Args[1]);
         }
     }
 
-    private static void Fill(CommandContext context, SortedSetView view, in RangeRequest request, SortedSetEditor result)
+    private static void Fill(CommandContext context, SortedSetView view, in ZRangeArguments request, SortedSetEditor result)
     {
         EncodingLimits limits = context.Store.Limits;
         RankRange range = request.In(view);
         bool downwards = request.Downwards;
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
-        long left = request.Kind == RangeKind.Rank && range.Count > limits.ZsetMaxListpackEntries ? 0 : limits.ZsetMaxListpackEntries;
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
+        long left = request.Kind == ZRangeKind.Rank && range.Count > limits.ZsetMaxListpackEntries ? 0 : limits.ZsetMaxListpackEntries;
         for (SortedSetEnumerator walk = view.Walk(downwards ? range.First + range.Count - 1 : range.First, range.Count, downwards); walk.MoveNext();)
         {
             // Match Redis: it builds the result as a listpack, which stores the score -0 as 0, until the result outgrows that encoding. It skips the listpack
@@ -67,10 +67,10 @@ internal static class RangeCommands
         }
     }
 
-    private static void Answer(CommandContext context, RangeKind kind, RangeDirection direction)
+    private static void Answer(CommandContext context, ZRangeKind kind, RangeDirection direction)
     {
-        if (!RangeRequest.TryRead(context, 2, kind, direction, mayWithScores: true, out RangeRequest request)
-            || !context.TryRead(context.Args[1], DataType.ZSet, out Entry entry))
+        if (!ZRangeArguments.TryRead(context, 2, kind, direction, mayWithScores: true, out ZRangeArguments request)
+            || !context.TryRead(context.Args[1], DataType.ZSet, out KeyValueEntry entry))
         {
             return;
         }

@@ -13,7 +13,7 @@ internal static class ScanCommand
 
     public static void Execute(CommandContext context)
     {
-        ElementScan? scan = ElementScan.TryBegin(context, DataType.ZSet, out ulong cursor, out Entry entry);
+        CollectionScanState? scan = CollectionScanState.TryBegin(context, DataType.ZSet, out ulong cursor, out KeyValueEntry entry);
         if (scan is null)
         {
             return;
@@ -30,9 +30,9 @@ internal static class ScanCommand
         scan.End(cursor);
     }
 
-    private static void WriteMember(ref ElementScan scan, Element member, double score)
+    private static void WriteMember(ref CollectionScanState scan, CollectionElement member, double score)
     {
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         if (scan.Matches(member.AsBytes(scratch)))
         {
             scan.Reply.Bulk(member);
@@ -40,7 +40,7 @@ internal static class ScanCommand
         }
     }
 
-    private static void Write(ref ElementScan scan, Element member, double score)
+    private static void Write(ref CollectionScanState scan, CollectionElement member, double score)
     {
         Span<byte> scratch = stackalloc byte[32];
         if (scan.Matches(member.AsBytes(scratch)))
@@ -51,7 +51,7 @@ internal static class ScanCommand
         }
     }
 
-    private static void WriteShortest(ref ElementScan scan, Element member, double score)
+    private static void WriteShortest(ref CollectionScanState scan, CollectionElement member, double score)
     {
         Span<byte> scratch = stackalloc byte[ShortestDouble.MaxLength];
         if (scan.Matches(member.AsBytes(scratch)))
@@ -62,7 +62,7 @@ internal static class ScanCommand
         }
     }
 
-    private static void WriteCompact(ref ElementScan scan, Element member, double score)
+    private static void WriteCompact(ref CollectionScanState scan, CollectionElement member, double score)
     {
         if (Math.Abs(score) > WholeScoreMax || score != (long)score)
         {
@@ -70,7 +70,7 @@ internal static class ScanCommand
             return;
         }
 
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         if (scan.Matches(member.AsBytes(scratch)))
         {
             scan.Reply.Bulk(member);

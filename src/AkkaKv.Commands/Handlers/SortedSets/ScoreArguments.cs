@@ -19,7 +19,7 @@ internal static class ScoreArguments
             return true;
         }
 
-        context.Reply.Error(ErrorText.NotAFloat);
+        context.Reply.Error(CommonErrorReplies.NotAFloat);
         return false;
     }
 

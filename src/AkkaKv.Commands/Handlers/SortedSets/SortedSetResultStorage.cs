@@ -51,7 +51,7 @@ internal static class SortedSetResultStorage
         }
 
         context.PropagateInstead("DEL"u8, key);
-        Entry entry = context.Database.Find(key);
+        KeyValueEntry entry = context.Database.Find(key);
         if (!entry.Exists)
         {
             return;
@@ -98,7 +98,7 @@ internal static class SortedSetResultStorage
         context.PropagateArgument(key);
     }
 
-    private static void PropagateMember(CommandContext context, double score, Element member)
+    private static void PropagateMember(CommandContext context, double score, CollectionElement member)
     {
         Span<byte> scratch = stackalloc byte[ShortestDouble.MaxLength];
         context.PropagateArgument(scratch[..ShortestDouble.Format(score, scratch)]);

@@ -45,7 +45,7 @@ internal static class ZAddOptionParser
         int rest = context.Args.Count - first;
         if (rest == 0 || rest % 2 != 0)
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return false;
         }
 

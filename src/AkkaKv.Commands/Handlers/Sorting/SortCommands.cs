@@ -24,10 +24,10 @@ internal static class SortCommands
             return;
         }
 
-        Entry entry = context.LookupRead(context.Args[1]);
-        if (entry.Exists && !SortSource.IsSortable(entry.Type))
+        KeyValueEntry entry = context.LookupRead(context.Args[1]);
+        if (entry.Exists && !SortInputCollector.IsSortable(entry.Type))
         {
-            context.Reply.Error(ErrorText.WrongType);
+            context.Reply.Error(CommonErrorReplies.WrongType);
             return;
         }
 
@@ -37,7 +37,7 @@ internal static class SortCommands
             request.SettleOrder(entry.Type, context.IsInScript);
         }
 
-        SortItem[] items = SortSource.Read(context, entry, request, buffer, out (int First, int Count) window);
+        SortItem[] items = SortInputCollector.Read(context, entry, request, buffer, out (int First, int Count) window);
         bool hasOddWeight = false;
         if (!request.IsUnsorted)
         {
@@ -73,13 +73,13 @@ internal static class SortCommands
         // Redis 8 rejects SORT weights that are empty or begin with a space. A replicated SORT must accept them, because an older master may have done so.
         bool isStrict = context.Settings.RepliesAsRedis8 && !context.IsReplicated;
         bool allAreNumbers = true;
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         for (int i = 0; i < items.Length; i++)
         {
             scoped ReadOnlySpan<byte> weight = items[i].Text.Bytes;
             if (request.WeightPattern > 0)
             {
-                if (!SortPattern.TryFind(context, context.Args[request.WeightPattern], weight, out Element found))
+                if (!SortPattern.TryFind(context, context.Args[request.WeightPattern], weight, out CollectionElement found))
                 {
                     continue;
                 }
@@ -113,7 +113,7 @@ internal static class SortCommands
 
             foreach (int pattern in request.Gets)
             {
-                if (SortPattern.TryFind(context, context.Args[pattern], item.Text.Bytes, out Element value))
+                if (SortPattern.TryFind(context, context.Args[pattern], item.Text.Bytes, out CollectionElement value))
                 {
                     context.Reply.Bulk(value);
                 }
@@ -133,7 +133,7 @@ internal static class SortCommands
     {
         ReadOnlySpan<byte> target = context.Args[request.Target];
         var results = new List<SortBufferSlice>(wanted.Length * Math.Max(request.Gets.Count, 1));
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         foreach (SortItem item in wanted)
         {
             if (request.Gets.Count == 0)
@@ -143,7 +143,7 @@ internal static class SortCommands
 
             foreach (int pattern in request.Gets)
             {
-                bool found = SortPattern.TryFind(context, context.Args[pattern], item.Text.Bytes, out Element value);
+                bool found = SortPattern.TryFind(context, context.Args[pattern], item.Text.Bytes, out CollectionElement value);
                 results.Add(buffer.Add(found ? value.AsBytes(scratch) : default));
             }
         }

@@ -21,11 +21,11 @@ internal static class SortPattern
     /// Looks up the pattern's value for an element. False if the key or field is missing, the key has another type, or the pattern has no asterisk. The value
     /// is valid until the next lookup.
     /// </summary>
-    public static bool TryFind(CommandContext context, ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> element, out Element value)
+    public static bool TryFind(CommandContext context, ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> element, out CollectionElement value)
     {
         if (pattern is [(byte)'#'])
         {
-            value = new Element(element);
+            value = new CollectionElement(element);
             return true;
         }
 
@@ -53,7 +53,7 @@ internal static class SortPattern
         pattern[..position].CopyTo(key);
         element.CopyTo(key[position..]);
         behind.CopyTo(key[(position + element.Length)..]);
-        Entry entry = context.LookupRead(key);
+        KeyValueEntry entry = context.LookupRead(key);
         bool found = false;
         if (entry.Exists && hasField && entry.Type == DataType.Hash)
         {
@@ -61,7 +61,7 @@ internal static class SortPattern
         }
         else if (entry.Exists && !hasField && entry.Type == DataType.String)
         {
-            value = new Element(entry.StringValue);
+            value = new CollectionElement(entry.StringValue);
             found = true;
         }
 

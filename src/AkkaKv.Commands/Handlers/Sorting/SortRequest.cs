@@ -100,7 +100,7 @@ internal sealed class SortRequest
             }
             else
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return null;
             }
         }
@@ -131,7 +131,7 @@ internal sealed class SortRequest
     }
 
     /// <summary>The position of STORE's key in a request that need not be valid; 0 if there is none. The last STORE counts.</summary>
-    public static int FindTarget(in Arguments request)
+    public static int FindTarget(in RequestArguments request)
     {
         int target = 0;
         for (int i = 2; i < request.Count; i++)

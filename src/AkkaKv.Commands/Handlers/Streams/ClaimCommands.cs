@@ -239,7 +239,7 @@ internal static class ClaimCommands
             }
             else
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
         }

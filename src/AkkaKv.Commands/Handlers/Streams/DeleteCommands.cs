@@ -15,7 +15,7 @@ internal static class DeleteCommands
     /// <summary>XDELEX key [KEEPREF | DELREF | ACKED] IDS count id…: the outcome for each id.</summary>
     public static void Delete(CommandContext context)
     {
-        if (context.TryWrite(context.Args[1], DataType.Stream, out Entry entry)
+        if (context.TryWrite(context.Args[1], DataType.Stream, out KeyValueEntry entry)
             && TryReadOptions(context, 2, out PendingEntryDeletionPolicy policy, out StreamIdListArgument ids))
         {
             DeleteAll(context, entry, default, policy, ids);
@@ -25,7 +25,7 @@ internal static class DeleteCommands
     /// <summary>XACKDEL key group [KEEPREF | DELREF | ACKED] IDS count id…: the outcome for each id.</summary>
     public static void AcknowledgeAndDelete(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.Stream, out Entry entry)
+        if (context.TryRead(context.Args[1], DataType.Stream, out KeyValueEntry entry)
             && TryReadOptions(context, 3, out PendingEntryDeletionPolicy policy, out StreamIdListArgument ids))
         {
             StreamGroup group = entry.Exists ? context.Database.ReadStream(entry).FindGroup(context.Args[2]) : default;
@@ -34,7 +34,7 @@ internal static class DeleteCommands
     }
 
     /// <summary>If a consumer group is given, only the stream entries that are pending in that group are affected.</summary>
-    private static void DeleteAll(CommandContext context, Entry entry, StreamGroup group, PendingEntryDeletionPolicy policy, StreamIdListArgument ids)
+    private static void DeleteAll(CommandContext context, KeyValueEntry entry, StreamGroup group, PendingEntryDeletionPolicy policy, StreamIdListArgument ids)
     {
         if (!entry.Exists)
         {
@@ -108,7 +108,7 @@ internal static class DeleteCommands
 
             if (!context.IsWord(i, "IDS"u8) || i + 1 == context.Args.Count)
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
 

@@ -133,7 +133,7 @@ internal static class IdempotencyCommands
     /// <summary>
     /// Removes some of the expired ids that streams keep to deduplicate XADD retries, in each database. Returns false if there was nothing to do.
     /// </summary>
-    public static bool ExpireSome(Store store, long nowMs)
+    public static bool ExpireSome(KeyValueStore store, long nowMs)
     {
         bool hasWorked = false;
         for (int i = 0; i < store.DatabaseCount; i++)
@@ -158,14 +158,14 @@ internal static class IdempotencyCommands
     private static bool TryFind(CommandContext context, out StreamEditor stream)
     {
         stream = default;
-        if (!context.TryWrite(context.Args[1], DataType.Stream, out Entry entry))
+        if (!context.TryWrite(context.Args[1], DataType.Stream, out KeyValueEntry entry))
         {
             return false;
         }
 
         if (!entry.Exists)
         {
-            context.Reply.Error(ErrorText.NoSuchKey);
+            context.Reply.Error(CommonErrorReplies.NoSuchKey);
             return false;
         }
 
@@ -189,7 +189,7 @@ internal static class IdempotencyCommands
             bool isDuration = context.IsWord(i, "IDMP-DURATION"u8);
             if (i + 1 == context.Args.Count || (!isDuration && !context.IsWord(i, "IDMP-MAXSIZE"u8)))
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
 

@@ -16,7 +16,7 @@ internal static class RangeCommands
     /// <summary>XLEN key.</summary>
     public static void Length(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.Stream, out Entry entry))
+        if (context.TryRead(context.Args[1], DataType.Stream, out KeyValueEntry entry))
         {
             context.Reply.Integer(entry.Exists ? context.Database.ReadStream(entry).Length : 0);
         }
@@ -25,7 +25,7 @@ internal static class RangeCommands
     private static void Range(CommandContext context, int startArgument, int endArgument, bool backwards)
     {
         if (!context.TryReadIntervalStart(startArgument, out StreamId start) || !context.TryReadIntervalEnd(endArgument, out StreamId end)
-            || !TryReadCount(context, out long? count) || !context.TryRead(context.Args[1], DataType.Stream, out Entry entry))
+            || !TryReadCount(context, out long? count) || !context.TryRead(context.Args[1], DataType.Stream, out KeyValueEntry entry))
         {
             return;
         }
@@ -51,7 +51,7 @@ internal static class RangeCommands
         {
             if (i + 1 == context.Args.Count || !context.IsWord(i, "COUNT"u8))
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
 

@@ -27,7 +27,7 @@ internal static class StreamInfoCommands
         long count = DefaultCount;
         if (context.Args.Count is not (4 or 6) || !context.IsWord(3, "FULL"u8) || (context.Args.Count == 6 && !context.IsWord(4, "COUNT"u8)))
         {
-            GroupCommands.ReplySyntax(context);
+            ConsumerGroupCommands.ReplySyntax(context);
             return;
         }
 
@@ -101,14 +101,14 @@ internal static class StreamInfoCommands
     private static bool TryFind(CommandContext context, out StreamView stream)
     {
         stream = default;
-        if (!context.TryRead(context.Args[2], DataType.Stream, out Entry entry))
+        if (!context.TryRead(context.Args[2], DataType.Stream, out KeyValueEntry entry))
         {
             return false;
         }
 
         if (!entry.Exists)
         {
-            context.Reply.Error(ErrorText.NoSuchKey);
+            context.Reply.Error(CommonErrorReplies.NoSuchKey);
             return false;
         }
 
@@ -128,7 +128,7 @@ internal static class StreamInfoCommands
         reply.Bulk("radix-tree-keys"u8);
         reply.Integer(stream.NodeCount);
         reply.Bulk("radix-tree-nodes"u8);
-        reply.Integer(RadixTreeSize.NodesFor(stream.Nodes));
+        reply.Integer(RedisRadixTreeSizeCalculator.NodesFor(stream.Nodes));
         reply.Bulk("last-generated-id"u8);
         reply.Id(stream.LastId);
         reply.Bulk("max-deleted-entry-id"u8);

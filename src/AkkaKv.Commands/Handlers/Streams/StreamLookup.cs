@@ -14,7 +14,7 @@ internal static class StreamLookup
         stream = default;
         group = default;
         if (!(countsAsRead
-            ? context.TryRead(context.Args[1], DataType.Stream, out Entry entry)
+            ? context.TryRead(context.Args[1], DataType.Stream, out KeyValueEntry entry)
             : context.TryWrite(context.Args[1], DataType.Stream, out entry)))
         {
             return false;

@@ -76,7 +76,7 @@ internal static class StreamPropagation
     /// </summary>
     public static void PropagateIdBelowDeleted(this CommandContext context, in StreamEditor stream, StreamId deletedBefore)
     {
-        Entry entry = stream.Entry;
+        KeyValueEntry entry = stream.Entry;
         if (stream.View.MaxDeletedId != deletedBefore)
         {
             context.PropagateInstead(5);

@@ -22,7 +22,7 @@ internal static class StreamReadCommands
     /// delivered.
     /// </summary>
     internal static void ReplyStream(
-        CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind, bool isHistory, long count)
+        CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, KeyValueEntry entry, StreamId behind, bool isHistory, long count)
     {
         StreamView view = context.Database.ReadStream(entry);
         context.Reply.Bulk(key);
@@ -62,7 +62,7 @@ internal static class StreamReadCommands
         for (int i = 0; i < request.KeyCount; i++)
         {
             ReadOnlySpan<byte> key = context.Args[request.FirstKey + i];
-            Entry entry = context.LookupRead(key);
+            KeyValueEntry entry = context.LookupRead(key);
             bool isHistory = request.IsForGroup && ids[i] != StreamId.Max;
 
             // As in Redis, once XREADGROUP rereads a consumer's pending entries of one stream, the CLAIM option is also ignored for the streams after it.
@@ -126,7 +126,7 @@ internal static class StreamReadCommands
     /// <summary>
     /// Whether XREAD or XREADGROUP can reply for this stream without blocking. As in Redis 7.2 and later, the check may also create the consumer.
     /// </summary>
-    private static bool HasSomething(CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, Entry entry, StreamId behind)
+    private static bool HasSomething(CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, KeyValueEntry entry, StreamId behind)
     {
         StreamView view = context.Database.ReadStream(entry);
         if (!request.IsForGroup)
@@ -154,8 +154,8 @@ internal static class StreamReadCommands
         }
 
         BlockingCommandHandler wait = context.Settings.RepliesAsRedis8 || request.Claims || request.AsksForLastEntry(context)
-            ? new RetryingStreamReadWait(request, ids.ToArray())
-            : new StreamWait(request, ids.ToArray());
+            ? new RetryingBlockedStreamReadHandler(request, ids.ToArray())
+            : new BlockedStreamReadHandler(request, ids.ToArray());
         context.WaitForKeys(wait, request.FirstKey, request.KeyCount, request.DeadlineMs);
         if (request.Claims && context.MayWait)
         {

@@ -51,7 +51,7 @@ internal struct StreamReadRequest
 
         if (request.FirstKey == 0)
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return false;
         }
 
@@ -75,7 +75,7 @@ internal struct StreamReadRequest
     {
         for (int i = 0; i < KeyCount; i++)
         {
-            if (!context.TryRead(context.Args[FirstKey + i], DataType.Stream, out Entry entry) || !TryReadId(context, i, entry, out StreamId id))
+            if (!context.TryRead(context.Args[FirstKey + i], DataType.Stream, out KeyValueEntry entry) || !TryReadId(context, i, entry, out StreamId id))
             {
                 return false;
             }
@@ -100,7 +100,7 @@ internal struct StreamReadRequest
         return false;
     }
 
-    private readonly bool TryReadId(CommandContext context, int number, Entry entry, out StreamId id)
+    private readonly bool TryReadId(CommandContext context, int number, KeyValueEntry entry, out StreamId id)
     {
         int argument = FirstKey + KeyCount + number;
         ReadOnlySpan<byte> key = context.Args[FirstKey + number];
@@ -154,7 +154,7 @@ internal struct StreamReadRequest
             // In a script, other blocking commands just do not block, but Redis 7.0 refuses XREAD and XREADGROUP with BLOCK.
             if (context.IsInScript && !context.Settings.RepliesAsRedis8)
             {
-                context.Reply.Error($"ERR {ErrorText.Shown(context.Args[0])} command is not allowed with BLOCK option from scripts");
+                context.Reply.Error($"ERR {CommonErrorReplies.Shown(context.Args[0])} command is not allowed with BLOCK option from scripts");
                 return false;
             }
 
@@ -207,7 +207,7 @@ internal struct StreamReadRequest
             return IsForGroup || Refuse(context, "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead."u8);
         }
 
-        return Refuse(context, ErrorText.Syntax);
+        return Refuse(context, CommonErrorReplies.Syntax);
     }
 
     private static bool Refuse(CommandContext context, ReadOnlySpan<byte> error)

@@ -52,7 +52,7 @@ internal static class StreamReplies
     }
 
     /// <summary>Cuts a name at its first zero byte, as Redis does when it quotes the name in an error.</summary>
-    public static string Shown(ReadOnlySpan<byte> name) => ErrorText.Shown(name, max: int.MaxValue);
+    public static string Shown(ReadOnlySpan<byte> name) => CommonErrorReplies.Shown(name, max: int.MaxValue);
 
     private static void IdAndFields(ReplyWriter reply, StreamEntry entry)
     {

@@ -35,7 +35,7 @@ internal static class StreamWriteCommands
         }
 
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.Stream, out Entry entry))
+        if (!context.TryWrite(key, DataType.Stream, out KeyValueEntry entry))
         {
             return;
         }
@@ -97,7 +97,7 @@ internal static class StreamWriteCommands
     public static void Trim(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!TrimOptions.TryReadForTrim(context, out TrimOptions options) || !context.TryWrite(key, DataType.Stream, out Entry entry))
+        if (!TrimOptions.TryReadForTrim(context, out TrimOptions options) || !context.TryWrite(key, DataType.Stream, out KeyValueEntry entry))
         {
             return;
         }
@@ -127,7 +127,7 @@ internal static class StreamWriteCommands
     public static void Delete(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWrite(key, DataType.Stream, out Entry entry))
+        if (!context.TryWrite(key, DataType.Stream, out KeyValueEntry entry))
         {
             return;
         }
@@ -170,14 +170,14 @@ internal static class StreamWriteCommands
     {
         ReadOnlySpan<byte> key = context.Args[1];
         if (!context.TryReadId(2, out StreamId id) || !TryReadSetIdOptions(context, id, out long? entriesAdded, out StreamId maxDeletedId)
-            || !context.TryWrite(key, DataType.Stream, out Entry entry))
+            || !context.TryWrite(key, DataType.Stream, out KeyValueEntry entry))
         {
             return;
         }
 
         if (!entry.Exists)
         {
-            context.Reply.Error(ErrorText.NoSuchKey);
+            context.Reply.Error(CommonErrorReplies.NoSuchKey);
             return;
         }
 
@@ -213,7 +213,7 @@ internal static class StreamWriteCommands
         context.Reply.Ok();
     }
 
-    internal static StreamEditor Open(CommandContext context, ReadOnlySpan<byte> key, Entry entry)
+    internal static StreamEditor Open(CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry)
     {
         if (entry.Exists)
         {
@@ -226,7 +226,7 @@ internal static class StreamWriteCommands
     }
 
     private static long Trim(CommandContext context, in StreamEditor stream, in TrimOptions options) =>
-        options.IsKnownToRedis70 ? stream.Trim(options.Trim) : GroupAwareTrim.Run(context, stream, options);
+        options.IsKnownToRedis70 ? stream.Trim(options.Trim) : ConsumerGroupAwareTrim.Run(context, stream, options);
 
     private static ReadOnlySpan<byte> IdempotentIdOf(CommandContext context, in TrimOptions options, in StreamFieldArguments fields, Span<byte> buffer)
     {
@@ -358,7 +358,7 @@ internal static class StreamWriteCommands
             }
             else
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
         }

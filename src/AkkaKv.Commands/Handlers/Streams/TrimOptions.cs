@@ -15,7 +15,7 @@ internal struct TrimOptions
     public int ThresholdArgument;
 
     /// <summary>The trim's strategy, threshold and limit.</summary>
-    public StreamTrim Trim;
+    public StreamTrimOptions Trim;
 
     /// <summary>How trimming treats entries that consumer groups still need.</summary>
     public PendingEntryDeletionPolicy Policy;
@@ -125,7 +125,7 @@ internal struct TrimOptions
             }
             else
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
         }
@@ -179,7 +179,7 @@ internal struct TrimOptions
         if (!isLength)
         {
             bool isId = context.TryReadId(index, out StreamId minId);
-            Trim = new StreamTrim(null, minId, isApproximate, 0);
+            Trim = new StreamTrimOptions(null, minId, isApproximate, 0);
             return isId;
         }
 
@@ -194,7 +194,7 @@ internal struct TrimOptions
             return false;
         }
 
-        Trim = new StreamTrim(maxLength, default, isApproximate, 0);
+        Trim = new StreamTrimOptions(maxLength, default, isApproximate, 0);
         return true;
     }
 

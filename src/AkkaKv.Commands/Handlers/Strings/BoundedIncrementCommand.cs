@@ -36,14 +36,14 @@ internal static class BoundedIncrementCommand
     {
         long lower = long.MinValue, upper = long.MaxValue, value = 0;
         if (!TryReadBound(context, request.LowerArgument, "LBOUND", ref lower) || !TryReadBound(context, request.UpperArgument, "UBOUND", ref upper)
-            || !TryBegin(context, request, hasRange: lower <= upper, out Entry entry, out long expireAtMs))
+            || !TryBegin(context, request, hasRange: lower <= upper, out KeyValueEntry entry, out long expireAtMs))
         {
             return;
         }
 
         if (entry.Exists && !DecimalNumber.TryParse(entry.StringValue, out value))
         {
-            context.Reply.Error(ErrorText.NotAnInteger);
+            context.Reply.Error(CommonErrorReplies.NotAnInteger);
             return;
         }
 
@@ -73,14 +73,14 @@ internal static class BoundedIncrementCommand
     {
         ExtendedFloat lower = -ExtendedFloat.MaxValue, upper = ExtendedFloat.MaxValue, value = default;
         if (!TryReadBound(context, request.LowerArgument, "LBOUND", ref lower) || !TryReadBound(context, request.UpperArgument, "UBOUND", ref upper)
-            || !TryBegin(context, request, hasRange: !upper.IsBelow(lower), out Entry entry, out long expireAtMs))
+            || !TryBegin(context, request, hasRange: !upper.IsBelow(lower), out KeyValueEntry entry, out long expireAtMs))
         {
             return;
         }
 
         if (entry.Exists && (!ExtendedFloatReader.TryParse(entry.StringValue, out value) || value.IsInfinite))
         {
-            context.Reply.Error(value.IsInfinite ? "ERR value cannot be Infinity"u8 : ErrorText.NotAFloat);
+            context.Reply.Error(value.IsInfinite ? "ERR value cannot be Infinity"u8 : CommonErrorReplies.NotAFloat);
             return;
         }
 
@@ -133,7 +133,7 @@ internal static class BoundedIncrementCommand
     /// Finishes validating an INCREX request after its bounds are parsed, in Redis's order, and looks up the key. On failure, writes the error and returns
     /// false.
     /// </summary>
-    private static bool TryBegin(CommandContext context, IncrementRequest request, bool hasRange, out Entry entry, out long expireAtMs)
+    private static bool TryBegin(CommandContext context, IncrementRequest request, bool hasRange, out KeyValueEntry entry, out long expireAtMs)
     {
         entry = default;
         expireAtMs = Database.NoExpiry;
@@ -143,10 +143,10 @@ internal static class BoundedIncrementCommand
             return false;
         }
 
-        return SetCommands.TryReadExpiry(context, request.Expiry, out expireAtMs) && context.TryWriteString(context.Args[1], out entry);
+        return StringSetCommands.TryReadExpiry(context, request.Expiry, out expireAtMs) && context.TryWriteString(context.Args[1], out entry);
     }
 
-    private static void Store(CommandContext context, IncrementRequest request, Entry old, ReadOnlySpan<byte> text, long expireAtMs)
+    private static void Store(CommandContext context, IncrementRequest request, KeyValueEntry old, ReadOnlySpan<byte> text, long expireAtMs)
     {
         ReadOnlySpan<byte> key = context.Args[1];
         long present = old.Exists ? old.ExpireAtMs : Database.NoExpiry;
@@ -162,7 +162,7 @@ internal static class BoundedIncrementCommand
         }
 
         bool persists = request.Expiry.Has(StringOptionFlags.Persist);
-        Entry entry = context.StoreString(key, text, setsExpiry || persists ? expireAtMs : present);
+        KeyValueEntry entry = context.StoreString(key, text, setsExpiry || persists ? expireAtMs : present);
         if (request.IsFloat)
         {
             entry.Form = StringEncodingHint.Text;

@@ -46,7 +46,7 @@ internal static class CounterCommands
     public static void IncrementByFloat(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWriteString(key, out Entry entry))
+        if (!context.TryWriteString(key, out KeyValueEntry entry))
         {
             return;
         }
@@ -55,7 +55,7 @@ internal static class CounterCommands
         if ((entry.Exists && !ExtendedFloatReader.TryParse(entry.StringValue, out value))
             || !ExtendedFloatReader.TryParse(context.Args[2], out ExtendedFloat increment))
         {
-            context.Reply.Error(ErrorText.NotAFloat);
+            context.Reply.Error(CommonErrorReplies.NotAFloat);
             return;
         }
 
@@ -67,7 +67,7 @@ internal static class CounterCommands
         }
 
         byte[] text = value.ToHumanText();
-        Entry result = context.UpdateString(key, entry, text);
+        KeyValueEntry result = context.UpdateString(key, entry, text);
         result.Form = StringEncodingHint.Text;
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, "incrbyfloat"u8, key);
         context.Reply.Bulk(text);
@@ -77,7 +77,7 @@ internal static class CounterCommands
     private static void Add(CommandContext context, long increment)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (!context.TryWriteString(key, out Entry entry))
+        if (!context.TryWriteString(key, out KeyValueEntry entry))
         {
             return;
         }
@@ -85,7 +85,7 @@ internal static class CounterCommands
         long value = 0;
         if (entry.Exists && !DecimalNumber.TryParse(entry.StringValue, out value))
         {
-            context.Reply.Error(ErrorText.NotAnInteger);
+            context.Reply.Error(CommonErrorReplies.NotAnInteger);
             return;
         }
 

@@ -82,7 +82,7 @@ internal static class DeterministicPropagation
     /// <summary>Propagates the command, omitting every <paramref name="word"/> from argument <paramref name="first"/> on.</summary>
     public static void WithoutWord(CommandContext context, ReadOnlySpan<byte> word, int first)
     {
-        Arguments arguments = context.Args;
+        RequestArguments arguments = context.Args;
         int kept = first;
         for (int i = first; i < arguments.Count; i++)
         {
@@ -102,7 +102,7 @@ internal static class DeterministicPropagation
     /// <summary>Propagates a command of the EXPIRE family as PEXPIREAT, with the client's conditions.</summary>
     public static void AsPexpireAt(CommandContext context, long expireAtMs)
     {
-        Arguments arguments = context.Args;
+        RequestArguments arguments = context.Args;
         context.PropagateInstead(arguments.Count);
         context.PropagateArgument("PEXPIREAT"u8);
         context.PropagateArgument(arguments[1]);

@@ -46,7 +46,7 @@ internal struct IncrementRequest
                 continue;
             }
 
-            ReadOnlySpan<byte> error = i + 1 < context.Args.Count ? request.ReadPair(context, i++) : ErrorText.Syntax;
+            ReadOnlySpan<byte> error = i + 1 < context.Args.Count ? request.ReadPair(context, i++) : CommonErrorReplies.Syntax;
             if (!error.IsEmpty)
             {
                 context.Reply.Error(error);
@@ -102,7 +102,7 @@ internal struct IncrementRequest
         }
         else
         {
-            return ErrorText.Syntax;
+            return CommonErrorReplies.Syntax;
         }
 
         return default;

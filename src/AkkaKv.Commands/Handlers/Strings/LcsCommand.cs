@@ -11,8 +11,8 @@ internal static class LcsCommand
     /// <summary>Runs LCS.</summary>
     public static void Run(CommandContext context)
     {
-        Entry first = context.LookupRead(context.Args[1]);
-        Entry second = context.LookupRead(context.Args[2]);
+        KeyValueEntry first = context.LookupRead(context.Args[1]);
+        KeyValueEntry second = context.LookupRead(context.Args[2]);
         if ((first.Exists && first.Type != DataType.String) || (second.Exists && second.Type != DataType.String))
         {
             context.Reply.Error("ERR The specified keys must contain string values"u8);
@@ -52,7 +52,7 @@ internal static class LcsCommand
     private static bool TryParseOptions(CommandContext context, out LcsRequestOptions options)
     {
         options = default;
-        Arguments arguments = context.Args;
+        RequestArguments arguments = context.Args;
         for (int i = 3; i < arguments.Count; i++)
         {
             ReadOnlySpan<byte> word = arguments[i];
@@ -77,7 +77,7 @@ internal static class LcsCommand
             }
             else
             {
-                context.Reply.Error(ErrorText.Syntax);
+                context.Reply.Error(CommonErrorReplies.Syntax);
                 return false;
             }
         }

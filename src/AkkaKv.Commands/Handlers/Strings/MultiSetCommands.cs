@@ -44,7 +44,7 @@ internal static class MultiSetCommands
     /// </summary>
     public static void MultiSetWithExpiry(CommandContext context)
     {
-        if (!TryReadOptions(context, out int end, out StringOptions options) || !SetCommands.TryReadExpiry(context, options, out long expireAtMs))
+        if (!TryReadOptions(context, out int end, out StringOptions options) || !StringSetCommands.TryReadExpiry(context, options, out long expireAtMs))
         {
             return;
         }
@@ -62,7 +62,7 @@ internal static class MultiSetCommands
         for (int i = 2; i < end; i += 2)
         {
             ReadOnlySpan<byte> key = context.Args[i];
-            Entry old = context.LookupWrite(key);
+            KeyValueEntry old = context.LookupWrite(key);
             context.ReplaceString(key, context.Args[i + 1], keepsExpiry && old.Exists ? old.ExpireAtMs : expireAtMs);
             DeterministicPropagation.Set(context, key, context.Args[i + 1], expireAtMs, keepsExpiry);
             if (options.HasExpiry)
@@ -98,7 +98,7 @@ internal static class MultiSetCommands
         end = 2 + ((int)count * 2);
         if (!StringOptions.TryParseMultiSet(context.Args, end, mixesTimes: context.IsReplicated, out options))
         {
-            context.Reply.Error(ErrorText.Syntax);
+            context.Reply.Error(CommonErrorReplies.Syntax);
             return false;
         }
 

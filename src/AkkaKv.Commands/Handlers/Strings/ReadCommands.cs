@@ -22,7 +22,7 @@ internal static class ReadCommands
                 lookAheadAt = context.LookAhead(i, step: 1);
             }
 
-            Entry entry = context.LookupRead(context.Args[i]);
+            KeyValueEntry entry = context.LookupRead(context.Args[i]);
             if (entry.Exists && entry.Type == DataType.String)
             {
                 Reply(context, entry);
@@ -37,7 +37,7 @@ internal static class ReadCommands
     /// <summary>STRLEN key.</summary>
     public static void Length(CommandContext context)
     {
-        if (context.TryReadString(context.Args[1], out Entry entry))
+        if (context.TryReadString(context.Args[1], out KeyValueEntry entry))
         {
             context.Reply.Integer(entry.Exists ? entry.StringValue.Length : 0);
         }
@@ -47,7 +47,7 @@ internal static class ReadCommands
     public static void Range(CommandContext context)
     {
         if (!context.TryReadInteger(2, out long start) || !context.TryReadInteger(3, out long end)
-            || !context.TryReadString(context.Args[1], out Entry entry))
+            || !context.TryReadString(context.Args[1], out KeyValueEntry entry))
         {
             return;
         }
@@ -61,7 +61,7 @@ internal static class ReadCommands
     /// <summary>Replies with the first key's value, or null. If the key is not a string, writes the error and returns false.</summary>
     internal static bool TryReplyValue(CommandContext context)
     {
-        if (!context.TryReadString(context.Args[1], out Entry entry))
+        if (!context.TryReadString(context.Args[1], out KeyValueEntry entry))
         {
             return false;
         }
@@ -82,7 +82,7 @@ internal static class ReadCommands
     /// Replies with a string value. A large value is shared with the output buffer, because copying it would delay other clients. Inside a script it is not
     /// shared, because the script reads the reply at once.
     /// </summary>
-    internal static void Reply(CommandContext context, Entry entry)
+    internal static void Reply(CommandContext context, KeyValueEntry entry)
     {
         if (!context.IsInScript && context.Database.Share(entry) is { } shared)
         {

@@ -7,14 +7,14 @@ namespace AkkaKv.Commands.Handlers.Strings;
 internal static class StringLookup
 {
     /// <summary>Looks up a string key for reading; it may be missing. If it has another type, writes the error and returns false.</summary>
-    public static bool TryReadString(this CommandContext context, ReadOnlySpan<byte> key, out Entry entry)
+    public static bool TryReadString(this CommandContext context, ReadOnlySpan<byte> key, out KeyValueEntry entry)
     {
         entry = context.LookupRead(key);
         return context.IsStringOrMissing(entry);
     }
 
     /// <summary>Looks up a string key for writing; it may be missing. If it has another type, writes the error and returns false.</summary>
-    public static bool TryWriteString(this CommandContext context, ReadOnlySpan<byte> key, out Entry entry)
+    public static bool TryWriteString(this CommandContext context, ReadOnlySpan<byte> key, out KeyValueEntry entry)
     {
         entry = context.LookupWrite(key);
         return context.IsStringOrMissing(entry);
@@ -35,14 +35,14 @@ internal static class StringLookup
             return true;
         }
 
-        context.Reply.Error(ErrorText.StringTooLong);
+        context.Reply.Error(CommonErrorReplies.StringTooLong);
         return false;
     }
 
     /// <summary>Replaces a key's whole value. Shared by all forms of SET.</summary>
-    public static Entry StoreString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
+    public static KeyValueEntry StoreString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
-        Entry entry = context.Database.SetString(key, value, expireAtMs);
+        KeyValueEntry entry = context.Database.SetString(key, value, expireAtMs);
         context.Touch(entry);
         context.SignalModified(key);
         return entry;
@@ -51,7 +51,7 @@ internal static class StringLookup
     /// <summary>
     /// Like <see cref="StoreString"/>, but the key keeps its expiry. <paramref name="found"/> must be the result of looking up the key immediately before.
     /// </summary>
-    public static Entry UpdateString(this CommandContext context, ReadOnlySpan<byte> key, Entry found, ReadOnlySpan<byte> value)
+    public static KeyValueEntry UpdateString(this CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry found, ReadOnlySpan<byte> value)
     {
         if (!context.Database.TryOverwriteString(found, value))
         {
@@ -67,10 +67,10 @@ internal static class StringLookup
     /// Like <see cref="StoreString"/>, but for a value that is not derived from the old value (as with SET, unlike INCR). Keyspace notifications report the key
     /// as overwritten.
     /// </summary>
-    public static Entry ReplaceString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
+    public static KeyValueEntry ReplaceString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
         DataType? before = context.TypeAt(context.Database, key);
-        Entry entry = context.StoreString(key, value, expireAtMs);
+        KeyValueEntry entry = context.StoreString(key, value, expireAtMs);
         context.NotifyOverwrite(context.Database, key, before);
         return entry;
     }
@@ -78,7 +78,7 @@ internal static class StringLookup
     /// <summary>
     /// Like <see cref="ReplaceString"/> for a key that was not looked up yet. If it has expired, its removal is published first, as for any other access.
     /// </summary>
-    public static Entry OverwriteString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
+    public static KeyValueEntry OverwriteString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
         if (context.Database.ExpiringCount > 0 || context.Engine.KeyChanges.AnnouncesOverwrites)
         {
@@ -87,7 +87,7 @@ internal static class StringLookup
         }
 
         long keys = context.Database.Count;
-        Entry entry = context.Database.SetString(key, value, expireAtMs);
+        KeyValueEntry entry = context.Database.SetString(key, value, expireAtMs);
         if (context.Database.Count == keys)
         {
             context.CountUse(entry);
@@ -113,14 +113,14 @@ internal static class StringLookup
         context.Reply.Error($"ERR invalid expire time in '{context.Row.FullName}' command");
 
     /// <summary>Whether an entry is a string or missing. If it has another type, writes the error.</summary>
-    public static bool IsStringOrMissing(this CommandContext context, Entry entry)
+    public static bool IsStringOrMissing(this CommandContext context, KeyValueEntry entry)
     {
         if (!entry.Exists || entry.Type == DataType.String)
         {
             return true;
         }
 
-        context.Reply.Error(ErrorText.WrongType);
+        context.Reply.Error(CommonErrorReplies.WrongType);
         return false;
     }
 }

@@ -75,11 +75,11 @@ public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryA
     public bool Has(StringOptionFlags flag) => (Flags & flag) != 0;
 
     /// <summary>Reads SET's options; false is Redis's "syntax error". A repeated option counts once, its last number is taken.</summary>
-    public static bool TryParseSet(in Arguments arguments, out StringOptions options) =>
+    public static bool TryParseSet(in RequestArguments arguments, out StringOptions options) =>
         TryParse(arguments, 3, forSet: true, mixesTimes: false, out options);
 
     /// <summary>Reads GETEX's options; false is Redis's "syntax error".</summary>
-    public static bool TryParseGetEx(in Arguments arguments, out StringOptions options) =>
+    public static bool TryParseGetEx(in RequestArguments arguments, out StringOptions options) =>
         TryParse(arguments, 2, forSet: false, mixesTimes: false, out options);
 
     /// <summary>Reads MSETEX's options, which are SET's without GET and comparisons; false is Redis's "syntax error".</summary>
@@ -90,14 +90,14 @@ public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryA
     /// last one to PXAT.
     /// </param>
     /// <param name="options">The parsed options.</param>
-    public static bool TryParseMultiSet(in Arguments arguments, int first, bool mixesTimes, out StringOptions options) =>
+    public static bool TryParseMultiSet(in RequestArguments arguments, int first, bool mixesTimes, out StringOptions options) =>
         TryParse(arguments, first, forSet: true, mixesTimes, out options) && !options.Has(StringOptionFlags.ReturnOld | AnyComparison);
 
     /// <summary>The flag of EX, PX, EXAT or PXAT; <see cref="StringOptionFlags.None"/> for any other word.</summary>
     public static StringOptionFlags TimeOf(ReadOnlySpan<byte> text) =>
         TryReadWord(text, forSet: false, out StringOptionFlags word, out _) ? word & AnyTime : StringOptionFlags.None;
 
-    private static bool TryParse(in Arguments arguments, int first, bool forSet, bool mixesTimes, out StringOptions options)
+    private static bool TryParse(in RequestArguments arguments, int first, bool forSet, bool mixesTimes, out StringOptions options)
     {
         StringOptionFlags flags = StringOptionFlags.None;
         int expiryArgument = 0, comparedArgument = 0;
@@ -154,7 +154,7 @@ public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryA
         {
             word = Ascii.EqualsIgnoreCase(text, "GET"u8) ? StringOptionFlags.ReturnOld
                 : Ascii.EqualsIgnoreCase(text, "KEEPTTL"u8) ? StringOptionFlags.KeepExpiry
-                : ValueCondition.Of(text);
+                : StringComparisonCondition.Of(text);
 
             // As in Redis, SET rejects NX or XX before a comparison option such as IFEQ, but accepts them after it.
             conflicts = word == StringOptionFlags.KeepExpiry ? AnyTime

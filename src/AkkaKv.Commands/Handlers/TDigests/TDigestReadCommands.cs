@@ -20,7 +20,7 @@ internal static class TDigestReadCommands
     /// <summary>TDIGEST.MIN key.</summary>
     public static void Min(CommandContext context)
     {
-        if (TryFind(context, 1, forWrite: false, out Entry entry))
+        if (TryFind(context, 1, forWrite: false, out KeyValueEntry entry))
         {
             context.Reply.Double(new TDigestView(entry).Min);
         }
@@ -29,7 +29,7 @@ internal static class TDigestReadCommands
     /// <summary>TDIGEST.MAX key.</summary>
     public static void Max(CommandContext context)
     {
-        if (TryFind(context, 1, forWrite: false, out Entry entry))
+        if (TryFind(context, 1, forWrite: false, out KeyValueEntry entry))
         {
             context.Reply.Double(new TDigestView(entry).Max);
         }
@@ -62,7 +62,7 @@ internal static class TDigestReadCommands
     /// <summary>TDIGEST.TRIMMED_MEAN key low high.</summary>
     public static void TrimmedMean(CommandContext context)
     {
-        if (TryFind(context, 1, forWrite: false, out Entry entry)
+        if (TryFind(context, 1, forWrite: false, out KeyValueEntry entry)
             && context.Require(DoubleReader.TryParse(context.Args[2], out double low), "ERR T-Digest: error parsing low_cut_percentile"u8)
             && context.Require(DoubleReader.TryParse(context.Args[3], out double high), "ERR T-Digest: error parsing high_cut_percentile"u8)
             && context.Require(low is >= 0 and <= 1 && high is >= 0 and <= 1, "ERR T-Digest: low_cut_percentile and high_cut_percentile should be in [0,1]"u8)
@@ -75,7 +75,7 @@ internal static class TDigestReadCommands
     /// <summary>TDIGEST.INFO key.</summary>
     public static void Info(CommandContext context)
     {
-        if (!TryFind(context, 1, forWrite: false, out Entry entry))
+        if (!TryFind(context, 1, forWrite: false, out KeyValueEntry entry))
         {
             return;
         }
@@ -97,12 +97,12 @@ internal static class TDigestReadCommands
     }
 
     /// <summary>Looks up the t-digest that an argument names. On failure, writes the error and returns false.</summary>
-    public static bool TryFind(CommandContext context, int index, bool forWrite, out Entry entry) =>
+    public static bool TryFind(CommandContext context, int index, bool forWrite, out KeyValueEntry entry) =>
         context.TryFindSketch(index, DataType.TDigest, forWrite, "ERR T-Digest: key does not exist"u8, out entry);
 
     private static void AnswerEach(CommandContext context, ArgumentReader read, TDigestQueryFunction answer)
     {
-        if (!TryFind(context, 1, forWrite: false, out Entry entry))
+        if (!TryFind(context, 1, forWrite: false, out KeyValueEntry entry))
         {
             return;
         }

@@ -20,10 +20,10 @@ internal static class TDigestWriteCommands
     /// <summary>TDIGEST.CREATE key [COMPRESSION compression].</summary>
     public static void Create(CommandContext context)
     {
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         long compression = DefaultCompression;
         if (context.RequireArity(args.Count is 2 or 4)
-            && context.TryWrite(args[1], DataType.TDigest, out Entry entry)
+            && context.TryWrite(args[1], DataType.TDigest, out KeyValueEntry entry)
             && context.Require(!entry.Exists, "ERR T-Digest: key already exists"u8)
             && (args.Count == 2
                 || (context.Require(context.IndexOfWord(2, "COMPRESSION"u8) >= 0, WrongKeyword) && TryReadCompression(context, 3, out compression)))
@@ -37,7 +37,7 @@ internal static class TDigestWriteCommands
     /// <summary>TDIGEST.RESET key.</summary>
     public static void Reset(CommandContext context)
     {
-        if (TDigestReadCommands.TryFind(context, 1, forWrite: true, out Entry entry))
+        if (TDigestReadCommands.TryFind(context, 1, forWrite: true, out KeyValueEntry entry))
         {
             new TDigestEditor(context.Database, entry).Reset();
             Succeed(context);
@@ -47,7 +47,7 @@ internal static class TDigestWriteCommands
     /// <summary>TDIGEST.ADD key value [value …].</summary>
     public static void Add(CommandContext context)
     {
-        if (!TDigestReadCommands.TryFind(context, 1, forWrite: true, out Entry entry))
+        if (!TDigestReadCommands.TryFind(context, 1, forWrite: true, out KeyValueEntry entry))
         {
             return;
         }
@@ -75,8 +75,8 @@ internal static class TDigestWriteCommands
     /// </summary>
     public static void Merge(CommandContext context)
     {
-        Arguments args = context.Args;
-        if (!context.TryWrite(args[1], DataType.TDigest, out Entry target)
+        RequestArguments args = context.Args;
+        if (!context.TryWrite(args[1], DataType.TDigest, out KeyValueEntry target)
             || !context.Require(DecimalNumber.TryParse(args[2], out long count), "ERR T-Digest: error parsing numkeys"u8)
             || !context.Require(count > 0, "ERR T-Digest: numkeys needs to be a positive integer"u8)
             || !context.RequireArity(count <= args.Count - FirstSource)
@@ -87,7 +87,7 @@ internal static class TDigestWriteCommands
 
         // It is safe to collect the entries of several keys here. A lookup that deletes an expired key invalidates the earlier entries, but the command then
         // fails because that key is missing.
-        using var room = new PooledBuffer<Entry>(1 + (int)count);
+        using var room = new PooledBuffer<KeyValueEntry>(1 + (int)count);
         room.Span[0] = target;
         (int highest, long bytes) = (0, 0);
         for (int index = 0; index < count; index++)
@@ -102,7 +102,7 @@ internal static class TDigestWriteCommands
         }
 
         bool keepsTarget = target.Exists && !overrides;
-        ReadOnlySpan<Entry> sources = keepsTarget ? room.Span : room.Span[1..];
+        ReadOnlySpan<KeyValueEntry> sources = keepsTarget ? room.Span : room.Span[1..];
         if (compression == 0)
         {
             compression = keepsTarget ? new TDigestView(target).Compression : highest;

@@ -12,7 +12,7 @@ internal static class TopKReadCommands
     /// <summary>TOPK.QUERY key item [item …].</summary>
     public static void Query(CommandContext context)
     {
-        if (!TryFind(context, forWrite: false, out Entry entry))
+        if (!TryFind(context, forWrite: false, out KeyValueEntry entry))
         {
             return;
         }
@@ -28,7 +28,7 @@ internal static class TopKReadCommands
     /// <summary>TOPK.COUNT key item [item …].</summary>
     public static void Count(CommandContext context)
     {
-        if (!TryFind(context, forWrite: false, out Entry entry))
+        if (!TryFind(context, forWrite: false, out KeyValueEntry entry))
         {
             return;
         }
@@ -47,7 +47,7 @@ internal static class TopKReadCommands
         bool withCount = context.Args.Count == 3;
         if (!context.RequireArity(context.Args.Count <= 3)
             || !context.Require(!withCount || Abbreviates(context.Args[2], "WITHCOUNT"u8), "WITHCOUNT keyword expected"u8)
-            || !TryFind(context, forWrite: false, out Entry entry))
+            || !TryFind(context, forWrite: false, out KeyValueEntry entry))
         {
             return;
         }
@@ -69,7 +69,7 @@ internal static class TopKReadCommands
     /// <summary>TOPK.INFO key.</summary>
     public static void Info(CommandContext context)
     {
-        if (!TryFind(context, forWrite: false, out Entry entry))
+        if (!TryFind(context, forWrite: false, out KeyValueEntry entry))
         {
             return;
         }
@@ -84,7 +84,7 @@ internal static class TopKReadCommands
     }
 
     /// <summary>Looks up the top-k list that the first argument names. On failure, writes the error and returns false.</summary>
-    public static bool TryFind(CommandContext context, bool forWrite, out Entry entry) =>
+    public static bool TryFind(CommandContext context, bool forWrite, out KeyValueEntry entry) =>
         context.TryFindSketch(1, DataType.TopK, forWrite, "TopK: key does not exist"u8, out entry);
 
     /// <summary>Whether an argument is a prefix of the keyword, ignoring case. Redis accepts such abbreviations in TOPK commands.</summary>

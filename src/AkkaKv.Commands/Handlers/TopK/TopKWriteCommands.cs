@@ -22,7 +22,7 @@ internal static class TopKWriteCommands
     /// <summary>TOPK.RESERVE key topk [width depth decay].</summary>
     public static void Reserve(CommandContext context)
     {
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         if (!context.RequireArity(args.Count is 3 or 6)
             || !context.Require(!context.LookupWrite(args[1]).Exists, "TopK: key already exists"u8)
             || !context.Require(TryParseDimension(args[2], out long k), "TopK: invalid k"u8))
@@ -48,8 +48,8 @@ internal static class TopKWriteCommands
     /// <summary>TOPK.ADD key item [item …].</summary>
     public static void Add(CommandContext context)
     {
-        Arguments args = context.Args;
-        if (!TopKReadCommands.TryFind(context, forWrite: true, out Entry entry) || !HasRoomForItems(context, entry, step: 1))
+        RequestArguments args = context.Args;
+        if (!TopKReadCommands.TryFind(context, forWrite: true, out KeyValueEntry entry) || !HasRoomForItems(context, entry, step: 1))
         {
             return;
         }
@@ -69,9 +69,9 @@ internal static class TopKWriteCommands
     /// </summary>
     public static void IncrementBy(CommandContext context)
     {
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         if (!context.RequireArity(args.Count % 2 == 0)
-            || !TopKReadCommands.TryFind(context, forWrite: true, out Entry entry)
+            || !TopKReadCommands.TryFind(context, forWrite: true, out KeyValueEntry entry)
             || !HasRoomForItems(context, entry, step: 2))
         {
             return;
@@ -120,7 +120,7 @@ internal static class TopKWriteCommands
     /// Checks that adding the items keeps a top-k list within its size limit. It assumes the worst case, in which as many items as possible enter the list, so
     /// that the command cannot fail halfway.
     /// </summary>
-    private static bool HasRoomForItems(CommandContext context, Entry entry, int step)
+    private static bool HasRoomForItems(CommandContext context, KeyValueEntry entry, int step)
     {
         (long total, long longest) = (0, 0);
         for (int index = FirstItem; index < context.Args.Count; index += step)

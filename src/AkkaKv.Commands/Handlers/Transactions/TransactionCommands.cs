@@ -42,7 +42,7 @@ internal static class TransactionCommands
         if (transaction.IsBroken)
         {
             End(context);
-            context.Reply.Error(ErrorText.ExecAbort);
+            context.Reply.Error(CommonErrorReplies.ExecAbort);
             return;
         }
 

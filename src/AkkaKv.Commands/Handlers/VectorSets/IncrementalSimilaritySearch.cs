@@ -27,29 +27,30 @@ internal sealed class IncrementalSimilaritySearch
     private readonly long _identity;
     private readonly float[] _query;
     private readonly byte[]? _filter;
-    private readonly SearchLimits _limits;
+    private readonly VectorSearchLimits _limits;
     private readonly SimilarityOptions _options;
 
-    private IncrementalSimilaritySearch(CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options)
+    private IncrementalSimilaritySearch(
+        CommandContext context, VectorSetView set, ReadOnlySpan<float> query, VectorSearchLimits limits, in SimilarityOptions options)
     {
         (_engine, _database, _key, _identity) = (context.Engine, context.Database.Index, context.Args[1].ToArray(), set.GetIdentity());
         (_query, _limits, _options) = (query.ToArray(), limits, options);
-        _filter = options.HasFilter ? VectorWorkspace.OfThread.Filter.Text.ToArray() : null;
+        _filter = options.HasFilter ? VectorCommandScratchBuffers.OfThread.Filter.Text.ToArray() : null;
     }
 
     private VectorSetView Set =>
         _engine.Store[_database].Find(_key) is { Exists: true, Type: DataType.VectorSet } entry && entry.ReadVectorSet().GetIdentity() == _identity
             ? entry.ReadVectorSet()
-            : throw new RepeatRequestException();
+            : throw new QueryRestartException();
 
     /// <summary>Starts an incremental VSIM search, which replies now or later. As in Redis, there is no time limit.</summary>
-    public static void Start(CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options)
+    public static void Start(CommandContext context, VectorSetView set, ReadOnlySpan<float> query, VectorSearchLimits limits, in SimilarityOptions options)
     {
         var search = new IncrementalSimilaritySearch(context, set, query, limits, options);
         context.Engine.Queries.Run(context, entry: null, timeoutMs: 0, (reply, _) => search.Answer(reply));
     }
 
-    private IEnumerable<WorkStep> Answer(ReplyWriter reply)
+    private IEnumerable<WorkYieldPoint> Answer(ReplyWriter reply)
     {
         FilterEvaluator? filter = CreateFilter();
         var matches = new SimilarityResultCollector(_limits.Count, _options);
@@ -65,7 +66,7 @@ internal sealed class IncrementalSimilaritySearch
             throw new SearchException(FilterEvaluator.ExhaustedError);
         }
 
-        var sorted = new SimilarityMatchCopy[matches.Count];
+        var sorted = new SimilaritySearchMatch[matches.Count];
         while (matches.Count > 0)
         {
             sorted[matches.Count - 1] = matches.TakeFarthest();

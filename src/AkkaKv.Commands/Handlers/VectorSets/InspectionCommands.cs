@@ -14,7 +14,7 @@ internal static class InspectionCommands
     /// <summary>VCARD key.</summary>
     public static void Count(CommandContext context)
     {
-        if (context.TryRead(context.Args[1], DataType.VectorSet, out Entry entry))
+        if (context.TryRead(context.Args[1], DataType.VectorSet, out KeyValueEntry entry))
         {
             context.Reply.Integer(entry.Exists ? entry.ReadVectorSet().Count : 0);
         }
@@ -23,7 +23,7 @@ internal static class InspectionCommands
     /// <summary>VDIM key.</summary>
     public static void Dimensions(CommandContext context)
     {
-        if (context.TryFindSketch(1, DataType.VectorSet, forWrite: false, "ERR key does not exist"u8, out Entry entry))
+        if (context.TryFindSketch(1, DataType.VectorSet, forWrite: false, "ERR key does not exist"u8, out KeyValueEntry entry))
         {
             context.Reply.Integer(entry.ReadVectorSet().Shape.Dimensions);
         }
@@ -32,7 +32,7 @@ internal static class InspectionCommands
     /// <summary>VINFO key.</summary>
     public static void Info(CommandContext context)
     {
-        if (!context.TryRead(context.Args[1], DataType.VectorSet, out Entry entry))
+        if (!context.TryRead(context.Args[1], DataType.VectorSet, out KeyValueEntry entry))
         {
             return;
         }
@@ -70,7 +70,7 @@ internal static class InspectionCommands
             }
         }
 
-        if (!ElementCommands.TryFind(context, out VectorSetParameters shape, out VectorElement element))
+        if (!VectorSetElementCommands.TryFind(context, out VectorSetParameters shape, out VectorElement element))
         {
             return;
         }
@@ -81,7 +81,7 @@ internal static class InspectionCommands
             return;
         }
 
-        Span<float> vector = VectorWorkspace.OfThread.Vector(shape.Dimensions);
+        Span<float> vector = VectorCommandScratchBuffers.OfThread.Vector(shape.Dimensions);
         element.CopyVectorTo(vector);
         context.Reply.Array(vector.Length);
         foreach (float component in vector)
@@ -94,7 +94,7 @@ internal static class InspectionCommands
     public static void Links(CommandContext context)
     {
         bool withScores = context.Args.Count == 4 && context.IsWord(3, "WITHSCORES"u8);
-        if (!context.RequireArity(withScores || context.Args.Count == 3) || !ElementCommands.TryFind(context, out _, out VectorElement element))
+        if (!context.RequireArity(withScores || context.Args.Count == 3) || !VectorSetElementCommands.TryFind(context, out _, out VectorElement element))
         {
             return;
         }

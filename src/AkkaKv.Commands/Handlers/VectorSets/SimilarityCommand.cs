@@ -20,7 +20,7 @@ internal static class SimilarityCommand
 
     public static void Run(CommandContext context)
     {
-        if (!context.TryRead(context.Args[1], DataType.VectorSet, out Entry entry))
+        if (!context.TryRead(context.Args[1], DataType.VectorSet, out KeyValueEntry entry))
         {
             return;
         }
@@ -40,7 +40,7 @@ internal static class SimilarityCommand
 
         // The set's size bounds the memory of a search, whatever COUNT and EF say.
         int count = (int)Math.Min(options.Count, set.Count);
-        var limits = new SearchLimits(
+        var limits = new VectorSearchLimits(
             count, (int)Math.Clamp(options.Ef, count, set.Count),
             !options.HasFilter ? long.MaxValue : options.Effort > 0 ? options.Effort : (long)count * EffortPerResult, options.IsExact);
 
@@ -57,7 +57,7 @@ internal static class SimilarityCommand
     /// filter may turn out only while it runs.
     /// </summary>
     private static bool TryAnswerAtOnce(
-        CommandContext context, VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, in SimilarityOptions options, bool mustBeShort)
+        CommandContext context, VectorSetView set, ReadOnlySpan<float> query, VectorSearchLimits limits, in SimilarityOptions options, bool mustBeShort)
     {
         long comparisonsMax = mustBeShort ? ShortSearchSteps * set.ComparisonsPerStep : long.MaxValue;
         long visitsMax = set.Count <= comparisonsMax ? long.MaxValue : Math.Max(1, comparisonsMax / set.ComparisonsPerVisit);
@@ -66,7 +66,7 @@ internal static class SimilarityCommand
             return false;
         }
 
-        FilterEvaluator? filter = options.HasFilter ? VectorWorkspace.OfThread.Evaluator : null;
+        FilterEvaluator? filter = options.HasFilter ? VectorCommandScratchBuffers.OfThread.Evaluator : null;
         filter?.Begin(set.Count, mustBeShort ? ShortFilterSteps : long.MaxValue);
         VectorMatches matches = limits.IsExact
             ? set.Scan(query, limits.Count, filter)
@@ -105,7 +105,7 @@ internal static class SimilarityCommand
         if (context.IsWord(index, "ELE"u8))
         {
             index += 2;
-            query = VectorWorkspace.OfThread.Vector(shape.Dimensions);
+            query = VectorCommandScratchBuffers.OfThread.Vector(shape.Dimensions);
             if (!context.Require(set.TryFind(context.Args[index - 1], out VectorElement element), "ERR element not found in set"u8))
             {
                 return false;
@@ -128,7 +128,7 @@ internal static class SimilarityCommand
                 return false;
             }
 
-            query = VectorWorkspace.OfThread.Project(query, shape.Dimensions);
+            query = VectorCommandScratchBuffers.OfThread.Project(query, shape.Dimensions);
         }
 
         return context.Require(VectorArguments.IsMeasurable(query), VectorArguments.InvalidVector);
@@ -187,7 +187,7 @@ internal static class SimilarityCommand
 
     private static bool TryCompile(CommandContext context, ReadOnlySpan<byte> filter)
     {
-        FilterCompileError problem = VectorWorkspace.OfThread.Filter.Compile(filter, out int errorAt);
+        FilterCompileError problem = VectorCommandScratchBuffers.OfThread.Filter.Compile(filter, out int errorAt);
         if (problem == FilterCompileError.None)
         {
             return true;

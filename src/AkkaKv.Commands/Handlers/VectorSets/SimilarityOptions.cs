@@ -47,7 +47,7 @@ internal struct SimilarityOptions()
 
         if (WithAttributes)
         {
-            ElementCommands.ReplyAttributes(reply, attributes);
+            VectorSetElementCommands.ReplyAttributes(reply, attributes);
         }
     }
 }

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.VectorSets;
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
 /// <summary>A copy of a vector set element, taken when a similarity search visited it.</summary>
-internal readonly record struct SimilarityMatchCopy(byte[] Name, float Distance, byte[] Attributes);
+internal readonly record struct SimilaritySearchMatch(byte[] Name, float Distance, byte[] Attributes);
 
 /// <summary>
 /// The nearest elements that an incremental search has found, without duplicates. They are copies, because the set may change before the reply is written.
@@ -13,7 +13,7 @@ internal sealed class SimilarityResultCollector(int countMax, SimilarityOptions 
 {
     // The matches are ordered by the bitwise complement of their rank, so that the farthest is dequeued first. The queue and the name set are preallocated,
     // because resizing them would make one step of the incremental search too slow.
-    private readonly PriorityQueue<SimilarityMatchCopy, long> _matches = new(countMax);
+    private readonly PriorityQueue<SimilaritySearchMatch, long> _matches = new(countMax);
     private readonly HashSet<byte[]> _names = new(countMax, ByteKeyComparer.Instance);
 
     public int Count => _matches.Count;
@@ -32,10 +32,10 @@ internal sealed class SimilarityResultCollector(int countMax, SimilarityOptions 
             _names.Remove(TakeFarthest().Name);
         }
 
-        var match = new SimilarityMatchCopy(element.Name.ToArray(), distance, options.WithAttributes ? element.Attributes.ToArray() : []);
+        var match = new SimilaritySearchMatch(element.Name.ToArray(), distance, options.WithAttributes ? element.Attributes.ToArray() : []);
         _names.Add(match.Name);
         _matches.Enqueue(match, ~rank);
     }
 
-    public SimilarityMatchCopy TakeFarthest() => _matches.Dequeue();
+    public SimilaritySearchMatch TakeFarthest() => _matches.Dequeue();
 }

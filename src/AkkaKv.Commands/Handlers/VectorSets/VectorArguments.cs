@@ -76,14 +76,14 @@ internal static class VectorArguments
             return false;
         }
 
-        vector = VectorWorkspace.OfThread.Vector(bytes.Length / sizeof(float));
+        vector = VectorCommandScratchBuffers.OfThread.Vector(bytes.Length / sizeof(float));
         bytes.CopyTo(MemoryMarshal.AsBytes(vector));
         return true;
     }
 
     private static bool TryReadValues(CommandContext context, scoped ref int index, out Span<float> vector)
     {
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         int first = index + 2;
         vector = default;
         if (!DecimalNumber.TryParse(args[index + 1], out long count) || count < 1 || count > Math.Min(VectorSetParameters.DimensionsMax, args.Count - first))
@@ -91,7 +91,7 @@ internal static class VectorArguments
             return false;
         }
 
-        vector = VectorWorkspace.OfThread.Vector((int)count);
+        vector = VectorCommandScratchBuffers.OfThread.Vector((int)count);
         for (int component = 0; component < vector.Length; component++)
         {
             if (!DoubleReader.TryParse(args[first + component], out double value))

@@ -33,7 +33,7 @@ internal sealed class SearchedSlots
         Filter = cluster.OwnsAll ? null : slot => map.IndexOfOwner(slot) == shard;
     }
 
-    /// <summary>The filter that restricts a query to the searched slots, for <see cref="QueryScope.Slots"/>.</summary>
+    /// <summary>The filter that restricts a query to the searched slots, for <see cref="QueryExecutionContext.Slots"/>.</summary>
     public SlotFilter? Filter { get; }
 
     /// <summary>
@@ -50,10 +50,10 @@ internal sealed class SearchedSlots
     /// Wraps a search query's steps so that the query fails as soon as a searched hash slot moves to another shard, because that slot's keys are then being
     /// removed.
     /// </summary>
-    public IEnumerable<WorkStep> Guard(IEnumerable<WorkStep> steps)
+    public IEnumerable<WorkYieldPoint> Guard(IEnumerable<WorkYieldPoint> steps)
     {
         Check();
-        foreach (WorkStep step in steps)
+        foreach (WorkYieldPoint step in steps)
         {
             yield return step;
             Check();

@@ -49,11 +49,11 @@ internal static class ShardedIndexDefinitionCommands
 
     /// <summary>Whether an identical search index already exists, so that FT.CREATE has nothing left to do.</summary>
     public static bool HasIndex(CommandContext context) =>
-        context.Engine.Indexes.Find(context.Name(1)) is { } entry && IndexCatalog.AreEqual(entry.Definition, DefinitionParser.Parse(context.Args));
+        context.Engine.Indexes.Find(context.Name(1)) is { } entry && IndexCatalog.AreEqual(entry.Definition, IndexDefinitionParser.Parse(context.Args));
 
     /// <summary>Whether the search index already has all the fields that FT.ALTER would add.</summary>
     public static bool HasFields(CommandContext context) => context.Engine.Indexes.Find(context.Name(1))?.Definition is { } index
-        && DefinitionParser.Alter(index with { Fields = [] }, context.Args).Fields
+        && IndexDefinitionParser.Alter(index with { Fields = [] }, context.Args).Fields
             .All(added => index.FindField(added.Name) is { } present
                 && IndexCatalog.AreEqual(index with { Fields = [present] }, index with { Fields = [added] }));
 

@@ -9,7 +9,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Commands.Search.Shards;
 
 /// <summary>Parses an FT.SEARCH or FT.AGGREGATE request, starting at the command name.</summary>
-internal delegate IQueryRequest RequestReader(CommandContext context, in Arguments request, IndexDefinition index);
+internal delegate IQueryRequest RequestReader(CommandContext context, in RequestArguments request, IndexDefinition index);
 
 /// <summary>
 /// Runs FT.SEARCH and FT.AGGREGATE on a node of a sharded cluster. It runs the query stage that a router requests, or the whole query if this shard owns every
@@ -26,7 +26,7 @@ internal static class ShardedSearchQueryHandler
 
     public static void Run(CommandContext context, ClusterState cluster, RequestReader read)
     {
-        if (QueryStage.Read(context) is not { } stage)
+        if (ShardQueryStageRequest.Read(context) is not { } stage)
         {
             AnswerWhole(context, cluster, read);
             return;
@@ -34,7 +34,7 @@ internal static class ShardedSearchQueryHandler
 
         SearchedSlots? slots = stage.Name == ShardQueryProtocol.Merge ? null : FindSlots(context, cluster);
         SearchIndexCatalogEntry? entry = context.Engine.Indexes.Find(context.Name(1)) is null ? null : QueryCommands.FindIndex(context);
-        string fingerprint = entry is null ? "" : QueryStage.FingerprintOf(entry.Definition);
+        string fingerprint = entry is null ? "" : ShardQueryStageRequest.FingerprintOf(entry.Definition);
         if (stage.Name != ShardQueryProtocol.Begin && (entry is null || fingerprint != stage.Fingerprint))
         {
             throw new SearchException(Redefined);
@@ -82,7 +82,8 @@ internal static class ShardedSearchQueryHandler
         queries.Run(context, entry, request.TimeoutMs, (reply, nowMs) => slots.Guard(request.Answer(entry.Index, queries.ScopeOf(reply, nowMs))));
     }
 
-    private static void AnswerStage(CommandContext context, SearchIndexCatalogEntry entry, QueryStage stage, IQueryRequest request, SearchedSlots slots)
+    private static void AnswerStage(
+        CommandContext context, SearchIndexCatalogEntry entry, ShardQueryStageRequest stage, IQueryRequest request, SearchedSlots slots)
     {
         bool givesStatistics = stage.Name == ShardQueryProtocol.Begin && request.UsesScores;
         (IndexDefinition definition, long bytesMax) = (entry.Definition, Math.Min(PartBytesMax, context.Settings.ProtoMaxBulkLength));
@@ -90,7 +91,7 @@ internal static class ShardedSearchQueryHandler
         QueryScheduler queries = context.Engine.Queries;
         queries.Run(context, entry, request.TimeoutMs, Steps);
 
-        IEnumerable<WorkStep> Steps(ReplyWriter reply, long nowMs)
+        IEnumerable<WorkYieldPoint> Steps(ReplyWriter reply, long nowMs)
         {
             if (!ReferenceEquals(entry.Definition, definition))
             {
@@ -101,8 +102,8 @@ internal static class ShardedSearchQueryHandler
             var scope = queries.ScopeOf(reply, nowMs) with { Slots = slots.Filter, Statistics = stage.Inputs };
             try
             {
-                foreach (WorkStep step in slots.Guard(
-                    givesStatistics ? TextStatistics.Collect(entry.Index, request.Query, part) : request.AnswerPart(entry.Index, scope, part)))
+                foreach (WorkYieldPoint step in slots.Guard(
+                    givesStatistics ? IndexScoringStatistics.Collect(entry.Index, request.Query, part) : request.AnswerPart(entry.Index, scope, part)))
                 {
                     CheckLength(part, bytesMax);
                     yield return step;
@@ -125,7 +126,7 @@ internal static class ShardedSearchQueryHandler
     /// Merges the partial results of all shards into the client's reply. If the query opens a cursor, the cursor id includes one of this shard's hash slots, so
     /// that routers can find the cursor's shard.
     /// </summary>
-    private static void Merge(CommandContext context, ClusterState cluster, QueryStage stage, IQueryRequest request)
+    private static void Merge(CommandContext context, ClusterState cluster, ShardQueryStageRequest stage, IQueryRequest request)
     {
         SearchedSlots.RequireAny(cluster);
         QueryScheduler queries = context.Engine.Queries;

@@ -14,9 +14,9 @@ public readonly unsafe struct BloomEditor
 
     /// <summary>The size in bytes of the layer that <see cref="Grow"/> would add to the Bloom filter; 0 if the filter cannot grow any further.</summary>
     public long NextLayerBytes =>
-        NextLayer is var next && next.IsConsistent && FilterLimits.AllowsLayer(View.LayerCount, View.DataBytes, next.Bytes) ? (long)next.Bytes : 0;
+        NextLayer is var next && next.IsConsistent && BloomAndCuckooLimits.AllowsLayer(View.LayerCount, View.DataBytes, next.Bytes) ? (long)next.Bytes : 0;
 
-    private BloomRoot* Root => (BloomRoot*)_location.Address;
+    private BloomFilterHeader* Root => (BloomFilterHeader*)_location.Address;
 
     /// <summary>Each layer has half the error rate of the one before, so that their sum stays below the rate that was asked for.</summary>
     private BloomLayer NextLayer

@@ -44,7 +44,7 @@ internal struct BloomHeader
         var (bytes, items) = (0L, 0UL);
         for (var index = 0; index < layers.Length; index++)
         {
-            if (!FilterLimits.AllowsLayer(index, bytes, layers[index].Bytes) || !layers[index].IsConsistent)
+            if (!BloomAndCuckooLimits.AllowsLayer(index, bytes, layers[index].Bytes) || !layers[index].IsConsistent)
             {
                 return -1;
             }

@@ -58,7 +58,7 @@ public struct BloomLayer
     {
         var bitsPerItem = -(Math.Log(errorRate) / Ln2Squared);
         var needed = capacity * bitsPerItem;
-        if (!(needed <= 8.0 * FilterLimits.LayerBytesMax))
+        if (!(needed <= 8.0 * BloomAndCuckooLimits.LayerBytesMax))
         {
             return default;
         }

@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Values.BloomFilters;
 
 /// <summary>The fixed-size header of a Bloom filter, which points to the filter's layers. It is stored in the same memory block as the filter's key.</summary>
 [StructLayout(LayoutKind.Sequential)]
-internal struct BloomRoot
+internal struct BloomFilterHeader
 {
     public FilterLayerChain<BloomLayerBitAccessor> Chain;
     public ulong Items;
@@ -16,9 +16,9 @@ internal struct BloomRoot
 /// <summary>Reads a Bloom filter in place. Valid as long as its entry.</summary>
 public readonly unsafe struct BloomView
 {
-    private readonly BloomRoot* _root;
+    private readonly BloomFilterHeader* _root;
 
-    internal BloomView(EntryBlock entry) => _root = (BloomRoot*)entry.ValueAddress;
+    internal BloomView(EntryBlock entry) => _root = (BloomFilterHeader*)entry.ValueAddress;
 
     /// <summary>Number of items added, excluding those that the filter reported as already present.</summary>
     public long Items => (long)_root->Items;

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values.Sketches;
 namespace AkkaKv.Keyspace.Values.CountMinSketches;
 
 /// <summary>A sketch that takes part in a merge, and the factor of its counters.</summary>
-public readonly record struct WeightedSketch(Entry Entry, long Weight);
+public readonly record struct SketchMergeSource(KeyValueEntry Entry, long Weight);
 
 /// <summary>Modifies a count-min sketch in place. The sketch's size never changes, so references to its keyspace entry stay valid.</summary>
 public readonly ref struct CountMinEditor
@@ -14,7 +14,7 @@ public readonly ref struct CountMinEditor
     private readonly ValueLocation _location;
 
     /// <summary>Opens an entry's count-min sketch for editing.</summary>
-    public CountMinEditor(Database database, Entry entry) => _location = database.LocationOf(entry);
+    public CountMinEditor(Database database, KeyValueEntry entry) => _location = database.LocationOf(entry);
 
     private CountMinView View => new(_location.Entry);
 
@@ -49,7 +49,7 @@ public readonly ref struct CountMinEditor
     /// Replaces the content by the weighted sum of sketches of the same dimensions, which may include this one. False, and nothing changed, if a
     /// counter or the total would be negative or too large.
     /// </summary>
-    public bool TryMerge(ReadOnlySpan<WeightedSketch> sources)
+    public bool TryMerge(ReadOnlySpan<SketchMergeSource> sources)
     {
         var total = 0L;
         foreach (var source in sources)
@@ -77,7 +77,7 @@ public readonly ref struct CountMinEditor
         return exact == sum;
     }
 
-    private bool TrySumCounters(ReadOnlySpan<WeightedSketch> sources, bool store)
+    private bool TrySumCounters(ReadOnlySpan<SketchMergeSource> sources, bool store)
     {
         var target = View.Counters;
         Span<long> room = stackalloc long[MergeStride];

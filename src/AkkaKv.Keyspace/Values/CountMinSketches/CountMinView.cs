@@ -24,7 +24,7 @@ public readonly ref struct CountMinView
     private readonly Span<byte> _bytes;
 
     /// <summary>Opens an entry's count-min sketch for reading. The entry may come from the database or a snapshot.</summary>
-    public CountMinView(Entry entry) => _bytes = entry.Block.Value;
+    public CountMinView(KeyValueEntry entry) => _bytes = entry.Block.Value;
 
     /// <summary>The number of counters in each row of the count-min sketch.</summary>
     public int Width => Head.Width;

@@ -20,9 +20,10 @@ public readonly unsafe struct CuckooEditor
 
     /// <summary>Bytes that <see cref="Grow"/> would take; 0 if the filter cannot grow any further.</summary>
     public long NextLayerBytes =>
-        (long)Root->Chain.Newest->Length * Root->Expansion is var bytes && FilterLimits.AllowsLayer(View.LayerCount, View.DataBytes, (ulong)bytes) ? bytes : 0;
+        (long)Root->Chain.Newest->Length * Root->Expansion is var bytes
+            && BloomAndCuckooLimits.AllowsLayer(View.LayerCount, View.DataBytes, (ulong)bytes) ? bytes : 0;
 
-    private CuckooRoot* Root => (CuckooRoot*)_location.Address;
+    private CuckooFilterHeader* Root => (CuckooFilterHeader*)_location.Address;
 
     /// <summary>Adds an item. A duplicate is added again unless <paramref name="onlyIfAbsent"/>.</summary>
     public FilterInsertResult Add(ReadOnlySpan<byte> item, bool onlyIfAbsent)

@@ -50,7 +50,7 @@ public struct CuckooHeader
     public readonly long Measure()
     {
         if (BucketSize is 0 or > BucketSizeMax || IterationsMax == 0 || LayerCount == 0
-            || !BitOperations.IsPow2(Buckets) || Buckets > FilterLimits.LayerBytesMax || (Expansion != 0 && !BitOperations.IsPow2(Expansion)))
+            || !BitOperations.IsPow2(Buckets) || Buckets > BloomAndCuckooLimits.LayerBytesMax || (Expansion != 0 && !BitOperations.IsPow2(Expansion)))
         {
             return -1;
         }
@@ -58,7 +58,7 @@ public struct CuckooHeader
         var (total, bytes) = (0L, Buckets * BucketSize);
         for (var index = 0; (ulong)index < LayerCount; index++, bytes *= Expansion)
         {
-            if (!FilterLimits.AllowsLayer(index, total, bytes))
+            if (!BloomAndCuckooLimits.AllowsLayer(index, total, bytes))
             {
                 return -1;
             }

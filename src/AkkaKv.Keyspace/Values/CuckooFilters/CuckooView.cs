@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
 /// <summary>The fixed-size header of a cuckoo filter, which points to the filter's layers. It is stored in the same memory block as the filter's key.</summary>
 [StructLayout(LayoutKind.Sequential)]
-internal struct CuckooRoot(CuckooHeader header)
+internal struct CuckooFilterHeader(CuckooHeader header)
 {
     public FilterLayerChain<CuckooBuckets> Chain;
     public ulong Items = header.Items;
@@ -17,9 +17,9 @@ internal struct CuckooRoot(CuckooHeader header)
 /// <summary>Reads a cuckoo filter in place. Valid as long as its entry.</summary>
 public readonly unsafe struct CuckooView
 {
-    private readonly CuckooRoot* _root;
+    private readonly CuckooFilterHeader* _root;
 
-    internal CuckooView(EntryBlock entry) => _root = (CuckooRoot*)entry.ValueAddress;
+    internal CuckooView(EntryBlock entry) => _root = (CuckooFilterHeader*)entry.ValueAddress;
 
     /// <summary>The number of layers (sub-filters) of the cuckoo filter.</summary>
     public int LayerCount => _root->Chain.Count;

@@ -11,7 +11,7 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 /// <param name="root">Points to the in-memory header of the large hash with expiring fields.</param>
 /// <param name="heap">The heap that holds the hash's blocks; may be null if the hash is only read.</param>
 /// <param name="hasher">The hash function; may be null if the hash is only enumerated.</param>
-internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, NativeHeap? heap, KeyHasher? hasher)
+internal readonly unsafe struct ExpiringHashTable(ExpiringHashHeader* root, NativeHeap? heap, KeyHasher? hasher)
 {
     /// <summary>The earliest expiry time of any field of the hash, or <see cref="Database.NoExpiry"/> if no field expires.</summary>
     public long NextExpiryMs => root->Expiries.Count == 0 ? Database.NoExpiry : (long)Expiries.At(0).Score;
@@ -26,15 +26,15 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
     /// <summary>Converts an ordinary large hash to the layout that supports field expiry.</summary>
     public static void Begin(ValueLocation location)
     {
-        var root = new ExpiringHashRoot { Hash = *(HashRoot*)location.Address };
-        location.Convert(ValueLayout.ExpiringStructured, new ReadOnlySpan<byte>(&root, sizeof(ExpiringHashRoot)));
+        var root = new ExpiringHashHeader { Hash = *(LargeHashHeader*)location.Address };
+        location.Convert(ValueLayout.ExpiringStructured, new ReadOnlySpan<byte>(&root, sizeof(ExpiringHashHeader)));
     }
 
     /// <summary>Converts a large hash from the layout that supports field expiry back to the ordinary layout, once no field has an expiry.</summary>
     public static void End(ValueLocation location)
     {
-        var root = ((ExpiringHashRoot*)location.Address)->Hash;
-        location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(HashRoot)));
+        var root = ((ExpiringHashHeader*)location.Address)->Hash;
+        location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(LargeHashHeader)));
     }
 
     /// <summary>Converts a hash with expiring fields from the compact encoding to the hash table encoding.</summary>
@@ -42,12 +42,12 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
     {
         var heap = location.Heap;
         var before = heap.UsedBytes;
-        var root = default(ExpiringHashRoot);
+        var root = default(ExpiringHashHeader);
         var table = new ExpiringHashTable(&root, heap, location.Hasher);
         var view = new HashView(location.Block, location.Hasher);
         table.Fields.Table.Reserve(view.Count + 1);
-        Span<byte> fieldScratch = stackalloc byte[Element.ScratchSize];
-        Span<byte> valueScratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> fieldScratch = stackalloc byte[CollectionElement.ScratchSize];
+        Span<byte> valueScratch = stackalloc byte[CollectionElement.ScratchSize];
         foreach (var field in view)
         {
             var name = field.Name.AsBytes(fieldScratch);
@@ -59,7 +59,7 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashRoot* root, Native
         }
 
         root.Hash.Bytes = heap.UsedBytes - before;
-        location.Convert(ValueLayout.ExpiringStructured, new ReadOnlySpan<byte>(&root, sizeof(ExpiringHashRoot)));
+        location.Convert(ValueLayout.ExpiringStructured, new ReadOnlySpan<byte>(&root, sizeof(ExpiringHashHeader)));
     }
 
     /// <summary>Counts the hash fields that have expired but are not removed yet.</summary>

@@ -21,7 +21,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
     private ListpackValueEditor Packed => new(location);
 
     /// <summary>Finds a hash field's offset in the listpack; -1 if the field is missing.</summary>
-    public static int Find(ReadOnlySpan<byte> pack, Element field) => Listpack.Find(pack, field, Listpack.First(pack), EntriesPerField - 1);
+    public static int Find(ReadOnlySpan<byte> pack, CollectionElement field) => Listpack.Find(pack, field, Listpack.First(pack), EntriesPerField - 1);
 
     /// <summary>The expiry time of the hash field at a listpack offset, or <see cref="Database.NoExpiry"/>.</summary>
     public static long ExpiryOf(ReadOnlySpan<byte> pack, int at)
@@ -90,14 +90,14 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
     public static void End(ValueLocation location) => Rewrite(location, ValueLayout.Packed, EntriesPerField);
 
     /// <summary>Sets a hash field's value. Returns whether the field is new.</summary>
-    public bool Set(Element field, Element value, bool keepsExpiry)
+    public bool Set(CollectionElement field, CollectionElement value, bool keepsExpiry)
     {
         var packed = Packed;
         var at = Find(packed.Pack, field);
         if (at < 0)
         {
             packed.AppendPair(field, value);
-            packed.Append(new Element(Never));
+            packed.Append(new CollectionElement(Never));
             return true;
         }
 
@@ -118,7 +118,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
     {
         var packed = Packed;
         var expiry = expireAtMs == Database.NoExpiry ? Never : expireAtMs;
-        packed.Replace(ExpiryAt(packed.Pack, at), new Element(expiry));
+        packed.Replace(ExpiryAt(packed.Pack, at), new CollectionElement(expiry));
         var pack = location.Bytes;
         var behind = Listpack.Behind(pack, ExpiryAt(pack, at));
         var target = InsertionOffset(pack, expiry, except: at);

@@ -21,15 +21,15 @@ public readonly unsafe ref struct HashEditor
     public HashView View => new(_location.Block, _location.Hasher);
 
     /// <summary>The database entry (key, value and expiry) that currently holds the hash being edited.</summary>
-    public Entry Entry => _location.Entry;
+    public KeyValueEntry Entry => _location.Entry;
 
-    private HashRoot* Root => (HashRoot*)_location.Address;
+    private LargeHashHeader* Root => (LargeHashHeader*)_location.Address;
 
     private ElementTable Fields => new(&Root->Fields, _location.Heap, _location.Hasher);
 
     private ListpackValueEditor Packed => new(_location);
 
-    private ExpiringHashTable ExpiringTable => new((ExpiringHashRoot*)_location.Address, _location.Heap, _location.Hasher);
+    private ExpiringHashTable ExpiringTable => new((ExpiringHashHeader*)_location.Address, _location.Heap, _location.Hasher);
 
     /// <summary>Gives a field a value, and takes its expiry away. Returns whether the field is new.</summary>
     public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value) => Set(field, value, keepsExpiry: false);
@@ -70,7 +70,7 @@ public readonly unsafe ref struct HashEditor
 
         if (_location.Layout == ValueLayout.Packed)
         {
-            var at = HashView.Find(Packed.Pack, Element.Canonical(field));
+            var at = HashView.Find(Packed.Pack, CollectionElement.Canonical(field));
             if (at >= 0)
             {
                 Packed.Delete(at, 2);
@@ -116,7 +116,7 @@ public readonly unsafe ref struct HashEditor
 
         if (View.IsPacked)
         {
-            new ExpiringListpack(_location).SetExpiry(ExpiringListpack.Find(_location.Bytes, Element.Canonical(field)), expireAtMs);
+            new ExpiringListpack(_location).SetExpiry(ExpiringListpack.Find(_location.Bytes, CollectionElement.Canonical(field)), expireAtMs);
         }
         else
         {
@@ -210,15 +210,15 @@ public readonly unsafe ref struct HashEditor
     private bool SetPacked(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value)
     {
         var packed = Packed;
-        var name = Element.Canonical(field);
+        var name = CollectionElement.Canonical(field);
         var at = HashView.Find(packed.Pack, name);
         if (at >= 0)
         {
-            packed.Replace(Listpack.Behind(packed.Pack, at), Element.Canonical(value));
+            packed.Replace(Listpack.Behind(packed.Pack, at), CollectionElement.Canonical(value));
         }
         else
         {
-            packed.AppendPair(name, Element.Canonical(value));
+            packed.AppendPair(name, CollectionElement.Canonical(value));
         }
 
         if (Listpack.Count(packed.Pack) / 2 > _location.Limits.HashMaxListpackEntries)
@@ -238,7 +238,7 @@ public readonly unsafe ref struct HashEditor
         }
 
         var added = View.IsPacked
-            ? new ExpiringListpack(_location).Set(Element.Canonical(field), Element.Canonical(value), keepsExpiry)
+            ? new ExpiringListpack(_location).Set(CollectionElement.Canonical(field), CollectionElement.Canonical(value), keepsExpiry)
             : ExpiringTable.Set(field, value, keepsExpiry);
         if (View.IsPacked && View.Count > _location.Limits.HashMaxListpackEntries)
         {
@@ -259,7 +259,7 @@ public readonly unsafe ref struct HashEditor
             return removed;
         }
 
-        var at = ExpiringListpack.Find(_location.Bytes, Element.Canonical(field));
+        var at = ExpiringListpack.Find(_location.Bytes, CollectionElement.Canonical(field));
         if (at < 0)
         {
             return false;
@@ -300,17 +300,17 @@ public readonly unsafe ref struct HashEditor
     {
         var heap = _location.Heap;
         var before = heap.UsedBytes;
-        var root = default(HashRoot);
+        var root = default(LargeHashHeader);
         var fields = new ElementTable(&root.Fields, heap, _location.Hasher);
         fields.Table.Reserve(View.Count + 1);
-        Span<byte> fieldScratch = stackalloc byte[Element.ScratchSize];
-        Span<byte> valueScratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> fieldScratch = stackalloc byte[CollectionElement.ScratchSize];
+        Span<byte> valueScratch = stackalloc byte[CollectionElement.ScratchSize];
         foreach (var field in View)
         {
             fields.Set(field.Name.AsBytes(fieldScratch), field.Value.AsBytes(valueScratch));
         }
 
         root.Bytes = heap.UsedBytes - before;
-        _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(HashRoot)));
+        _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(LargeHashHeader)));
     }
 }

@@ -3,7 +3,7 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 /// <summary>A field of a hash with its value, viewed without copying.</summary>
 public readonly ref struct HashField
 {
-    internal HashField(Element name, Element value, long expireAtMs = Database.NoExpiry)
+    internal HashField(CollectionElement name, CollectionElement value, long expireAtMs = Database.NoExpiry)
     {
         Name = name;
         Value = value;
@@ -12,16 +12,16 @@ public readonly ref struct HashField
 
     internal HashField(EntryBlock element)
     {
-        Name = new Element(element.Key);
-        Value = new Element(element.Value);
+        Name = new CollectionElement(element.Key);
+        Value = new CollectionElement(element.Value);
         ExpireAtMs = element.ExpireAtMs;
     }
 
     /// <summary>The hash field's name.</summary>
-    public Element Name { get; }
+    public CollectionElement Name { get; }
 
     /// <summary>The hash field's value.</summary>
-    public Element Value { get; }
+    public CollectionElement Value { get; }
 
     /// <summary>When the field expires, Unix milliseconds, or <see cref="Database.NoExpiry"/>.</summary>
     public long ExpireAtMs { get; }

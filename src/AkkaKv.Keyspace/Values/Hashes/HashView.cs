@@ -69,11 +69,11 @@ public readonly unsafe ref struct HashView
         }
     }
 
-    private HashRoot* Root => (HashRoot*)_block.ValueAddress;
+    private LargeHashHeader* Root => (LargeHashHeader*)_block.ValueAddress;
 
     private ElementTable Fields => new(&Root->Fields, null, _hasher);
 
-    private ExpiringHashTable Expiring => new((ExpiringHashRoot*)_block.ValueAddress, null, _hasher);
+    private ExpiringHashTable Expiring => new((ExpiringHashHeader*)_block.ValueAddress, null, _hasher);
 
     /// <summary>Counts the hash fields that have expired at the given time but are not removed yet.</summary>
     public long CountExpired(long nowMs)
@@ -93,7 +93,7 @@ public readonly unsafe ref struct HashView
     }
 
     /// <summary>Finds a field's value. False if there is no such field.</summary>
-    public bool TryGet(ReadOnlySpan<byte> field, out Element value)
+    public bool TryGet(ReadOnlySpan<byte> field, out CollectionElement value)
     {
         if (_block.HasExpiringFields)
         {
@@ -103,18 +103,18 @@ public readonly unsafe ref struct HashView
         if (IsPacked)
         {
             var pack = Pack;
-            var at = Find(pack, Element.Canonical(field));
+            var at = Find(pack, CollectionElement.Canonical(field));
             value = at < 0 ? default : Listpack.Get(pack, Listpack.Behind(pack, at));
             return at >= 0;
         }
 
         var element = Fields.Find(field);
-        value = element.IsNull ? default : new Element(element.Value);
+        value = element.IsNull ? default : new CollectionElement(element.Value);
         return !element.IsNull;
     }
 
     /// <summary>Finds a field's value and when it expires, Unix milliseconds, or <see cref="Database.NoExpiry"/>. False if there is no such field.</summary>
-    public bool TryGet(ReadOnlySpan<byte> field, out Element value, out long expireAtMs)
+    public bool TryGet(ReadOnlySpan<byte> field, out CollectionElement value, out long expireAtMs)
     {
         expireAtMs = Database.NoExpiry;
         if (!_block.HasExpiringFields)
@@ -126,7 +126,7 @@ public readonly unsafe ref struct HashView
         if (IsPacked)
         {
             var pack = Pack;
-            var at = ExpiringListpack.Find(pack, Element.Canonical(field));
+            var at = ExpiringListpack.Find(pack, CollectionElement.Canonical(field));
             if (at < 0)
             {
                 return false;
@@ -144,7 +144,7 @@ public readonly unsafe ref struct HashView
             }
 
             expireAtMs = element.ExpireAtMs;
-            value = new Element(element.Value);
+            value = new CollectionElement(element.Value);
         }
 
         return expireAtMs == Database.NoExpiry || _nowMs <= expireAtMs;
@@ -158,7 +158,7 @@ public readonly unsafe ref struct HashView
             return TryGet(field, out _, out _);
         }
 
-        return IsPacked ? Find(Pack, Element.Canonical(field)) >= 0 : !Fields.Find(field).IsNull;
+        return IsPacked ? Find(Pack, CollectionElement.Canonical(field)) >= 0 : !Fields.Find(field).IsNull;
     }
 
     /// <summary>Enumerates all fields of the hash.</summary>
@@ -203,7 +203,7 @@ public readonly unsafe ref struct HashView
         if (!IsPacked)
         {
             var walker = new HashScanState<TState> { State = ref state, Visit = visit, NowMs = _nowMs };
-            return TableIteration.Scan(Fields.Table, cursor, ref walker, static (ref HashScanState<TState> it, Entry entry) => it.See(entry));
+            return TableIteration.Scan(Fields.Table, cursor, ref walker, static (ref HashScanState<TState> it, KeyValueEntry entry) => it.See(entry));
         }
 
         foreach (var field in this)
@@ -215,7 +215,7 @@ public readonly unsafe ref struct HashView
     }
 
     /// <summary>The offset of a field in a listpack of fields and values, or -1.</summary>
-    internal static int Find(ReadOnlySpan<byte> pack, Element field) => Listpack.Find(pack, field, Listpack.First(pack), 1);
+    internal static int Find(ReadOnlySpan<byte> pack, CollectionElement field) => Listpack.Find(pack, field, Listpack.First(pack), 1);
 
     private HashField RandomUnexpired(ulong random)
     {
@@ -248,7 +248,7 @@ public readonly unsafe ref struct HashView
         public HashFieldVisitor<TState> Visit;
         public long NowMs;
 
-        public readonly void See(Entry entry)
+        public readonly void See(KeyValueEntry entry)
         {
             if (!entry.IsExpired(NowMs))
             {

@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// <summary>The binary form of a JSON value: one tag byte, then its content. It exists only in memory; files have Redis's forms.</summary>
 /// <remarks>
 /// A <i>packed</i> value is one run of bytes without addresses. A packed array holds its elements one after the other, and a packed object its names and values
-/// in turn. A stored container of more than <see cref="PackedMax"/> bytes is a <see cref="JsonTable"/> instead, which has a <i>cell</i> of
+/// in turn. A stored container of more than <see cref="PackedMax"/> bytes is a <see cref="JsonContainerTableHeader"/> instead, which has a <i>cell</i> of
 /// <see cref="CellSize"/> bytes for each child. A cell holds a short packed value itself, or the address of a block with a longer one (a <i>box</i>), or the
 /// address of another table. So reading or changing one field touches at most <see cref="PackedMax"/> bytes, whatever the size of the document.
 /// </remarks>

@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// Allocates and frees the memory blocks of one JSON document, and counts their bytes in the document's root. A method that runs out of memory leaves the
 /// document unchanged.
 /// </summary>
-internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* root)
+internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, LargeJsonHeader* root)
 {
     /// <summary>Stores a copy of a packed JSON value of any size in an unused table cell.</summary>
     public void Store(byte* cell, JsonValue value)
@@ -25,7 +25,7 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
     /// <summary>Converts a packed JSON array or object to a table of its children, and stores the table in an unused cell.</summary>
     public void StoreAsTable(byte* cell, JsonValue container)
     {
-        var table = CreateTable(cell, JsonTable.Empty(container.Kind == JsonKind.Object, container.Count));
+        var table = CreateTable(cell, JsonContainerTableHeader.Empty(container.Kind == JsonKind.Object, container.Count));
         var row = stackalloc byte[2 * JsonBinaryFormat.CellSize];
         var isStored = false;
         try
@@ -41,7 +41,7 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
                     Store(row, child.Value);
                 }
 
-                JsonTable.Append(table, row);
+                JsonContainerTableHeader.Append(table, row);
             }
 
             isStored = true;
@@ -101,9 +101,9 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
     /// Ensures that a JSON array or object stored as a table has room to append more children, and returns the table. The positions of object members may
     /// change.
     /// </summary>
-    public JsonTable* MakeRoom(byte* cell, int rows)
+    public JsonContainerTableHeader* MakeRoom(byte* cell, int rows)
     {
-        var table = JsonTable.Of(cell);
+        var table = JsonContainerTableHeader.Of(cell);
         return table->Skipped + table->Rows + rows <= table->Capacity ? table : Rebuild(cell, table->Count + rows);
     }
 
@@ -112,7 +112,7 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
     /// </summary>
     public void Shrink(byte* cell)
     {
-        var table = JsonTable.Of(cell);
+        var table = JsonContainerTableHeader.Of(cell);
         if (table->Count >= table->Capacity / 4)
         {
             return;
@@ -144,16 +144,16 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
     {
         if (JsonBinaryFormat.IsTable(cell))
         {
-            for (var table = JsonTable.Of(cell); table->Rows > 0; table->Rows--, budget--)
+            for (var table = JsonContainerTableHeader.Of(cell); table->Rows > 0; table->Rows--, budget--)
             {
-                if (budget <= 0 || !FreeSome(JsonTable.ValueCell(table, table->Rows - 1), ref budget))
+                if (budget <= 0 || !FreeSome(JsonContainerTableHeader.ValueCell(table, table->Rows - 1), ref budget))
                 {
                     return false;
                 }
 
                 if (table->HasNames)
                 {
-                    Free(JsonTable.Row(table, table->Rows - 1));
+                    Free(JsonContainerTableHeader.Row(table, table->Rows - 1));
                 }
             }
         }
@@ -176,14 +176,14 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
             return;
         }
 
-        var original = JsonTable.Of(source);
+        var original = JsonContainerTableHeader.Of(source);
         var table = CreateTable(cell, *original with { Skipped = 0 });
-        JsonTable.Index(original).CopyTo(JsonTable.Index(table));
-        var end = JsonTable.Row(table, table->Rows);
-        var target = JsonTable.Row(table, 0);
+        JsonContainerTableHeader.Index(original).CopyTo(JsonContainerTableHeader.Index(table));
+        var end = JsonContainerTableHeader.Row(table, table->Rows);
+        var target = JsonContainerTableHeader.Row(table, 0);
         try
         {
-            for (var from = JsonTable.Row(original, 0); target < end; from += JsonBinaryFormat.CellSize, target += JsonBinaryFormat.CellSize)
+            for (var from = JsonContainerTableHeader.Row(original, 0); target < end; from += JsonBinaryFormat.CellSize, target += JsonBinaryFormat.CellSize)
             {
                 Copy(target, from);
             }
@@ -198,16 +198,16 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
         }
     }
 
-    private JsonTable* Rebuild(byte* cell, int rows)
+    private JsonContainerTableHeader* Rebuild(byte* cell, int rows)
     {
-        var old = JsonTable.Of(cell);
+        var old = JsonContainerTableHeader.Of(cell);
         var oldClass = JsonBinaryFormat.SizeClassOf(cell);
-        var table = CreateTable(cell, JsonTable.Empty(old->HasNames, rows + (rows / 2) + 1));
+        var table = CreateTable(cell, JsonContainerTableHeader.Empty(old->HasNames, rows + (rows / 2) + 1));
         for (var position = 0; position < old->Rows; position++)
         {
-            if (*JsonTable.Row(old, position) != JsonBinaryFormat.Vacant)
+            if (*JsonContainerTableHeader.Row(old, position) != JsonBinaryFormat.Vacant)
             {
-                JsonTable.Append(table, JsonTable.Row(old, position));
+                JsonContainerTableHeader.Append(table, JsonContainerTableHeader.Row(old, position));
             }
         }
 
@@ -215,11 +215,11 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, JsonRoot* ro
         return table;
     }
 
-    private JsonTable* CreateTable(byte* cell, JsonTable head)
+    private JsonContainerTableHeader* CreateTable(byte* cell, JsonContainerTableHeader head)
     {
-        var table = (JsonTable*)Allocate(cell, head.HasNames ? JsonBinaryFormat.ObjectTable : JsonBinaryFormat.ArrayTable, head.Size);
+        var table = (JsonContainerTableHeader*)Allocate(cell, head.HasNames ? JsonBinaryFormat.ObjectTable : JsonBinaryFormat.ArrayTable, head.Size);
         *table = head;
-        JsonTable.Index(table).Clear();
+        JsonContainerTableHeader.Index(table).Clear();
         return table;
     }
 

@@ -153,7 +153,7 @@ internal sealed unsafe class JsonBuilder
     private void MergeRepeatedNames(int start, int members)
     {
         var slots = (int)BitOperations.RoundUpToPowerOf2((uint)(members + (members / 2)));
-        var names = new Span<MemberNameSlot>(_names.Reserve(checked(slots * sizeof(MemberNameSlot))), slots);
+        var names = new Span<MemberNameTableEntry>(_names.Reserve(checked(slots * sizeof(MemberNameTableEntry))), slots);
         names.Clear();
         var end = Length;
         var distinct = 0;
@@ -161,7 +161,7 @@ internal sealed unsafe class JsonBuilder
         {
             ref var slot = ref SlotOf(names, name);
             distinct += slot.FirstName == 0 ? 1 : 0;
-            slot = new MemberNameSlot(slot.FirstName == 0 ? name : slot.FirstName, Behind(name));
+            slot = new MemberNameTableEntry(slot.FirstName == 0 ? name : slot.FirstName, Behind(name));
         }
 
         if (distinct == members)
@@ -187,11 +187,11 @@ internal sealed unsafe class JsonBuilder
         _bytes.Length -= end - start;
     }
 
-    private ref MemberNameSlot SlotOf(Span<MemberNameSlot> names, int name)
+    private ref MemberNameTableEntry SlotOf(Span<MemberNameTableEntry> names, int name)
     {
         var text = JsonBinaryFormat.TextOf(_bytes.Start + name);
         var mask = names.Length - 1;
-        var slot = (int)JsonTable.NameHasher.Hash(text) & mask;
+        var slot = (int)JsonContainerTableHeader.NameHasher.Hash(text) & mask;
         while (names[slot].FirstName != 0 && !JsonBinaryFormat.TextOf(_bytes.Start + names[slot].FirstName).SequenceEqual(text))
         {
             slot = (slot + 1) & mask;
@@ -206,5 +206,5 @@ internal sealed unsafe class JsonBuilder
     /// An entry of the hash table that detects duplicate member names in a JSON object. It holds the offsets of a name's first occurrence and of its last
     /// value, or 0 if the entry is empty.
     /// </summary>
-    private readonly record struct MemberNameSlot(int FirstName, int LastValue);
+    private readonly record struct MemberNameTableEntry(int FirstName, int LastValue);
 }

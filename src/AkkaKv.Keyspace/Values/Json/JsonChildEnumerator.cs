@@ -51,11 +51,11 @@ public unsafe struct JsonChildEnumerator
         }
         else if (JsonBinaryFormat.IsTable(parent))
         {
-            var table = JsonTable.Of(parent);
+            var table = JsonContainerTableHeader.Of(parent);
             _isTable = true;
             _hasNames = table->HasNames;
-            _next = JsonTable.Row(table, 0);
-            _end = JsonTable.Row(table, table->Rows);
+            _next = JsonContainerTableHeader.Row(table, 0);
+            _end = JsonContainerTableHeader.Row(table, table->Rows);
         }
     }
 

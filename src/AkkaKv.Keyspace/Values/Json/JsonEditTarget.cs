@@ -35,8 +35,8 @@ internal unsafe ref struct JsonEditTarget
         var cell = entry.ValueAddress;
         for (; !location.IsEmpty && JsonBinaryFormat.IsTable(cell); location = location[1..])
         {
-            ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)location[0], (uint)JsonTable.Of(cell)->Rows, nameof(location));
-            cell = JsonTable.ValueCell(JsonTable.Of(cell), location[0]);
+            ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual((uint)location[0], (uint)JsonContainerTableHeader.Of(cell)->Rows, nameof(location));
+            cell = JsonContainerTableHeader.ValueCell(JsonContainerTableHeader.Of(cell), location[0]);
         }
 
         var outer = JsonBinaryFormat.Unbox(cell);

@@ -25,14 +25,14 @@ public readonly unsafe struct JsonEditor
 
     private bool IsStructured => _location.Block.IsStructured;
 
-    private JsonBlockAllocator Blocks => new(_location.Heap, JsonRoot.Of(_location.Block));
+    private JsonBlockAllocator Blocks => new(_location.Heap, LargeJsonHeader.Of(_location.Block));
 
     /// <summary>Whether the document's <see cref="JsonValue.TextSize"/> may grow by this amount. It walks the document only when close to the limit.</summary>
     public bool HasRoomFor(long textSize)
     {
         if (IsStructured)
         {
-            return JsonRoot.Of(_location.Block)->TextSize + textSize <= JsonLimits.TextSizeMax;
+            return LargeJsonHeader.Of(_location.Block)->TextSize + textSize <= JsonLimits.TextSizeMax;
         }
 
         const long PackedTextSizeMax = JsonBinaryFormat.PackedMax * JsonValueMetrics.FloatTextSize;
@@ -87,7 +87,7 @@ public readonly unsafe struct JsonEditor
             var row = stackalloc byte[2 * JsonBinaryFormat.CellSize];
             var table = Blocks.MakeRoom(target.Cell, 1);
             Blocks.StoreMember(row, name, value);
-            JsonTable.Append(table, row);
+            JsonContainerTableHeader.Append(table, row);
         }
         else
         {
@@ -115,7 +115,7 @@ public readonly unsafe struct JsonEditor
         var target = FindContainer(location, JsonKind.Array, size);
         if (JsonBinaryFormat.IsTable(target.Value))
         {
-            JsonTableEdits.Insert(Blocks, target.Cell, index, values);
+            LargeJsonContainerEdits.Insert(Blocks, target.Cell, index, values);
         }
         else
         {
@@ -140,7 +140,7 @@ public readonly unsafe struct JsonEditor
         var target = FindContainer(location, JsonKind.Array, 0);
         if (JsonBinaryFormat.IsTable(target.Value))
         {
-            CountText(-JsonTableEdits.RemoveRange(Blocks, target.Cell, start, count));
+            CountText(-LargeJsonContainerEdits.RemoveRange(Blocks, target.Cell, start, count));
         }
         else
         {
@@ -155,7 +155,7 @@ public readonly unsafe struct JsonEditor
         var target = JsonEditTarget.Find(_location.Block, location);
         if (JsonBinaryFormat.IsTable(target.Value))
         {
-            CountText(-JsonTableEdits.Remove(Blocks, target.Cell, positions));
+            CountText(-LargeJsonContainerEdits.Remove(Blocks, target.Cell, positions));
             return;
         }
 
@@ -322,7 +322,7 @@ public readonly unsafe struct JsonEditor
     private void ReplaceDocument(JsonValue value)
     {
         var wasStructured = IsStructured;
-        var old = wasStructured ? *JsonRoot.Of(_location.Block) : default;
+        var old = wasStructured ? *LargeJsonHeader.Of(_location.Block) : default;
         var packed = value.Packed;
         if (packed.Length > JsonBinaryFormat.PackedMax)
         {
@@ -345,12 +345,12 @@ public readonly unsafe struct JsonEditor
 
     private void SetStructured(JsonValue value)
     {
-        var root = new JsonRoot { TextSize = value.TextSize };
+        var root = new LargeJsonHeader { TextSize = value.TextSize };
         var blocks = new JsonBlockAllocator(_location.Heap, &root);
         blocks.Store(root.Cell, value);
         try
         {
-            _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(JsonRoot)));
+            _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(LargeJsonHeader)));
         }
         catch (OutOfMemoryException)
         {
@@ -363,7 +363,7 @@ public readonly unsafe struct JsonEditor
     {
         if (IsStructured)
         {
-            JsonRoot.Of(_location.Block)->TextSize += growth;
+            LargeJsonHeader.Of(_location.Block)->TextSize += growth;
         }
     }
 }

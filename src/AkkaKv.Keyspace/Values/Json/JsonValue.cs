@@ -80,7 +80,7 @@ public readonly unsafe struct JsonValue
         {
             if (JsonBinaryFormat.IsTable(_at))
             {
-                return JsonTable.Of(_at)->Count;
+                return JsonContainerTableHeader.Of(_at)->Count;
             }
 
             var count = 0;
@@ -126,7 +126,9 @@ public readonly unsafe struct JsonValue
         Debug.Assert(Kind == JsonKind.Array);
         if (*_at == JsonBinaryFormat.ArrayTable)
         {
-            return (uint)index < (uint)JsonTable.Of(_at)->Count ? new JsonValue(JsonTable.ValueCell(JsonTable.Of(_at), index)) : default;
+            return (uint)index < (uint)JsonContainerTableHeader.Of(_at)->Count
+                ? new JsonValue(JsonContainerTableHeader.ValueCell(JsonContainerTableHeader.Of(_at), index))
+                : default;
         }
 
         var end = _at + JsonBinaryFormat.SizeOf(_at);
@@ -148,8 +150,8 @@ public readonly unsafe struct JsonValue
         Debug.Assert(Kind == JsonKind.Object);
         if (*_at == JsonBinaryFormat.ObjectTable)
         {
-            position = JsonTable.Find(JsonTable.Of(_at), name);
-            value = position < 0 ? default : new JsonValue(JsonTable.ValueCell(JsonTable.Of(_at), position));
+            position = JsonContainerTableHeader.Find(JsonContainerTableHeader.Of(_at), name);
+            value = position < 0 ? default : new JsonValue(JsonContainerTableHeader.ValueCell(JsonContainerTableHeader.Of(_at), position));
             return position >= 0;
         }
 
@@ -179,8 +181,9 @@ public readonly unsafe struct JsonValue
     {
         if (JsonBinaryFormat.IsTable(_at))
         {
-            var table = JsonTable.Of(_at);
-            return new JsonChild(position, table->HasNames ? JsonTable.Row(table, position) : null, JsonTable.ValueCell(table, position));
+            var table = JsonContainerTableHeader.Of(_at);
+            return new JsonChild(
+                position, table->HasNames ? JsonContainerTableHeader.Row(table, position) : null, JsonContainerTableHeader.ValueCell(table, position));
         }
 
         var start = JsonEditTarget.StartOf(_at, position);

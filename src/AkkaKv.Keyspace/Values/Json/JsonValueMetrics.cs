@@ -125,8 +125,8 @@ internal static unsafe class JsonValueMetrics
             return bytes;
         }
 
-        var table = JsonTable.Of(cell);
-        for (var child = JsonTable.Row(table, 0); child < JsonTable.Row(table, table->Rows); child += JsonBinaryFormat.CellSize)
+        var table = JsonContainerTableHeader.Of(cell);
+        for (var child = JsonContainerTableHeader.Row(table, 0); child < JsonContainerTableHeader.Row(table, table->Rows); child += JsonBinaryFormat.CellSize)
         {
             bytes += BlocksOf(child);
         }

@@ -26,7 +26,7 @@ public readonly unsafe ref struct ListEditor
 
     private ListpackValueEditor Packed => new(_location);
 
-    private ListRoot* Root => (ListRoot*)_location.Address;
+    private LargeListHeader* Root => (LargeListHeader*)_location.Address;
 
     private ListNodeLimit Limit => new(_location.Limits.ListMaxListpackSize);
 
@@ -36,7 +36,7 @@ public readonly unsafe ref struct ListEditor
     public void PushFirst(ReadOnlySpan<byte> bytes)
     {
         _location.BeginChange();
-        var element = Element.Canonical(bytes);
+        var element = CollectionElement.Canonical(bytes);
         if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: true))
         {
             Packed.Insert(Listpack.HeadSize, element);
@@ -53,7 +53,7 @@ public readonly unsafe ref struct ListEditor
     public void PushLast(ReadOnlySpan<byte> bytes)
     {
         _location.BeginChange();
-        var element = Element.Canonical(bytes);
+        var element = CollectionElement.Canonical(bytes);
         if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
         {
             Packed.Append(element);
@@ -107,7 +107,7 @@ public readonly unsafe ref struct ListEditor
     public void Set(long index, ReadOnlySpan<byte> bytes)
     {
         _location.BeginChange();
-        var element = Element.Canonical(bytes);
+        var element = CollectionElement.Canonical(bytes);
         if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
         {
             Packed.Replace(Listpack.Seek(Packed.Pack, (int)index), element);
@@ -130,7 +130,7 @@ public readonly unsafe ref struct ListEditor
         }
 
         _location.BeginChange();
-        var element = Element.Canonical(bytes);
+        var element = CollectionElement.Canonical(bytes);
         if (IsPacked && KeepsPacked(ListpackEntry.Size(element), isAtFront: false))
         {
             Packed.Insert(Listpack.Seek(Packed.Pack, (int)index), element);
@@ -146,7 +146,7 @@ public readonly unsafe ref struct ListEditor
     public long RemoveEqual(ReadOnlySpan<byte> bytes, long count, bool fromEnd)
     {
         _location.BeginChange();
-        var element = Element.Canonical(bytes);
+        var element = CollectionElement.Canonical(bytes);
         var removed = IsPacked ? RemoveEqualPacked(element, count, fromEnd) : Chain.RemoveEqual(element, fromEnd, count);
         NoteShrinking();
         return removed;
@@ -230,7 +230,7 @@ public readonly unsafe ref struct ListEditor
 
     private void Unpack(int roomBefore, int roomBehind)
     {
-        var root = default(ListRoot);
+        var root = default(LargeListHeader);
         var pack = Packed.Pack;
         var count = Listpack.Count(pack);
         var entries = pack[Listpack.HeadSize..^1];
@@ -240,10 +240,10 @@ public readonly unsafe ref struct ListEditor
             chain.AddLast(entries, count, roomBefore, roomBehind);
         }
 
-        _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(ListRoot)));
+        _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(LargeListHeader)));
     }
 
-    private long RemoveEqualPacked(Element element, long count, bool fromEnd)
+    private long RemoveEqualPacked(CollectionElement element, long count, bool fromEnd)
     {
         var removed = 0L;
         var at = fromEnd ? Listpack.Last(Packed.Pack) : Listpack.First(Packed.Pack);

@@ -27,7 +27,7 @@ public unsafe ref struct ListEnumerator
     }
 
     /// <summary>The element at the enumerator's position.</summary>
-    public readonly Element Current => ListpackEntry.Read(in *_current);
+    public readonly CollectionElement Current => ListpackEntry.Read(in *_current);
 
     /// <summary>Advances to the next list element; false at the end.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -78,7 +78,7 @@ public unsafe ref struct ListReverseEnumerator
     }
 
     /// <summary>The element at the enumerator's position.</summary>
-    public readonly Element Current => ListpackEntry.Read(in *_current);
+    public readonly CollectionElement Current => ListpackEntry.Read(in *_current);
 
     /// <summary>Moves to the previous list element; false at the front of the list.</summary>
     public bool MoveNext()

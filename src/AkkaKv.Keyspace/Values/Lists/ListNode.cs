@@ -123,7 +123,7 @@ internal readonly unsafe struct ListNode
     }
 
     /// <summary>Appends an element of the given encoded size to this node of a large list. The node must have room for it.</summary>
-    public void Append(Element element, int size)
+    public void Append(CollectionElement element, int size)
     {
         Debug.Assert(size <= RoomBehind);
         ListpackEntry.Write(new Span<byte>(Address + End, size), element);
@@ -132,7 +132,7 @@ internal readonly unsafe struct ListNode
     }
 
     /// <summary>Prepends an element of the given encoded size to this node of a large list. The node must have room for it.</summary>
-    public void Prepend(Element element, int size)
+    public void Prepend(CollectionElement element, int size)
     {
         Debug.Assert(size <= RoomBefore);
         _head->Start -= size;
@@ -144,7 +144,7 @@ internal readonly unsafe struct ListNode
     /// Inserts an element of the given encoded size at byte offset <paramref name="at"/> in this node of a large list, and returns the element's offset. The
     /// node must have room at one end; if both ends do, the side with fewer bytes is shifted.
     /// </summary>
-    public int Insert(int at, Element element, int size)
+    public int Insert(int at, CollectionElement element, int size)
     {
         Debug.Assert(at >= Start && at <= End && (size <= RoomBefore || size <= RoomBehind));
         if (size <= RoomBefore && (at - Start <= End - at || size > RoomBehind))
@@ -211,7 +211,7 @@ internal readonly unsafe struct ListNode
     /// Removes up to <paramref name="budget"/> elements equal to <paramref name="element"/> from this node of a large list, searching from the front or the
     /// end. Returns the number removed.
     /// </summary>
-    public int RemoveEqual(Element element, bool fromEnd, ref long budget)
+    public int RemoveEqual(CollectionElement element, bool fromEnd, ref long budget)
     {
         var removed = 0;
         var kept = fromEnd ? End : Start;
@@ -289,7 +289,7 @@ internal readonly unsafe struct ListNode
     }
 
     /// <summary>Reads the element at the given byte offset in this node of a large list.</summary>
-    public Element Get(int at)
+    public CollectionElement Get(int at)
     {
         Debug.Assert(at >= Start && at < End);
         return ListpackEntry.Read(in Address[at]);
@@ -303,7 +303,7 @@ internal readonly unsafe struct ListNode
     }
 
     /// <summary>Overwrites a list node's entry with an element of the same encoded size.</summary>
-    public void Overwrite(int at, Element element) => ListpackEntry.Write(new Span<byte>(Address + at, SizeAt(at)), element);
+    public void Overwrite(int at, CollectionElement element) => ListpackEntry.Write(new Span<byte>(Address + at, SizeAt(at)), element);
 
     private int SizeBefore(int at)
     {

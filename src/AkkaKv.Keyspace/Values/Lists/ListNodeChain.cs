@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values.Lists;
 /// Edits the linked nodes of a large list. A push or pop touches only the first or last node. That node's entries are shifted only when it has no room left at
 /// that end and is still half empty.
 /// </summary>
-internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap heap, ListNodeLimit limit)
+internal readonly unsafe ref struct ListNodeChain(LargeListHeader* root, NativeHeap heap, ListNodeLimit limit)
 {
     // The smallest initial capacity of a list node, in bytes.
     private const int FirstLength = 512;
@@ -20,7 +20,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
     private const int ShrinkShare = 8;
 
     /// <summary>Appends an element to the list.</summary>
-    public void PushLast(Element element)
+    public void PushLast(CollectionElement element)
     {
         var before = heap.UsedBytes;
         var size = ListpackEntry.Size(element);
@@ -38,7 +38,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
     }
 
     /// <summary>Adds an element at the front of the list.</summary>
-    public void PushFirst(Element element)
+    public void PushFirst(CollectionElement element)
     {
         var before = heap.UsedBytes;
         var size = ListpackEntry.Size(element);
@@ -121,7 +121,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
     }
 
     /// <summary>Inserts an element at a byte offset in a list node. The offset must be the start of an entry or the end of the node.</summary>
-    public void Insert(ListNode node, int at, Element element)
+    public void Insert(ListNode node, int at, CollectionElement element)
     {
         var before = heap.UsedBytes;
         InsertAt(ref node, ref at, element);
@@ -130,7 +130,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
     }
 
     /// <summary>Replaces the list element at the given byte offset in a list node.</summary>
-    public void Replace(ListNode node, int at, Element element)
+    public void Replace(ListNode node, int at, CollectionElement element)
     {
         if (ListpackEntry.Size(element) == node.SizeAt(at))
         {
@@ -159,7 +159,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
     }
 
     /// <summary>Removes up to <paramref name="budget"/> list elements that equal the given one, from the front or from the end. Returns how many.</summary>
-    public long RemoveEqual(Element element, bool fromEnd, long budget)
+    public long RemoveEqual(CollectionElement element, bool fromEnd, long budget)
     {
         var before = heap.UsedBytes;
         var total = 0L;
@@ -245,7 +245,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
     /// <summary>
     /// Inserts an element at a byte offset in a list node, and updates the node and offset arguments to where the element was actually stored.
     /// </summary>
-    private void InsertAt(ref ListNode node, ref int at, Element element)
+    private void InsertAt(ref ListNode node, ref int at, CollectionElement element)
     {
         var size = ListpackEntry.Size(element);
         if (TryInsertInto(ref node, ref at, element, size))
@@ -294,7 +294,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
         at = node.Start;
     }
 
-    private bool TryInsertInto(ref ListNode node, ref int at, Element element, int size)
+    private bool TryInsertInto(ref ListNode node, ref int at, CollectionElement element, int size)
     {
         if (!Admits(node, size))
         {
@@ -321,7 +321,7 @@ internal readonly unsafe ref struct ListNodeChain(ListRoot* root, NativeHeap hea
         return true;
     }
 
-    private ListNode InsertNode(ListNode previous, Element element, int size, ListNode next)
+    private ListNode InsertNode(ListNode previous, CollectionElement element, int size, ListNode next)
     {
         var node = ListNode.Create(heap, size);
         node.Append(element, size);

@@ -33,10 +33,10 @@ public readonly unsafe ref struct ListView
     /// <summary>Enumerates the runs of listpack entries in which the list is stored, for saving it. A compact list is a single run.</summary>
     public ListpackRunEnumerator Pieces => IsPacked ? new ListpackRunEnumerator(Pack) : new ListpackRunEnumerator(Root->First);
 
-    private ListRoot* Root => (ListRoot*)_block.ValueAddress;
+    private LargeListHeader* Root => (LargeListHeader*)_block.ValueAddress;
 
     /// <summary>Gets the list element at an index. Index 0 is the first element and -1 the last. Returns false if the index is out of range.</summary>
-    public bool TryGet(long index, out Element element)
+    public bool TryGet(long index, out CollectionElement element)
     {
         element = default;
         var count = Count;
@@ -107,7 +107,7 @@ public readonly unsafe ref struct ListView
     /// <summary>
     /// Finds the quicklist node that holds the element at an index, searching from the nearer end of the list, and makes the index relative to that node.
     /// </summary>
-    internal static ListNode FindNode(ListRoot* root, ref long index)
+    internal static ListNode FindNode(LargeListHeader* root, ref long index)
     {
         if (index <= root->Count / 2)
         {

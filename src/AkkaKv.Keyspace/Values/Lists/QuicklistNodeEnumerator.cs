@@ -24,7 +24,7 @@ public ref struct QuicklistNodeEnumerator(ListView list, long plainLength)
     public bool IsPlain { get; private set; }
 
     /// <summary>The first element of the current quicklist node.</summary>
-    public readonly Element Element => ListpackEntry.Read(in Entries[0]);
+    public readonly CollectionElement Element => ListpackEntry.Read(in Entries[0]);
 
     /// <summary>Advances to the next quicklist node; false at the end.</summary>
     public bool MoveNext()
@@ -42,7 +42,7 @@ public ref struct QuicklistNodeEnumerator(ListView list, long plainLength)
 
         // Skip the search for long elements if the remaining entries together are shorter than the threshold for a plain quicklist node. That is safe because
         // an element is never longer than its listpack entry, except for an integer.
-        var (length, count) = Math.Max(_rest.Length, Element.ScratchSize) < plainLength ? (_rest.Length, _restCount) : BeforePlain();
+        var (length, count) = Math.Max(_rest.Length, CollectionElement.ScratchSize) < plainLength ? (_rest.Length, _restCount) : BeforePlain();
         IsPlain = count == 0;
         if (IsPlain)
         {

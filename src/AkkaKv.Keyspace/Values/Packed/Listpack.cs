@@ -123,7 +123,7 @@ internal static class Listpack
 
     /// <summary>Reads the element at a byte offset in the listpack.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Element Get(ReadOnlySpan<byte> pack, int at)
+    public static CollectionElement Get(ReadOnlySpan<byte> pack, int at)
     {
         Debug.Assert(at >= HeadSize && at < TotalBytes(pack) - 1);
         return ListpackEntry.Read(in EntryAt(pack, at));
@@ -141,10 +141,11 @@ internal static class Listpack
     /// Returns the offset of the first listpack entry at or after <paramref name="from"/> that equals the element, or -1. After each comparison,
     /// <paramref name="skip"/> entries are skipped, such as a hash's values. If <paramref name="from"/> is -1, nothing is found.
     /// </summary>
-    public static int Find(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> element, int from, int skip) => Find(pack, Element.Canonical(element), from, skip);
+    public static int Find(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> element, int from, int skip) =>
+        Find(pack, CollectionElement.Canonical(element), from, skip);
 
-    /// <summary>Finds the offset of an element in a listpack, or -1. The element must already be in <see cref="Element.Canonical"/> form.</summary>
-    public static int Find(ReadOnlySpan<byte> pack, Element element, int from, int skip)
+    /// <summary>Finds the offset of an element in a listpack, or -1. The element must already be in <see cref="CollectionElement.Canonical"/> form.</summary>
+    public static int Find(ReadOnlySpan<byte> pack, CollectionElement element, int from, int skip)
     {
         for (var at = from; at >= 0;)
         {
@@ -173,10 +174,10 @@ internal static class Listpack
     /// Inserts an element into a listpack at the offset of an entry or of the terminator, and returns the listpack's new size. The buffer must have room for
     /// <see cref="EncodedSize(ReadOnlySpan{byte})"/> more bytes.
     /// </summary>
-    public static int Insert(Span<byte> buffer, int at, ReadOnlySpan<byte> element) => Insert(buffer, at, Element.Canonical(element));
+    public static int Insert(Span<byte> buffer, int at, ReadOnlySpan<byte> element) => Insert(buffer, at, CollectionElement.Canonical(element));
 
     /// <summary>Inserts an element into a listpack without converting text to an integer. The element must not point into the buffer.</summary>
-    public static int Insert(Span<byte> buffer, int at, Element element)
+    public static int Insert(Span<byte> buffer, int at, CollectionElement element)
     {
         var size = ListpackEntry.Size(element);
         var total = OpenGap(buffer, at, size, 1);
@@ -185,13 +186,13 @@ internal static class Listpack
     }
 
     /// <summary>Appends an element to a listpack, stored as an integer if its bytes spell one.</summary>
-    public static int Append(Span<byte> buffer, ReadOnlySpan<byte> element) => Insert(buffer, TotalBytes(buffer) - 1, Element.Canonical(element));
+    public static int Append(Span<byte> buffer, ReadOnlySpan<byte> element) => Insert(buffer, TotalBytes(buffer) - 1, CollectionElement.Canonical(element));
 
     /// <summary>Appends an element to a listpack without converting text to an integer.</summary>
-    public static int Append(Span<byte> buffer, Element element) => Insert(buffer, TotalBytes(buffer) - 1, element);
+    public static int Append(Span<byte> buffer, CollectionElement element) => Insert(buffer, TotalBytes(buffer) - 1, element);
 
     /// <summary>Inserts an element at the front of a listpack.</summary>
-    public static int Prepend(Span<byte> buffer, ReadOnlySpan<byte> element) => Insert(buffer, HeadSize, Element.Canonical(element));
+    public static int Prepend(Span<byte> buffer, ReadOnlySpan<byte> element) => Insert(buffer, HeadSize, CollectionElement.Canonical(element));
 
     /// <summary>Inserts already encoded entries into a listpack, at the offset of an existing entry or of the terminator.</summary>
     public static int InsertEncoded(Span<byte> buffer, int at, ReadOnlySpan<byte> entries, int count)
@@ -202,10 +203,10 @@ internal static class Listpack
     }
 
     /// <summary>Replaces the listpack entry at an offset, and returns the listpack's new size. The buffer must be large enough for that size.</summary>
-    public static int Replace(Span<byte> buffer, int at, ReadOnlySpan<byte> element) => Replace(buffer, at, Element.Canonical(element));
+    public static int Replace(Span<byte> buffer, int at, ReadOnlySpan<byte> element) => Replace(buffer, at, CollectionElement.Canonical(element));
 
     /// <summary>Replaces a listpack entry without converting text to an integer. The element must not point into the buffer.</summary>
-    public static int Replace(Span<byte> buffer, int at, Element element)
+    public static int Replace(Span<byte> buffer, int at, CollectionElement element)
     {
         var total = TotalBytes(buffer);
         var behind = Behind(buffer, at);

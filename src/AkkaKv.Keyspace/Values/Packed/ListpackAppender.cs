@@ -17,14 +17,14 @@ internal ref struct ListpackAppender
     }
 
     /// <summary>Appends an element to the listpack without converting text to an integer.</summary>
-    public void Add(Element element)
+    public void Add(CollectionElement element)
     {
         _at += ListpackEntry.Write(_buffer[_at..], element);
         _added++;
     }
 
     /// <summary>Appends an integer to the listpack.</summary>
-    public void Add(long integer) => Add(new Element(integer));
+    public void Add(long integer) => Add(new CollectionElement(integer));
 
     /// <summary>Completes the listpack and returns its size.</summary>
     public readonly int Finish()

@@ -46,7 +46,7 @@ internal static class ListpackEntry
     private static readonly byte[] WholeSizes = BuildWholeSizes();
 
     /// <summary>The size in bytes of the listpack entry for a string, using the integer encoding if the string is an integer.</summary>
-    public static int Size(ReadOnlySpan<byte> element) => Size(Element.Canonical(element));
+    public static int Size(ReadOnlySpan<byte> element) => Size(CollectionElement.Canonical(element));
 
     /// <summary>Bytes of a whole entry that holds an integer.</summary>
     public static int Size(long integer)
@@ -57,7 +57,7 @@ internal static class ListpackEntry
 
     /// <summary>The size in bytes of an element's listpack entry, without converting text to an integer.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static int Size(Element element)
+    public static int Size(CollectionElement element)
     {
         if (element.IsInteger)
         {
@@ -87,13 +87,13 @@ internal static class ListpackEntry
 
     /// <summary>Decodes the listpack entry that starts at the given byte.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static Element Read(ref readonly byte entry)
+    public static CollectionElement Read(ref readonly byte entry)
     {
         int first = entry;
         ref var data = ref Unsafe.Add(ref Unsafe.AsRef(in entry), 1);
         if (first < SixBitText)
         {
-            return new Element(first);
+            return new CollectionElement(first);
         }
 
         if (first < ThirteenBitInteger)
@@ -103,7 +103,7 @@ internal static class ListpackEntry
 
         if (first < TwelveBitText)
         {
-            return new Element((((first & 0x1F) << 8 | data) << 19) >> 19);
+            return new CollectionElement((((first & 0x1F) << 8 | data) << 19) >> 19);
         }
 
         if (first < LongText)
@@ -113,14 +113,14 @@ internal static class ListpackEntry
 
         return first == LongText
             ? Text(ref Unsafe.Add(ref data, sizeof(int)), Unsafe.ReadUnaligned<int>(ref data))
-            : new Element(ReadWideInteger(first, ref data));
+            : new CollectionElement(ReadWideInteger(first, ref data));
     }
 
     /// <summary>
     /// Whether a listpack entry equals <paramref name="element"/>, which must be in canonical form, so that both are integers or both are text.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static bool Matches(ref readonly byte entry, Element element)
+    public static bool Matches(ref readonly byte entry, CollectionElement element)
     {
         if (!element.IsInteger)
         {
@@ -139,7 +139,7 @@ internal static class ListpackEntry
     }
 
     /// <summary>Writes a complete listpack entry and returns its size. A string element is not converted to an integer, even if it looks like one.</summary>
-    public static int Write(Span<byte> target, Element element)
+    public static int Write(Span<byte> target, CollectionElement element)
     {
         var size = element.IsInteger ? WriteInteger(target, element.Integer) : WriteText(target, element.Text);
         return size + WriteBackLength(target[size..], size);
@@ -245,7 +245,7 @@ internal static class ListpackEntry
     }
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static Element Text(ref byte data, int length) => new(MemoryMarshal.CreateReadOnlySpan(ref data, length));
+    private static CollectionElement Text(ref byte data, int length) => new(MemoryMarshal.CreateReadOnlySpan(ref data, length));
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int LongSizeAt(ref readonly byte entry)

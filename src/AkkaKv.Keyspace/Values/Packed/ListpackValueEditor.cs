@@ -13,14 +13,14 @@ internal readonly ref struct ListpackValueEditor(ValueLocation location)
     public bool HasRoomFor(long size) => location.Bytes.Length + size <= EntryBlock.MaxLength;
 
     /// <summary>Inserts an element before the entry or end at an offset.</summary>
-    public void Insert(int at, Element element) =>
+    public void Insert(int at, CollectionElement element) =>
         Listpack.Insert(location.Resize(location.Bytes.Length + ListpackEntry.Size(element)), at, element);
 
     /// <summary>Appends an element to the listpack.</summary>
-    public void Append(Element element) => Insert(location.Bytes.Length - 1, element);
+    public void Append(CollectionElement element) => Insert(location.Bytes.Length - 1, element);
 
     /// <summary>Inserts two elements before the entry or end at an offset: a field and its value, a member and its score.</summary>
-    public void InsertPair(int at, Element first, Element second)
+    public void InsertPair(int at, CollectionElement first, CollectionElement second)
     {
         var firstSize = ListpackEntry.Size(first);
         var secondSize = ListpackEntry.Size(second);
@@ -30,10 +30,10 @@ internal readonly ref struct ListpackValueEditor(ValueLocation location)
     }
 
     /// <summary>Appends two elements to the listpack.</summary>
-    public void AppendPair(Element first, Element second) => InsertPair(location.Bytes.Length - 1, first, second);
+    public void AppendPair(CollectionElement first, CollectionElement second) => InsertPair(location.Bytes.Length - 1, first, second);
 
     /// <summary>Replaces the listpack entry at an offset.</summary>
-    public void Replace(int at, Element element)
+    public void Replace(int at, CollectionElement element)
     {
         var bytes = location.Bytes;
         var added = ListpackEntry.Size(element) - (Listpack.Behind(bytes, at) - at);

@@ -17,7 +17,7 @@ public unsafe ref struct SetBuilder
 
     // A stand-in hash table bucket that points to the set being built, which is not yet in the database. Code that reallocates the set stores the new address
     // here, as it would in a real bucket.
-    private readonly Bucket* _bucket;
+    private readonly HashTableBucket* _bucket;
     private readonly byte _bucketClass;
     private bool _isStored;
 
@@ -30,7 +30,7 @@ public unsafe ref struct SetBuilder
         var block = EntryBlock.Create(_contents.Heap, [], empty.Length, empty.Length, expirySpace: false);
         block.SetTypeAndLayout(DataType.Set, ValueLayout.Integers);
         empty.CopyTo(block.Value);
-        _bucket = (Bucket*)_contents.Heap.Allocate(Bucket.Size, out _bucketClass);
+        _bucket = (HashTableBucket*)_contents.Heap.Allocate(HashTableBucket.Size, out _bucketClass);
         *_bucket = default;
         _bucket->Set(0, AnyTag, block.Address);
     }
@@ -41,7 +41,7 @@ public unsafe ref struct SetBuilder
     /// <summary>A read-only view of the set being built.</summary>
     public readonly SetView View => Editor.View;
 
-    private readonly Slot Slot => new(_bucket, 0);
+    private readonly HashTablePosition Slot => new(_bucket, 0);
 
     /// <summary>Stores this set under a key, replacing any value and expiry. The builder is empty afterwards.</summary>
     public void Store(ReadOnlySpan<byte> key)

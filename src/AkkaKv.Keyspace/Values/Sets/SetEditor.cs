@@ -31,9 +31,9 @@ public readonly unsafe ref struct SetEditor
     public SetView View => new(_location.Block, _location.Hasher);
 
     /// <summary>The keyspace entry that currently holds the set being edited.</summary>
-    public Entry Entry => _location.Entry;
+    public KeyValueEntry Entry => _location.Entry;
 
-    private SetRoot* Root => (SetRoot*)_location.Address;
+    private LargeSetHeader* Root => (LargeSetHeader*)_location.Address;
 
     private ElementTable Members => new(&Root->Members, _location.Heap, _location.Hasher);
 
@@ -59,7 +59,7 @@ public readonly unsafe ref struct SetEditor
     }
 
     /// <summary>Adds a member that was read from another set. Returns whether the member is new.</summary>
-    public bool Add(Element member)
+    public bool Add(CollectionElement member)
     {
         if (!member.IsInteger)
         {
@@ -71,7 +71,7 @@ public readonly unsafe ref struct SetEditor
             return AddInteger(member.Integer);
         }
 
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         return Add(member.AsBytes(scratch));
     }
 
@@ -83,7 +83,7 @@ public readonly unsafe ref struct SetEditor
             case ValueLayout.Integers:
                 return CanonicalInteger.TryParse(member, out var integer) && RemoveInteger(integer);
             case ValueLayout.Packed:
-                return RemovePacked(Element.Canonical(member));
+                return RemovePacked(CollectionElement.Canonical(member));
             default:
                 _location.BeginChange();
                 var before = _location.Heap.UsedBytes;
@@ -94,7 +94,7 @@ public readonly unsafe ref struct SetEditor
     }
 
     /// <summary>Removes a member from the set; the argument may point into this set. False if it is not a member.</summary>
-    public bool Remove(Element member)
+    public bool Remove(CollectionElement member)
     {
         if (!member.IsInteger)
         {
@@ -111,7 +111,7 @@ public readonly unsafe ref struct SetEditor
             return RemovePacked(member);
         }
 
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         return Remove(member.AsBytes(scratch));
     }
 
@@ -207,7 +207,7 @@ public readonly unsafe ref struct SetEditor
 
     private bool AddPacked(ReadOnlySpan<byte> member)
     {
-        var element = Element.Canonical(member);
+        var element = CollectionElement.Canonical(member);
         if (SetView.Find(_location.Bytes, element) >= 0)
         {
             return false;
@@ -224,7 +224,7 @@ public readonly unsafe ref struct SetEditor
         return AddToTable(member);
     }
 
-    private bool RemovePacked(Element member)
+    private bool RemovePacked(CollectionElement member)
     {
         var at = SetView.Find(_location.Bytes, member);
         if (at < 0)
@@ -273,7 +273,7 @@ public readonly unsafe ref struct SetEditor
     {
         var integers = _location.Bytes;
         var count = Intset.Count(integers);
-        return count == 0 ? 0 : Math.Max(new Element(Intset.Get(integers, 0)).Length, new Element(Intset.Get(integers, count - 1)).Length);
+        return count == 0 ? 0 : Math.Max(new CollectionElement(Intset.Get(integers, 0)).Length, new CollectionElement(Intset.Get(integers, count - 1)).Length);
     }
 
     private void ConvertToPacked()
@@ -298,16 +298,16 @@ public readonly unsafe ref struct SetEditor
     {
         var heap = _location.Heap;
         var before = heap.UsedBytes;
-        var root = default(SetRoot);
+        var root = default(LargeSetHeader);
         var members = new ElementTable(&root.Members, heap, _location.Hasher);
         members.Table.Reserve(View.Count + 1);
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         foreach (var member in View)
         {
             members.Set(member.AsBytes(scratch), default);
         }
 
         root.Bytes = heap.UsedBytes - before;
-        _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(SetRoot)));
+        _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(LargeSetHeader)));
     }
 }

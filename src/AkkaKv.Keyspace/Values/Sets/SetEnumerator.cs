@@ -26,11 +26,11 @@ public ref struct SetEnumerator
     }
 
     /// <summary>The member at the enumerator's position.</summary>
-    public readonly Element Current => _layout switch
+    public readonly CollectionElement Current => _layout switch
     {
-        ValueLayout.Integers => new Element(Intset.Get(_bytes, _current)),
+        ValueLayout.Integers => new CollectionElement(Intset.Get(_bytes, _current)),
         ValueLayout.Packed => Listpack.Get(_bytes, _current),
-        _ => new Element(_elements.Current.Key),
+        _ => new CollectionElement(_elements.Current.Key),
     };
 
     /// <summary>Advances to the next set member; false at the end.</summary>

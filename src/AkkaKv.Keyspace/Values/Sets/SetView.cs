@@ -44,7 +44,7 @@ public readonly unsafe ref struct SetView
         }
     }
 
-    private SetRoot* Root => (SetRoot*)_block.ValueAddress;
+    private LargeSetHeader* Root => (LargeSetHeader*)_block.ValueAddress;
 
     private ElementTable Members => new(&Root->Members, null, _hasher);
 
@@ -52,12 +52,12 @@ public readonly unsafe ref struct SetView
     public bool Contains(ReadOnlySpan<byte> member) => _block.Layout switch
     {
         ValueLayout.Integers => CanonicalInteger.TryParse(member, out var integer) && Intset.Contains(_block.Value, integer),
-        ValueLayout.Packed => Find(_block.Value, Element.Canonical(member)) >= 0,
+        ValueLayout.Packed => Find(_block.Value, CollectionElement.Canonical(member)) >= 0,
         _ => !Members.Find(member).IsNull,
     };
 
     /// <summary>Whether the set contains the given member, which may come from another set.</summary>
-    public bool Contains(Element member)
+    public bool Contains(CollectionElement member)
     {
         if (!member.IsInteger)
         {
@@ -74,7 +74,7 @@ public readonly unsafe ref struct SetView
             return Find(_block.Value, member) >= 0;
         }
 
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         return !Members.Find(member.AsBytes(scratch)).IsNull;
     }
 
@@ -88,18 +88,18 @@ public readonly unsafe ref struct SetView
 
     /// <summary>A member at random, each about equally likely; the set must not be empty.</summary>
     /// <param name="random">64 random bits that select the member.</param>
-    public Element Random(ulong random)
+    public CollectionElement Random(ulong random)
     {
         switch (_block.Layout)
         {
             case ValueLayout.Integers:
-                return new Element(Intset.Random(_block.Value, random));
+                return new CollectionElement(Intset.Random(_block.Value, random));
             case ValueLayout.Packed:
                 ReadOnlySpan<byte> pack = _block.Value;
                 var index = (int)Math.BigMul(random, (ulong)Listpack.Count(pack), out _);
                 return Listpack.Get(pack, Listpack.Seek(pack, index));
             default:
-                return new Element(TableIteration.Random(Members.Table, random).Entry.Key);
+                return new CollectionElement(TableIteration.Random(Members.Table, random).Entry.Key);
         }
     }
 
@@ -113,7 +113,8 @@ public readonly unsafe ref struct SetView
         {
             var walker = new SetScanState<TState> { State = ref state, Visit = visit };
             return TableIteration.Scan(
-                Members.Table, cursor, ref walker, static (ref SetScanState<TState> it, Entry entry) => it.Visit(ref it.State, new Element(entry.Key)));
+                Members.Table, cursor, ref walker,
+                static (ref SetScanState<TState> it, KeyValueEntry entry) => it.Visit(ref it.State, new CollectionElement(entry.Key)));
         }
 
         foreach (var member in this)
@@ -125,7 +126,7 @@ public readonly unsafe ref struct SetView
     }
 
     /// <summary>The offset of a member in a listpack, or -1.</summary>
-    internal static int Find(ReadOnlySpan<byte> pack, Element member) => Listpack.Find(pack, member, Listpack.First(pack), 0);
+    internal static int Find(ReadOnlySpan<byte> pack, CollectionElement member) => Listpack.Find(pack, member, Listpack.First(pack), 0);
 
     private ref struct SetScanState<TState>
     {
@@ -137,4 +138,4 @@ public readonly unsafe ref struct SetView
 /// <summary>Called with each set member that an iteration finds. It must not change the database.</summary>
 /// <param name="state">The state that the caller passed to the iteration.</param>
 /// <param name="member">The member, valid during the call.</param>
-public delegate void SetMemberVisitor<TState>(ref TState state, Element member);
+public delegate void SetMemberVisitor<TState>(ref TState state, CollectionElement member);

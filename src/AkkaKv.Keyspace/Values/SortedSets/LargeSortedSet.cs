@@ -10,10 +10,10 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// handle; the sorted set's state is in native memory.
 /// </summary>
 /// <remarks>The heap may be null if the sorted set is only read, and the hasher may be null if the sorted set is only enumerated.</remarks>
-internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? heap, KeyHasher? hasher)
+internal readonly unsafe struct LargeSortedSet(LargeSortedSetHeader* root, NativeHeap? heap, KeyHasher? hasher)
 {
     /// <summary>Frees about as many of the sorted set's elements as the budget allows. Returns true when only the sorted set's header is left.</summary>
-    public static bool FreeSome(SortedSetRoot* root, NativeHeap heap, ref int budget)
+    public static bool FreeSome(LargeSortedSetHeader* root, NativeHeap heap, ref int budget)
     {
         // The hash table is only being freed here, never searched, so it needs no hasher.
         var table = new HashTable(&root->Table, heap, hasher: null);
@@ -21,7 +21,7 @@ internal readonly unsafe struct LargeSortedSet(SortedSetRoot* root, NativeHeap? 
     }
 
     /// <summary>Copies the sorted set into <paramref name="heap"/>, and writes the copy's header to <paramref name="target"/>.</summary>
-    public static void Copy(SortedSetRoot* source, SortedSetRoot* target, NativeHeap heap, KeyHasher hasher)
+    public static void Copy(LargeSortedSetHeader* source, LargeSortedSetHeader* target, NativeHeap heap, KeyHasher hasher)
     {
         *target = default;
         var copy = new LargeSortedSet(target, heap, hasher);

@@ -12,7 +12,7 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// An insertion or removal splits or refills each tree node before descending into it, so it never has to go back up, and the nodes need no parent pointers.
 /// Nodes end up completely full if elements are added in sorted order, and about 80% full if they are added in random order.
 /// </remarks>
-internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap heap)
+internal readonly unsafe struct OrderStatisticTree(OrderStatisticTreeHeader* root, NativeHeap heap)
 {
     // The maximum height of the B+ tree. A tree of this height would hold about 32^12 elements, far more than fit in any memory.
     private const int MaxHeight = 12;
@@ -27,7 +27,7 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
 
     /// <summary>Counts the tree's elements that sort before a bound.</summary>
     public long Rank<TBound>(TBound bound)
-        where TBound : struct, ITreeBound, allows ref struct
+        where TBound : struct, ITreeRangeBoundary, allows ref struct
     {
         var node = root->Top;
         if (node == null)
@@ -47,7 +47,7 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
     }
 
     /// <summary>The element at a rank; none if the rank is out of range.</summary>
-    public TreeCursor At(long rank)
+    public SortedSetTreeCursor At(long rank)
     {
         if ((ulong)rank >= (ulong)root->Count)
         {
@@ -66,15 +66,15 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
             node = node->ChildAt(index)->Child;
         }
 
-        return new TreeCursor(node, (int)rank);
+        return new SortedSetTreeCursor(node, (int)rank);
     }
 
     /// <summary>Inserts a new element into the B+ tree, ordered by score and member.</summary>
     public void Insert(double score, EntryBlock element) =>
-        Insert(new ElementBound(score, element.Key, behind: false), new TreeSlot(score, element));
+        Insert(new ScoreAndMemberBound(score, element.Key, behind: false), new SortedSetLeafEntry(score, element));
 
     /// <summary>Adds an element that is after all others; nothing is compared.</summary>
-    public void Append(double score, EntryBlock element) => Insert(default(AfterLastElementBound), new TreeSlot(score, element));
+    public void Append(double score, EntryBlock element) => Insert(default(AfterLastElementBound), new SortedSetLeafEntry(score, element));
 
     /// <summary>Removes an existing element from the B+ tree.</summary>
     /// <exception cref="InvalidOperationException">The element is missing: the tree is corrupt.</exception>
@@ -105,7 +105,7 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
     /// <param name="ownsElements">Whether the elements' blocks are freed along with the tree's nodes.</param>
     public bool FreeSome(ref int budget, bool ownsElements = true)
     {
-        var branches = stackalloc TreeNode*[MaxHeight];
+        var branches = stackalloc SortedSetTreeNode*[MaxHeight];
         while (root->Top != null && budget > 0)
         {
             var height = 0;
@@ -144,15 +144,15 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
         return root->Top == null;
     }
 
-    private void Insert<TBound>(TBound bound, TreeSlot slot)
-        where TBound : struct, ITreeBound, allows ref struct
+    private void Insert<TBound>(TBound bound, SortedSetLeafEntry slot)
+        where TBound : struct, ITreeRangeBoundary, allows ref struct
     {
         if (root->Top == null || root->Top->IsFull)
         {
             RaiseTop();
         }
 
-        var path = stackalloc BranchSlot*[MaxHeight];
+        var path = stackalloc SortedSetBranchEntry*[MaxHeight];
         var height = 0;
         var node = root->Top;
         while (!node->IsLeaf)
@@ -160,7 +160,7 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
             var index = node->ChildFor(bound);
             if (node->ChildAt(index)->Child->IsFull)
             {
-                TreeBalance.MakeRoom(node, index, bound, heap);
+                TreeNodeRebalancer.MakeRoom(node, index, bound, heap);
                 index = node->ChildFor(bound);
             }
 
@@ -186,16 +186,16 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
     private void Remove<TRoute>(TRoute route, EntryBlock element)
         where TRoute : struct, ITreeRemovalPath, allows ref struct
     {
-        var firsts = stackalloc BranchSlot*[MaxHeight];
+        var firsts = stackalloc SortedSetBranchEntry*[MaxHeight];
         var firstCount = 0;
-        TreeBalance.LowerTop(root, heap);
+        TreeNodeRebalancer.LowerTop(root, heap);
         var node = root->Top;
         while (!node->IsLeaf)
         {
             var index = route.ChildOf(node);
-            if (TreeBalance.IsUnderfull(node->ChildAt(index)->Child))
+            if (TreeNodeRebalancer.IsUnderfull(node->ChildAt(index)->Child))
             {
-                TreeBalance.Refill(node, index, heap);
+                TreeNodeRebalancer.Refill(node, index, heap);
                 index = route.ChildOf(node);
             }
 
@@ -233,7 +233,7 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
     /// </summary>
     private bool TryChangeInPlace(double score, EntryBlock element, double newScore)
     {
-        var bound = new ElementBound(score, element.Key, behind: true);
+        var bound = new ScoreAndMemberBound(score, element.Key, behind: true);
         var node = root->Top;
         while (!node->IsLeaf)
         {
@@ -249,7 +249,7 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
             return false;
         }
 
-        var newBound = new ElementBound(newScore, element.Key, behind: false);
+        var newBound = new ScoreAndMemberBound(newScore, element.Key, behind: false);
         var next = position + 1 < node->Count ? node->At(position + 1) : node->Next == null ? null : node->Next->At(0);
         if (!newBound.Follows(node->At(position - 1)) || (next != null && newBound.Follows(next)))
         {
@@ -265,18 +265,18 @@ internal readonly unsafe struct OrderStatisticTree(TreeRoot* root, NativeHeap he
         var old = root->Top;
         if (old == null)
         {
-            root->Top = TreeNode.CreateLeaf(heap, FirstCapacity);
+            root->Top = SortedSetTreeNode.CreateLeaf(heap, FirstCapacity);
         }
-        else if (old->IsLeaf && old->Capacity < TreeNode.LeafCapacity)
+        else if (old->IsLeaf && old->Capacity < SortedSetTreeNode.LeafCapacity)
         {
-            root->Top = TreeNode.CreateLeaf(heap, old->Capacity == FirstCapacity ? SecondCapacity : TreeNode.LeafCapacity);
+            root->Top = SortedSetTreeNode.CreateLeaf(heap, old->Capacity == FirstCapacity ? SecondCapacity : SortedSetTreeNode.LeafCapacity);
             old->MoveTo(root->Top, 0, old->Count, 0);
             old->Free(heap);
         }
         else
         {
-            root->Top = TreeNode.CreateBranch(heap);
-            root->Top->Insert(0, new BranchSlot(old, root->Count));
+            root->Top = SortedSetTreeNode.CreateBranch(heap);
+            root->Top->Insert(0, new SortedSetBranchEntry(old, root->Count));
         }
     }
 

@@ -27,9 +27,9 @@ internal static class PackedSortedSet
         return score < 0 ? -1 : Listpack.Previous(pack, score);
     }
 
-    public static Element MemberAt(ReadOnlySpan<byte> pack, int at) => Listpack.Get(pack, at);
+    public static CollectionElement MemberAt(ReadOnlySpan<byte> pack, int at) => Listpack.Get(pack, at);
 
-    public static double ScoreAt(ReadOnlySpan<byte> pack, int at) => ScoreText.Read(Listpack.Get(pack, Listpack.Behind(pack, at)));
+    public static double ScoreAt(ReadOnlySpan<byte> pack, int at) => ListpackScoreEncoding.Read(Listpack.Get(pack, Listpack.Behind(pack, at)));
 
     /// <summary>The rank of the sorted set member at a listpack offset.</summary>
     public static int RankOf(ReadOnlySpan<byte> pack, int at)
@@ -46,9 +46,9 @@ internal static class PackedSortedSet
     /// <summary>Inserts a new member into a compact sorted set, in score order.</summary>
     public static void Add(ValueLocation location, ReadOnlySpan<byte> member, double score)
     {
-        Span<byte> scratch = stackalloc byte[ScoreText.MaxLength];
-        var scoreElement = ScoreText.Write(score, scratch);
-        var memberElement = Element.Canonical(member);
+        Span<byte> scratch = stackalloc byte[ListpackScoreEncoding.MaxLength];
+        var scoreElement = ListpackScoreEncoding.Write(score, scratch);
+        var memberElement = CollectionElement.Canonical(member);
         new ListpackValueEditor(location).InsertPair(InsertionOffset(location.Bytes, member, score), memberElement, scoreElement);
     }
 
@@ -58,7 +58,7 @@ internal static class PackedSortedSet
     /// <summary>The listpack offset at which a new member must be inserted to keep the sorted set in order.</summary>
     private static int InsertionOffset(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> member, double score)
     {
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         for (var at = Listpack.First(pack); at >= 0; at = Next(pack, at))
         {
             var other = ScoreAt(pack, at);

@@ -16,18 +16,18 @@ public readonly unsafe ref struct SortedSetBuilder
 
     // A stand-in hash bucket for the sorted set being built, which has no key in the database yet. The editor updates the set's address in this bucket when the
     // set moves in memory. The bucket is cleared once the set is stored under a key, which all copies of this struct can see.
-    private readonly Bucket* _bucket;
+    private readonly HashTableBucket* _bucket;
     private readonly byte _bucketClass;
 
     internal SortedSetBuilder(Database database)
     {
         _database = database;
         _contents = database.Contents;
-        var root = default(SortedSetRoot);
-        var block = EntryBlock.Create(_contents.Heap, [], sizeof(SortedSetRoot), sizeof(SortedSetRoot), expirySpace: false);
+        var root = default(LargeSortedSetHeader);
+        var block = EntryBlock.Create(_contents.Heap, [], sizeof(LargeSortedSetHeader), sizeof(LargeSortedSetHeader), expirySpace: false);
         block.SetTypeAndLayout(DataType.ZSet, ValueLayout.Structured);
-        new ReadOnlySpan<byte>(&root, sizeof(SortedSetRoot)).CopyTo(block.Value);
-        _bucket = (Bucket*)_contents.Heap.Allocate(Bucket.Size, out _bucketClass);
+        new ReadOnlySpan<byte>(&root, sizeof(LargeSortedSetHeader)).CopyTo(block.Value);
+        _bucket = (HashTableBucket*)_contents.Heap.Allocate(HashTableBucket.Size, out _bucketClass);
         *_bucket = default;
         _bucket->Set(0, AnyTag, block.Address);
     }
@@ -38,7 +38,7 @@ public readonly unsafe ref struct SortedSetBuilder
     /// <summary>A read-only view of the sorted set being built.</summary>
     public SortedSetView View => Editor.View;
 
-    private Slot Slot => new(_bucket, 0);
+    private HashTablePosition Slot => new(_bucket, 0);
 
     private bool IsStored => _bucket->Count == 0;
 
@@ -50,7 +50,7 @@ public readonly unsafe ref struct SortedSetBuilder
         if (FitsPacked())
         {
             var packed = _database.CreateSortedSet(key);
-            Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+            Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
             foreach (var element in View)
             {
                 packed.Add(element.Member.AsBytes(scratch), element.Score);

@@ -18,7 +18,7 @@ public readonly unsafe ref struct SortedSetEditor
 
     private bool IsLarge => _location.Block.IsStructured;
 
-    private LargeSortedSet Large => new((SortedSetRoot*)_location.Address, _location.Heap, _location.Hasher);
+    private LargeSortedSet Large => new((LargeSortedSetHeader*)_location.Address, _location.Heap, _location.Hasher);
 
     /// <summary>Finds a member. The result can be used to change its score or remove it, until the next change.</summary>
     public SortedSetElement Find(ReadOnlySpan<byte> member)
@@ -175,7 +175,7 @@ public readonly unsafe ref struct SortedSetEditor
 
         _location.BeginChange();
         var unlimited = int.MaxValue;
-        LargeSortedSet.FreeSome((SortedSetRoot*)_location.Address, _location.Heap, ref unlimited);
+        LargeSortedSet.FreeSome((LargeSortedSetHeader*)_location.Address, _location.Heap, ref unlimited);
         Span<byte> empty = stackalloc byte[Listpack.EmptySize];
         Listpack.Initialize(empty);
         _location.Convert(ValueLayout.Packed, empty);
@@ -198,20 +198,20 @@ public readonly unsafe ref struct SortedSetEditor
         var pack = _location.Bytes;
         return PackedSortedSet.Count(pack) < limits.ZsetMaxListpackEntries
             && member.Length <= limits.ZsetMaxListpackValue
-            && new ListpackValueEditor(_location).HasRoomFor((long)member.Length + (2 * ListpackEntry.MaxOverhead) + ScoreText.MaxLength);
+            && new ListpackValueEditor(_location).HasRoomFor((long)member.Length + (2 * ListpackEntry.MaxOverhead) + ListpackScoreEncoding.MaxLength);
     }
 
     private void MakeLarge()
     {
-        var root = default(SortedSetRoot);
+        var root = default(LargeSortedSetHeader);
         var large = new LargeSortedSet(&root, _location.Heap, _location.Hasher);
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         foreach (var element in View)
         {
             large.Append(element.Member.AsBytes(scratch), element.Score);
         }
 
-        _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(SortedSetRoot)));
+        _location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(LargeSortedSetHeader)));
     }
 }
 

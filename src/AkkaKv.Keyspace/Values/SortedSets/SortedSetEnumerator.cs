@@ -7,11 +7,11 @@ public ref struct SortedSetEnumerator
     private readonly bool _isLarge;
     private readonly bool _downwards;
     private int _at;
-    private TreeCursor _cursor;
+    private SortedSetTreeCursor _cursor;
     private long _left;
     private bool _hasBegun;
 
-    internal SortedSetEnumerator(TreeCursor first, long count, bool downwards)
+    internal SortedSetEnumerator(SortedSetTreeCursor first, long count, bool downwards)
     {
         _isLarge = true;
         _cursor = first;
@@ -28,7 +28,7 @@ public ref struct SortedSetEnumerator
     }
 
     /// <summary>The sorted set member at the enumerator's position.</summary>
-    public readonly Element Member => _isLarge ? new Element(_cursor.Element.Key) : PackedSortedSet.MemberAt(_pack, _at);
+    public readonly CollectionElement Member => _isLarge ? new CollectionElement(_cursor.Element.Key) : PackedSortedSet.MemberAt(_pack, _at);
 
     /// <summary>The member's score.</summary>
     public readonly double Score => _isLarge ? _cursor.Score : PackedSortedSet.ScoreAt(_pack, _at);

@@ -19,7 +19,7 @@ public readonly unsafe ref struct SortedSetView
         _isLarge = block.IsStructured;
         if (_isLarge)
         {
-            _large = new LargeSortedSet((SortedSetRoot*)block.ValueAddress, heap, hasher);
+            _large = new LargeSortedSet((LargeSortedSetHeader*)block.ValueAddress, heap, hasher);
         }
         else
         {
@@ -54,7 +54,7 @@ public readonly unsafe ref struct SortedSetView
         if (_isLarge)
         {
             var element = _large.Find(member);
-            return element.IsNull ? -1 : _large.Tree.Rank(new ElementBound(LargeSortedSet.ScoreOf(element), member, behind: false));
+            return element.IsNull ? -1 : _large.Tree.Rank(new ScoreAndMemberBound(LargeSortedSet.ScoreOf(element), member, behind: false));
         }
 
         var at = PackedSortedSet.Find(_pack, member);
@@ -128,8 +128,8 @@ public readonly unsafe ref struct SortedSetView
         }
 
         var tree = _large.Tree;
-        var first = range.Min.IsLowest ? 0 : range.Min.IsHighest ? Count : tree.Rank(new MemberBound(range.Min.Member, range.Min.IsExcluded));
-        var behind = range.Max.IsHighest ? Count : range.Max.IsLowest ? 0 : tree.Rank(new MemberBound(range.Max.Member, !range.Max.IsExcluded));
+        var first = range.Min.IsLowest ? 0 : range.Min.IsHighest ? Count : tree.Rank(new LexicographicTreeBound(range.Min.Member, range.Min.IsExcluded));
+        var behind = range.Max.IsHighest ? Count : range.Max.IsLowest ? 0 : tree.Rank(new LexicographicTreeBound(range.Max.Member, !range.Max.IsExcluded));
         return new RankRange(first, Math.Max(behind - first, 0));
     }
 
@@ -153,12 +153,13 @@ public readonly unsafe ref struct SortedSetView
             _large.Table,
             cursor,
             ref visitor,
-            static (ref SortedSetScanState<TState> it, Entry entry) => it.Visit(ref it.State, new Element(entry.Key), LargeSortedSet.ScoreOf(entry.Block)));
+            static (ref SortedSetScanState<TState> it, KeyValueEntry entry) => it.Visit(
+                ref it.State, new CollectionElement(entry.Key), LargeSortedSet.ScoreOf(entry.Block)));
     }
 
     private RankRange InPackedRange(LexMemberRange range, bool downwards)
     {
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         var count = PackedSortedSet.Count(_pack);
         if (count == 0 || range.IsBefore(PackedSortedSet.MemberAt(_pack, PackedSortedSet.At(_pack, count - 1)).AsBytes(scratch))
             || range.IsBehind(PackedSortedSet.MemberAt(_pack, PackedSortedSet.At(_pack, 0)).AsBytes(scratch)))
@@ -203,4 +204,4 @@ public readonly record struct RankRange(long First, long Count);
 /// <param name="state">The state that the caller passed to the iteration.</param>
 /// <param name="member">The member, valid during the call.</param>
 /// <param name="score">The sorted set member's score.</param>
-public delegate void SortedSetVisitor<TState>(ref TState state, Element member, double score);
+public delegate void SortedSetVisitor<TState>(ref TState state, CollectionElement member, double score);

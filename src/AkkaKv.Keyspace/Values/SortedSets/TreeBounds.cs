@@ -1,7 +1,7 @@
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
 /// <summary>A position between two elements of a sorted set's tree, which splits the sorted elements into those before it and those after it.</summary>
-internal unsafe interface ITreeBound
+internal unsafe interface ITreeRangeBoundary
 {
     /// <summary>
     /// Gets the score at which this boundary in a sorted set lies, if it has one. Elements with lower scores are before the boundary and those with higher
@@ -10,11 +10,11 @@ internal unsafe interface ITreeBound
     bool TryGetScore(out double boundScore);
 
     /// <summary>Whether an element of the sorted set's tree sorts before this boundary.</summary>
-    bool Follows(TreeSlot* slot);
+    bool Follows(SortedSetLeafEntry* slot);
 }
 
 /// <summary>A boundary just before or after an element, ordered by score and then by member bytes.</summary>
-internal readonly unsafe ref struct ElementBound(double score, ReadOnlySpan<byte> member, bool behind) : ITreeBound
+internal readonly unsafe ref struct ScoreAndMemberBound(double score, ReadOnlySpan<byte> member, bool behind) : ITreeRangeBoundary
 {
     private readonly double _score = score;
     private readonly ReadOnlySpan<byte> _member = member;
@@ -26,12 +26,12 @@ internal readonly unsafe ref struct ElementBound(double score, ReadOnlySpan<byte
         return true;
     }
 
-    public bool Follows(TreeSlot* slot) =>
+    public bool Follows(SortedSetLeafEntry* slot) =>
         slot->Score < _score || (slot->Score == _score && slot->Member.SequenceCompareTo(_member) < _limit);
 }
 
 /// <summary>A position in a sorted set's tree, just before or just after all elements with a given score.</summary>
-internal readonly unsafe struct ScoreBound(double score, bool behind) : ITreeBound
+internal readonly unsafe struct ScoreBound(double score, bool behind) : ITreeRangeBoundary
 {
     public bool TryGetScore(out double boundScore)
     {
@@ -39,11 +39,11 @@ internal readonly unsafe struct ScoreBound(double score, bool behind) : ITreeBou
         return true;
     }
 
-    public bool Follows(TreeSlot* slot) => slot->Score < score || (behind && slot->Score == score);
+    public bool Follows(SortedSetLeafEntry* slot) => slot->Score < score || (behind && slot->Score == score);
 }
 
 /// <summary>A boundary just before or after a member, in a tree whose elements all have the same score.</summary>
-internal readonly unsafe ref struct MemberBound(ReadOnlySpan<byte> member, bool behind) : ITreeBound
+internal readonly unsafe ref struct LexicographicTreeBound(ReadOnlySpan<byte> member, bool behind) : ITreeRangeBoundary
 {
     private readonly ReadOnlySpan<byte> _member = member;
     private readonly int _limit = behind ? 1 : 0;
@@ -54,11 +54,11 @@ internal readonly unsafe ref struct MemberBound(ReadOnlySpan<byte> member, bool 
         return false;
     }
 
-    public bool Follows(TreeSlot* slot) => slot->Member.SequenceCompareTo(_member) < _limit;
+    public bool Follows(SortedSetLeafEntry* slot) => slot->Member.SequenceCompareTo(_member) < _limit;
 }
 
 /// <summary>A position after the last element of a sorted set's tree.</summary>
-internal readonly unsafe struct AfterLastElementBound : ITreeBound
+internal readonly unsafe struct AfterLastElementBound : ITreeRangeBoundary
 {
     public bool TryGetScore(out double boundScore)
     {
@@ -66,5 +66,5 @@ internal readonly unsafe struct AfterLastElementBound : ITreeBound
         return false;
     }
 
-    public bool Follows(TreeSlot* slot) => true;
+    public bool Follows(SortedSetLeafEntry* slot) => true;
 }

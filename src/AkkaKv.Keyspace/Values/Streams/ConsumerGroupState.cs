@@ -19,24 +19,24 @@ internal unsafe struct ConsumerGroupState
     /// <summary>
     /// The consumer group's pending entries (delivered but not yet acknowledged), as a tree from entry id to <see cref="PendingEntryState"/>.
     /// </summary>
-    public IdTreeRoot Pending;
+    public IdTreeHeader Pending;
 
     /// <summary>
     /// The pending entries that XNACK has released and that therefore have no consumer. They are keyed by <see cref="PendingEntryState.TimeKey"/>, which sorts
     /// them in the order of their release.
     /// </summary>
-    public IdTreeRoot Nacked;
+    public IdTreeHeader Nacked;
 
     /// <summary>
     /// The pending entries that have a consumer, by <see cref="PendingEntryState.TimeKey"/>. Maintained only if <see cref="IsOrderedByTime"/>.
     /// </summary>
-    public IdTreeRoot ByTime;
+    public IdTreeHeader ByTime;
 
     /// <summary>The <see cref="PendingEntryState.Serial"/> for the group's next delivery or release.</summary>
     public ulong NextSerial;
 
     /// <summary>The consumers by name: a <see cref="ConsumerState"/> each.</summary>
-    public TableRoot Consumers;
+    public HashTableHeader Consumers;
 
     /// <summary>Bytes of heap memory that the consumer group takes, excluding its own hash table entry.</summary>
     public long Bytes;
@@ -50,7 +50,7 @@ internal unsafe struct ConsumerGroupState
     public static ConsumerGroupState* Of(EntryBlock element) => (ConsumerGroupState*)element.ValueAddress;
 
     /// <summary>Adds a new consumer group to a stream's table of groups.</summary>
-    public static EntryBlock Create(TableRoot* groups, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
+    public static EntryBlock Create(HashTableHeader* groups, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
     {
         var state = default(ConsumerGroupState);
         var table = new ElementTable(groups, heap, hasher);
@@ -61,7 +61,7 @@ internal unsafe struct ConsumerGroupState
     /// <summary>Frees the group's pending entries until <paramref name="budget"/> is used up; true when none is left.</summary>
     public static bool FreePending(ConsumerGroupState* group, NativeHeap heap, ref int budget)
     {
-        var pending = new IdTree(&group->Pending, heap);
+        var pending = new StreamIdTree(&group->Pending, heap);
         while (pending.Count > 0)
         {
             if (budget-- <= 0)
@@ -94,7 +94,7 @@ internal unsafe struct ConsumerGroupState
     }
 
     /// <summary>Copies a consumer group into a stream's table of groups.</summary>
-    public static void Copy(EntryBlock source, TableRoot* groups, NativeHeap heap, KeyHasher hasher)
+    public static void Copy(EntryBlock source, HashTableHeader* groups, NativeHeap heap, KeyHasher hasher)
     {
         var from = Of(source);
         var to = Of(Create(groups, heap, hasher, source.Key));
@@ -102,15 +102,15 @@ internal unsafe struct ConsumerGroupState
         to->EntriesRead = from->EntriesRead;
         to->NextSerial = from->NextSerial;
         var before = heap.UsedBytes;
-        var pending = new IdTree(&to->Pending, heap);
+        var pending = new StreamIdTree(&to->Pending, heap);
         for (var consumers = new TableEnumerator(&from->Consumers); consumers.MoveNext();)
         {
             var consumer = ConsumerState.Create(&to->Consumers, heap, hasher, consumers.Current.Key);
             var original = ConsumerState.Of(consumers.Current);
             ConsumerState.Of(consumer)->SeenAtMs = original->SeenAtMs;
             ConsumerState.Of(consumer)->ActiveAtMs = original->ActiveAtMs;
-            var own = new IdTree(&ConsumerState.Of(consumer)->Pending, heap);
-            for (var position = new IdTree(&original->Pending, null).First; position.Exists; position = position.Next)
+            var own = new StreamIdTree(&ConsumerState.Of(consumer)->Pending, heap);
+            for (var position = new StreamIdTree(&original->Pending, null).First; position.Exists; position = position.Next)
             {
                 var copy = PendingEntryState.Create(heap);
                 *copy = *(PendingEntryState*)position.Value;
@@ -120,20 +120,20 @@ internal unsafe struct ConsumerGroupState
             }
         }
 
-        for (var position = new IdTree(&from->Nacked, null).First; position.Exists; position = position.Next)
+        for (var position = new StreamIdTree(&from->Nacked, null).First; position.Exists; position = position.Next)
         {
             var copy = PendingEntryState.Create(heap);
             *copy = *(PendingEntryState*)position.Value;
-            new IdTree(&to->Nacked, heap).Insert(position.Id, (byte*)copy);
+            new StreamIdTree(&to->Nacked, heap).Insert(position.Id, (byte*)copy);
             pending.Insert(copy->Id, (byte*)copy);
         }
 
         to->Bytes = heap.UsedBytes - before;
     }
 
-    private static bool FreeIndex(IdTreeRoot* root, NativeHeap heap, ref int budget)
+    private static bool FreeIndex(IdTreeHeader* root, NativeHeap heap, ref int budget)
     {
-        var index = new IdTree(root, heap);
+        var index = new StreamIdTree(root, heap);
         while (index.Count > 0)
         {
             if (budget-- <= 0)
@@ -161,12 +161,12 @@ internal unsafe struct ConsumerState
     public long ActiveAtMs;
 
     /// <summary>The consumer's pending entries, which share their <see cref="PendingEntryState"/>s with the group.</summary>
-    public IdTreeRoot Pending;
+    public IdTreeHeader Pending;
 
     public static ConsumerState* Of(EntryBlock element) => (ConsumerState*)element.ValueAddress;
 
     /// <summary>Adds a new consumer to a group's table of consumers.</summary>
-    public static EntryBlock Create(TableRoot* consumers, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
+    public static EntryBlock Create(HashTableHeader* consumers, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
     {
         var state = default(ConsumerState);
         var table = new ElementTable(consumers, heap, hasher);

@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>A cursor at an id in an <see cref="IdTree"/>; valid until the tree changes. <c>default</c> is at no id.</summary>
+/// <summary>A cursor at an id in an <see cref="StreamIdTree"/>; valid until the tree changes. <c>default</c> is at no id.</summary>
 internal readonly unsafe struct IdTreeCursor(IdTreeNode* leaf, int index)
 {
     public bool Exists => leaf != null;

@@ -5,8 +5,8 @@ using AkkaKv.Keyspace.Memory;
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>
-/// A node of an <see cref="IdTree"/> in native memory: this header, the sorted ids, then one address per id. In a leaf the addresses are values. In a branch
-/// they are children, each holding the ids from its own id up to, but excluding, the next one.
+/// A node of an <see cref="StreamIdTree"/> in native memory: this header, the sorted ids, then one address per id. In a leaf the addresses are values. In a
+/// branch they are children, each holding the ids from its own id up to, but excluding, the next one.
 /// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdTreeNode

@@ -25,12 +25,12 @@ public unsafe struct IdlePendingEntries
     /// <summary>Advances to the next pending entry; false at the end.</summary>
     public bool MoveNext()
     {
-        var position = _isPastNacked ? default : new IdTree(&_group->Nacked, null).Seek(_next);
+        var position = _isPastNacked ? default : new StreamIdTree(&_group->Nacked, null).Seek(_next);
         if (!position.Exists)
         {
             _next = _isPastNacked ? _next : StreamId.Min;
             _isPastNacked = true;
-            position = new IdTree(&_group->ByTime, null).Seek(_next);
+            position = new StreamIdTree(&_group->ByTime, null).Seek(_next);
         }
 
         Current = new PendingEntry(position);

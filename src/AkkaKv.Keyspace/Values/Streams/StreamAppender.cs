@@ -13,7 +13,7 @@ internal static unsafe class StreamAppender
     // count in the listpack's header entry, whose encoding may grow.
     private const int IntegersSize = 6 * ListpackEntry.MaxIntegerSize;
 
-    public static void Append<TFields>(IdTree nodes, NativeHeap heap, EncodingLimits limits, StreamId id, in TFields fields)
+    public static void Append<TFields>(StreamIdTree nodes, NativeHeap heap, EncodingLimits limits, StreamId id, in TFields fields)
         where TFields : IStreamFields, allows ref struct
     {
         var size = TextSize(fields);
@@ -39,7 +39,7 @@ internal static unsafe class StreamAppender
             last.Value = block.Address;
             var node = StreamNode.Of(last);
             hasMasterFields = HasFields(node, fields);
-            Listpack.Replace(block.Buffer, Listpack.First(block.Buffer), new Element(node.Count + 1));
+            Listpack.Replace(block.Buffer, Listpack.First(block.Buffer), new CollectionElement(node.Count + 1));
         }
 
         WriteEntry(new StreamBlock(last.Value).Buffer, last.Id, id, fields, hasMasterFields);
@@ -108,7 +108,7 @@ internal static unsafe class StreamAppender
         appender.Add(fields.Count);
         for (var i = 0; i < fields.Count; i++)
         {
-            appender.Add(Element.Canonical(fields.Field(i)));
+            appender.Add(CollectionElement.Canonical(fields.Field(i)));
         }
 
         appender.Add(0);
@@ -131,10 +131,10 @@ internal static unsafe class StreamAppender
         {
             if (!hasMasterFields)
             {
-                appender.Add(Element.Canonical(fields.Field(i)));
+                appender.Add(CollectionElement.Canonical(fields.Field(i)));
             }
 
-            appender.Add(Element.Canonical(fields.Value(i)));
+            appender.Add(CollectionElement.Canonical(fields.Value(i)));
         }
 
         appender.Add(hasMasterFields ? fields.Count + 3 : (fields.Count * 2) + 4);

@@ -18,7 +18,7 @@ public readonly unsafe ref struct StreamEditor
     public StreamView View => new(_location.Block, _location.Hasher);
 
     /// <summary>The up-to-date database entry of the key that holds this stream.</summary>
-    public Entry Entry => _location.Entry;
+    public KeyValueEntry Entry => _location.Entry;
 
     /// <summary>An editor for the stream's consumer groups.</summary>
     public StreamGroupEditor Groups => new(_location);
@@ -26,11 +26,11 @@ public readonly unsafe ref struct StreamEditor
     /// <summary>An editor for the idempotent ids of the stream's producers.</summary>
     public StreamProducerEditor Producers => new(_location);
 
-    private StreamRoot* Root => (StreamRoot*)_location.Address;
+    private StreamValueHeader* Root => (StreamValueHeader*)_location.Address;
 
     private NativeHeap Heap => _location.Heap;
 
-    private IdTree Nodes => new(&Root->Nodes, _location.Heap);
+    private StreamIdTree Nodes => new(&Root->Nodes, _location.Heap);
 
     /// <summary>Whether a new stream entry with these fields is within the maximum entry size.</summary>
     public static bool Fits<TFields>(in TFields fields)
@@ -96,7 +96,7 @@ public readonly unsafe ref struct StreamEditor
     }
 
     /// <summary>Removes old entries and returns how many.</summary>
-    public long Trim(in StreamTrim trim)
+    public long Trim(in StreamTrimOptions trim)
     {
         _location.BeginChange();
         var before = Heap.UsedBytes;
@@ -148,7 +148,7 @@ public readonly unsafe ref struct StreamEditor
     /// Trims the stream, removing only those old entries that the filter allows, and returns how many were removed. As in Redis, such a trim is never
     /// approximate, but it still obeys LIMIT.
     /// </summary>
-    public long Trim<TFilter>(in StreamTrim trim, ref TFilter filter)
+    public long Trim<TFilter>(in StreamTrimOptions trim, ref TFilter filter)
         where TFilter : ITrimFilter, allows ref struct
     {
         _location.BeginChange();
@@ -229,16 +229,16 @@ public readonly unsafe ref struct StreamEditor
     }
 
     private static int MarkDeleted(Span<byte> buffer, in StreamNodeEntry entry) =>
-        Listpack.Replace(buffer, entry.At, new Element(entry.Flags | StreamNode.DeletedFlag));
+        Listpack.Replace(buffer, entry.At, new CollectionElement(entry.Flags | StreamNode.DeletedFlag));
 
     private static void SetCounts(Span<byte> buffer, int count, int deleted)
     {
         var at = Listpack.First(buffer);
-        Listpack.Replace(buffer, at, new Element(count));
-        Listpack.Replace(buffer, Listpack.Behind(buffer, at), new Element(deleted));
+        Listpack.Replace(buffer, at, new CollectionElement(count));
+        Listpack.Replace(buffer, Listpack.Behind(buffer, at), new CollectionElement(deleted));
     }
 
-    private int TrimWithin(IdTreeCursor position, in StreamTrim trim)
+    private int TrimWithin(IdTreeCursor position, in StreamTrimOptions trim)
     {
         BeforeChange(position);
         var block = new StreamBlock(position.Value).WithRoom(Heap, 2 * ListpackEntry.MaxIntegerSize);
@@ -277,7 +277,7 @@ public readonly unsafe ref struct StreamEditor
         return deleted;
     }
 
-    private int FilterWithin<TFilter>(IdTreeCursor position, in StreamTrim trim, ref TFilter filter, out bool isStopped)
+    private int FilterWithin<TFilter>(IdTreeCursor position, in StreamTrimOptions trim, ref TFilter filter, out bool isStopped)
         where TFilter : ITrimFilter, allows ref struct
     {
         isStopped = false;

@@ -21,10 +21,10 @@ public readonly ref struct StreamEntry
     public int FieldCount => _entry.FieldCount;
 
     /// <summary>Enumerates the fields in their order.</summary>
-    public Enumerator GetEnumerator() => new(_node, _entry);
+    public StreamFieldEnumerator GetEnumerator() => new(_node, _entry);
 
     /// <summary>Enumerates the fields of a stream entry.</summary>
-    public ref struct Enumerator
+    public ref struct StreamFieldEnumerator
     {
         private readonly ReadOnlySpan<byte> _pack;
         private readonly bool _hasMasterFields;
@@ -34,7 +34,7 @@ public readonly ref struct StreamEntry
         private int _value;
         private int _left;
 
-        internal Enumerator(StreamNode node, StreamNodeEntry entry)
+        internal StreamFieldEnumerator(StreamNode node, StreamNodeEntry entry)
         {
             _pack = node.Pack;
             _hasMasterFields = entry.HasMasterFields;
@@ -66,15 +66,15 @@ public readonly ref struct StreamEntry
 /// <summary>One field of a stream entry: its name and value.</summary>
 public readonly ref struct StreamField
 {
-    internal StreamField(Element name, Element value)
+    internal StreamField(CollectionElement name, CollectionElement value)
     {
         Name = name;
         Value = value;
     }
 
     /// <summary>The name of the stream entry's field.</summary>
-    public Element Name { get; }
+    public CollectionElement Name { get; }
 
     /// <summary>The field's value.</summary>
-    public Element Value { get; }
+    public CollectionElement Value { get; }
 }

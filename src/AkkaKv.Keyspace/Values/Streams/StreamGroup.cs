@@ -38,7 +38,7 @@ public readonly unsafe struct StreamGroup
     public long NackedCount => State->Nacked.Count;
 
     /// <summary>Of the group's pending entries that XNACK has released, the one that was released first.</summary>
-    public PendingEntry FirstNacked => new(new IdTree(&State->Nacked, null).First);
+    public PendingEntry FirstNacked => new(new StreamIdTree(&State->Nacked, null).First);
 
     /// <summary>The number of consumers in the group.</summary>
     public long ConsumerCount => State->Consumers.Count;
@@ -65,13 +65,13 @@ public readonly unsafe struct StreamGroup
     }
 
     /// <summary>The group's first pending entry with at least this id.</summary>
-    public PendingEntry SeekPending(StreamId id) => new(new IdTree(&State->Pending, null).Seek(id));
+    public PendingEntry SeekPending(StreamId id) => new(new StreamIdTree(&State->Pending, null).Seek(id));
 
     /// <summary>Finds the group's pending entry with this id.</summary>
-    public PendingEntry FindPending(StreamId id) => new(new IdTree(&State->Pending, null).Find(id));
+    public PendingEntry FindPending(StreamId id) => new(new StreamIdTree(&State->Pending, null).Find(id));
 
     /// <summary>The consumer group's pending entry with the largest id.</summary>
-    public PendingEntry LastPending => new(new IdTree(&State->Pending, null).Last);
+    public PendingEntry LastPending => new(new StreamIdTree(&State->Pending, null).Last);
 }
 
 /// <summary>A consumer of a group, viewed without copying; valid until it is deleted or the stream's key changes. <c>default</c> stands for none.</summary>
@@ -105,7 +105,7 @@ public readonly unsafe struct StreamConsumer
     internal ConsumerState* State => ConsumerState.Of(Element);
 
     /// <summary>The consumer's first pending entry with at least this id.</summary>
-    public PendingEntry SeekPending(StreamId id) => new(new IdTree(&State->Pending, null).Seek(id));
+    public PendingEntry SeekPending(StreamId id) => new(new StreamIdTree(&State->Pending, null).Seek(id));
 
     /// <summary>Whether two views refer to the same stream consumer.</summary>
     public bool Is(StreamConsumer other) => Element.Address == other.Element.Address;

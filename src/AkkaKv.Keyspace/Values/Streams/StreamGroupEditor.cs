@@ -14,7 +14,7 @@ public readonly unsafe ref struct StreamGroupEditor
         _location = location;
     }
 
-    private StreamRoot* Root => (StreamRoot*)_location.Address;
+    private StreamValueHeader* Root => (StreamValueHeader*)_location.Address;
 
     private NativeHeap Heap => _location.Heap;
 
@@ -42,8 +42,8 @@ public readonly unsafe ref struct StreamGroupEditor
         BeginChange(group);
         var before = Heap.UsedBytes;
         Root->NackedCount -= group.NackedCount;
-        var detached = StreamRoot.Detach(Root, group.Element, Heap, _location.Hasher);
-        Root->Bytes += Heap.UsedBytes - before - detached.Cost - ValueTypes.StructureOf(detached).CostOf(detached);
+        var detached = StreamValueHeader.Detach(Root, group.Element, Heap, _location.Hasher);
+        Root->Bytes += Heap.UsedBytes - before - detached.Cost - ValueTypeRegistry.StructureOf(detached).CostOf(detached);
         if (Root->SnapshotLink != 0)
         {
             Heap.Walks.Keep(Root->SnapshotLink, detached);
@@ -79,13 +79,13 @@ public readonly unsafe ref struct StreamGroupEditor
     {
         BeginRemoval(group, consumer);
         var before = Heap.UsedBytes;
-        var own = new IdTree(&consumer.State->Pending, Heap);
-        var all = new IdTree(&group.State->Pending, Heap);
+        var own = new StreamIdTree(&consumer.State->Pending, Heap);
+        var all = new StreamIdTree(&group.State->Pending, Heap);
         for (var last = own.Last; last.Exists; last = own.Last)
         {
             if (group.State->IsOrderedByTime)
             {
-                new IdTree(&group.State->ByTime, Heap).Remove(((PendingEntryState*)last.Value)->TimeKey);
+                new StreamIdTree(&group.State->ByTime, Heap).Remove(((PendingEntryState*)last.Value)->TimeKey);
             }
 
             PendingEntryState.Free((PendingEntryState*)last.Value, Heap);
@@ -115,7 +115,7 @@ public readonly unsafe ref struct StreamGroupEditor
     /// <summary>Makes an entry pending for a consumer, taking it from any previous consumer.</summary>
     public void SetPending(StreamGroup group, StreamConsumer consumer, StreamId id, long deliveredAtMs, long deliveries)
     {
-        var all = new IdTree(&group.State->Pending, Heap);
+        var all = new StreamIdTree(&group.State->Pending, Heap);
         var position = all.Find(id);
         if (position.Exists)
         {
@@ -145,19 +145,19 @@ public readonly unsafe ref struct StreamGroupEditor
         };
         if (!consumer.Exists)
         {
-            new IdTree(&group.State->Nacked, Heap).Insert(state->TimeKey, (byte*)state);
+            new StreamIdTree(&group.State->Nacked, Heap).Insert(state->TimeKey, (byte*)state);
             Root->NackedCount++;
         }
         else
         {
             if (changesOwner)
             {
-                new IdTree(&consumer.State->Pending, Heap).Insert(id, (byte*)state);
+                new StreamIdTree(&consumer.State->Pending, Heap).Insert(id, (byte*)state);
             }
 
             if (group.State->IsOrderedByTime)
             {
-                new IdTree(&group.State->ByTime, Heap).Insert(state->TimeKey, (byte*)state);
+                new StreamIdTree(&group.State->ByTime, Heap).Insert(state->TimeKey, (byte*)state);
             }
         }
 
@@ -172,7 +172,7 @@ public readonly unsafe ref struct StreamGroupEditor
     /// <summary>Removes a pending entry. False if it was not pending.</summary>
     public bool RemovePending(StreamGroup group, StreamId id)
     {
-        var all = new IdTree(&group.State->Pending, Heap);
+        var all = new StreamIdTree(&group.State->Pending, Heap);
         var position = all.Find(id);
         if (!position.Exists)
         {
@@ -200,7 +200,7 @@ public readonly unsafe ref struct StreamGroupEditor
             // Build the tree that orders pending entries by delivery time. Running snapshots never read this tree, so no old state has to be preserved for
             // them.
             var before = Heap.UsedBytes;
-            var byTime = new IdTree(&group.State->ByTime, Heap);
+            var byTime = new StreamIdTree(&group.State->ByTime, Heap);
             group.State->IsOrderedByTime = true;
             for (var pending = group.SeekPending(StreamId.Min); pending.Exists; pending = pending.Next)
             {
@@ -221,19 +221,19 @@ public readonly unsafe ref struct StreamGroupEditor
     {
         if (state->Consumer == null)
         {
-            new IdTree(&group.State->Nacked, Heap).Remove(state->TimeKey);
+            new StreamIdTree(&group.State->Nacked, Heap).Remove(state->TimeKey);
             Root->NackedCount--;
             return;
         }
 
         if (group.State->IsOrderedByTime)
         {
-            new IdTree(&group.State->ByTime, Heap).Remove(state->TimeKey);
+            new StreamIdTree(&group.State->ByTime, Heap).Remove(state->TimeKey);
         }
 
         if (fromConsumer)
         {
-            new IdTree(&ConsumerState.Of(new EntryBlock(state->Consumer))->Pending, Heap).Remove(state->Id);
+            new StreamIdTree(&ConsumerState.Of(new EntryBlock(state->Consumer))->Pending, Heap).Remove(state->Id);
         }
     }
 

@@ -14,15 +14,15 @@ public readonly unsafe ref struct StreamProducerEditor
         _location = location;
     }
 
-    private StreamRoot* Stream => (StreamRoot*)_location.Address;
+    private StreamValueHeader* Stream => (StreamValueHeader*)_location.Address;
 
-    private IdempotentProducersRoot* Root => Stream->Producers;
+    private IdempotentProducersHeader* Root => Stream->Producers;
 
     private NativeHeap Heap => _location.Heap;
 
     private ElementTable Producers => new(&Root->Producers, Heap, _location.Hasher);
 
-    private IdTree ByExpiry => new(&Root->ByExpiry, Heap);
+    private StreamIdTree ByExpiry => new(&Root->ByExpiry, Heap);
 
     /// <summary>
     /// Sets how long and how many XADD deduplication ids the stream keeps; pass 0 for both to use the server's settings. A change drops all stored ids, as in
@@ -49,11 +49,11 @@ public readonly unsafe ref struct StreamProducerEditor
         var before = Heap.UsedBytes;
         if (Root == null)
         {
-            Stream->Producers = IdempotentProducersRoot.Create(Heap);
+            Stream->Producers = IdempotentProducersHeader.Create(Heap);
         }
 
         var unlimited = int.MaxValue;
-        IdempotentProducersRoot.FreeProducers(Root, Heap, ref unlimited);
+        IdempotentProducersHeader.FreeProducers(Root, Heap, ref unlimited);
         Root->DurationSeconds = durationSeconds;
         Root->MaxSize = maxSize;
         Stream->Bytes += Heap.UsedBytes - before;
@@ -89,20 +89,20 @@ public readonly unsafe ref struct StreamProducerEditor
         var before = Heap.UsedBytes;
         if (isNew)
         {
-            element = ProducerState.Create(Heap, producerName, new StreamId(entryId.Ms, Root->NextSerial++));
+            element = IdempotentProducerState.Create(Heap, producerName, new StreamId(entryId.Ms, Root->NextSerial++));
         }
 
-        var producer = ProducerState.Of(element);
+        var producer = IdempotentProducerState.Of(element);
         var earlier = new ElementTable(&producer->Ids, Heap, _location.Hasher).Find(name);
         if (!earlier.IsNull)
         {
             Remove(producer, earlier.Address);
         }
 
-        ProducerState.Append(producer, name, entryId, Heap, _location.Hasher);
+        IdempotentProducerState.Append(producer, name, entryId, Heap, _location.Hasher);
         if (isNew)
         {
-            IdempotentProducersRoot.Insert(Root, element, Heap, _location.Hasher);
+            IdempotentProducersHeader.Insert(Root, element, Heap, _location.Hasher);
         }
 
         Root->IdCount++;
@@ -115,7 +115,7 @@ public readonly unsafe ref struct StreamProducerEditor
         Stream->Bytes += Heap.UsedBytes - before;
         if (isNew)
         {
-            _location.ExpiringProducers.Set(_location.Block.Key, IdempotentProducersRoot.NextExpiryMs(_location.Block));
+            _location.ExpiringProducers.Set(_location.Block.Key, IdempotentProducersHeader.NextExpiryMs(_location.Block));
         }
     }
 
@@ -126,7 +126,7 @@ public readonly unsafe ref struct StreamProducerEditor
     internal void ExpireSome(long nowMs, int budget)
     {
         var element = new EntryBlock(ByExpiry.First.Value);
-        var producer = ProducerState.Of(element);
+        var producer = IdempotentProducerState.Of(element);
         _location.BeginChange();
         BeforeChange(element);
         var before = Heap.UsedBytes;
@@ -139,7 +139,7 @@ public readonly unsafe ref struct StreamProducerEditor
         ByExpiry.Remove(producer->ExpiryKey);
         if (producer->Oldest == null)
         {
-            ProducerState.FreeIds(element, Heap);
+            IdempotentProducerState.FreeIds(element, Heap);
             Producers.Remove(element.Key);
         }
         else
@@ -155,13 +155,13 @@ public readonly unsafe ref struct StreamProducerEditor
         }
         else
         {
-            _location.ExpiringProducers.Set(_location.Block.Key, IdempotentProducersRoot.NextExpiryMs(_location.Block));
+            _location.ExpiringProducers.Set(_location.Block.Key, IdempotentProducersHeader.NextExpiryMs(_location.Block));
         }
     }
 
-    private void Remove(ProducerState* producer, byte* element)
+    private void Remove(IdempotentProducerState* producer, byte* element)
     {
-        ProducerState.Remove(producer, element, Heap, _location.Hasher);
+        IdempotentProducerState.Remove(producer, element, Heap, _location.Hasher);
         Root->IdCount--;
     }
 

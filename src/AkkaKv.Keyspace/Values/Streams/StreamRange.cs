@@ -14,7 +14,7 @@ public ref struct StreamRange
     private StreamNodeEntry _entry;
     private int _next;
 
-    internal unsafe StreamRange(IdTree nodes, StreamId first, StreamId last, bool backwards)
+    internal unsafe StreamRange(StreamIdTree nodes, StreamId first, StreamId last, bool backwards)
     {
         _first = first;
         _last = last;

@@ -12,7 +12,7 @@ internal static class StreamSaver
 {
     private const int IdSize = 2 * sizeof(ulong);
 
-    public static void Write(IValueOutput output, StreamView stream)
+    public static void Write(IRdbValueOutput output, StreamView stream)
     {
         output.Number((ulong)stream.NodeCount);
         for (var nodes = stream.Nodes; nodes.MoveNext();)
@@ -41,7 +41,7 @@ internal static class StreamSaver
     }
 
     /// <summary>Writes the stream's RDB fields that precede its idempotent producers.</summary>
-    public static void BeginProducers(IValueOutput output, in IdempotencyState state)
+    public static void BeginProducers(IRdbValueOutput output, in IdempotencyState state)
     {
         output.Number((ulong)(state.HasLimits ? state.DurationSeconds : IdempotencyState.DefaultLimit));
         output.Number((ulong)(state.HasLimits ? state.MaxSize : IdempotencyState.DefaultLimit));
@@ -49,7 +49,7 @@ internal static class StreamSaver
     }
 
     /// <summary>Writes an idempotent XADD producer in RDB format, with its recorded ids from oldest to newest.</summary>
-    public static void WriteProducer(IValueOutput output, StreamProducer producer)
+    public static void WriteProducer(IRdbValueOutput output, IdempotentProducerView producer)
     {
         output.String(producer.Name);
         output.Number((ulong)producer.IdCount);
@@ -61,14 +61,14 @@ internal static class StreamSaver
     }
 
     /// <summary>Writes the stream's RDB fields that follow its idempotent producers.</summary>
-    public static void EndProducers(IValueOutput output, in IdempotencyState state)
+    public static void EndProducers(IRdbValueOutput output, in IdempotencyState state)
     {
         output.Number((ulong)state.Added);
         output.Number((ulong)state.Duplicates);
     }
 
     /// <summary>Writes a stream node in RDB format. The node count must precede the first node.</summary>
-    public static void WriteNode(IValueOutput output, StreamId masterId, ReadOnlySpan<byte> pack)
+    public static void WriteNode(IRdbValueOutput output, StreamId masterId, ReadOnlySpan<byte> pack)
     {
         Span<byte> id = stackalloc byte[IdSize];
         Put(id, masterId);
@@ -77,7 +77,7 @@ internal static class StreamSaver
     }
 
     /// <summary>Writes a stream's metadata, which in the RDB format comes after the listpacks of entries and before the consumer groups.</summary>
-    public static void WriteState(IValueOutput output, StreamView stream)
+    public static void WriteState(IRdbValueOutput output, StreamView stream)
     {
         output.Number((ulong)stream.Length);
         WriteId(output, stream.LastId);
@@ -88,7 +88,7 @@ internal static class StreamSaver
     }
 
     /// <summary>Writes the next part of a consumer group in RDB format.</summary>
-    public static void WritePart(IValueOutput output, in StreamGroupPart part, byte type)
+    public static void WritePart(IRdbValueOutput output, in ConsumerGroupSnapshotPart part, byte type)
     {
         switch (part.Kind)
         {
@@ -119,12 +119,12 @@ internal static class StreamSaver
         }
     }
 
-    private static void WriteGroup(IValueOutput output, StreamGroup group, byte type)
+    private static void WriteGroup(IRdbValueOutput output, StreamGroup group, byte type)
     {
         BeginGroup(output, group.Name, group.LastId, group.EntriesRead, group.PendingCount);
         for (var pending = group.SeekPending(StreamId.Min); pending.Exists; pending = pending.Next)
         {
-            WriteDelivery(output, new StreamDelivery(pending.Id, pending.DeliveredAtMs, pending.Deliveries));
+            WriteDelivery(output, new PendingStreamEntrySnapshot(pending.Id, pending.DeliveredAtMs, pending.Deliveries));
         }
 
         output.Number((ulong)group.ConsumerCount);
@@ -149,7 +149,7 @@ internal static class StreamSaver
         }
     }
 
-    private static void BeginGroup(IValueOutput output, ReadOnlySpan<byte> name, StreamId lastId, long entriesRead, long pendingCount)
+    private static void BeginGroup(IRdbValueOutput output, ReadOnlySpan<byte> name, StreamId lastId, long entriesRead, long pendingCount)
     {
         output.String(name);
         WriteId(output, lastId);
@@ -157,14 +157,14 @@ internal static class StreamSaver
         output.Number((ulong)pendingCount);
     }
 
-    private static void WriteDelivery(IValueOutput output, in StreamDelivery delivery)
+    private static void WriteDelivery(IRdbValueOutput output, in PendingStreamEntrySnapshot delivery)
     {
         WriteRawId(output, delivery.Id);
         output.Int64(delivery.DeliveredAtMs);
         output.Number((ulong)delivery.Deliveries);
     }
 
-    private static void BeginConsumer(IValueOutput output, byte type, ReadOnlySpan<byte> name, long seenAtMs, long activeAtMs, long pendingCount)
+    private static void BeginConsumer(IRdbValueOutput output, byte type, ReadOnlySpan<byte> name, long seenAtMs, long activeAtMs, long pendingCount)
     {
         output.String(name);
         output.Int64(seenAtMs);
@@ -176,14 +176,14 @@ internal static class StreamSaver
         output.Number((ulong)pendingCount);
     }
 
-    private static void WriteRawId(IValueOutput output, StreamId id)
+    private static void WriteRawId(IRdbValueOutput output, StreamId id)
     {
         Span<byte> bytes = stackalloc byte[IdSize];
         Put(bytes, id);
         output.Bytes(bytes);
     }
 
-    private static void WriteId(IValueOutput output, StreamId id)
+    private static void WriteId(IRdbValueOutput output, StreamId id)
     {
         output.Number(id.Ms);
         output.Number(id.Sequence);

@@ -49,10 +49,10 @@ public readonly unsafe ref struct StreamView
         : Idempotency.MustBeSaved ? RdbValueType.StreamListpacks4
         : RdbValueType.StreamListpacks2;
 
-    private StreamRoot* Root => (StreamRoot*)_block.ValueAddress;
+    private StreamValueHeader* Root => (StreamValueHeader*)_block.ValueAddress;
 
     /// <summary>Enumerates the entries between two ids, both included.</summary>
-    public StreamRange Range(StreamId first, StreamId last, bool backwards = false) => new(new IdTree(&Root->Nodes, null), first, last, backwards);
+    public StreamRange Range(StreamId first, StreamId last, bool backwards = false) => new(new StreamIdTree(&Root->Nodes, null), first, last, backwards);
 
     /// <summary>Whether the stream has an entry with this id.</summary>
     public bool Contains(StreamId id)
@@ -78,7 +78,7 @@ public readonly unsafe ref struct StreamView
     {
         get
         {
-            var first = new IdTree(&Root->Nodes, null).First;
+            var first = new StreamIdTree(&Root->Nodes, null).First;
             if (!first.Exists)
             {
                 return StreamId.Max;
@@ -112,21 +112,21 @@ public readonly unsafe ref struct StreamView
     public IdempotentId FindIdempotentId(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name)
     {
         var producer = Root->Producers == null ? default : new ElementTable(&Root->Producers->Producers, null, _hasher).Find(producerName);
-        return producer.IsNull ? default : new IdempotentId(new ElementTable(&ProducerState.Of(producer)->Ids, null, _hasher).Find(name));
+        return producer.IsNull ? default : new IdempotentId(new ElementTable(&IdempotentProducerState.Of(producer)->Ids, null, _hasher).Find(name));
     }
 
     /// <summary>All producers that have used idempotent XADD on the stream, sorted by name as in Redis.</summary>
-    public StreamProducer[] ProducersByName()
+    public IdempotentProducerView[] ProducersByName()
     {
         if (Root->Producers == null)
         {
             return [];
         }
 
-        var producers = new List<StreamProducer>();
+        var producers = new List<IdempotentProducerView>();
         for (var elements = new TableEnumerator(&Root->Producers->Producers); elements.MoveNext();)
         {
-            producers.Add(new StreamProducer(elements.Current));
+            producers.Add(new IdempotentProducerView(elements.Current));
         }
 
         producers.Sort(static (left, right) => left.Name.SequenceCompareTo(right.Name));
@@ -134,7 +134,7 @@ public readonly unsafe ref struct StreamView
     }
 
     /// <summary>Enumerates the stream's nodes, each a listpack of entries.</summary>
-    public StreamNodeEnumerator Nodes => new(new IdTree(&Root->Nodes, null).First);
+    public StreamNodeEnumerator Nodes => new(new StreamIdTree(&Root->Nodes, null).First);
 
     /// <summary>
     /// Whether a stream entry at or after this id was deleted. If so, the entries remaining from that id on are fewer than those that were added.
@@ -194,7 +194,7 @@ public ref struct StreamGroupEnumerator
     private readonly KeyHasher? _hasher;
     private TableEnumerator _elements;
 
-    internal unsafe StreamGroupEnumerator(TableRoot* groups, KeyHasher? hasher)
+    internal unsafe StreamGroupEnumerator(HashTableHeader* groups, KeyHasher? hasher)
     {
         _elements = new TableEnumerator(groups);
         _hasher = hasher;

@@ -13,7 +13,7 @@ public readonly ref struct TDigestEditor
     private readonly ValueLocation _location;
 
     /// <summary>Opens an entry's t-digest for editing.</summary>
-    public TDigestEditor(Database database, Entry entry) => _location = database.LocationOf(entry);
+    public TDigestEditor(Database database, KeyValueEntry entry) => _location = database.LocationOf(entry);
 
     private TDigestView View => new(_location.Entry);
 
@@ -24,13 +24,13 @@ public readonly ref struct TDigestEditor
     public static void Create(Database database, ReadOnlySpan<byte> key, int compression) => Store(database, key, TDigestHeader.Empty(compression), []);
 
     /// <summary>The most bytes that the result of <see cref="Merge"/> can have.</summary>
-    public static int MergedSizeMax(int compression, ReadOnlySpan<Entry> sources) => TDigestView.SizeOf(MergedCountMax(compression, sources));
+    public static int MergedSizeMax(int compression, ReadOnlySpan<KeyValueEntry> sources) => TDigestView.SizeOf(MergedCountMax(compression, sources));
 
     /// <summary>
     /// Merges the t-digests in <paramref name="sources"/> into a key, which is missing or holds a t-digest. The key may be one of the sources.
     /// </summary>
     /// <returns>False, with nothing changed, if the merged t-digest would have more than <see cref="TDigestView.ObservationsMax"/> observations.</returns>
-    public static bool Merge(Database database, ReadOnlySpan<byte> key, int compression, ReadOnlySpan<Entry> sources)
+    public static bool Merge(Database database, ReadOnlySpan<byte> key, int compression, ReadOnlySpan<KeyValueEntry> sources)
     {
         var head = TDigestHeader.Empty(compression);
         using var merged = new PooledBuffer<Centroid>(MergedCountMax(compression, sources));
@@ -104,7 +104,7 @@ public readonly ref struct TDigestEditor
         centroids.CopyTo(digest.Centroids);
     }
 
-    private static int MergedCountMax(int compression, ReadOnlySpan<Entry> sources)
+    private static int MergedCountMax(int compression, ReadOnlySpan<KeyValueEntry> sources)
     {
         var count = 0L;
         foreach (var entry in sources)

@@ -14,7 +14,7 @@ public readonly ref struct TDigestView
     private readonly Span<byte> _bytes;
 
     /// <summary>Opens an entry's t-digest for reading. The entry may come from the database or a snapshot.</summary>
-    public TDigestView(Entry entry) => _bytes = entry.Block.Value;
+    public TDigestView(KeyValueEntry entry) => _bytes = entry.Block.Value;
 
     /// <summary>The t-digest's compression parameter. A higher value gives smaller centroids.</summary>
     public int Compression => Head.Compression;

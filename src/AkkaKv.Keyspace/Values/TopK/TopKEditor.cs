@@ -13,7 +13,7 @@ public readonly ref struct TopKEditor
     private readonly ValueLocation _location;
 
     /// <summary>Opens an entry's top-k list for editing.</summary>
-    public TopKEditor(Database database, Entry entry) => _location = database.LocationOf(entry);
+    public TopKEditor(Database database, KeyValueEntry entry) => _location = database.LocationOf(entry);
 
     private TopKView View => new(_location.Entry);
 

@@ -23,7 +23,7 @@ public readonly ref struct TopKView
     private readonly Span<byte> _bytes;
 
     /// <summary>Opens an entry's top-k list for reading. The entry may come from the database or a snapshot.</summary>
-    public TopKView(Entry entry) => _bytes = entry.Block.Value;
+    public TopKView(KeyValueEntry entry) => _bytes = entry.Block.Value;
 
     /// <summary>The k of the top-k list: the maximum number of items that it lists.</summary>
     public int K => Head.K;

@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// <summary>
 /// The base class for the operations of hashes, sets and sorted sets. A large value of these types is a hash table of elements, over which snapshots iterate.
 /// </summary>
-internal abstract unsafe class HashTableValueOperations : TypeOperations, IIncrementalSaveOperations, IIncrementalCommandRewriter
+internal abstract unsafe class HashTableValueOperations : ValueTypeOperations, IIncrementalSaveOperations, IIncrementalCommandRewriter
 {
     // Snapshots visit a table of this many elements in parts. A smaller table is copied or visited whole, which is too quick to delay requests.
     private const long WalkedFromElements = 512;
@@ -21,15 +21,15 @@ internal abstract unsafe class HashTableValueOperations : TypeOperations, IIncre
 
     public abstract long CostOf(EntryBlock entry);
 
-    public abstract TableRoot* TableOf(EntryBlock entry);
+    public abstract HashTableHeader* TableOf(EntryBlock entry);
 
-    public abstract TableRoot* MovableElementsOf(EntryBlock entry);
+    public abstract HashTableHeader* MovableElementsOf(EntryBlock entry);
 
     public abstract byte RdbTypeOfParts(in SnapshotPart start);
 
-    public abstract void SavePart(in SnapshotPart part, IValueOutput output);
+    public abstract void SavePart(in SnapshotPart part, IRdbValueOutput output);
 
-    public abstract void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output);
+    public abstract void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, IValueRewriteOutput output);
 
     public bool IsWorthWalking(EntryBlock entry) =>
         TableOf(entry)->Count >= WalkedFromElements || CostOf(entry) >= IIncrementalSaveOperations.AlwaysWalkedFromBytes;
@@ -47,11 +47,11 @@ internal abstract unsafe class HashTableValueOperations : TypeOperations, IIncre
     public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) =>
         new HashTableSnapshotIterator(contents, entry, bit, heap);
 
-    public IIncrementalCommandRewriter BeginRewrite(in SnapshotPart start, ICommandOutput output)
+    public IIncrementalCommandRewriter BeginRewrite(in SnapshotPart start, IValueRewriteOutput output)
     {
         output.BeginBatches(AddCommand);
         return this;
     }
 
-    internal sealed override void Rewrite(Entry entry, ICommandOutput output) => output.Restore(entry);
+    internal sealed override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output) => output.Restore(entry);
 }

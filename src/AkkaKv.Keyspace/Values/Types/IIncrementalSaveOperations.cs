@@ -36,17 +36,17 @@ internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperation
     byte RdbTypeOfParts(in SnapshotPart start);
 
     /// <summary>Writes one part of a large value in RDB format. It is called for every part, in order.</summary>
-    void SavePart(in SnapshotPart part, IValueOutput output);
+    void SavePart(in SnapshotPart part, IRdbValueOutput output);
 
     /// <summary>
     /// Begins to write a large value as commands that recreate it. Returns null if the value must be sent as the payload of one RESTORE instead.
     /// </summary>
-    IIncrementalCommandRewriter? BeginRewrite(in SnapshotPart start, ICommandOutput output);
+    IIncrementalCommandRewriter? BeginRewrite(in SnapshotPart start, IValueRewriteOutput output);
 }
 
 /// <summary>Writes one large value as a series of commands that recreate it, each small enough to execute quickly.</summary>
 internal interface IIncrementalCommandRewriter
 {
     /// <summary>Writes the next piece of a large value as commands. It is called for each snapshot part between the value's start and end markers.</summary>
-    void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, ICommandOutput output);
+    void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, IValueRewriteOutput output);
 }

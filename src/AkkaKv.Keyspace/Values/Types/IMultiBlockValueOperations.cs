@@ -25,10 +25,10 @@ internal unsafe interface IMultiBlockValueOperations
     long CostOf(EntryBlock entry);
 
     /// <summary>The hash table that holds a large collection's elements; null if the collection does not use one.</summary>
-    TableRoot* TableOf(EntryBlock entry);
+    HashTableHeader* TableOf(EntryBlock entry);
 
     /// <summary>
     /// The hash table of a large collection's elements, if <see cref="MemoryCompaction"/> may move them to defragment memory; null if they must not be moved.
     /// </summary>
-    TableRoot* MovableElementsOf(EntryBlock entry);
+    HashTableHeader* MovableElementsOf(EntryBlock entry);
 }

@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// <param name="Ef">The number of candidates that the graph search keeps; at least <paramref name="Count"/>.</param>
 /// <param name="Effort">The maximum number of HNSW graph nodes whose neighbours the search explores.</param>
 /// <param name="IsExact">Whether the search compares the query with all elements instead of using the graph.</param>
-public readonly record struct SearchLimits(int Count, int Ef, long Effort, bool IsExact);
+public readonly record struct VectorSearchLimits(int Count, int Ef, long Effort, bool IsExact);
 
 /// <summary>Collects the elements that an <see cref="IncrementalVectorSearch"/> finds.</summary>
 public interface IMatchCollector
@@ -44,7 +44,7 @@ public sealed unsafe class IncrementalVectorSearch : IGraphNodeLabeler
     /// <summary>
     /// Begins a similarity search in a vector set. The length of the query vector must be the set's <see cref="VectorSetParameters.Dimensions"/>.
     /// </summary>
-    public IncrementalVectorSearch(VectorSetView set, ReadOnlySpan<float> query, SearchLimits limits, IAttributeFilter? filter, IMatchCollector collector)
+    public IncrementalVectorSearch(VectorSetView set, ReadOnlySpan<float> query, VectorSearchLimits limits, IAttributeFilter? filter, IMatchCollector collector)
     {
         (_format, _filter, _collector) = (set.Graph->Format, filter, collector);
         _query = new ReadOnlySpan<byte>(GraphSearch.Current.QueryOf(_format, query), sizeof(GraphNode) + _format.Bytes).ToArray();
@@ -80,7 +80,7 @@ public sealed unsafe class IncrementalVectorSearch : IGraphNodeLabeler
             {
                 var node = graph->Nodes[--_idsLeft];
                 var distance = graph->Distance((GraphNode*)query, node);
-                if (_collector.Wants(GraphCandidate.Of(distance, node->Id)))
+                if (_collector.Wants(PackedNeighborCandidate.Of(distance, node->Id)))
                 {
                     TryCollect(graph, node, distance);
                 }
@@ -90,16 +90,16 @@ public sealed unsafe class IncrementalVectorSearch : IGraphNodeLabeler
         }
     }
 
-    int IGraphNodeLabeler.LabelOf(GraphRoot* graph, GraphNode* node, float distance) => TryCollect(graph, node, distance) ? node->Id : -1;
+    int IGraphNodeLabeler.LabelOf(HnswGraphHeader* graph, GraphNode* node, float distance) => TryCollect(graph, node, distance) ? node->Id : -1;
 
-    private bool TryCollect(GraphRoot* graph, GraphNode* node, float distance)
+    private bool TryCollect(HnswGraphHeader* graph, GraphNode* node, float distance)
     {
         if (_filter is not null && !new VectorSetView.AttributeNodeFilter(_filter).Accepts(node))
         {
             return false;
         }
 
-        var rank = GraphCandidate.Of(distance, node->Id);
+        var rank = PackedNeighborCandidate.Of(distance, node->Id);
         if (_collector.Wants(rank))
         {
             _collector.Add(new VectorElement(graph, node), distance, rank);

@@ -5,9 +5,9 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// <summary>An element of a vector set. Valid until the next change to its database.</summary>
 public readonly unsafe ref struct VectorElement
 {
-    private readonly GraphRoot* _graph;
+    private readonly HnswGraphHeader* _graph;
 
-    internal VectorElement(GraphRoot* graph, GraphNode* node)
+    internal VectorElement(HnswGraphHeader* graph, GraphNode* node)
     {
         _graph = graph;
         Node = node;
@@ -49,16 +49,16 @@ public readonly unsafe ref struct VectorElement
         return new VectorElement(_graph, _graph->Nodes[LinksIn(layer).Ids[index]]);
     }
 
-    private LinkList LinksIn(int layer) => (uint)layer <= Node->Level ? Node->Links(layer) : throw new ArgumentOutOfRangeException(nameof(layer));
+    private GraphNeighborList LinksIn(int layer) => (uint)layer <= Node->Level ? Node->Links(layer) : throw new ArgumentOutOfRangeException(nameof(layer));
 }
 
 /// <summary>The results of a search, nearest first. Valid until the thread's next search or change of any vector set.</summary>
 public readonly unsafe ref struct VectorMatches
 {
-    private readonly GraphRoot* _graph;
+    private readonly HnswGraphHeader* _graph;
     private readonly ReadOnlySpan<long> _candidates;
 
-    internal VectorMatches(GraphRoot* graph, ReadOnlySpan<long> candidates)
+    internal VectorMatches(HnswGraphHeader* graph, ReadOnlySpan<long> candidates)
     {
         _graph = graph;
         _candidates = candidates;
@@ -71,8 +71,8 @@ public readonly unsafe ref struct VectorMatches
     public bool HasUsedUpEffort { get; internal init; }
 
     /// <summary>The vector set element of the search match at an index.</summary>
-    public VectorElement this[int index] => new(_graph, _graph->Nodes[GraphCandidate.IdOf(_candidates[index])]);
+    public VectorElement this[int index] => new(_graph, _graph->Nodes[PackedNeighborCandidate.IdOf(_candidates[index])]);
 
     /// <summary>The distance of a match, from 0 to 2. Redis's score is <c>1.0 - distance / 2.0</c>.</summary>
-    public float DistanceAt(int index) => GraphCandidate.DistanceOf(_candidates[index]);
+    public float DistanceAt(int index) => PackedNeighborCandidate.DistanceOf(_candidates[index]);
 }

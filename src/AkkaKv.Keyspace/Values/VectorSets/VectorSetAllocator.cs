@@ -5,10 +5,10 @@ using AkkaKv.Keyspace.Vectors;
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
 /// <summary>
-/// Allocates and frees the native memory of a vector set. The caller updates <see cref="VectorSetRoot.Bytes"/>. This struct has no state of its own; it only
+/// Allocates and frees the native memory of a vector set. The caller updates <see cref="VectorSetHeader.Bytes"/>. This struct has no state of its own; it only
 /// points to the vector set's header and heap.
 /// </summary>
-internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHeap heap)
+internal readonly unsafe struct VectorSetAllocator(VectorSetHeader* root, NativeHeap heap)
 {
     public GraphEditor Graph => new(&root->Graph, heap);
 
@@ -57,7 +57,7 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetRoot* root, NativeHe
     /// Completes a deep copy of a vector set. The copy's header starts as a bytewise copy of <paramref name="source"/>, and this method gives it its own copy
     /// of the data. If memory runs out, everything allocated for the copy is freed.
     /// </summary>
-    public void CopyFrom(VectorSetRoot* source)
+    public void CopyFrom(VectorSetHeader* source)
     {
         root->Names = default;
         root->AttributeCount = 0;

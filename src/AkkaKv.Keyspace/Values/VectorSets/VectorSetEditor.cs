@@ -14,7 +14,7 @@ public readonly unsafe struct VectorSetEditor
     /// <summary>A read-only view of the vector set's current state.</summary>
     public VectorSetView View => new(Root);
 
-    private VectorSetRoot* Root => (VectorSetRoot*)_location.Address;
+    private VectorSetHeader* Root => (VectorSetHeader*)_location.Address;
 
     private VectorSetAllocator Blocks => new(Root, _location.Heap);
 
@@ -122,6 +122,6 @@ public readonly unsafe struct VectorSetEditor
             _usedBefore = location.Heap.UsedBytes;
         }
 
-        public void Dispose() => VectorSetRoot.Of(_location.Block)->Bytes += _location.Heap.UsedBytes - _usedBefore;
+        public void Dispose() => VectorSetHeader.Of(_location.Block)->Bytes += _location.Heap.UsedBytes - _usedBefore;
     }
 }

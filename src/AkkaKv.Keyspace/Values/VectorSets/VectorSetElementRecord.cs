@@ -27,14 +27,14 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
 
     private ReadOnlySpan<byte> Vector => _bytes.Slice(sizeof(VectorRecordHeader), Format.Bytes);
 
-    private ReadOnlySpan<VectorRecordLink> Links => MemoryMarshal.Cast<byte, VectorRecordLink>(_bytes[(sizeof(VectorRecordHeader) + Format.Bytes)..]);
+    private ReadOnlySpan<SavedGraphNeighbor> Links => MemoryMarshal.Cast<byte, SavedGraphNeighbor>(_bytes[(sizeof(VectorRecordHeader) + Format.Bytes)..]);
 
     /// <summary>The maximum size in bytes of a VLOAD record for vectors of this format.</summary>
     public static int BytesMax(VectorFormat format) =>
-        sizeof(VectorRecordHeader) + format.Bytes + ((GraphRoot.LevelMax + 1) * GraphRoot.LinksMax * sizeof(VectorRecordLink));
+        sizeof(VectorRecordHeader) + format.Bytes + ((HnswGraphHeader.LevelMax + 1) * HnswGraphHeader.LinksMax * sizeof(SavedGraphNeighbor));
 
     /// <summary>Encodes a graph node as a VLOAD record, and returns the record's length.</summary>
-    public static int Write(VectorSetRoot* set, GraphNode* node, Span<byte> record)
+    public static int Write(VectorSetHeader* set, GraphNode* node, Span<byte> record)
     {
         var shape = set->Shape;
         MemoryMarshal.Write(record, new VectorRecordHeader(
@@ -50,8 +50,8 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
                     break;
                 }
 
-                MemoryMarshal.Write(record[length..], new VectorRecordLink((byte)layer, id));
-                length += sizeof(VectorRecordLink);
+                MemoryMarshal.Write(record[length..], new SavedGraphNeighbor((byte)layer, id));
+                length += sizeof(SavedGraphNeighbor);
             }
         }
 
@@ -59,20 +59,20 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
     }
 
     /// <summary>Whether the VLOAD record is well formed and describes the next element of the vector set. The set's parameters must be valid.</summary>
-    public bool Fits(VectorSetRoot* set)
+    public bool Fits(VectorSetHeader* set)
     {
-        if (Shape != set->Shape || Head.Id != set->Graph.Count || Head.Level > GraphRoot.LevelMax)
+        if (Shape != set->Shape || Head.Id != set->Graph.Count || Head.Level > HnswGraphHeader.LevelMax)
         {
             return false;
         }
 
         var linkBytes = _bytes.Length - sizeof(VectorRecordHeader) - Format.Bytes;
-        if (linkBytes < 0 || linkBytes % sizeof(VectorRecordLink) != 0 || !Format.Accepts(Vector))
+        if (linkBytes < 0 || linkBytes % sizeof(SavedGraphNeighbor) != 0 || !Format.Accepts(Vector))
         {
             return false;
         }
 
-        var previous = new VectorRecordLink(0, -1);
+        var previous = new SavedGraphNeighbor(0, -1);
         foreach (var link in Links)
         {
             var isInOrder = link.Layer > previous.Layer || (link.Layer == previous.Layer && link.Id > previous.Id);
@@ -90,7 +90,7 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
     /// <summary>
     /// Allocates a node for the vector set's HNSW graph and copies this VLOAD record's vector into it. The node is not yet added to the graph.
     /// </summary>
-    public GraphNode* Allocate(GraphRoot* graph, GraphEditor editor)
+    public GraphNode* Allocate(HnswGraphHeader* graph, GraphEditor editor)
     {
         var node = editor.Allocate(Head.Level, Head.BaseRoom, Head.UpperRoom);
         node->Scale = Head.Scale;
@@ -98,7 +98,7 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
         return node;
     }
 
-    public void Link(GraphRoot* graph, GraphNode* node)
+    public void Link(HnswGraphHeader* graph, GraphNode* node)
     {
         foreach (var link in Links)
         {
@@ -112,5 +112,5 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
         VectorScale Scale);
 
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
-    private readonly record struct VectorRecordLink(byte Layer, int Id);
+    private readonly record struct SavedGraphNeighbor(byte Layer, int Id);
 }

@@ -9,7 +9,7 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// Loads a vector set with its graph, in the format that <see cref="VectorSetSaver"/> describes. No node is linked before all are loaded, because links also
 /// name later nodes.
 /// </summary>
-internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAllocator blocks, ModuleFields fields)
+internal sealed unsafe class VectorSetLoader(VectorSetHeader* set, VectorSetAllocator blocks, RdbModuleFieldBuffer fields)
 {
     // The maximum number of links that Redis accepts for one graph node in one layer when it loads a vector set.
     private const int SavedLinksMax = 4 * VectorSetParameters.MMax;
@@ -22,7 +22,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
     // order.
     private readonly List<ulong> _links = [];
 
-    public static void Load(Database database, ReadOnlySpan<byte> key, ModuleFields fields)
+    public static void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields)
     {
         var dimensions = TakeAtMost(fields, VectorSetParameters.DimensionsMax);
         var count = TakeAtMost(fields, int.MaxValue);
@@ -44,7 +44,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
 
         var heap = database.Contents.Heap;
         var before = heap.UsedBytes;
-        var root = VectorSetRoot.Empty(shape);
+        var root = VectorSetHeader.Empty(shape);
         var blocks = new VectorSetAllocator(&root, heap);
         try
         {
@@ -56,7 +56,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
 
             loader.Link();
             root.Bytes = heap.UsedBytes - before;
-            database.Create(key, DataType.VectorSet, ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(VectorSetRoot)));
+            database.Create(key, DataType.VectorSet, ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(VectorSetHeader)));
         }
         catch when (!database.Find(key).Exists)
         {
@@ -73,7 +73,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
         Expect(saved.SequenceEqual(MemoryMarshal.AsBytes(matrix.Span)), "its projection matrix is not the one that REDUCE uses");
     }
 
-    private static int TakeAtMost(ModuleFields fields, int max) =>
+    private static int TakeAtMost(RdbModuleFieldBuffer fields, int max) =>
         fields.TakeNumber() is var number && number <= (ulong)max
             ? (int)number
             : throw new InvalidDataException($"it has the number {number} where the limit is {max}");
@@ -100,7 +100,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetRoot* set, VectorSetAlloca
         _starts.Add(_links.Count);
         var levelAndVersion = TakeAtMost(fields, int.MaxValue);
         var (level, version) = (levelAndVersion & byte.MaxValue, levelAndVersion >> VectorSetSaver.NodeVersionShift);
-        Expect(level <= GraphRoot.LevelMax && version <= VectorSetSaver.NodeVersion, "a node has an unknown level or version");
+        Expect(level <= HnswGraphHeader.LevelMax && version <= VectorSetSaver.NodeVersion, "a node has an unknown level or version");
         int baseRoom = 0, upperRoom = 0;
         for (var layer = 0; layer <= level; layer++)
         {

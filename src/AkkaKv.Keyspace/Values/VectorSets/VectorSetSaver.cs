@@ -31,7 +31,7 @@ internal static unsafe class VectorSetSaver
 
     public const int NodeVersion = 1;
 
-    public static void Save(VectorSetRoot* set, ModuleFieldWriter fields)
+    public static void Save(VectorSetHeader* set, ModuleFieldWriter fields)
     {
         var shape = set->Shape;
         var graph = &set->Graph;
@@ -63,7 +63,7 @@ internal static unsafe class VectorSetSaver
         }
     }
 
-    private static void SaveElement(VectorSetRoot* set, GraphNode* node, ModuleFieldWriter fields)
+    private static void SaveElement(VectorSetHeader* set, GraphNode* node, ModuleFieldWriter fields)
     {
         var element = new VectorElement(&set->Graph, node);
         fields.String(element.Name);
@@ -93,7 +93,7 @@ internal static unsafe class VectorSetSaver
         fields.Number(Pair(node->Scale.Range, BitConverter.SingleToUInt32Bits(node->Scale.Norm)));
     }
 
-    private static void SaveLinks(LinkList links, ModuleFieldWriter fields)
+    private static void SaveLinks(GraphNeighborList links, ModuleFieldWriter fields)
     {
         fields.Number((ulong)links.Count);
         fields.Number((ulong)(links.Count + links.Free));

@@ -17,9 +17,9 @@ public readonly unsafe ref struct VectorSetView
 {
     private static long _lastIdentity;
 
-    private readonly VectorSetRoot* _root;
+    private readonly VectorSetHeader* _root;
 
-    internal VectorSetView(VectorSetRoot* root) => _root = root;
+    internal VectorSetView(VectorSetHeader* root) => _root = root;
 
     /// <summary>The vector set's parameters, which are fixed when it is created.</summary>
     public VectorSetParameters Shape => _root->Shape;
@@ -44,7 +44,7 @@ public readonly unsafe ref struct VectorSetView
     /// <summary>An estimate of how many vector comparisons a search makes for each element that it visits in the HNSW graph.</summary>
     public int ComparisonsPerVisit => _root->Graph.RoomIn(1) / 2;
 
-    internal GraphRoot* Graph => &_root->Graph;
+    internal HnswGraphHeader* Graph => &_root->Graph;
 
     private OrderStatisticTree Names => new(&_root->Names, null!);
 
@@ -64,7 +64,7 @@ public readonly unsafe ref struct VectorSetView
     }
 
     /// <summary>Counts the element names that sort bytewise before the given name; if <paramref name="inclusive"/>, the name itself counts too.</summary>
-    public int CountBefore(ReadOnlySpan<byte> name, bool inclusive) => (int)Names.Rank(new MemberBound(name, behind: inclusive));
+    public int CountBefore(ReadOnlySpan<byte> name, bool inclusive) => (int)Names.Rank(new LexicographicTreeBound(name, behind: inclusive));
 
     /// <summary>The element at a rank in name order, in O(log n).</summary>
     public VectorElement ElementAt(int rank) => (uint)rank < (uint)Count ? ElementOf(Names.At(rank)) : throw new ArgumentOutOfRangeException(nameof(rank));
@@ -102,10 +102,10 @@ public readonly unsafe ref struct VectorSetView
                 : search.Scan(graph, node, count, new AttributeNodeFilter(filter)));
     }
 
-    private VectorElement ElementOf(TreeCursor cursor) => new(&_root->Graph, VectorSetElementData.Of(cursor.Element)->Node);
+    private VectorElement ElementOf(SortedSetTreeCursor cursor) => new(&_root->Graph, VectorSetElementData.Of(cursor.Element)->Node);
 
     /// <summary>Adapts an <see cref="IAttributeFilter"/> to the node filter that a graph search takes.</summary>
-    internal readonly struct AttributeNodeFilter(IAttributeFilter filter) : INodeFilter
+    internal readonly struct AttributeNodeFilter(IAttributeFilter filter) : IGraphNodeFilter
     {
         public bool Accepts(GraphNode* node) => VectorSetElementData.Of(node)->Attributes is { IsEmpty: false } attributes && filter.Accepts(attributes);
     }

@@ -12,9 +12,9 @@ internal sealed class AofCommitCoordinator
     /// <summary>How long a shutdown waits for the disk.</summary>
     private static readonly TimeSpan FlushTimeMax = TimeSpan.FromSeconds(30);
 
-    private readonly SavingContext _context;
-    private readonly ISavingHost _host;
-    private readonly CommitGate _commits;
+    private readonly SaveAndLoadServices _context;
+    private readonly ISaveAndLoadHost _host;
+    private readonly ReplyDurabilityGate _commits;
     private readonly Action _needsRewrite;
     private readonly AofMonitor _monitor;
     private readonly AofProgress _progress;
@@ -33,7 +33,7 @@ internal sealed class AofCommitCoordinator
     /// Requests a rewrite of the append-only file. Called repeatedly after the disk has recovered from an error, as long as the file may lack acknowledged
     /// writes.
     /// </param>
-    public AofCommitCoordinator(SavingContext context, FsyncPolicy policy, bool hasTimestamps, CommitGate commits, Action needsRewrite)
+    public AofCommitCoordinator(SaveAndLoadServices context, FsyncPolicy policy, bool hasTimestamps, ReplyDurabilityGate commits, Action needsRewrite)
     {
         (_context, _host, _commits, _needsRewrite) = (context, context.Host, commits, needsRewrite);
         (_policy, _hasTimestamps) = (policy, hasTimestamps);
@@ -85,7 +85,7 @@ internal sealed class AofCommitCoordinator
 
     /// <summary>
     /// Closes the current append-only file and starts appending commands to the given file. Replies do not wait for the new file to be written until
-    /// <see cref="CommitGate.Use"/> is called.
+    /// <see cref="ReplyDurabilityGate.Use"/> is called.
     /// </summary>
     public void Open(IAofFile file)
     {

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// </summary>
 /// <param name="keyspace">The keyspace's mailbox.</param>
 /// <param name="look">The action that the keyspace runs when the append-only file's writer has made progress.</param>
-internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWork
+internal sealed class AofProgress(IMailbox keyspace, Action look) : IKeyspaceWorkItem
 {
     private int _isPosted;
 

@@ -19,7 +19,7 @@ internal sealed class AofReplay : IDisposable
 
     private readonly CommandEngine _engine;
     private readonly IClock _clock;
-    private readonly ReplayHost _host;
+    private readonly AofReplayEngineHost _host;
     private readonly RequestBatch _batch = new();
     private byte[] _buffer = new byte[ChunkSize];
     private AofPosition? _position;
@@ -29,11 +29,11 @@ internal sealed class AofReplay : IDisposable
     /// <param name="store">The store to load into.</param>
     /// <param name="settings">Settings that only the replaying engine uses.</param>
     /// <param name="log">Receives warnings about data that are left out.</param>
-    public AofReplay(IClock clock, Store store, ServerSettings settings, ILog? log = null)
+    public AofReplay(IClock clock, KeyValueStore store, ServerSettings settings, ILog? log = null)
     {
         // Disable <c>maxmemory</c> while the append-only file is replayed: the limit was enforced when the commands were first executed.
         settings.MaxMemory = 0;
-        (_clock, _host) = (clock, new ReplayHost(clock, log));
+        (_clock, _host) = (clock, new AofReplayEngineHost(clock, log));
         _engine = new CommandEngine(store, settings, _host, _host, _host, randomSeed: 1);
         _engine.Indexes.KeepsOnlyDefinitions = true;
     }

@@ -17,7 +17,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <param name="switched">Called when commands begin to go to a new incremental append-only file.</param>
 /// <param name="finished">Called at the end of a rewrite that was not cancelled, with whether it succeeded.</param>
 internal sealed class AofRewrite(
-    SavingContext context, AofDirectory directory, RewriteSchedule schedule, Action switched, Action<AofRewriteKind, bool> finished)
+    SaveAndLoadServices context, AofDirectory directory, RewriteSchedule schedule, Action switched, Action<AofRewriteKind, bool> finished)
 {
     private AofRewriteKind _kind;
 
@@ -77,7 +77,7 @@ internal sealed class AofRewrite(
         };
         var settings = context.Engine.Settings;
         var format = new RdbFormat(settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum), context.Engine.KeyUseAt(context.UnixMs));
-        var dump = new SnapshotDump(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
+        var dump = new ChunkedRdbSnapshotWriter(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
         var save = new BackgroundSave(context.Machine, dump, directory.NextBase(kind), context.Keyspace, context.Engine.Propagation.Changes, OnFinished);
         Running = save;
         context.Log.Info("Background append only file rewriting started");
@@ -88,7 +88,7 @@ internal sealed class AofRewrite(
         }
 
         var last = directory.Manifest.Increments[^1];
-        stream!.SwitchTo(() => directory.BeginIncrement(last), error => context.Keyspace.Post(new StreamSwitched(this, save, error)));
+        stream!.SwitchTo(() => directory.BeginIncrement(last), error => context.Keyspace.Post(new AofFileSwitchFinished(this, save, error)));
         return true;
     }
 
@@ -150,7 +150,7 @@ internal sealed class AofRewrite(
         End(save, $"the new increment cannot be made: {error}");
     }
 
-    private sealed class StreamSwitched(AofRewrite rewrite, BackgroundSave save, string? error) : IKeyspaceWork
+    private sealed class AofFileSwitchFinished(AofRewrite rewrite, BackgroundSave save, string? error) : IKeyspaceWorkItem
     {
         public void Execute(KeyspaceWorkContext turn) => rewrite.OnSwitched(save, error);
     }

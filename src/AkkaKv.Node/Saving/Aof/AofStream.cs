@@ -31,7 +31,7 @@ internal sealed class AofStream
     /// <param name="changed">
     /// Called on another thread when the append-only file's writer reaches an offset that is being waited for, and when a disk error appears or clears.
     /// </param>
-    public AofStream(Machine machine, IAofFile file, FsyncPolicy policy, Action changed)
+    public AofStream(MachineServices machine, IAofFile file, FsyncPolicy policy, Action changed)
     {
         _queue.Start(0);
         _writer = new AofWriter(machine, _queue, file, policy, changed);

@@ -38,10 +38,10 @@ internal sealed class AofWriter
     private const int Gathering = 2;
 
     private readonly IClock _clock;
-    private readonly IWorkers _workers;
-    private readonly IWorker _worker;
+    private readonly IBackgroundWorkRunner _workers;
+    private readonly IBackgroundJobThread _worker;
     private readonly Lock _work = new();
-    private readonly AofOutput _output;
+    private readonly OpenAofFile _output;
     private readonly BackgroundFsync _background;
     private readonly AofWriteSchedule _pacing = new();
     private readonly AofWriterActionQueue _orders = new();
@@ -70,21 +70,21 @@ internal sealed class AofWriter
     /// <param name="changed">
     /// Called on the writing thread when a write or fsync completes while a client waits for it (<see cref="Await"/>), and when a disk error appears or clears.
     /// </param>
-    public AofWriter(Machine machine, ReplicationBuffer stream, IAofFile file, FsyncPolicy policy, Action changed)
+    public AofWriter(MachineServices machine, ReplicationBuffer stream, IAofFile file, FsyncPolicy policy, Action changed)
     {
         (_clock, _workers, _policy, _changed) = (machine.Clock, machine.Workers, (int)policy, changed);
-        _output = new AofOutput(stream, file, _clock);
+        _output = new OpenAofFile(stream, file, _clock);
         _worker = _workers.StartWorker("aof-writer", Step);
         _background = new BackgroundFsync(_workers, _worker.Wake);
     }
 
-    /// <inheritdoc cref="AofOutput.Written"/>
+    /// <inheritdoc cref="OpenAofFile.Written"/>
     public long Written => _output.Written;
 
-    /// <inheritdoc cref="AofOutput.Fsynced"/>
+    /// <inheritdoc cref="OpenAofFile.Fsynced"/>
     public long Fsynced => _output.Fsynced;
 
-    /// <inheritdoc cref="AofOutput.UnrepairedFsyncFailures"/>
+    /// <inheritdoc cref="OpenAofFile.UnrepairedFsyncFailures"/>
     public int UnrepairedFsyncFailures => _output.UnrepairedFsyncFailures;
 
     /// <summary>The length of the append-only file in bytes.</summary>
@@ -285,7 +285,7 @@ internal sealed class AofWriter
         return Fsynced >= offset ? null : Error ?? "the disk failed";
     }
 
-    /// <inheritdoc cref="AofOutput.TakeLongest"/>
+    /// <inheritdoc cref="OpenAofFile.TakeLongest"/>
     public (long Write, long Fsync) TakeLongest() => _output.TakeLongest();
 
     private long CountReleased() => Math.Max(0, Volatile.Read(ref _released) - _output.Written);

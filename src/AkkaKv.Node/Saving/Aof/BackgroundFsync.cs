@@ -9,14 +9,14 @@ namespace AkkaKv.Node.Saving.Aof;
 /// </summary>
 /// <param name="workers">Starts the worker thread that runs the fsyncs.</param>
 /// <param name="ended">Called on the worker thread when an fsync has returned.</param>
-internal sealed class BackgroundFsync(IWorkers workers, Action ended)
+internal sealed class BackgroundFsync(IBackgroundWorkRunner workers, Action ended)
 {
     private const int Idle = 0;
     private const int Running = 1;
     private const int Answered = 2;
     private const int Stopped = 3;
 
-    private IWorker? _worker;
+    private IBackgroundJobThread? _worker;
     private IAofFile? _file;
     private FsyncResult _result;
     private int _state;

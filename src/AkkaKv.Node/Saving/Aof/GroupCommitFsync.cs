@@ -10,7 +10,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <param name="network">Runs a callback at the end of the socket thread's event loop iteration.</param>
 /// <param name="keyspace">The keyspace's mailbox.</param>
 /// <param name="fsync">Writes and fsyncs the pending bytes of the append-only file.</param>
-internal sealed class GroupCommitFsync(INetwork network, IMailbox keyspace, Action fsync) : IKeyspaceWork
+internal sealed class GroupCommitFsync(INetwork network, IMailbox keyspace, Action fsync) : IKeyspaceWorkItem
 {
     private Action? _post;
     private long _leftAt = -1;

@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// </summary>
 internal sealed class NodeAof
 {
-    private readonly SavingContext _context;
+    private readonly SaveAndLoadServices _context;
     private readonly ILog _log;
     private readonly AofDirectory _directory;
     private readonly AofRewrite _rewrite;
@@ -24,7 +24,7 @@ internal sealed class NodeAof
     private long _otherFilesSize;
     private long _baseSize;
 
-    public NodeAof(SavingContext context, SettingValues settings, string directory, CommitGate commits)
+    public NodeAof(SaveAndLoadServices context, SettingValues settings, string directory, ReplyDurabilityGate commits)
     {
         (_context, _log, Commits, _suspendsFsync) = (context, context.Log, commits, settings.Get(Setting.NoFsyncOnRewrite));
         _directory = new AofDirectory(context.Machine.Disk, directory, settings.Get(Setting.AppendDirName), settings.Get(Setting.AppendFileName));
@@ -34,7 +34,7 @@ internal sealed class NodeAof
     }
 
     /// <summary>Holds replies until their writes are in the append-only file.</summary>
-    public CommitGate Commits { get; }
+    public ReplyDurabilityGate Commits { get; }
 
     /// <summary>The directory with the append-only file's manifest, base and increments.</summary>
     public AofDirectory Directory => _directory;
@@ -98,7 +98,7 @@ internal sealed class NodeAof
     }
 
     /// <summary>Registers the CONFIG SET handlers of the append-only file's settings.</summary>
-    public void AddEffects(SettingEffects effects)
+    public void AddEffects(SettingChangeHandlers effects)
     {
         effects.OnOrRefuse(Setting.AppendOnly, isOn => isOn ? TurnOn() : TurnOff());
         effects.On(Setting.AppendFsync, _feed.SetPolicy);
@@ -194,7 +194,7 @@ internal sealed class NodeAof
     }
 
     /// <summary>The state of the append-only file, for INFO.</summary>
-    public AofFacts Facts => new()
+    public AofStatusInfo Facts => new()
     {
         IsEnabled = _state != AofState.Off,
         RewriteInProgress = _rewrite.IsRunning,

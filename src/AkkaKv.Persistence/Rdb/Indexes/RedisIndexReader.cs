@@ -9,7 +9,7 @@ namespace AkkaKv.Persistence.Rdb.Indexes;
 /// Supports the index encoding versions 17 to 27 (RediSearch 2.0 to Redis 8), and reads a later version as 27. Every saved field is tagged with its type, so a
 /// changed layout causes an <see cref="InvalidDataException"/>.
 /// </remarks>
-internal sealed class RedisIndexReader(ModuleFields fields)
+internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
 {
     private const int OldestVersion = 17;
     private const int IndexAllVersion = 24;
@@ -46,7 +46,7 @@ internal sealed class RedisIndexReader(ModuleFields fields)
         var schema = new RequestArgumentList();
         for (var left = fields.TakeNumber(); left > 0; left--)
         {
-            RedisFieldReader.Read(fields, schema);
+            RedisIndexSchemaFieldReader.Read(fields, schema);
         }
 
         var create = new RequestArgumentList().Add("FT.CREATE").Add(_name);

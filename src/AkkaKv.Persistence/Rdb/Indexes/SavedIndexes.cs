@@ -26,19 +26,19 @@ public sealed class SavedIndexes
     public IReadOnlyList<string> Losses =>
         _suggestionKeys > NamedKeysMax ? [.. _losses, $"{_suggestionKeys - NamedKeysMax} more keys with suggestions are left out"] : _losses;
 
-    /// <summary>The name of the auxiliary field, whose value is an <see cref="IndexPayload"/>.</summary>
+    /// <summary>The name of the auxiliary field, whose value is an <see cref="IndexDefinitionsPayload"/>.</summary>
     internal static ReadOnlySpan<byte> AuxName => "akkakv-search-indexes"u8;
 
     internal void ReadAux(ReadOnlySpan<byte> value) =>
-        Requests.AddRange(IndexPayload.Read(value) ?? throw new RdbRefusedException("definitions of search indexes that are damaged"));
+        Requests.AddRange(IndexDefinitionsPayload.Read(value) ?? throw new RdbRefusedException("definitions of search indexes that are damaged"));
 
     /// <summary>
     /// Returns whether the module data that follow in the RDB belong to a search module. <paramref name="fields"/> is the collector to fill and pass to
     /// <see cref="ReadModule"/>, or null if the data are to be skipped.
     /// </summary>
-    internal bool TryBeginModule(string type, int version, out ModuleFields? fields)
+    internal bool TryBeginModule(string type, int version, out RdbModuleFieldBuffer? fields)
     {
-        fields = type is IndexesType or DictionariesType ? new ModuleFields(version) : null;
+        fields = type is IndexesType or DictionariesType ? new RdbModuleFieldBuffer(version) : null;
         if (type == ValkeyType)
         {
             _losses.Add($"The search indexes of Valkey ({ValkeyType}) are left out, if there are any. Create them again with FT.CREATE");
@@ -47,7 +47,7 @@ public sealed class SavedIndexes
         return fields is not null || type == ValkeyType;
     }
 
-    internal void ReadModule(string type, ModuleFields fields)
+    internal void ReadModule(string type, RdbModuleFieldBuffer fields)
     {
         try
         {
@@ -76,7 +76,7 @@ public sealed class SavedIndexes
         }
     }
 
-    private void ReadIndexes(ModuleFields fields, ulong count)
+    private void ReadIndexes(RdbModuleFieldBuffer fields, ulong count)
     {
         AreForeign = true;
         for (; count > 0; count--)

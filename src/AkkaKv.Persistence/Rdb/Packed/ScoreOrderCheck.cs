@@ -9,8 +9,8 @@ internal static class ScoreOrderCheck
     /// <summary>Whether a validated listpack of members and scores is in the store's order: ascending by score, then by the member's bytes.</summary>
     public static bool IsSorted(ReadOnlySpan<byte> pack)
     {
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
-        Span<byte> previousScratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
+        Span<byte> previousScratch = stackalloc byte[CollectionElement.ScratchSize];
         var (previousAt, previousScore) = (-1, double.NegativeInfinity);
         for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at))
         {

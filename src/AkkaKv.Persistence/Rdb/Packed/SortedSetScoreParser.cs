@@ -24,7 +24,7 @@ internal static class SortedSetScoreParser
     }
 
     /// <summary>Reads a sorted set's score from a listpack entry.</summary>
-    public static bool TryRead(Element element, out double score)
+    public static bool TryRead(CollectionElement element, out double score)
     {
         if (!element.IsInteger)
         {

@@ -32,7 +32,7 @@ internal sealed class AggregateParser(int defaultDialect)
     /// <summary>The batch size and idle limit of WITHCURSOR; null without that option.</summary>
     public (int BatchSize, int IdleMaxMs)? Cursor { get; private set; }
 
-    public void Read(in Arguments arguments)
+    public void Read(in RequestArguments arguments)
     {
         for (int position = QueryPosition + 1; position < arguments.Count;)
         {

@@ -19,20 +19,20 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
     private const int ColumnsMax = 4096;
 
     private readonly List<PipelineStage> _stages = [];
-    private readonly List<RowStep> _steps = [];
+    private readonly List<PipelineRowOperation> _steps = [];
     private readonly OrderedDictionary<string, int> _columns = [];
     private readonly SortedDictionary<int, LoadStep> _unplacedLoads = [];
     private readonly HashSet<int> _used = [];
     private readonly Dictionary<int, LoadFieldStep> _implicitLoads = [];
     private LoadAllStep? _all;
     private int _allPosition;
-    private int _width = Pipeline.FirstColumn;
+    private int _width = AggregationPipeline.FirstColumn;
     private int _stagesBeforeGroups;
     private bool _isGrouped;
 
     private bool HasWholeHash => _all is not null && definition.On == DocumentType.Hash;
 
-    public Pipeline Build(Query query, bool addsScores, IEnumerable<PipelineClause> clauses)
+    public AggregationPipeline Build(Query query, bool addsScores, IEnumerable<PipelineClause> clauses)
     {
         IReadOnlyList<string> distances = QueryMatcher.DistanceNamesOf(query);
         foreach (string name in addsScores ? [.. distances, ScoreName] : distances)
@@ -58,7 +58,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         SettleWidth();
         PipelineOutput[] outputs = GetOutputs();
         LoadStep[] late = [.. _unplacedLoads.Values.Where(load => _used.Contains(load.Column))];
-        return new Pipeline([.. _stages], late, outputs, distances.Count, addsScores);
+        return new AggregationPipeline([.. _stages], late, outputs, distances.Count, addsScores);
     }
 
     private void Add(PipelineClause clause)
@@ -68,7 +68,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
             case LoadClause or LoadAllClause when _isGrouped:
                 throw new SearchException("LOAD cannot be applied after projectors or reducers");
             case LoadClause load when !_columns.TryGetValue(load.Name, out int column) || _implicitLoads.ContainsKey(column):
-                DefineLoad(load.Name, new FieldSource(definition, load.Path), isImplicit: false);
+                DefineLoad(load.Name, new DocumentFieldLocation(definition, load.Path), isImplicit: false);
                 break;
             case LoadAllClause when _all is null:
                 _allPosition = _columns.Count;
@@ -76,7 +76,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
                 _unplacedLoads.Add(_all.Column, _all);
                 break;
             case ApplyClause apply:
-                Expression expression = Parse(apply.Expression);
+                AggregateRowExpression expression = Parse(apply.Expression);
                 _steps.Add(new ApplyStep(Define(apply.Name), expression));
                 break;
             case FilterClause filter:
@@ -96,10 +96,10 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
     private void AddGroups(GroupClause group)
     {
         int[] columns = [.. group.Properties.Select(name => Use(name, $"No such property `{name}`"))];
-        EndStage(new GroupStageTerminator(columns, [.. group.Reducers.Select(reducer => ReducerParser.Parse(reducer.Function, reducer.Arguments, Use))]));
+        EndStage(new GroupByStageTerminator(columns, [.. group.Reducers.Select(reducer => ReducerParser.Parse(reducer.Function, reducer.Arguments, Use))]));
         SettleWidth();
         _columns.Clear();
-        (_isGrouped, _all, _width) = (true, null, Pipeline.FirstColumn);
+        (_isGrouped, _all, _width) = (true, null, AggregationPipeline.FirstColumn);
         foreach (string name in group.Properties.Concat(group.Reducers.Select(reducer => reducer.Name)))
         {
             if (_columns.ContainsKey(name))
@@ -111,7 +111,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         }
     }
 
-    private Expression Parse(string expression) => ExpressionParser.Parse(expression, Use, parameters);
+    private AggregateRowExpression Parse(string expression) => ExpressionParser.Parse(expression, Use, parameters);
 
     private int Use(string name) => Use(name, null);
 
@@ -119,7 +119,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
     {
         if (!_columns.TryGetValue(name, out int column))
         {
-            column = !_isGrouped && new FieldSource(definition, name) is var source && (source.Field is not null || source.IsKey || HasWholeHash)
+            column = !_isGrouped && new DocumentFieldLocation(definition, name) is var source && (source.Field is not null || source.IsKey || HasWholeHash)
                 ? DefineLoad(name, source, isImplicit: true)
                 : throw new SearchException(error ?? $"Property `{name}` not loaded nor in pipeline");
         }
@@ -142,11 +142,11 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
     private int Define(string name) =>
         _columns[name] = _width < ColumnsMax ? _width++ : throw new SearchException($"A row has more than {ColumnsMax} properties");
 
-    private int DefineLoad(string name, FieldSource source, bool isImplicit)
+    private int DefineLoad(string name, DocumentFieldLocation source, bool isImplicit)
     {
         if (source.IsKey)
         {
-            return _columns[name] = Pipeline.KeyColumn;
+            return _columns[name] = AggregationPipeline.KeyColumn;
         }
 
         var load = new LoadFieldStep(Define(name), source, isImplicit && !HasWholeHash && source.Field is { IsSortable: true });

@@ -12,13 +12,13 @@ internal sealed class DistinctEstimateReducer(int column, AggregationBudget budg
     /// <summary>How many of the lowest hashes COUNT_DISTINCTISH keeps per group of rows. With fewer distinct values than this, the count is exact.</summary>
     public const int Size = 1024;
 
-    public override Value ResultOf(int group)
+    public override ExpressionValue ResultOf(int group)
     {
-        List<(double Hash, Value Item)> sample = SampleOf(group);
-        return Value.Of(sample.Count < Size ? sample.Count : Math.Max(Size, Math.Round((Size - 1) / sample[^1].Hash)));
+        List<(double Hash, ExpressionValue Item)> sample = SampleOf(group);
+        return ExpressionValue.Of(sample.Count < Size ? sample.Count : Math.Max(Size, Math.Round((Size - 1) / sample[^1].Hash)));
     }
 
-    protected override void Add(int group, in Value value, Value[] row)
+    protected override void Add(int group, in ExpressionValue value, ExpressionValue[] row)
     {
         if (!value.IsNullOrMissing)
         {

@@ -14,9 +14,9 @@ internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(c
 {
     // The distinct (group, value) pairs. All aggregation groups share this one table, since most groups are small.
     private readonly DistinctKeyTable _pairs = new(budget);
-    private readonly ChunkList<double> _occurrences = new(budget);
-    private readonly ChunkList<int> _distinct = new(budget);
-    private readonly ValueWriter _pair = new();
+    private readonly ChunkedList<double> _occurrences = new(budget);
+    private readonly ChunkedList<int> _distinct = new(budget);
+    private readonly ExpressionValueWriter _pair = new();
 
     protected AggregationBudget Budget => budget;
 
@@ -27,7 +27,7 @@ internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(c
     public override void Import(in ReducerState state)
     {
         _pair.Reset();
-        _pair.Encode([Value.Of(state.Group), state.First]);
+        _pair.Encode([ExpressionValue.Of(state.Group), state.First]);
         int pair = _pairs.NumberOf(_pair.Pending);
         if (pair == _occurrences.Count)
         {
@@ -38,26 +38,26 @@ internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(c
         _occurrences[pair] += state.Second.Number;
     }
 
-    public override Value ResultOf(int group) => Value.Of(_distinct[group]);
+    public override ExpressionValue ResultOf(int group) => ExpressionValue.Of(_distinct[group]);
 
-    protected override void Add(int group, in Value value, Value[] row)
+    protected override void Add(int group, in ExpressionValue value, ExpressionValue[] row)
     {
         if (!value.IsNullOrMissing)
         {
-            Import(new ReducerState(group, value, Value.Of(1)));
+            Import(new ReducerState(group, value, ExpressionValue.Of(1)));
         }
     }
 
     protected ReducerState StateOf(int pair)
     {
-        ValueReader reader = _pairs[pair].Items;
-        return new ReducerState((int)reader.Read().Number, reader.Read(), Value.Of(_occurrences[pair]));
+        ExpressionValueReader reader = _pairs[pair].Items;
+        return new ReducerState((int)reader.Read().Number, reader.Read(), ExpressionValue.Of(_occurrences[pair]));
     }
 
     /// <summary>
     /// Calls <paramref name="visit"/> with each distinct value and its number of occurrences, group by group, and within a group in ascending order of value.
     /// </summary>
-    protected IEnumerable<WorkStep> VisitInOrder(Action<ReducerState> visit)
+    protected IEnumerable<WorkYieldPoint> VisitInOrder(Action<ReducerState> visit)
     {
         budget.Take(2L * Unsafe.SizeOf<GroupValueSortKey>() * _pairs.Count);
         var order = new List<GroupValueSortKey>(_pairs.Count);
@@ -70,7 +70,7 @@ internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(c
             }
         }
 
-        foreach (WorkStep step in IncrementalSort.Sort(order, Compare, budget.Meter))
+        foreach (WorkYieldPoint step in IncrementalSort.Sort(order, Compare, budget.Meter))
         {
             yield return step;
         }
@@ -95,23 +95,23 @@ internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(c
             return order;
         }
 
-        Value first = StateOf(left.Pair).First, second = StateOf(right.Pair).First;
+        ExpressionValue first = StateOf(left.Pair).First, second = StateOf(right.Pair).First;
         budget.Meter.AddBytes(256L + Math.Min(first.Length, second.Length));
-        return Value.Compare(first, second);
+        return ExpressionValue.Compare(first, second);
     }
 
     /// <summary>
     /// The sort key of one distinct value in an aggregation group. It caches the number, or the first bytes of a string, so that most comparisons need not
     /// fetch the value.
     /// </summary>
-    private readonly record struct GroupValueSortKey(int Pair, int Group, ValueKind Kind, double Lead)
+    private readonly record struct GroupValueSortKey(int Pair, int Group, ExpressionValueKind Kind, double Lead)
     {
         public static GroupValueSortKey Of(int pair, in ReducerState state)
         {
             const int ExactBytes = 6;
-            Value value = state.First;
-            double lead = value.Kind == ValueKind.Number ? value.Number : 0;
-            for (int i = 0; value.Kind == ValueKind.Text && i < ExactBytes; i++)
+            ExpressionValue value = state.First;
+            double lead = value.Kind == ExpressionValueKind.Number ? value.Number : 0;
+            for (int i = 0; value.Kind == ExpressionValueKind.Text && i < ExactBytes; i++)
             {
                 lead = (lead * 256) + (i < value.Length ? value.Bytes[i] : 0);
             }

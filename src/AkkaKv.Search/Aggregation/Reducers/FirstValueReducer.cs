@@ -12,8 +12,8 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationBudget budget) : Reducer(column)
 {
     // For each group of rows, the row that sorts first so far: its sort value, rank, key and the value to return, in encoded form.
-    private readonly ChunkList<byte[]?> _firsts = new(budget);
-    private readonly ValueWriter _encoded = new();
+    private readonly ChunkedList<byte[]?> _firsts = new(budget);
+    private readonly ExpressionValueWriter _encoded = new();
 
     public override void AddGroup() => _firsts.Add(null);
 
@@ -22,7 +22,7 @@ internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationB
     public override void Import(in ReducerState state)
     {
         // Ignore a shard's partial FIRST_VALUE result that has no rank value: that shard had no candidate row for the group.
-        if (state.Second.Kind == ValueKind.Missing || (_firsts[state.Group] is not null && Compare(state, StateOf(state.Group)) >= 0))
+        if (state.Second.Kind == ExpressionValueKind.Missing || (_firsts[state.Group] is not null && Compare(state, StateOf(state.Group)) >= 0))
         {
             return;
         }
@@ -37,15 +37,17 @@ internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationB
         first = _encoded.Pending.ToArray();
     }
 
-    public override Value ResultOf(int group) => StateOf(group).Fourth is { Kind: not ValueKind.Missing } value ? value : Value.Null;
+    public override ExpressionValue ResultOf(int group) =>
+        StateOf(group).Fourth is { Kind: not ExpressionValueKind.Missing } value ? value : ExpressionValue.Null;
 
-    protected override int BytesBeside(Value[] row) => row[Pipeline.KeyColumn].Length + (by is { } key ? row[key.Column].Length : 0);
+    protected override int BytesBeside(ExpressionValue[] row) => row[AggregationPipeline.KeyColumn].Length + (by is { } key ? row[key.Column].Length : 0);
 
-    protected override void Add(int group, in Value value, Value[] row)
+    protected override void Add(int group, in ExpressionValue value, ExpressionValue[] row)
     {
-        if (by is null || value.Kind != ValueKind.Missing)
+        if (by is null || value.Kind != ExpressionValueKind.Missing)
         {
-            Import(new ReducerState(group, by is { } key ? row[key.Column] : default, row[Pipeline.RankColumn], row[Pipeline.KeyColumn], value));
+            Import(new ReducerState(
+                group, by is { } key ? row[key.Column] : default, row[AggregationPipeline.RankColumn], row[AggregationPipeline.KeyColumn], value));
         }
     }
 
@@ -56,7 +58,7 @@ internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationB
             return new ReducerState(group, default);
         }
 
-        var reader = new ValueReader(first);
+        var reader = new ExpressionValueReader(first);
         return new ReducerState(group, reader.Read(), reader.Read(), reader.Read(), reader.Read());
     }
 
@@ -65,8 +67,8 @@ internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationB
     {
         int order = left.First.IsNullOrMissing || right.First.IsNullOrMissing
             ? left.First.IsNullOrMissing.CompareTo(right.First.IsNullOrMissing)
-            : Value.Compare(left.First, right.First) * (by is { IsDescending: true } ? -1 : 1);
-        order = order != 0 ? order : Value.Compare(left.Second, right.Second);
-        return order != 0 ? order : KeyOrder.Compare(left.Third.Bytes, right.Third.Bytes);
+            : ExpressionValue.Compare(left.First, right.First) * (by is { IsDescending: true } ? -1 : 1);
+        order = order != 0 ? order : ExpressionValue.Compare(left.Second, right.Second);
+        return order != 0 ? order : ResultKeyTieBreaker.Compare(left.Third.Bytes, right.Third.Bytes);
     }
 }

@@ -11,10 +11,11 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 /// </summary>
 internal abstract class LowestHashReducer(int column, int size, AggregationBudget budget) : Reducer(column)
 {
-    private static readonly Comparer<(double Hash, Value Item)> ByHash = Comparer<(double Hash, Value Item)>.Create((a, b) => a.Hash.CompareTo(b.Hash));
+    private static readonly Comparer<(double Hash, ExpressionValue Item)> ByHash = Comparer<(double Hash, ExpressionValue Item)>.Create(
+        (a, b) => a.Hash.CompareTo(b.Hash));
 
-    private readonly ChunkList<List<(double Hash, Value Item)>> _samples = new(budget);
-    private readonly ValueWriter _hashed = new();
+    private readonly ChunkedList<List<(double Hash, ExpressionValue Item)>> _samples = new(budget);
+    private readonly ExpressionValueWriter _hashed = new();
 
     protected AggregationBudget Budget => budget;
 
@@ -27,12 +28,12 @@ internal abstract class LowestHashReducer(int column, int size, AggregationBudge
     // Exports each group's sampled items as partial results. An empty group yields a placeholder, so that the export can still pause during a long run of empty
     // groups.
     public override IEnumerable<ReducerState> Export() => Enumerable.Range(0, _samples.Count).SelectMany(group =>
-        _samples[group].Select(entry => new ReducerState(group, Value.Of(entry.Hash), entry.Item)).DefaultIfEmpty(new ReducerState(group, default)));
+        _samples[group].Select(entry => new ReducerState(group, ExpressionValue.Of(entry.Hash), entry.Item)).DefaultIfEmpty(new ReducerState(group, default)));
 
     public override void Import(in ReducerState state)
     {
-        List<(double Hash, Value Item)> sample = _samples[state.Group];
-        if (state.First.Kind != ValueKind.Number || (sample.Count == size && (size == 0 || state.First.Number >= sample[^1].Hash)))
+        List<(double Hash, ExpressionValue Item)> sample = _samples[state.Group];
+        if (state.First.Kind != ExpressionValueKind.Number || (sample.Count == size && (size == 0 || state.First.Number >= sample[^1].Hash)))
         {
             return;
         }
@@ -54,18 +55,19 @@ internal abstract class LowestHashReducer(int column, int size, AggregationBudge
     }
 
     /// <summary>Returns the sampled items of one GROUPBY group with their hashes, in ascending order of hash.</summary>
-    protected List<(double Hash, Value Item)> SampleOf(int group) => _samples[group];
+    protected List<(double Hash, ExpressionValue Item)> SampleOf(int group) => _samples[group];
 
     /// <summary>Hashes the given values together into one number in the range [0, 1).</summary>
-    protected Value HashOf(params ReadOnlySpan<Value> values)
+    protected ExpressionValue HashOf(params ReadOnlySpan<ExpressionValue> values)
     {
         const int Bits = 53;
         _hashed.Reset();
         _hashed.Encode(values);
-        return Value.Of((MurmurHash.Of64(_hashed.Pending, seed: 0) >> (64 - Bits)) / (double)(1L << Bits));
+        return ExpressionValue.Of((MurmurHash.Of64(_hashed.Pending, seed: 0) >> (64 - Bits)) / (double)(1L << Bits));
     }
 
     // Charge twice each entry's size to the memory budget, because a list's capacity may be up to twice its length.
-    private static long BytesOf(in Value item) =>
-        (2 * Unsafe.SizeOf<(double, Value)>()) + (item.Kind >= ValueKind.Text ? AggregationBudget.ArrayOverheadBytes + (long)item.Length : 0);
+    private static long BytesOf(in ExpressionValue item) =>
+        (2 * Unsafe.SizeOf<(double, ExpressionValue)>())
+            + (item.Kind >= ExpressionValueKind.Text ? AggregationBudget.ArrayOverheadBytes + (long)item.Length : 0);
 }

@@ -22,7 +22,7 @@ internal sealed class NumberReducer(NumericStatistic statistic, int column, Aggr
 {
     // The running totals for each result group. <c>Level</c> is the sum, minimum, maximum or mean, depending on the statistic. <c>Squares</c> is the sum of
     // squared differences from the mean.
-    private readonly ChunkList<(double Count, double Level, double Squares)> _states = new(budget);
+    private readonly ChunkedList<(double Count, double Level, double Squares)> _states = new(budget);
 
     protected override bool TakesItems => statistic == NumericStatistic.StandardDeviation;
 
@@ -30,14 +30,15 @@ internal sealed class NumberReducer(NumericStatistic statistic, int column, Aggr
         (0, statistic switch { NumericStatistic.Minimum => double.PositiveInfinity, NumericStatistic.Maximum => double.NegativeInfinity, _ => 0 }, 0));
 
     public override IEnumerable<ReducerState> Export() => Enumerable.Range(0, _states.Count).Select(group =>
-        new ReducerState(group, Value.Of(_states[group].Count), Value.Of(_states[group].Level), Value.Of(_states[group].Squares)));
+        new ReducerState(
+            group, ExpressionValue.Of(_states[group].Count), ExpressionValue.Of(_states[group].Level), ExpressionValue.Of(_states[group].Squares)));
 
     public override void Import(in ReducerState state) => Merge(state.Group, state.First.Number, state.Second.Number, state.Third.Number);
 
-    public override Value ResultOf(int group)
+    public override ExpressionValue ResultOf(int group)
     {
         (double count, double level, double squares) = _states[group];
-        return Value.Of(statistic switch
+        return ExpressionValue.Of(statistic switch
         {
             NumericStatistic.Count => count,
             NumericStatistic.Sum or NumericStatistic.Average when count == 0 => double.NaN,
@@ -47,7 +48,7 @@ internal sealed class NumberReducer(NumericStatistic statistic, int column, Aggr
         });
     }
 
-    protected override void Add(int group, in Value value, Value[] row)
+    protected override void Add(int group, in ExpressionValue value, ExpressionValue[] row)
     {
         if (statistic == NumericStatistic.Count)
         {

@@ -10,7 +10,7 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 /// </summary>
 internal sealed class QuantileReducer(int column, double share, AggregationBudget budget) : DistinctReducer(column, budget)
 {
-    private readonly ChunkList<(double Count, double Passed, double Result)> _groups = new(budget);
+    private readonly ChunkedList<(double Count, double Passed, double Result)> _groups = new(budget);
 
     protected override bool TakesItems => true;
 
@@ -26,7 +26,7 @@ internal sealed class QuantileReducer(int column, double share, AggregationBudge
         _groups[state.Group].Count += state.Second.Number;
     }
 
-    public override IEnumerable<WorkStep> Finish() => VisitInOrder(state =>
+    public override IEnumerable<WorkYieldPoint> Finish() => VisitInOrder(state =>
     {
         ref (double Count, double Passed, double Result) group = ref _groups[state.Group];
         if (group.Passed == 0 || group.Passed / group.Count < share)
@@ -37,13 +37,13 @@ internal sealed class QuantileReducer(int column, double share, AggregationBudge
         group.Passed += state.Second.Number;
     });
 
-    public override Value ResultOf(int group) => Value.Of(_groups[group].Result);
+    public override ExpressionValue ResultOf(int group) => ExpressionValue.Of(_groups[group].Result);
 
-    protected override void Add(int group, in Value value, Value[] row)
+    protected override void Add(int group, in ExpressionValue value, ExpressionValue[] row)
     {
         if (value.TryGetNumber(out double number) && !double.IsNaN(number))
         {
-            base.Add(group, Value.Of(number), row);
+            base.Add(group, ExpressionValue.Of(number), row);
         }
     }
 }

@@ -4,7 +4,8 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Reducers;
 
 /// <summary>Part of a reducer's state for a group, as sent by one shard. Each reducer defines the meaning of the values.</summary>
-internal readonly record struct ReducerState(int Group, Value First, Value Second = default, Value Third = default, Value Fourth = default);
+internal readonly record struct ReducerState(
+    int Group, ExpressionValue First, ExpressionValue Second = default, ExpressionValue Third = default, ExpressionValue Fourth = default);
 
 /// <summary>
 /// Computes one REDUCE clause of FT.AGGREGATE for all groups. Its result does not depend on the order of the rows or on how they are split among shards, apart
@@ -24,14 +25,14 @@ internal abstract class Reducer(int column)
 
     public void Add(int group, RowExpressionContext evaluation)
     {
-        Value value = evaluation.Row[column];
-        if (value.Kind != ValueKind.List || !TakesItems)
+        ExpressionValue value = evaluation.Row[column];
+        if (value.Kind != ExpressionValueKind.List || !TakesItems)
         {
             TryAdd(group, value, evaluation);
             return;
         }
 
-        for (ValueReader items = value.Items; !items.IsAtEnd && evaluation.Failure is null;)
+        for (ExpressionValueReader items = value.Items; !items.IsAtEnd && evaluation.Failure is null;)
         {
             TryAdd(group, items.ReadItem(), evaluation);
         }
@@ -46,18 +47,18 @@ internal abstract class Reducer(int column)
     public abstract void Import(in ReducerState state);
 
     /// <summary>Does the reducer's remaining work after the last row, in steps.</summary>
-    public virtual IEnumerable<WorkStep> Finish() => [];
+    public virtual IEnumerable<WorkYieldPoint> Finish() => [];
 
-    public abstract Value ResultOf(int group);
+    public abstract ExpressionValue ResultOf(int group);
 
     /// <summary>
     /// The number of bytes that the reducer reads from a row in addition to the value being aggregated. They are charged to the query's work budget.
     /// </summary>
-    protected virtual int BytesBeside(Value[] row) => 0;
+    protected virtual int BytesBeside(ExpressionValue[] row) => 0;
 
-    protected abstract void Add(int group, in Value value, Value[] row);
+    protected abstract void Add(int group, in ExpressionValue value, ExpressionValue[] row);
 
-    private void TryAdd(int group, in Value value, RowExpressionContext evaluation)
+    private void TryAdd(int group, in ExpressionValue value, RowExpressionContext evaluation)
     {
         if (evaluation.TrySpend((long)ValueBytes + value.Length + BytesBeside(evaluation.Row)))
         {

@@ -24,7 +24,7 @@ internal sealed class ReducerParser(string function, string[] arguments, Func<st
     private Func<AggregationBudget, Reducer> Read() => function.ToUpperInvariant() switch
     {
         "COUNT" => arguments.Length == 0
-            ? budget => new NumberReducer(NumericStatistic.Count, Pipeline.RankColumn, budget)
+            ? budget => new NumberReducer(NumericStatistic.Count, AggregationPipeline.RankColumn, budget)
             : throw new SearchException("Count accepts 0 values only"),
         "SUM" => ReadStatistic(NumericStatistic.Sum),
         "AVG" => ReadStatistic(NumericStatistic.Average),
@@ -33,7 +33,7 @@ internal sealed class ReducerParser(string function, string[] arguments, Func<st
         "STDDEV" => ReadStatistic(NumericStatistic.StandardDeviation),
         "COUNT_DISTINCT" => With(ReadColumn(), (column, budget) => new DistinctReducer(column, budget)),
         "COUNT_DISTINCTISH" => With(ReadColumn(), (column, budget) => new DistinctEstimateReducer(column, budget)),
-        "TOLIST" => With(ReadColumn(), (column, budget) => new ListReducer(column, budget)),
+        "TOLIST" => With(ReadColumn(), (column, budget) => new ToListReducer(column, budget)),
         "QUANTILE" => ReadQuantile(),
         "RANDOM_SAMPLE" => ReadSample(),
         "FIRST_VALUE" => ReadFirstValue(),
@@ -68,7 +68,7 @@ internal sealed class ReducerParser(string function, string[] arguments, Func<st
         double size = ReadNumber();
         return size < 0 || !double.IsInteger(size) ? throw new SearchException("Bad arguments for <sample size>: Value is outside acceptable bounds")
             : size > AggregateLimits.SampleSizeMax ? throw new SearchException("Sample size too large")
-            : budget => new SampleReducer(column, (int)size, budget);
+            : budget => new RandomSampleReducer(column, (int)size, budget);
     }
 
     private Func<AggregationBudget, Reducer> ReadFirstValue()

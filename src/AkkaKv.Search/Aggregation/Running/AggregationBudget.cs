@@ -4,7 +4,7 @@ using AkkaKv.Search.Execution;
 namespace AkkaKv.Search.Aggregation.Running;
 
 /// <summary>Counts the memory that one aggregation holds, and the work since its last yield.</summary>
-internal sealed class AggregationBudget(long bytesMax, QueryMemory.QueryMemoryReservation share)
+internal sealed class AggregationBudget(long bytesMax, SharedQueryMemoryBudget.QueryMemoryReservation share)
 {
     /// <summary>The overhead of an array beyond its content, including references to it.</summary>
     public const int ArrayOverheadBytes = 48;

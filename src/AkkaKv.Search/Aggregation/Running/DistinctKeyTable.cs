@@ -13,14 +13,14 @@ internal sealed class DistinctKeyTable(AggregationBudget budget)
     private const int BlockBytesMax = 64 * 1024;
 
     // The hash table's keys and buckets, in one list: element n holds both the nth key added and the head of bucket n's collision chain.
-    private readonly ChunkList<DistinctKeySlot> _slots = new(budget);
+    private readonly ChunkedList<DistinctKeyTableEntry> _slots = new(budget);
     private byte[] _block = [];
     private int _blockUsed;
 
     public int Count => _slots.Count;
 
     /// <summary>The key with the given number, as a text value.</summary>
-    public Value this[int number] => Value.OfText(_slots[number].Block, _slots[number].Start, _slots[number].Length);
+    public ExpressionValue this[int number] => ExpressionValue.OfText(_slots[number].Block, _slots[number].Start, _slots[number].Length);
 
     /// <summary>Returns the sequential number that the table has assigned to a key, adding the key with the next number if it is new.</summary>
     public int NumberOf(ReadOnlySpan<byte> key)
@@ -65,7 +65,7 @@ internal sealed class DistinctKeyTable(AggregationBudget budget)
         }
 
         key.CopyTo(_block.AsSpan(_blockUsed));
-        _slots.Add(new DistinctKeySlot { Block = _block, Start = _blockUsed, Length = key.Length, Hash = hash, Head = None });
+        _slots.Add(new DistinctKeyTableEntry { Block = _block, Start = _blockUsed, Length = key.Length, Hash = hash, Head = None });
         _blockUsed += key.Length;
     }
 
@@ -88,7 +88,7 @@ internal sealed class DistinctKeyTable(AggregationBudget budget)
         head = number;
     }
 
-    private struct DistinctKeySlot
+    private struct DistinctKeyTableEntry
     {
         public byte[] Block;
         public int Start;

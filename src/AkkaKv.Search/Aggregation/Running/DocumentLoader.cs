@@ -13,7 +13,7 @@ namespace AkkaKv.Search.Aggregation.Running;
 /// Loads documents' values into the rows that enter an FT.AGGREGATE pipeline. It reads a document's key from the database only if the index lacks a value that
 /// the row needs.
 /// </summary>
-internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long nowMs, QueryWorkMeter meter)
+internal sealed class DocumentLoader(AggregationPipeline pipeline, SearchIndex index, long nowMs, QueryWorkMeter meter)
 {
     private readonly DocumentReader _reader = new(index.Database, index.Definition, nowMs, meter);
     private readonly bool _isHash = index.Definition.On == DocumentType.Hash;
@@ -21,35 +21,35 @@ internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long 
     private bool? _isOpen;
 
     /// <summary>Starts the row of a matching document, and sets the columns that need no key lookup.</summary>
-    public void Begin(in Match match, RowExpressionContext evaluation)
+    public void Begin(in ScoredDocumentMatch match, RowExpressionContext evaluation)
     {
         (_document, _isOpen) = (match.Document, null);
-        Value[] row = evaluation.Row;
-        row[Pipeline.RankColumn] = Value.Of(pipeline.Stages[0].End is SortStageTerminator { IsNearest: true } ? match.Distances[0] : 0);
-        row[Pipeline.KeyColumn] = evaluation.Texts.Copy(index.Documents.KeyOf(match.Document));
-        meter.AddBytes(row[Pipeline.KeyColumn].Length);
+        ExpressionValue[] row = evaluation.Row;
+        row[AggregationPipeline.RankColumn] = ExpressionValue.Of(pipeline.Stages[0].End is SortStageTerminator { IsNearest: true } ? match.Distances[0] : 0);
+        row[AggregationPipeline.KeyColumn] = evaluation.Texts.Copy(index.Documents.KeyOf(match.Document));
+        meter.AddBytes(row[AggregationPipeline.KeyColumn].Length);
         for (int i = 0; i < pipeline.Distances; i++)
         {
-            row[Pipeline.FirstColumn + i] = double.IsNaN(match.Distances[i]) ? default : Value.Of(match.Distances[i]);
+            row[AggregationPipeline.FirstColumn + i] = double.IsNaN(match.Distances[i]) ? default : ExpressionValue.Of(match.Distances[i]);
         }
 
         if (pipeline.HasScore)
         {
-            row[Pipeline.FirstColumn + pipeline.Distances] = Value.Of(match.Score);
+            row[AggregationPipeline.FirstColumn + pipeline.Distances] = ExpressionValue.Of(match.Score);
         }
     }
 
     /// <summary>Loads a value from the document into the row. Returns false if the key no longer exists.</summary>
     public bool TryLoad(LoadStep load, RowExpressionContext evaluation)
     {
-        ref Value target = ref evaluation.Row[load.Column];
+        ref ExpressionValue target = ref evaluation.Row[load.Column];
         if (load is LoadFieldStep { Source.Field: NumericField field } numeric && (_isHash || numeric.IsSortValue))
         {
-            target = index.Documents.TryGetNumber(_document, field, nowMs, out double number) ? Value.Of(number) : default;
+            target = index.Documents.TryGetNumber(_document, field, nowMs, out double number) ? ExpressionValue.Of(number) : default;
             return true;
         }
 
-        _isOpen ??= _reader.TryOpen(evaluation.Row[Pipeline.KeyColumn].Bytes);
+        _isOpen ??= _reader.TryOpen(evaluation.Row[AggregationPipeline.KeyColumn].Bytes);
         if (_isOpen.Value)
         {
             target = load is LoadFieldStep one ? Read(one) : ReadAll(((LoadAllStep)load).Excluded, evaluation.Texts);
@@ -58,28 +58,28 @@ internal sealed class DocumentLoader(Pipeline pipeline, SearchIndex index, long 
         return _isOpen.Value;
     }
 
-    private Value Read(LoadFieldStep load)
+    private ExpressionValue Read(LoadFieldStep load)
     {
         FieldValue value = _reader.Read(load.Source);
         bool isFolded = load.IsSortValue && _isHash
             && load.Source.Field is StringField { IsUnnormalized: false } and not TagField { IsCaseSensitive: true };
         return value.Kind switch
         {
-            FieldValueKind.Text => Value.Of(isFolded ? CaseFolding.ToLower(value.Text) : value.Text!),
-            FieldValueKind.Number => Value.Of(value.Number),
-            FieldValueKind.Null => Value.Null,
+            FieldValueKind.Text => ExpressionValue.Of(isFolded ? CaseFolding.ToLower(value.Text) : value.Text!),
+            FieldValueKind.Number => ExpressionValue.Of(value.Number),
+            FieldValueKind.Null => ExpressionValue.Null,
             _ => default,
         };
     }
 
-    private Value ReadAll(HashSet<string> excluded, ValueWriter texts)
+    private ExpressionValue ReadAll(HashSet<string> excluded, ExpressionValueWriter texts)
     {
         int count = 0;
         foreach ((byte[] name, byte[] value) in _reader.ReadAll())
         {
             if (excluded.Count == 0 || !excluded.Contains(Encoding.Latin1.GetString(name)))
             {
-                texts.Encode([Value.Of(name), Value.Of(value)]);
+                texts.Encode([ExpressionValue.Of(name), ExpressionValue.Of(value)]);
                 count += 2;
             }
         }

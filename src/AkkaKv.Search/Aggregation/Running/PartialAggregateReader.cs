@@ -14,14 +14,14 @@ internal static class PartialAggregateReader
 {
     private const int BlockBytesMax = 2 * AggregateLimits.RowBytesMax;
 
-    public static IEnumerable<WorkStep> Read(ReadOnlyMemory<byte> part, ulong shape, RowCollector collector, int width, QueryWorkMeter meter)
+    public static IEnumerable<WorkYieldPoint> Read(ReadOnlyMemory<byte> part, ulong shape, RowCollector collector, int width, QueryWorkMeter meter)
     {
         ulong checksum = shape;
         bool isFirst = true;
         while (TakeBlock(ref part, ref checksum) is { Length: > 0 } block)
         {
             meter.AddBytes(4L * block.Length);
-            for (var records = new ValueReader(block); !records.IsAtEnd; isFirst = false)
+            for (var records = new ExpressionValueReader(block); !records.IsAtEnd; isFirst = false)
             {
                 collector.Import(ref records, isFirst);
                 if (meter.EndsStep(width))
@@ -33,7 +33,7 @@ internal static class PartialAggregateReader
 
         if (!part.IsEmpty)
         {
-            throw ValueReader.Damaged();
+            throw ExpressionValueReader.Damaged();
         }
     }
 
@@ -43,12 +43,12 @@ internal static class PartialAggregateReader
         int length = bytes.Length >= PartialAggregateWriter.HeaderBytes ? BinaryPrimitives.ReadInt32LittleEndian(bytes) : -1;
         if (length is < 0 or > BlockBytesMax || length > bytes.Length - PartialAggregateWriter.HeaderBytes)
         {
-            throw ValueReader.Damaged();
+            throw ExpressionValueReader.Damaged();
         }
 
         ReadOnlySpan<byte> block = bytes.Slice(PartialAggregateWriter.HeaderBytes, length);
         checksum = MurmurHash.Of64(block, checksum);
         part = part[(PartialAggregateWriter.HeaderBytes + length)..];
-        return checksum == BinaryPrimitives.ReadUInt64LittleEndian(bytes[sizeof(int)..]) ? block.ToArray() : throw ValueReader.Damaged();
+        return checksum == BinaryPrimitives.ReadUInt64LittleEndian(bytes[sizeof(int)..]) ? block.ToArray() : throw ExpressionValueReader.Damaged();
     }
 }

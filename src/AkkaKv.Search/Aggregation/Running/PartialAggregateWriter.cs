@@ -22,7 +22,7 @@ internal sealed class PartialAggregateWriter(IBufferWriter<byte> output, ulong s
     private int _recordStart;
 
     /// <summary>The buffer into which the caller encodes the values of the partial aggregation result's next record.</summary>
-    public ValueWriter Record { get; } = new();
+    public ExpressionValueWriter Record { get; } = new();
 
     /// <summary>
     /// Ends the record that is being written to the partial aggregation result. Returns true if the query has used up its work budget and must yield.

@@ -20,12 +20,12 @@ internal sealed class PipelineRun
     // yields.
     private const int StepMicroseconds = 200;
 
-    private readonly Pipeline _pipeline;
+    private readonly AggregationPipeline _pipeline;
     private readonly AggregationBudget _budget;
     private readonly RowExpressionContext _evaluation = new();
     private RowCollector _collector;
 
-    public PipelineRun(Pipeline pipeline, AggregationBudget budget)
+    public PipelineRun(AggregationPipeline pipeline, AggregationBudget budget)
     {
         (_pipeline, _budget) = (pipeline, budget);
         _collector = CollectorOf(pipeline.Stages[0]);
@@ -38,26 +38,26 @@ internal sealed class PipelineRun
     public long Total { get; private set; }
 
     /// <summary>A fingerprint of a pipeline, which distinguishes the partial results of different pipelines.</summary>
-    public static ulong ShapeOf(Pipeline pipeline) =>
+    public static ulong ShapeOf(AggregationPipeline pipeline) =>
         (PartVersion << 48) | ((ulong)pipeline.Stages[0].Width << 32)
-        | (pipeline.Stages[0].End is GroupStageTerminator grouping ? ((ulong)grouping.Columns.Length << 16) | ((ulong)grouping.Reducers.Length + 1) : 0);
+        | (pipeline.Stages[0].End is GroupByStageTerminator grouping ? ((ulong)grouping.Columns.Length << 16) | ((ulong)grouping.Reducers.Length + 1) : 0);
 
     /// <summary>
     /// Runs the aggregation pipeline's first stage on the documents that match the query. Each document is loaded as soon as it matches, so its row has the
     /// same content that the query matched.
     /// </summary>
-    public IEnumerable<WorkStep> Collect(SearchIndex index, Query query, QueryScope scope, Scorer scorer)
+    public IEnumerable<WorkYieldPoint> Collect(SearchIndex index, Query query, QueryExecutionContext scope, Scorer scorer)
     {
         PipelineStage stage = _pipeline.Stages[0];
-        var row = new Value[stage.Width];
+        var row = new ExpressionValue[stage.Width];
         var loader = new DocumentLoader(_pipeline, index, scope.NowMs, _budget.Meter);
         using var matcher = new QueryMatcher(index, query, scope, scorer);
-        foreach (WorkStep step in matcher.Run(Accept))
+        foreach (WorkYieldPoint step in matcher.Run(Accept))
         {
             yield return step;
         }
 
-        bool Accept(Match match)
+        bool Accept(ScoredDocumentMatch match)
         {
             Array.Clear(row);
             _evaluation.Begin(row);
@@ -72,10 +72,10 @@ internal sealed class PipelineRun
         }
     }
 
-    public IEnumerable<WorkStep> Export(IBufferWriter<byte> output)
+    public IEnumerable<WorkYieldPoint> Export(IBufferWriter<byte> output)
     {
         var part = new PartialAggregateWriter(output, ShapeOf(_pipeline), _budget.Meter);
-        foreach (WorkStep step in _collector.Export(part))
+        foreach (WorkYieldPoint step in _collector.Export(part))
         {
             yield return step;
         }
@@ -83,21 +83,21 @@ internal sealed class PipelineRun
         part.End();
     }
 
-    public IEnumerable<WorkStep> Import(ReadOnlyMemory<byte> part) =>
+    public IEnumerable<WorkYieldPoint> Import(ReadOnlyMemory<byte> part) =>
         PartialAggregateReader.Read(part, ShapeOf(_pipeline), _collector, _pipeline.Stages[0].Width, _budget.Meter);
 
     /// <summary>Runs the remaining stages of the aggregation pipeline, after the first stage has received all its rows.</summary>
-    public IEnumerable<WorkStep> Finish()
+    public IEnumerable<WorkYieldPoint> Finish()
     {
         for (int next = 1; ; next++)
         {
             RowCollector source = _collector;
-            foreach (WorkStep step in source.Finish())
+            foreach (WorkYieldPoint step in source.Finish())
             {
                 yield return step;
             }
 
-            Total = next == 1 || source is Grouper ? source.Total : Total;
+            Total = next == 1 || source is GroupByExecutor ? source.Total : Total;
             if (next == _pipeline.Stages.Length)
             {
                 yield break;
@@ -105,7 +105,7 @@ internal sealed class PipelineRun
 
             PipelineStage stage = _pipeline.Stages[next];
             long sourceBytes = _budget.Bytes;
-            var row = new Value[stage.Width];
+            var row = new ExpressionValue[stage.Width];
             _collector = CollectorOf(stage);
             for (int position = 0; position < source.Count; position++)
             {
@@ -124,7 +124,9 @@ internal sealed class PipelineRun
     }
 
     private RowCollector CollectorOf(PipelineStage stage) =>
-        stage.End is GroupStageTerminator grouping ? new Grouper(grouping, _budget) : new RowSorter((SortStageTerminator)stage.End, stage.Width, _budget);
+        stage.End is GroupByStageTerminator grouping
+            ? new GroupByExecutor(grouping, _budget)
+            : new RowSorter((SortStageTerminator)stage.End, stage.Width, _budget);
 
     /// <summary>
     /// Applies a pipeline stage's per-row operations (LOAD, APPLY and FILTER) to the current row. Returns false if one of them dropped the row.
@@ -141,9 +143,9 @@ internal sealed class PipelineRun
         return _evaluation.Failure is { } failure ? throw new SearchException(failure) : passes;
     }
 
-    private bool Run(ReadOnlySpan<RowStep> steps, DocumentLoader? loader)
+    private bool Run(ReadOnlySpan<PipelineRowOperation> steps, DocumentLoader? loader)
     {
-        foreach (RowStep step in steps)
+        foreach (PipelineRowOperation step in steps)
         {
             if (step is ApplyStep apply)
             {

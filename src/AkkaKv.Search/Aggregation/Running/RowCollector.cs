@@ -18,19 +18,19 @@ internal abstract class RowCollector
     /// Counts a row towards the total, and returns whether the row is to be kept. If so, the caller must load the fields that only kept rows need, and then
     /// call <see cref="Add"/>.
     /// </summary>
-    public virtual bool Offer(Value[] row) => true;
+    public virtual bool Offer(ExpressionValue[] row) => true;
 
     /// <summary>Adds the current row, whose bytes are overwritten after the call.</summary>
     public abstract void Add(RowExpressionContext evaluation);
 
     /// <summary>Writes the collected rows or groups as the records of a shard's partial result.</summary>
-    public abstract IEnumerable<WorkStep> Export(PartialAggregateWriter part);
+    public abstract IEnumerable<WorkYieldPoint> Export(PartialAggregateWriter part);
 
     /// <summary>Merges one row or group from a shard's partial aggregation result into this collector.</summary>
-    public abstract void Import(ref ValueReader record, bool isFirstOfPart);
+    public abstract void Import(ref ExpressionValueReader record, bool isFirstOfPart);
 
-    public abstract IEnumerable<WorkStep> Finish();
+    public abstract IEnumerable<WorkYieldPoint> Finish();
 
     /// <summary>Copies the output row at a position into the first columns of <paramref name="row"/>.</summary>
-    public abstract void Read(int position, Value[] row);
+    public abstract void Read(int position, ExpressionValue[] row);
 }

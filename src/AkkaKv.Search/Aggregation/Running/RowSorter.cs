@@ -13,8 +13,8 @@ internal sealed class RowSorter : RowCollector
     private readonly SortStageTerminator _sorting;
     private readonly AggregationBudget _budget;
     private readonly long _keptMax;
-    private readonly ValueWriter _encoded = new();
-    private readonly Value[] _scratch;
+    private readonly ExpressionValueWriter _encoded = new();
+    private readonly ExpressionValue[] _scratch;
     private readonly List<byte[]> _rows = [];
 
     // A priority queue of the result rows that sort first so far, with the one that sorts last on top; null if the sort has no LIMIT.
@@ -24,7 +24,7 @@ internal sealed class RowSorter : RowCollector
 
     public RowSorter(SortStageTerminator sorting, int width, AggregationBudget budget)
     {
-        (_sorting, _budget, _scratch) = (sorting, budget, new Value[width]);
+        (_sorting, _budget, _scratch) = (sorting, budget, new ExpressionValue[width]);
         _keptMax = (long)sorting.Offset + sorting.Count ?? long.MaxValue;
         _best = sorting.Count is null ? null : new(Comparer<byte[]>.Create((left, right) => Compare(right, left)));
     }
@@ -36,7 +36,7 @@ internal sealed class RowSorter : RowCollector
     /// <summary>The bytes held by the collected rows.</summary>
     public long Bytes { get; private set; }
 
-    public override bool Offer(Value[] row)
+    public override bool Offer(ExpressionValue[] row)
     {
         _offered++;
         return IsWanted(row);
@@ -44,9 +44,9 @@ internal sealed class RowSorter : RowCollector
 
     public override void Add(RowExpressionContext evaluation) => Keep(evaluation.Row);
 
-    public override IEnumerable<WorkStep> Export(PartialAggregateWriter part)
+    public override IEnumerable<WorkYieldPoint> Export(PartialAggregateWriter part)
     {
-        part.Record.Encode(Value.Of(_offered));
+        part.Record.Encode(ExpressionValue.Of(_offered));
         part.EndRecord();
         foreach (byte[] row in _best?.UnorderedItems.Select(item => item.Element) ?? _rows)
         {
@@ -59,12 +59,12 @@ internal sealed class RowSorter : RowCollector
         }
     }
 
-    public override void Import(ref ValueReader record, bool isFirstOfPart)
+    public override void Import(ref ExpressionValueReader record, bool isFirstOfPart)
     {
         if (isFirstOfPart)
         {
             double offered = record.Read().Number;
-            _offered += offered >= 0 && _offered + offered < ExactMax ? (long)offered : throw ValueReader.Damaged();
+            _offered += offered >= 0 && _offered + offered < ExactMax ? (long)offered : throw ExpressionValueReader.Damaged();
             return;
         }
 
@@ -75,7 +75,7 @@ internal sealed class RowSorter : RowCollector
         }
     }
 
-    public override IEnumerable<WorkStep> Finish()
+    public override IEnumerable<WorkYieldPoint> Finish()
     {
         foreach (byte[] row in _best?.UnorderedItems.Select(item => item.Element) ?? [])
         {
@@ -91,21 +91,21 @@ internal sealed class RowSorter : RowCollector
         Array.Clear(_scratch);
         _best?.Clear();
         _best?.TrimExcess();
-        foreach (WorkStep step in _isSorted ? [] : IncrementalSort.Sort(_rows, Compare, _budget.Meter))
+        foreach (WorkYieldPoint step in _isSorted ? [] : IncrementalSort.Sort(_rows, Compare, _budget.Meter))
         {
             yield return step;
         }
     }
 
-    public override void Read(int position, Value[] row)
+    public override void Read(int position, ExpressionValue[] row)
     {
         Decode(_rows[_sorting.Offset + position], row);
-        row[Pipeline.RankColumn] = Value.Of(position);
+        row[AggregationPipeline.RankColumn] = ExpressionValue.Of(position);
     }
 
-    private void Decode(byte[] encoded, Value[] row)
+    private void Decode(byte[] encoded, ExpressionValue[] row)
     {
-        var reader = new ValueReader(encoded);
+        var reader = new ExpressionValueReader(encoded);
         for (int i = 0; i < _sorting.Keys.Length; i++)
         {
             reader.Read();
@@ -114,7 +114,7 @@ internal sealed class RowSorter : RowCollector
         reader.Read(row);
     }
 
-    private bool IsWanted(Value[] row)
+    private bool IsWanted(ExpressionValue[] row)
     {
         if (_best is null || _best.Count < _keptMax)
         {
@@ -126,9 +126,9 @@ internal sealed class RowSorter : RowCollector
             return false;
         }
 
-        var worst = new ValueReader(_best.Peek());
+        var worst = new ExpressionValueReader(_best.Peek());
         int order = 0;
-        for (int i = 0; order == 0 && i < _sorting.Keys.Length + Pipeline.FirstColumn; i++)
+        for (int i = 0; order == 0 && i < _sorting.Keys.Length + AggregationPipeline.FirstColumn; i++)
         {
             order = Compare(i, row[i < _sorting.Keys.Length ? _sorting.Keys[i].Column : i - _sorting.Keys.Length], worst.Read());
         }
@@ -136,17 +136,17 @@ internal sealed class RowSorter : RowCollector
         return order < 0;
     }
 
-    private void Keep(Value[] row)
+    private void Keep(ExpressionValue[] row)
     {
         long size = 0;
         foreach (SortColumn key in _sorting.Keys)
         {
-            size += ValueWriter.SizeOf(row[key.Column]);
+            size += ExpressionValueWriter.SizeOf(row[key.Column]);
         }
 
-        foreach (Value value in row)
+        foreach (ExpressionValue value in row)
         {
-            size += ValueWriter.SizeOf(value);
+            size += ExpressionValueWriter.SizeOf(value);
         }
 
         AggregateLimits.CheckRowBytes(size);
@@ -188,9 +188,9 @@ internal sealed class RowSorter : RowCollector
 
     private int Compare(byte[] left, byte[] right)
     {
-        ValueReader lefts = new(left), rights = new(right);
+        ExpressionValueReader lefts = new(left), rights = new(right);
         int order = 0;
-        for (int i = 0; order == 0 && i < _sorting.Keys.Length + Pipeline.FirstColumn; i++)
+        for (int i = 0; order == 0 && i < _sorting.Keys.Length + AggregationPipeline.FirstColumn; i++)
         {
             order = Compare(i, lefts.Read(), rights.Read());
         }
@@ -202,16 +202,16 @@ internal sealed class RowSorter : RowCollector
     /// Compares two result rows on one sort criterion. The criteria are the SORTBY values, then the row's search rank, then its document key. Missing values
     /// come last in both ascending and descending order.
     /// </summary>
-    private int Compare(int place, in Value left, in Value right)
+    private int Compare(int place, in ExpressionValue left, in ExpressionValue right)
     {
         _budget.Meter.AddBytes(32L + Math.Min(left.Length, right.Length));
-        if (place == _sorting.Keys.Length + Pipeline.KeyColumn)
+        if (place == _sorting.Keys.Length + AggregationPipeline.KeyColumn)
         {
-            return KeyOrder.Compare(left.Bytes, right.Bytes);
+            return ResultKeyTieBreaker.Compare(left.Bytes, right.Bytes);
         }
 
-        bool isReversed = left.Kind == ValueKind.Missing || right.Kind == ValueKind.Missing
+        bool isReversed = left.Kind == ExpressionValueKind.Missing || right.Kind == ExpressionValueKind.Missing
             || (place < _sorting.Keys.Length && _sorting.Keys[place].IsDescending);
-        return isReversed ? Value.Compare(right, left) : Value.Compare(left, right);
+        return isReversed ? ExpressionValue.Compare(right, left) : ExpressionValue.Compare(left, right);
     }
 }

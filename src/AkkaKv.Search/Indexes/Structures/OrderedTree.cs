@@ -13,7 +13,7 @@ namespace AkkaKv.Search.Indexes.Structures;
 internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     where TEntry : unmanaged
 {
-    private TreeNode* _root;
+    private OrderedTreeNode* _root;
 
     public long Count { get; private set; }
 
@@ -23,12 +23,12 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     {
         if (_root == null)
         {
-            _root = TreeNode.Create(heap, sizeof(TEntry), isLeaf: true);
+            _root = OrderedTreeNode.Create(heap, sizeof(TEntry), isLeaf: true);
         }
         else if (_root->IsFull)
         {
-            TreeNode* root = TreeNode.Create(heap, sizeof(OrderedTreeBranch), isLeaf: false);
-            TreeNode.Insert(root, 0, new OrderedTreeBranch { First = FirstOf(_root, 0), Count = Count, Node = _root });
+            OrderedTreeNode* root = OrderedTreeNode.Create(heap, sizeof(OrderedTreeBranch), isLeaf: false);
+            OrderedTreeNode.Insert(root, 0, new OrderedTreeBranch { First = FirstOf(_root, 0), Count = Count, Node = _root });
             _root = root;
         }
 
@@ -47,9 +47,9 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         Count--;
         while (_root != null && _root->Count <= (_root->IsLeaf ? 0 : 1))
         {
-            TreeNode* root = _root;
+            OrderedTreeNode* root = _root;
             _root = root->Count == 0 ? null : Branches(root)[0].Node;
-            TreeNode.Free(root, heap);
+            OrderedTreeNode.Free(root, heap);
         }
     }
 
@@ -63,7 +63,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         }
 
         long rank = 0;
-        TreeNode* node = _root;
+        OrderedTreeNode* node = _root;
         while (!node->IsLeaf)
         {
             int index = BranchIndex(node, probe);
@@ -85,14 +85,14 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     public int Read<TProbe>(scoped TProbe probe, Span<TEntry> buffer)
         where TProbe : IComparable<TEntry>, allows ref struct => _root == null ? 0 : ReadFrom(_root, probe, buffer);
 
-    private static Span<TEntry> Entries(TreeNode* leaf) => TreeNode.Items<TEntry>(leaf);
+    private static Span<TEntry> Entries(OrderedTreeNode* leaf) => OrderedTreeNode.Items<TEntry>(leaf);
 
-    private static Span<OrderedTreeBranch> Branches(TreeNode* node) => TreeNode.Items<OrderedTreeBranch>(node);
+    private static Span<OrderedTreeBranch> Branches(OrderedTreeNode* node) => OrderedTreeNode.Items<OrderedTreeBranch>(node);
 
-    private static TEntry FirstOf(TreeNode* node, int index) => node->IsLeaf ? Entries(node)[index] : Branches(node)[index].First;
+    private static TEntry FirstOf(OrderedTreeNode* node, int index) => node->IsLeaf ? Entries(node)[index] : Branches(node)[index].First;
 
     /// <summary>Finds the tree's first entry that is not less than the search key.</summary>
-    private static int EntryIndex<TProbe>(TreeNode* leaf, scoped TProbe probe)
+    private static int EntryIndex<TProbe>(OrderedTreeNode* leaf, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
         var entries = (TEntry*)(leaf + 1);
@@ -110,7 +110,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     /// In an inner node of the B+tree, finds the child to descend into: the last child whose first entry is at most the search key, or the first child if there
     /// is none.
     /// </summary>
-    private static int BranchIndex<TProbe>(TreeNode* node, scoped TProbe probe)
+    private static int BranchIndex<TProbe>(OrderedTreeNode* node, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
         var branches = (OrderedTreeBranch*)(node + 1);
@@ -124,7 +124,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return low - 1;
     }
 
-    private static int ReadFrom<TProbe>(TreeNode* node, scoped TProbe probe, Span<TEntry> buffer)
+    private static int ReadFrom<TProbe>(OrderedTreeNode* node, scoped TProbe probe, Span<TEntry> buffer)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
         int count = 0;
@@ -148,7 +148,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     /// Inserts an entry into the subtree of a B+tree node that is not full. Full children are split on the way down, so the tree stays consistent if an
     /// allocation fails.
     /// </summary>
-    private bool AddTo<TProbe>(TreeNode* node, TEntry entry, scoped TProbe probe)
+    private bool AddTo<TProbe>(OrderedTreeNode* node, TEntry entry, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
         if (node->IsLeaf)
@@ -159,12 +159,12 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
                 return false;
             }
 
-            TreeNode.Insert(node, position, entry);
+            OrderedTreeNode.Insert(node, position, entry);
             return true;
         }
 
         int index = BranchIndex(node, probe);
-        TreeNode* child = Branches(node)[index].Node;
+        OrderedTreeNode* child = Branches(node)[index].Node;
         if (child->IsFull)
         {
             // When inserting near the end of a full B+tree node, split it at 7/8. Ids and timestamps mostly ascend, so splitting in the middle would leave
@@ -185,11 +185,11 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         return true;
     }
 
-    private void Split(TreeNode* parent, int index, int kept)
+    private void Split(OrderedTreeNode* parent, int index, int kept)
     {
         ref OrderedTreeBranch left = ref Branches(parent)[index];
-        TreeNode* right = TreeNode.Create(heap, left.Node->ItemSize, left.Node->IsLeaf);
-        TreeNode.MoveTail(left.Node, kept, right);
+        OrderedTreeNode* right = OrderedTreeNode.Create(heap, left.Node->ItemSize, left.Node->IsLeaf);
+        OrderedTreeNode.MoveTail(left.Node, kept, right);
         long moved = right->IsLeaf ? right->Count : 0;
         for (int i = 0; !right->IsLeaf && i < right->Count; i++)
         {
@@ -197,10 +197,10 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         }
 
         left.Count -= moved;
-        TreeNode.Insert(parent, index + 1, new OrderedTreeBranch { First = FirstOf(right, 0), Count = moved, Node = right });
+        OrderedTreeNode.Insert(parent, index + 1, new OrderedTreeBranch { First = FirstOf(right, 0), Count = moved, Node = right });
     }
 
-    private bool RemoveFrom<TProbe>(TreeNode* node, scoped TProbe probe)
+    private bool RemoveFrom<TProbe>(OrderedTreeNode* node, scoped TProbe probe)
         where TProbe : IComparable<TEntry>, allows ref struct
     {
         if (node->IsLeaf)
@@ -211,7 +211,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
                 return false;
             }
 
-            TreeNode.RemoveAt(node, position);
+            OrderedTreeNode.RemoveAt(node, position);
             return true;
         }
 
@@ -224,8 +224,8 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
 
         if (--branch.Count == 0)
         {
-            TreeNode.Free(branch.Node, heap);
-            TreeNode.RemoveAt(node, index);
+            OrderedTreeNode.Free(branch.Node, heap);
+            OrderedTreeNode.RemoveAt(node, index);
             return true;
         }
 
@@ -241,7 +241,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     /// <summary>
     /// Merges a child node with its next sibling, but only if a quarter of the merged node stays free, so that the next insertion does not split it again.
     /// </summary>
-    private bool TryMerge(TreeNode* parent, int index)
+    private bool TryMerge(OrderedTreeNode* parent, int index)
     {
         if (index < 0 || index + 1 == parent->Count)
         {
@@ -255,10 +255,10 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
             return false;
         }
 
-        TreeNode.MoveTail(right.Node, 0, left.Node);
+        OrderedTreeNode.MoveTail(right.Node, 0, left.Node);
         left.Count += right.Count;
-        TreeNode.Free(right.Node, heap);
-        TreeNode.RemoveAt(parent, index + 1);
+        OrderedTreeNode.Free(right.Node, heap);
+        OrderedTreeNode.RemoveAt(parent, index + 1);
         return true;
     }
 
@@ -266,6 +266,6 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     {
         public TEntry First;
         public long Count;
-        public TreeNode* Node;
+        public OrderedTreeNode* Node;
     }
 }

@@ -3,7 +3,7 @@ using AkkaKv.Search.Queries;
 
 namespace AkkaKv.Search.Matching.Conditions;
 
-internal sealed class MatchAllCondition(MatchContext context, double weight) : Condition(context, weight)
+internal sealed class MatchAllCondition(MatchContext context, double weight) : QueryMatchCondition(context, weight)
 {
     public override double Score() => Context.Scoring.OfTerm(Weight, 1, 1, Context.Record);
 
@@ -14,7 +14,7 @@ internal sealed class MatchAllCondition(MatchContext context, double weight) : C
     }
 }
 
-internal sealed class NotCondition(MatchContext context, Condition child) : Condition(context, weight: 0)
+internal sealed class NotCondition(MatchContext context, QueryMatchCondition child) : QueryMatchCondition(context, weight: 0)
 {
     public override ConditionCost Effort { get; } = child.Effort;
 
@@ -22,21 +22,21 @@ internal sealed class NotCondition(MatchContext context, Condition child) : Cond
 }
 
 /// <summary>A query condition that combines the scores, word positions and distances of its matching children.</summary>
-internal abstract class ParentCondition(MatchContext context, double weight, Condition[] children) : Condition(context, weight)
+internal abstract class CompositeCondition(MatchContext context, double weight, QueryMatchCondition[] children) : QueryMatchCondition(context, weight)
 {
     public override ConditionCost Effort { get; } = children.Length == 0 ? ConditionCost.Lookup : children.Max(child => child.Effort);
 
-    protected Condition[] Children => children;
+    protected QueryMatchCondition[] Children => children;
 
     /// <summary>The child conditions that matched the most recently tested document, in the query's order.</summary>
-    protected List<Condition> Matched { get; } = [.. children];
+    protected List<QueryMatchCondition> Matched { get; } = [.. children];
 
-    protected Proximity Proximity => field ??= new Proximity(Context);
+    protected WordProximityCalculator Proximity => field ??= new WordProximityCalculator(Context);
 
     public override double Score()
     {
         double sum = 0;
-        foreach (Condition child in Matched)
+        foreach (QueryMatchCondition child in Matched)
         {
             sum = Add(sum, child.Score());
         }
@@ -46,7 +46,7 @@ internal abstract class ParentCondition(MatchContext context, double weight, Con
 
     public override void AddPositions(List<int> positions)
     {
-        foreach (Condition child in Matched)
+        foreach (QueryMatchCondition child in Matched)
         {
             child.AddPositions(positions);
         }
@@ -56,18 +56,18 @@ internal abstract class ParentCondition(MatchContext context, double weight, Con
 
     public override void AddDistances(string[] names, double[] distances)
     {
-        foreach (Condition child in Matched)
+        foreach (QueryMatchCondition child in Matched)
         {
             child.AddDistances(names, distances);
         }
     }
 
-    public override IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit) => children.SelectMany(child => child.VisitScoredTerms(visit));
+    public override IEnumerable<WorkYieldPoint> VisitScoredTerms(Action<int> visit) => children.SelectMany(child => child.VisitScoredTerms(visit));
 
     protected virtual double Add(double sum, double score) => sum + score;
 }
 
-internal sealed class OptionalCondition(MatchContext context, double weight, Condition child) : ParentCondition(context, weight, [child])
+internal sealed class OptionalCondition(MatchContext context, double weight, QueryMatchCondition child) : CompositeCondition(context, weight, [child])
 {
     public override bool Test()
     {
@@ -81,19 +81,19 @@ internal sealed class OptionalCondition(MatchContext context, double weight, Con
     }
 }
 
-internal sealed class AndCondition(MatchContext context, AndNode node, Condition[] children) : ParentCondition(context, node.Weight, children)
+internal sealed class AndCondition(MatchContext context, AndQueryNode node, QueryMatchCondition[] children) : CompositeCondition(context, node.Weight, children)
 {
-    private readonly Condition[] _cheapestFirst = [.. children.OrderBy(child => child.Effort)];
+    private readonly QueryMatchCondition[] _cheapestFirst = [.. children.OrderBy(child => child.Effort)];
 
     public override IReadOnlyList<byte[]>? NeededTerms { get; } = children.Select(child => child.NeededTerms).FirstOrDefault(terms => terms is not null);
 
     /// <summary>An AND reads candidates only from the child with the fewest, and tests the other children on those candidates.</summary>
-    public override IEnumerable<WorkStep> Plan(long limit)
+    public override IEnumerable<WorkYieldPoint> Plan(long limit)
     {
         Candidates = null;
-        foreach (Condition child in _cheapestFirst)
+        foreach (QueryMatchCondition child in _cheapestFirst)
         {
-            foreach (WorkStep step in child.Plan(Math.Min(limit, Candidates?.Count ?? limit)))
+            foreach (WorkYieldPoint step in child.Plan(Math.Min(limit, Candidates?.Count ?? limit)))
             {
                 yield return step;
             }
@@ -112,7 +112,7 @@ internal sealed class AndCondition(MatchContext context, AndNode node, Condition
 
     public override bool Test()
     {
-        foreach (Condition child in _cheapestFirst)
+        foreach (QueryMatchCondition child in _cheapestFirst)
         {
             if (!child.Test())
             {
@@ -124,7 +124,7 @@ internal sealed class AndCondition(MatchContext context, AndNode node, Condition
     }
 }
 
-internal sealed class OrCondition(MatchContext context, double weight, Condition[] children) : ParentCondition(context, weight, children)
+internal sealed class OrCondition(MatchContext context, double weight, QueryMatchCondition[] children) : CompositeCondition(context, weight, children)
 {
     private const int NeededTermsMax = 8;
 
@@ -133,13 +133,13 @@ internal sealed class OrCondition(MatchContext context, double weight, Condition
     public override IReadOnlyList<byte[]>? NeededTerms { get; } =
         children.Sum(child => child.NeededTerms?.Count ?? NeededTermsMax + 1) <= NeededTermsMax ? [.. children.SelectMany(child => child.NeededTerms!)] : null;
 
-    public override IEnumerable<WorkStep> Plan(long limit)
+    public override IEnumerable<WorkYieldPoint> Plan(long limit)
     {
         Candidates = null;
-        List<CandidateSource> sources = [];
-        foreach (Condition child in Children)
+        List<CandidateDocuments> sources = [];
+        foreach (QueryMatchCondition child in Children)
         {
-            foreach (WorkStep step in child.Plan(limit))
+            foreach (WorkYieldPoint step in child.Plan(limit))
             {
                 yield return step;
             }
@@ -156,7 +156,7 @@ internal sealed class OrCondition(MatchContext context, double weight, Condition
             }
         }
 
-        Candidates = CandidateSource.Union(sources);
+        Candidates = CandidateDocuments.Union(sources);
     }
 
     protected override double Add(double sum, double score) => Context.Scoring.AddAlternative(sum, score);
@@ -168,7 +168,7 @@ internal sealed class OrCondition(MatchContext context, double weight, Condition
         List<int>? possible = _index?.FindPossible(Context);
         for (int i = 0; i < (possible?.Count ?? Children.Length); i++)
         {
-            Condition child = Children[possible?[i] ?? i];
+            QueryMatchCondition child = Children[possible?[i] ?? i];
             if (child.Test())
             {
                 Matched.Add(child);

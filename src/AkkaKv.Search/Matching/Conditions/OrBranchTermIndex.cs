@@ -19,7 +19,7 @@ internal sealed class OrBranchTermIndex
     private readonly List<int> _withoutTerms = [];
     private readonly List<int> _possible = [];
 
-    public OrBranchTermIndex(Condition[] alternatives)
+    public OrBranchTermIndex(QueryMatchCondition[] alternatives)
     {
         var chains = new Dictionary<byte[], int>(alternatives.Length, new TermNameComparer());
         _chains = chains.GetAlternateLookup<ReadOnlySpan<byte>>();

@@ -7,7 +7,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Matching.Conditions;
 
 /// <summary>A query condition that a document contains a given term.</summary>
-internal abstract class TermCondition(MatchContext context, double weight, byte[] name) : Condition(context, weight)
+internal abstract class TermCondition(MatchContext context, double weight, byte[] name) : QueryMatchCondition(context, weight)
 {
     private long _termsVersion = -1;
     private double? _rarity;
@@ -32,13 +32,13 @@ internal abstract class TermCondition(MatchContext context, double weight, byte[
 
     protected double Rarity => _rarity ??= Context.Scoring.RarityOf(Term);
 
-    public override IEnumerable<WorkStep> Plan(long limit)
+    public override IEnumerable<WorkYieldPoint> Plan(long limit)
     {
-        Candidates = Term < 0 ? CandidateSource.Nothing : CandidateSource.OfTerms(Context.Terms, [Term], Context.Terms.DocumentsOf(Term), Context.Meter);
+        Candidates = Term < 0 ? CandidateDocuments.Nothing : CandidateDocuments.OfTerms(Context.Terms, [Term], Context.Terms.DocumentsOf(Term), Context.Meter);
         return [];
     }
 
-    public override IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit)
+    public override IEnumerable<WorkYieldPoint> VisitScoredTerms(Action<int> visit)
     {
         if (Term >= 0)
         {
@@ -63,7 +63,7 @@ internal sealed class WordCondition(MatchContext context, double weight, byte[] 
 }
 
 internal sealed class TagCondition(MatchContext context, TagField field, byte[] tag)
-    : TermCondition(context, weight: 1, TermName.Of(TermKind.Tag, field.Number, tag))
+    : TermCondition(context, weight: 1, IndexTermEncoding.Of(TermKind.Tag, field.Number, tag))
 {
     public override double Score() => Context.Scoring.OfTerm(Weight, Rarity, 1, Context.Record);
 
@@ -74,10 +74,10 @@ internal sealed class TagCondition(MatchContext context, TagField field, byte[] 
     }
 }
 
-internal sealed class MissingFieldCondition(MatchContext context, MissingFieldNode node)
-    : TermCondition(context, node.Weight, TermName.Of(TermKind.Missing, node.Field.Number, default))
+internal sealed class MissingFieldCondition(MatchContext context, MissingFieldQueryNode node)
+    : TermCondition(context, node.Weight, IndexTermEncoding.Of(TermKind.Missing, node.Field.Number, default))
 {
-    public override IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit) => [];
+    public override IEnumerable<WorkYieldPoint> VisitScoredTerms(Action<int> visit) => [];
 
     public override bool Test()
     {
@@ -90,7 +90,7 @@ internal sealed class MissingFieldCondition(MatchContext context, MissingFieldNo
 /// A query condition that a document contains a term matching a pattern. The test compares the document's own terms with the pattern. Expanding the pattern to
 /// all matching terms serves only to find candidates, and is abandoned if there is a cheaper way.
 /// </summary>
-internal abstract class PatternCondition(MatchContext context, double weight, TermExpansion expansion) : Condition(context, weight)
+internal abstract class PatternCondition(MatchContext context, double weight, TermExpansion expansion) : QueryMatchCondition(context, weight)
 {
     /// <summary>The most terms that a pattern is expanded to. If it selects more, all documents are tested.</summary>
     public const int TermsMax = 1 << 18;
@@ -102,7 +102,7 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
 
     protected TermExpansion Expansion => expansion;
 
-    public override IEnumerable<WorkStep> Plan(long limit)
+    public override IEnumerable<WorkYieldPoint> Plan(long limit)
     {
         List<int> terms = [];
         long documents = 0, visited = 0;
@@ -119,12 +119,12 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
             return IsWorthIt();
         }
 
-        foreach (WorkStep step in expansion.Run(Context.Terms, Context.Meter, Visit))
+        foreach (WorkYieldPoint step in expansion.Run(Context.Terms, Context.Meter, Visit))
         {
             yield return step;
         }
 
-        Candidates = IsWorthIt() ? CandidateSource.OfTerms(Context.Terms, terms, documents, Context.Meter) : null;
+        Candidates = IsWorthIt() ? CandidateDocuments.OfTerms(Context.Terms, terms, documents, Context.Meter) : null;
     }
 
     /// <summary>
@@ -151,7 +151,7 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
     }
 }
 
-internal sealed class WordPatternCondition(MatchContext context, WordNode node)
+internal sealed class WordPatternCondition(MatchContext context, WordQueryNode node)
     : PatternCondition(context, node.Weight, new TermExpansion(TermKind.Word, 0, node.Pattern))
 {
     // For each word that has matched the pattern, the range of its entries in the document's list of term occurrences.
@@ -188,7 +188,7 @@ internal sealed class WordPatternCondition(MatchContext context, WordNode node)
         }
     }
 
-    public override IEnumerable<WorkStep> VisitScoredTerms(Action<int> visit) => Expansion.Run(Context.Terms, Context.Meter, (term, isSelected) =>
+    public override IEnumerable<WorkYieldPoint> VisitScoredTerms(Action<int> visit) => Expansion.Run(Context.Terms, Context.Meter, (term, isSelected) =>
     {
         if (isSelected)
         {

@@ -8,12 +8,12 @@ using AkkaKv.Search.Vectors;
 namespace AkkaKv.Search.Matching.Conditions;
 
 /// <summary>A query condition that holds if any value of a document's NUMERIC or GEO field passes a test.</summary>
-internal abstract class NumberCondition(MatchContext context, double weight, FieldDefinition field, int unitsPerNumber) : Condition(context, weight)
+internal abstract class NumberCondition(MatchContext context, double weight, FieldDefinition field, int unitsPerNumber) : QueryMatchCondition(context, weight)
 {
     public override double Score() => Context.Scoring.OfValue(Weight, Context.Record);
 
-    protected CandidateSource Between(double min, double max) =>
-        Context.Index.Inverted.NumbersOf(field) is { } tree ? CandidateSource.OfRange(tree, min, max, Context.Meter) : CandidateSource.Nothing;
+    protected CandidateDocuments Between(double min, double max) =>
+        Context.Index.Inverted.NumbersOf(field) is { } tree ? CandidateDocuments.OfRange(tree, min, max, Context.Meter) : CandidateDocuments.Nothing;
 
     protected abstract bool Accepts(double number);
 
@@ -33,9 +33,9 @@ internal abstract class NumberCondition(MatchContext context, double weight, Fie
     }
 }
 
-internal sealed class RangeCondition(MatchContext context, RangeNode node) : NumberCondition(context, node.Weight, node.Field, unitsPerNumber: 1)
+internal sealed class RangeCondition(MatchContext context, NumericRangeQueryNode node) : NumberCondition(context, node.Weight, node.Field, unitsPerNumber: 1)
 {
-    public override IEnumerable<WorkStep> Plan(long limit)
+    public override IEnumerable<WorkYieldPoint> Plan(long limit)
     {
         Candidates = Between(node.ExcludesMin ? Math.BitIncrement(node.Min) : node.Min, node.ExcludesMax ? Math.BitDecrement(node.Max) : node.Max);
         return [];
@@ -46,20 +46,21 @@ internal sealed class RangeCondition(MatchContext context, RangeNode node) : Num
 }
 
 /// <summary>A query condition that a point lies in a circle. As in Redis, a point counts as the middle of its cell, which is less than a metre wide.</summary>
-internal sealed class CircleCondition(MatchContext context, CircleNode node) : NumberCondition(context, node.Weight, node.Field, unitsPerNumber: 24)
+internal sealed class CircleCondition(MatchContext context, GeoRadiusQueryNode node) : NumberCondition(context, node.Weight, node.Field, unitsPerNumber: 24)
 {
     private readonly GeoPoint _center = new(node.Longitude, node.Latitude);
 
-    public override IEnumerable<WorkStep> Plan(long limit)
+    public override IEnumerable<WorkYieldPoint> Plan(long limit)
     {
-        Candidates = CandidateSource.Union(GeoCellCovering.Around(_center, node.RadiusMeters).ConvertAll(cell => Between(cell.FirstScore, cell.EndScore - 1)));
+        Candidates = CandidateDocuments.Union(
+            GeoCellCovering.Around(_center, node.RadiusMeters).ConvertAll(cell => Between(cell.FirstScore, cell.EndScore - 1)));
         return [];
     }
 
     protected override bool Accepts(double number) => GeoMath.Distance(_center, GeoCell.OfScore(number).Center) <= node.RadiusMeters;
 }
 
-internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode node) : Condition(context, node.Weight)
+internal sealed class VectorRangeCondition(MatchContext context, VectorRangeQueryNode node) : QueryMatchCondition(context, node.Weight)
 {
     // A VECTOR_RANGE clause is estimated to match the number of vectors divided by this constant. If another condition has fewer candidates, the query reads
     // those instead of searching the HNSW graph.
@@ -76,11 +77,11 @@ internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode
     /// <summary>The cost of computing one vector distance, in the work units that decide when a query yields.</summary>
     public static int UnitsOf(VectorField field) => 2 + (field.VectorBytes / 256);
 
-    public override IEnumerable<WorkStep> Plan(long limit)
+    public override IEnumerable<WorkYieldPoint> Plan(long limit)
     {
         int count = _query.Index.Count;
         long estimate = _query.Index.GraphCount > count / 2 ? (count + GraphShare - 1) / GraphShare : count;
-        Candidates = CandidateSource.OfSearch(estimate, found => _query.Within(node.Radius, node.Epsilon, filter: null, hit =>
+        Candidates = CandidateDocuments.OfSearch(estimate, found => _query.Within(node.Radius, node.Epsilon, filter: null, hit =>
         {
             found(hit.Document);
             return true;
@@ -109,13 +110,13 @@ internal sealed class VectorRangeCondition(MatchContext context, VectorRangeNode
 /// The query condition for INKEYS. Its set of documents is built only during query planning, so the condition must be a direct operand of the query's outermost
 /// AND.
 /// </summary>
-internal sealed class KeysCondition(MatchContext context, KeysNode node) : Condition(context, weight: 0)
+internal sealed class InKeysCondition(MatchContext context, KeysQueryNode node) : QueryMatchCondition(context, weight: 0)
 {
-    private DocumentSet _documents = new();
+    private DocumentIdSet _documents = new();
 
-    public override IEnumerable<WorkStep> Plan(long limit)
+    public override IEnumerable<WorkYieldPoint> Plan(long limit)
     {
-        _documents = new DocumentSet();
+        _documents = new DocumentIdSet();
         List<int> documents = [];
         foreach (byte[] key in node.Keys)
         {
@@ -132,7 +133,7 @@ internal sealed class KeysCondition(MatchContext context, KeysNode node) : Condi
             }
         }
 
-        Candidates = new CandidateSource(documents.Count, documents);
+        Candidates = new CandidateDocuments(documents.Count, documents);
     }
 
     public override bool Test() => _documents.Contains(Context.Document);

@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 /// <summary>How a generated request is treated.</summary>
-internal enum RequestTreatment
+internal enum RequestComparisonMode
 {
     Compared,
 
@@ -21,7 +21,7 @@ internal enum RequestTreatment
 /// Decides, for one connection, which requests the router may answer differently from a single server according to docs/compatibility.md. The connection's
 /// state is derived from the single server's replies, so a session stays valid when steps are removed.
 /// </summary>
-internal sealed class DocumentedDifferences(SessionOptions options)
+internal sealed class DocumentedDifferences(SessionComparisonOptions options)
 {
     private static readonly string[] Split = ["MGET", "MSET", "DEL", "UNLINK", "EXISTS", "TOUCH", "SSUBSCRIBE", "SUNSUBSCRIBE"];
     private static readonly string[] ForOneServer = ["REPLICAOF", "SLAVEOF", "FAILOVER", "SHUTDOWN", "PSYNC", "SYNC"];
@@ -60,42 +60,43 @@ internal sealed class DocumentedDifferences(SessionOptions options)
     /// </summary>
     public bool EndsWithMaster { get; private set; }
 
-    public static bool MayBlock(Request request) =>
+    public static bool MayBlock(DifferentialTestCommand request) =>
         Blocking.Contains(request.Name) || (request.Name == "XREAD" && Has(request, "BLOCK"));
 
     /// <summary>
     /// Whether the router replied with ERR where Redis replied with NOPERM. That difference is allowed for a request on several hash slots that is also invalid
     /// for another reason.
     /// </summary>
-    public static bool IsOtherError(Request request, RespFrame expected, RespFrame actual) => expected.Text.StartsWith("-NOPERM", StringComparison.Ordinal)
+    public static bool IsOtherError(DifferentialTestCommand request, RespFrame expected, RespFrame actual) =>
+        expected.Text.StartsWith("-NOPERM", StringComparison.Ordinal)
         && actual.Text.StartsWith("-ERR ", StringComparison.Ordinal) && SlotsOf(request).Length > 1;
 
-    public static bool Has(Request request, string word) =>
+    public static bool Has(DifferentialTestCommand request, string word) =>
         request.Arguments.Any(argument => Encoding.Latin1.GetString(argument).Equals(word, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>The request's row in the command table; null if the command is unknown or has a wrong number of arguments.</summary>
-    public static CommandRow? RowOf(Request request) =>
-        CommandTable.Default.FindForCall(new OwnedArguments(request.Arguments).View) is { Handler: not null } row
+    public static CommandRow? RowOf(DifferentialTestCommand request) =>
+        CommandTable.Default.FindForCall(new OwnedRequestArguments(request.Arguments).View) is { Handler: not null } row
             && row.AcceptsCount(request.Arguments.Length) ? row : null;
 
-    public static List<int> KeyPositions(Request request)
+    public static List<int> KeyPositions(DifferentialTestCommand request)
     {
         List<(int Position, KeySpec Spec)> keys = [];
-        return RowOf(request) is { } row && KeyExtraction.TryFind(row, new OwnedArguments(request.Arguments).View, keys, withChannels: true)
+        return RowOf(request) is { } row && CommandKeyExtractor.TryFind(row, new OwnedRequestArguments(request.Arguments).View, keys, withChannels: true)
             ? [.. keys.Select(key => key.Position)]
             : [];
     }
 
-    public RequestTreatment Judge(Request request)
+    public RequestComparisonMode Judge(DifferentialTestCommand request)
     {
         if (RowOf(request) is not { } row)
         {
-            return RequestTreatment.Compared;
+            return RequestComparisonMode.Compared;
         }
 
         if (IsIncomparable(request, row))
         {
-            return RequestTreatment.LeftOut;
+            return RequestComparisonMode.LeftOut;
         }
 
         int[] slots = SlotsOf(request);
@@ -103,14 +104,14 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         bool crosses = slots.Length > 1 ? isBoundToSlot || !Split.Contains(request.Name) : isBoundToSlot && slots.Any(slot => slot != (_slot ?? slot));
         if (options.HasShards && (crosses || ForOneServer.Contains(request.Name)))
         {
-            return IsInTransaction && request.Name == "WATCH" ? RequestTreatment.LeftOut : RequestTreatment.Refused;
+            return IsInTransaction && request.Name == "WATCH" ? RequestComparisonMode.LeftOut : RequestComparisonMode.Refused;
         }
 
-        return IsInTransaction ? JudgeQueued(request, row, hasKeys: slots.Length > 0) : RequestTreatment.Compared;
+        return IsInTransaction ? JudgeQueued(request, row, hasKeys: slots.Length > 0) : RequestComparisonMode.Compared;
     }
 
     /// <summary>Updates the tracked connection state from a request sent to the reference Redis server, and from that server's first reply to it.</summary>
-    public void Note(Request request, RespFrame? reply)
+    public void Note(DifferentialTestCommand request, RespFrame? reply)
     {
         bool isAccepted = reply is { Value.IsError: false };
         _hasSubscribed |= request.Name.EndsWith("SUBSCRIBE", StringComparison.Ordinal);
@@ -135,9 +136,10 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         IsInTransaction |= isAccepted && request.Name == "MULTI";
     }
 
-    private static int[] SlotsOf(Request request) => [.. KeyPositions(request).Select(position => (int)KeySlot.Of(request.Arguments[position])).Distinct()];
+    private static int[] SlotsOf(DifferentialTestCommand request) =>
+        [.. KeyPositions(request).Select(position => (int)KeySlot.Of(request.Arguments[position])).Distinct()];
 
-    private bool IsIncomparable(Request request, CommandRow row) => row switch
+    private bool IsIncomparable(DifferentialTestCommand request, CommandRow row) => row switch
     {
         // If a transaction triggers a pub/sub or invalidation message for its own client, Redis 7.0 writes that message into the middle of EXEC's reply, so the
         // replies cannot be compared.
@@ -157,17 +159,17 @@ internal sealed class DocumentedDifferences(SessionOptions options)
         _ => options.Disturbance != ClusterDisturbance.None && AboutStorage.Contains(request.Name),
     };
 
-    private RequestTreatment JudgeQueued(Request request, CommandRow row, bool hasKeys)
+    private RequestComparisonMode JudgeQueued(DifferentialTestCommand request, CommandRow row, bool hasKeys)
     {
         bool isSubscription = request.Name.EndsWith("SUBSCRIBE", StringComparison.Ordinal);
         if ((options.HasRouter && isSubscription && request.Arguments.Length != 2) || (options.HasShards && ForAllShards.Contains(request.Name)))
         {
-            return RequestTreatment.Refused;
+            return RequestComparisonMode.Refused;
         }
 
         // The elements of EXEC's reply are compared byte for byte.
         bool isExact = !ReplyComparison.IsApproximate(request) && request.Name is not ("DUMP" or "MEMORY");
         bool isKnown = hasKeys || QueuedWithoutKeys.Contains(row.FullName) || (!options.HasShards && request.Name == "DBSIZE");
-        return isExact && isKnown ? RequestTreatment.Compared : RequestTreatment.LeftOut;
+        return isExact && isKnown ? RequestComparisonMode.Compared : RequestComparisonMode.LeftOut;
     }
 }

@@ -7,7 +7,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 /// keep their order. The router must invalidate a key at least once for each pipeline in which the single server did, and no more often in total, because a
 /// server may merge the invalidations of one pipeline.
 /// </summary>
-internal sealed class ExpectedPushes(SessionOptions options)
+internal sealed class ExpectedPushes(SessionComparisonOptions options)
 {
     private const string AllKeys = "all keys";
     private const string BrokenRedirection = "a redirection that is broken";
@@ -46,7 +46,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
     }
 
     /// <summary>Allows the router to send one extra cache invalidation for the key.</summary>
-    public void Allow(byte[] key) => _allowed[Request.Quote(key)] = _allowed.GetValueOrDefault(Request.Quote(key)) + 1;
+    public void Allow(byte[] key) => _allowed[DifferentialTestCommand.Quote(key)] = _allowed.GetValueOrDefault(DifferentialTestCommand.Quote(key)) + 1;
 
     /// <summary>Whether the router's push was expected.</summary>
     public bool Accept(RespFrame push)
@@ -75,7 +75,7 @@ internal sealed class ExpectedPushes(SessionOptions options)
         push[0].Text == "tracking-redir-broken" ? [BrokenRedirection]
         : push[0].Text != "invalidate" && push[1].Text != PushScenarios.InvalidationChannel ? null
         : push.Items[^1].IsNull ? [AllKeys]
-        : [.. push.Items[^1].Items.Select(key => Request.Quote(key.Bytes))];
+        : [.. push.Items[^1].Items.Select(key => DifferentialTestCommand.Quote(key.Bytes))];
 
     /// <summary>Scripts and transactions publish at the shard of their keys, and shards have no order among each other.</summary>
     private string SequenceOf(RespFrame message)

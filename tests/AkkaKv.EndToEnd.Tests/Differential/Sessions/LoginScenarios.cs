@@ -3,7 +3,7 @@ using static AkkaKv.EndToEnd.Tests.Differential.Sessions.SessionStep;
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 /// <summary>Scenarios about the beginning and the end of connections, and about users.</summary>
-internal sealed class LoginScenarios(ArgumentPool pool, SessionOptions options)
+internal sealed class LoginScenarios(ArgumentPool pool, SessionComparisonOptions options)
 {
     /// <summary>Passwords that sessions set for the default user.</summary>
     public static readonly string[] DefaultPasswords = ["first", "second"];

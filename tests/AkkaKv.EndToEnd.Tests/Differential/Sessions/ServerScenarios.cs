@@ -4,7 +4,7 @@ using static AkkaKv.EndToEnd.Tests.Differential.Sessions.SessionStep;
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 /// <summary>Scenarios about the server and the connection themselves, and requests that every server refuses.</summary>
-internal sealed class ServerScenarios(ArgumentPool pool, SessionOptions options)
+internal sealed class ServerScenarios(ArgumentPool pool, SessionComparisonOptions options)
 {
     /// <summary>Requests whose replies describe a particular server, so that only their type is compared.</summary>
     public static readonly string[] Reports =

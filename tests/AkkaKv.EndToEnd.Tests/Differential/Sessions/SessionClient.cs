@@ -10,9 +10,9 @@ internal sealed record SessionDifference(string Kind, string Text, bool IsDocume
 /// One test client, connected to both a standalone reference server and the router. It records what the reference server sends, and expects the same from the
 /// router.
 /// </summary>
-internal sealed class SessionClient(int number, SessionSide single, SessionSide router, SessionOptions options) : IDisposable
+internal sealed class SessionClient(int number, ComparedSessionServer single, ComparedSessionServer router, SessionComparisonOptions options) : IDisposable
 {
-    private readonly Queue<(Request? Request, RequestTreatment Treatment, RespFrame Reply)> _replies = [];
+    private readonly Queue<(DifferentialTestCommand? Request, RequestComparisonMode Treatment, RespFrame Reply)> _replies = [];
 
     public SessionConnection AtSingle { get; } = new(single.Server);
 
@@ -36,7 +36,7 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
     /// <summary>Reads what the standalone reference server has sent, records it as the expected output, and returns the first reply.</summary>
     /// <param name="request">The request of this client that is being answered, if any.</param>
     /// <param name="treatment">How the router treats the request being answered.</param>
-    public RespFrame? ReadSingle(Request? request = null, RequestTreatment treatment = RequestTreatment.Compared)
+    public RespFrame? ReadSingle(DifferentialTestCommand? request = null, RequestComparisonMode treatment = RequestComparisonMode.Compared)
     {
         RespFrame? first = null;
         foreach (RespFrame frame in AtSingle.Take())
@@ -101,9 +101,9 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
             return Difference("extra reply", "no request", "nothing", actual) with { IsDocumented = IsDocumented(null, actual) };
         }
 
-        (Request? request, RequestTreatment treatment, RespFrame expected) = next;
+        (DifferentialTestCommand? request, RequestComparisonMode treatment, RespFrame expected) = next;
         router.Ids.Note(number, request, actual);
-        if (treatment == RequestTreatment.Refused
+        if (treatment == RequestComparisonMode.Refused
             || (options.HasShards && request is not null && DocumentedDifferences.IsOtherError(request, expected, actual)))
         {
             return actual.Value.IsError ? null : Difference($"{request?.Name} is not refused", $"{request}", "(the router should refuse it)", actual);
@@ -113,13 +113,13 @@ internal sealed class SessionClient(int number, SessionSide single, SessionSide 
             ? expected.Text == actual.Text
             : ReplyComparison.Same(request, expected.Bytes, actual.Bytes)
                 || (expected.Bytes[0] == actual.Bytes[0]
-                    && SessionReplies.Essence(request, expected, single.Ids) == SessionReplies.Essence(request, actual, router.Ids));
+                    && SessionReplyNormalizer.Essence(request, expected, single.Ids) == SessionReplyNormalizer.Essence(request, actual, router.Ids));
         return isSame ? null : Difference($"reply to {request?.Name}", request?.ToString() ?? "the end of a wait", expected,
             actual) with
         { IsDocumented = IsDocumented(request, actual) };
     }
 
-    private bool IsDocumented(Request? request, RespFrame reply) =>
+    private bool IsDocumented(DifferentialTestCommand? request, RespFrame reply) =>
         (options.Disturbance != ClusterDisturbance.None && request?.Name == "EXEC" && Rules.HasWatched && reply.Value.IsNull)
         || (options.HasRouter && Rules.HasReceivedNoAuth && single.HasLostPassword
             && (reply.Text.StartsWith("-NOAUTH", StringComparison.Ordinal) || reply.Text.Contains("unauthenticated", StringComparison.Ordinal)))

@@ -14,7 +14,7 @@ internal sealed record RespFrame(byte[] Bytes, RespValue Value)
 }
 
 /// <summary>A test client's connection to either the router or the reference server that it is compared with.</summary>
-internal sealed class SessionConnection(ISessionServer server) : IDisposable
+internal sealed class SessionConnection(ISessionTestServer server) : IDisposable
 {
     private readonly ISessionSocket _socket = server.Connect();
     private byte[] _unread = [];
@@ -22,10 +22,10 @@ internal sealed class SessionConnection(ISessionServer server) : IDisposable
     /// <summary>Whether the connection has been closed and every reply or push received on it has been read.</summary>
     public bool IsClosed { get; private set; }
 
-    public static byte[] Encode(IEnumerable<Request> requests)
+    public static byte[] Encode(IEnumerable<DifferentialTestCommand> requests)
     {
         OutputBuffer output = new();
-        foreach (Request request in requests)
+        foreach (DifferentialTestCommand request in requests)
         {
             request.WriteTo(output);
         }
@@ -33,10 +33,10 @@ internal sealed class SessionConnection(ISessionServer server) : IDisposable
         return output.ToArray();
     }
 
-    public void Send(Request request) => _socket.Send(Encode([request]));
+    public void Send(DifferentialTestCommand request) => _socket.Send(Encode([request]));
 
     /// <summary>Sends a pipeline in pieces that are cut anywhere, and some of its requests in the inline form.</summary>
-    public void SendInPieces(IEnumerable<Request> requests, Random random)
+    public void SendInPieces(IEnumerable<DifferentialTestCommand> requests, Random random)
     {
         byte[] bytes =
             [.. requests.SelectMany(request => random.Next(10) == 0 && IsPlainText(request) ? Encoding.Latin1.GetBytes($"{request}\r\n") : Encode([request]))];
@@ -51,7 +51,7 @@ internal sealed class SessionConnection(ISessionServer server) : IDisposable
         _socket.Send(bytes.AsSpan(start));
     }
 
-    public void SendAtOnce(IEnumerable<Request> requests) => _socket.Send(Encode(requests));
+    public void SendAtOnce(IEnumerable<DifferentialTestCommand> requests) => _socket.Send(Encode(requests));
 
     public void End(ConnectionEnding ending)
     {
@@ -88,7 +88,7 @@ internal sealed class SessionConnection(ISessionServer server) : IDisposable
     }
 
     /// <summary>Reads the replies to requests that get exactly one reply each. Returns fewer if the connection closes or the wait times out.</summary>
-    public List<RespFrame> Ask(IReadOnlyList<Request> requests)
+    public List<RespFrame> Ask(IReadOnlyList<DifferentialTestCommand> requests)
     {
         SendAtOnce(requests);
         List<RespFrame> replies = [];
@@ -106,7 +106,7 @@ internal sealed class SessionConnection(ISessionServer server) : IDisposable
         _socket.Dispose();
     }
 
-    private static bool IsPlainText(Request request) =>
+    private static bool IsPlainText(DifferentialTestCommand request) =>
         request.Arguments.All(argument => argument.Length > 0 && argument.All(character => char.IsAsciiLetterOrDigit((char)character)));
 
     private bool Receive()

@@ -13,10 +13,10 @@ internal static class SessionGenerator
 
     private const int Turns = 60;
 
-    public static List<SessionStep> Draw(int seed, SessionOptions options)
+    public static List<SessionStep> Draw(int seed, SessionComparisonOptions options)
     {
         ArgumentPool pool = new(new Random(seed));
-        DataScenarios data = new(pool, options);
+        KeyCommandScenarios data = new(pool, options);
         LoginScenarios logins = new(pool, options);
         PushScenarios pushes = new(pool);
         ServerScenarios server = new(pool, options);

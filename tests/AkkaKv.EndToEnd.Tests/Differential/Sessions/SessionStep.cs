@@ -20,7 +20,7 @@ internal enum ConnectionEnding
 /// The requests to send. In a CLIENT command, the placeholder <c>@2</c> stands for the current client id of test client number 2.
 /// </param>
 /// <param name="Ending">What the client does with its connection after the requests.</param>
-internal sealed record SessionStep(IReadOnlyList<Request> Requests, ConnectionEnding Ending = ConnectionEnding.None)
+internal sealed record SessionStep(IReadOnlyList<DifferentialTestCommand> Requests, ConnectionEnding Ending = ConnectionEnding.None)
 {
     /// <summary>
     /// The number of the pipeline in which these requests are sent. The test sends the next pipeline only when all effects of this one are complete.
@@ -34,7 +34,7 @@ internal sealed record SessionStep(IReadOnlyList<Request> Requests, ConnectionEn
     public bool IsAlone { get; init; }
 
     /// <summary>Creates a test session step from request lines whose arguments are separated by spaces.</summary>
-    public static SessionStep Of(params string[] lines) => new([.. lines.Select(line => Request.Of(line.Split(' ')))]);
+    public static SessionStep Of(params string[] lines) => new([.. lines.Select(line => DifferentialTestCommand.Of(line.Split(' ')))]);
 
     public static SessionStep Alone(params string[] lines) => Of(lines) with { IsAlone = true };
 

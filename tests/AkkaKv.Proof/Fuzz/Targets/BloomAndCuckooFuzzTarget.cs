@@ -21,7 +21,7 @@ internal sealed class BloomAndCuckooFuzzTarget : IFuzzTarget
     private const int Items = 40;
     private const int PayloadLengthMin = 10;
 
-    private readonly Store _store = new(1, hashSeed: 0x5EED);
+    private readonly KeyValueStore _store = new(1, hashSeed: 0x5EED);
 
     /// <inheritdoc/>
     public string Name => TargetName;
@@ -38,10 +38,10 @@ internal sealed class BloomAndCuckooFuzzTarget : IFuzzTarget
     /// <inheritdoc/>
     public byte[] Generate(Random random)
     {
-        byte[] input = new byte[BloomAccess.NewHeaderLength];
+        byte[] input = new byte[BloomValueAccessor.NewHeaderLength];
         if (random.Next(2) == 0)
         {
-            BloomAccess.WriteNewHeader(input, random.Next(1, 100), Math.Pow(0.5, random.Next(2, 30)), random.Next(1, 4), isScaling: random.Next(4) > 0);
+            BloomValueAccessor.WriteNewHeader(input, random.Next(1, 100), Math.Pow(0.5, random.Next(2, 30)), random.Next(1, 4), isScaling: random.Next(4) > 0);
         }
         else
         {
@@ -146,7 +146,7 @@ internal sealed class BloomAndCuckooFuzzTarget : IFuzzTarget
     /// </summary>
     private bool TryCreate(byte[] input)
     {
-        if (BloomAccess.Measure(input) is > 0 and <= BytesMax and var bits)
+        if (BloomValueAccessor.Measure(input) is > 0 and <= BytesMax and var bits)
         {
             Database.CreateBloom(Key, input).Overwrite(bits - 1, input.AsSpan(0, 1));
         }
@@ -159,7 +159,7 @@ internal sealed class BloomAndCuckooFuzzTarget : IFuzzTarget
         return Database.Find(Key).Exists;
     }
 
-    private void Use(Entry entry)
+    private void Use(KeyValueEntry entry)
     {
         if (entry.Type == DataType.Bloom)
         {

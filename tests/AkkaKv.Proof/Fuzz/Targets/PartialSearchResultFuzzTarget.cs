@@ -24,7 +24,7 @@ internal sealed class PartialSearchResultFuzzTarget : IFuzzTarget
         "GEOFILTER g 1 2 3 km", "INKEYS 1 a", "DIALECT 3", "FORMAT STRING",
     ];
 
-    private readonly IndexDefinition _definition = DefinitionParser.Parse(
+    private readonly IndexDefinition _definition = IndexDefinitionParser.Parse(
         ArgumentsOf("FT.CREATE i ON JSON SCHEMA $.n AS n NUMERIC $.t AS t TEXT $.g AS g GEO $.v AS v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2"));
 
     /// <inheritdoc/>
@@ -49,7 +49,7 @@ internal sealed class PartialSearchResultFuzzTarget : IFuzzTarget
         int split = input.AsSpan().IndexOf((byte)'\n');
         string arguments = Encoding.Latin1.GetString(input, 0, split < 0 ? input.Length : split);
         ReadOnlyMemory<byte> part = input.AsMemory(split + 1);
-        var scope = new QueryScope { NowMs = 0, Reply = new ReplyWriter(new OutputBuffer()) { RespVersion = 2 + (input.Length % 2) } };
+        var scope = new QueryExecutionContext { NowMs = 0, Reply = new ReplyWriter(new OutputBuffer()) { RespVersion = 2 + (input.Length % 2) } };
         try
         {
             Finish(SearchRequest.Parse(ArgumentsOf("FT.SEARCH i " + arguments), _definition, defaultDialect: 2).Merge([part, part], scope));
@@ -71,9 +71,9 @@ internal sealed class PartialSearchResultFuzzTarget : IFuzzTarget
     {
     }
 
-    private static Arguments ArgumentsOf(string line) => new OwnedArguments([.. line.Split(' ').Select(Encoding.Latin1.GetBytes)]).View;
+    private static RequestArguments ArgumentsOf(string line) => new OwnedRequestArguments([.. line.Split(' ').Select(Encoding.Latin1.GetBytes)]).View;
 
-    private static void Finish(IEnumerable<WorkStep> steps) => _ = steps.Count();
+    private static void Finish(IEnumerable<WorkYieldPoint> steps) => _ = steps.Count();
 
     private static ResultRow RandomRow(Random random) => new()
     {

@@ -15,7 +15,7 @@ internal sealed class SentinelHelloFuzzTarget : IFuzzTarget
 
     private static readonly string[] Manifests = ["sentinel-hello/3", "candidacy-notice/1", "vote-request/2", "vote-reply/1", "replica-forgotten/1"];
 
-    private readonly ActorSystem _system = WireMessages.Start();
+    private readonly ActorSystem _system = InterNodeMessageCatalog.Start();
     private readonly SentinelMessageSerializer _serializer;
 
     public SentinelHelloFuzzTarget() => _serializer = new SentinelMessageSerializer((ExtendedActorSystem)_system);
@@ -36,7 +36,7 @@ internal sealed class SentinelHelloFuzzTarget : IFuzzTarget
                 $"127.0.0.1,{random.Next(70_000)},{new string('a', 40)},{random.Next()},mymaster,10.0.0.1,{random.Next(70_000)},{random.NextInt64()}";
             return [(byte)Manifests.Length, .. Encoding.Latin1.GetBytes(greeting)];
         }
-        (object message, string manifest) = WireMessages.Examples(random).ElementAt(random.Next(Manifests.Length));
+        (object message, string manifest) = InterNodeMessageCatalog.Examples(random).ElementAt(random.Next(Manifests.Length));
         return [(byte)Array.IndexOf(Manifests, manifest), .. _serializer.ToBinary(message)];
     }
 

@@ -5,7 +5,7 @@ using AkkaKv.Proof.Soak.Watching;
 namespace AkkaKv.Proof.Soak.Faults;
 
 /// <summary>Injects one fault after another until the time is over. After each, the topology must recover by itself.</summary>
-internal sealed class FaultRunner(SoakTestCluster topology, RandomFaultPicker menu, TopologyWatch watch, Timeline timeline, RunClock clock, Random random)
+internal sealed class FaultRunner(SoakTestCluster topology, RandomFaultPicker menu, NodeRoleMonitor watch, SoakEventLog timeline, RunClock clock, Random random)
 {
     /// <summary>
     /// How long the cluster may take after a fault is healed to have one master with all replicas caught up. The limit is generous, because the machine may be
@@ -15,10 +15,10 @@ internal sealed class FaultRunner(SoakTestCluster topology, RandomFaultPicker me
 
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(50);
 
-    private readonly List<Violation> _violations = [];
+    private readonly List<ConsistencyViolation> _violations = [];
 
     /// <summary>The violations found: a topology that did not recover, or a process that exited by itself.</summary>
-    public IReadOnlyList<Violation> Violations => _violations;
+    public IReadOnlyList<ConsistencyViolation> Violations => _violations;
 
     /// <summary>The number of faults injected so far.</summary>
     public int Count { get; private set; }
@@ -30,7 +30,7 @@ internal sealed class FaultRunner(SoakTestCluster topology, RandomFaultPicker me
         while (clock.NowUs < duration.TotalMicroseconds && !stop.IsCancellationRequested)
         {
             await Delay(0.5 + (random.NextDouble() * 2.5), stop);
-            Fault fault = menu.Draw(watch.Master);
+            TemporaryInjectedFault fault = menu.Draw(watch.Master);
             Count++;
             timeline.Note($"**fault {Count}**: {fault.Description}");
             await fault.Begin();
@@ -50,7 +50,7 @@ internal sealed class FaultRunner(SoakTestCluster topology, RandomFaultPicker me
             if (clock.NowUs - from > RestMax.TotalMicroseconds)
             {
                 timeline.Note($"no rest within {RestMax.TotalSeconds:0} s {when}");
-                _violations.Add(new Violation("comes to rest", "", $"not within {RestMax.TotalSeconds:0} s {when}, at {RunClock.Show(from)}"));
+                _violations.Add(new ConsistencyViolation("comes to rest", "", $"not within {RestMax.TotalSeconds:0} s {when}, at {RunClock.Show(from)}"));
                 return;
             }
             await Task.Delay(LookAgain);
@@ -62,7 +62,7 @@ internal sealed class FaultRunner(SoakTestCluster topology, RandomFaultPicker me
         foreach (NodeProcess node in topology.Nodes.Where(node => node.HasDied))
         {
             timeline.Note($"{node.Name} has ended by itself");
-            _violations.Add(new Violation("stays alive", node.Name, $"ended by itself at {RunClock.Show(clock.NowUs)}; its log says why"));
+            _violations.Add(new ConsistencyViolation("stays alive", node.Name, $"ended by itself at {RunClock.Show(clock.NowUs)}; its log says why"));
             topology.Start(node);
         }
     }

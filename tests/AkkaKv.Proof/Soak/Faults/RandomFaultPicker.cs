@@ -31,7 +31,7 @@ internal sealed class RandomFaultPicker(SoakTestCluster topology, Random random,
 
     /// <summary>Draws the next random fault.</summary>
     /// <param name="master">The process that is master now.</param>
-    public Fault Draw(NodeProcess master)
+    public TemporaryInjectedFault Draw(NodeProcess master)
     {
         string[] possible = [.. Names.Where(name => (chosen.Count == 0 || chosen.Contains(name)) && IsPossible(name))];
         string kind = possible[random.Next(possible.Length)];
@@ -59,68 +59,69 @@ internal sealed class RandomFaultPicker(SoakTestCluster topology, Random random,
         _ => topology.ClientOffset > 0 || !OfLinks.Contains(name),
     };
 
-    private Fault FillDisk(NodeProcess victim)
+    private TemporaryInjectedFault FillDisk(NodeProcess victim)
     {
         TimeSpan hold = Seconds(0.5, 8);
-        return new Fault($"the disk of {victim.Name} is full for {hold.TotalSeconds:0.0} s",
+        return new TemporaryInjectedFault($"the disk of {victim.Name} is full for {hold.TotalSeconds:0.0} s",
             () => Do(victim.Disk!.Fill), hold, () => Do(victim.Disk!.Free));
     }
 
-    private Fault SetClock(NodeProcess victim)
+    private TemporaryInjectedFault SetClock(NodeProcess victim)
     {
         TimeSpan hold = Seconds(2, 8);
         double seconds = (random.Next(2) == 0 ? -1 : 1) * Math.Round(Math.Pow(10, random.NextDouble() * 4), 1);
-        return new Fault($"the time of {victim.Name} is wrong by {seconds:0.0} s for {hold.TotalSeconds:0.0} s",
+        return new TemporaryInjectedFault($"the time of {victim.Name} is wrong by {seconds:0.0} s for {hold.TotalSeconds:0.0} s",
             () => Do(() => victim.Clock!.Skew(seconds)), hold, () => Do(() => victim.Clock!.Skew(0)));
     }
 
-    private Fault Kill(NodeProcess victim)
+    private TemporaryInjectedFault Kill(NodeProcess victim)
     {
         // Choose the downtime so that the killed process often stays down until a failover replaces it, and sometimes restarts before its failure is detected.
         TimeSpan away = Seconds(random.Next(4) == 0 ? 0.1 : 1, 6);
-        return new Fault($"kill -9 {victim.Name}, started again after {away.TotalSeconds:0.0} s",
+        return new TemporaryInjectedFault($"kill -9 {victim.Name}, started again after {away.TotalSeconds:0.0} s",
             () => topology.KillAsync(victim), away, () => Do(() => topology.Start(victim)));
     }
 
     /// <summary>A fault that kills a majority of the data nodes, or all of them, at the same moment.</summary>
-    private Fault KillData()
+    private TemporaryInjectedFault KillData()
     {
         NodeProcess[] nodes = [.. topology.DataNodes];
         random.Shuffle(nodes);
         NodeProcess[] victims = nodes[..random.Next((nodes.Length / 2) + 1, nodes.Length + 1)];
         TimeSpan away = Seconds(0.1, 3);
-        return new Fault($"kill -9 {string.Join(", ", victims.Select(victim => victim.Name))} at once, started again after {away.TotalSeconds:0.0} s",
+        return new TemporaryInjectedFault(
+            $"kill -9 {string.Join(", ", victims.Select(victim => victim.Name))} at once, started again after {away.TotalSeconds:0.0} s",
             () => Task.WhenAll(victims.Select(topology.KillAsync)), away, () => Do(() => Array.ForEach(victims, topology.Start)));
     }
 
-    private Fault Pause(NodeProcess victim)
+    private TemporaryInjectedFault Pause(NodeProcess victim)
     {
         TimeSpan paused = Seconds(0.1, 6);
-        return new Fault($"SIGSTOP {victim.Name}, SIGCONT after {paused.TotalSeconds:0.0} s",
+        return new TemporaryInjectedFault($"SIGSTOP {victim.Name}, SIGCONT after {paused.TotalSeconds:0.0} s",
             () => Do(() => victim.Signal("STOP")), paused, () => Do(() => victim.Signal("CONT")));
     }
 
-    private Fault Isolate(NodeProcess victim)
+    private TemporaryInjectedFault Isolate(NodeProcess victim)
     {
         TimeSpan hold = Seconds(0.5, 8);
-        return new Fault($"{victim.Name} cut off from all other processes for {hold.TotalSeconds:0.0} s",
+        return new TemporaryInjectedFault($"{victim.Name} cut off from all other processes for {hold.TotalSeconds:0.0} s",
             () => Do(() => topology.Isolate(victim)), hold, () => Do(topology.Links.HealAll));
     }
 
-    private Fault HurtLink(string kind, NodeProcess one)
+    private TemporaryInjectedFault HurtLink(string kind, NodeProcess one)
     {
         NodeProcess[] others = [.. topology.Nodes.Where(node => node != one)];
         NodeProcess other = others[random.Next(others.Length)];
         TimeSpan hold = Seconds(0.5, 8);
-        (string what, bool both, LinkState state) = kind switch
+        (string what, bool both, LinkFaultState state) = kind switch
         {
-            "cut" => ("connections broken and nothing passes between", true, new LinkState(IsHeld: true, 0)),
-            "drop" => ("nothing passes between", true, new LinkState(IsHeld: true, 0)),
-            "drop-one-way" => ("nothing passes from first to second of", false, new LinkState(IsHeld: true, 0)),
-            _ => ("delay between", true, new LinkState(IsHeld: false, random.Next(5, 300))),
+            "cut" => ("connections broken and nothing passes between", true, new LinkFaultState(IsHeld: true, 0)),
+            "drop" => ("nothing passes between", true, new LinkFaultState(IsHeld: true, 0)),
+            "drop-one-way" => ("nothing passes from first to second of", false, new LinkFaultState(IsHeld: true, 0)),
+            _ => ("delay between", true, new LinkFaultState(IsHeld: false, random.Next(5, 300))),
         };
         string delay = state.DelayMs > 0 ? $" ({state.DelayMs} ms)" : "";
-        return new Fault($"{what} {one.Name} and {other.Name}{delay} for {hold.TotalSeconds:0.0} s",
+        return new TemporaryInjectedFault($"{what} {one.Name} and {other.Name}{delay} for {hold.TotalSeconds:0.0} s",
             () => Do(() =>
             {
                 Hurt(one.Name, other.Name, both, state);
@@ -131,15 +132,15 @@ internal sealed class RandomFaultPicker(SoakTestCluster topology, Random random,
             }), hold, () => Do(topology.Links.HealAll));
     }
 
-    private Fault Failover()
+    private TemporaryInjectedFault Failover()
     {
         NodeProcess[] sentinels = [.. topology.Sentinels];
         NodeProcess sentinel = sentinels[random.Next(sentinels.Length)];
-        return new Fault($"SENTINEL FAILOVER at {sentinel.Name}",
-            () => AskAsync(sentinel, "SENTINEL", "FAILOVER", LocalPlan.MasterName), Seconds(0.5, 2), () => Task.CompletedTask);
+        return new TemporaryInjectedFault($"SENTINEL FAILOVER at {sentinel.Name}",
+            () => AskAsync(sentinel, "SENTINEL", "FAILOVER", LocalTopologyPlan.MasterName), Seconds(0.5, 2), () => Task.CompletedTask);
     }
 
-    private Fault ChangeSettings()
+    private TemporaryInjectedFault ChangeSettings()
     {
         NodeProcess[] nodes = [.. topology.DataNodes];
         NodeProcess node = nodes[random.Next(nodes.Length)];
@@ -150,11 +151,11 @@ internal sealed class RandomFaultPicker(SoakTestCluster topology, Random random,
             value = "yes";
         }
 
-        return new Fault(
+        return new TemporaryInjectedFault(
             $"CONFIG SET {name} '{value}' at {node.Name}", () => AskAsync(node, "CONFIG", "SET", name, value), Seconds(0.1, 0.5), () => Task.CompletedTask);
     }
 
-    private void Hurt(string from, string to, bool both, LinkState state)
+    private void Hurt(string from, string to, bool both, LinkFaultState state)
     {
         topology.Links.InjectFault(from, to, state);
         if (both)

@@ -5,28 +5,28 @@ namespace AkkaKv.Proof.Soak.Links;
 /// <summary>What happens to bytes that one process sends to another.</summary>
 /// <param name="IsHeld">The bytes are held until the link heals, which is how packet loss looks over TCP.</param>
 /// <param name="DelayMs">Added latency in milliseconds.</param>
-internal readonly record struct LinkState(bool IsHeld, int DelayMs);
+internal readonly record struct LinkFaultState(bool IsHeld, int DelayMs);
 
 /// <summary>The state of every link in each direction, and the connections on them. Links are healthy by default.</summary>
-internal sealed class NetworkLinkFaults(SocketOwners owners)
+internal sealed class NetworkLinkFaults(SocketOwnerLookup owners)
 {
     /// <summary>A wildcard for any peer, including clients. It is checked first, which avoids looking up the connection's owner.</summary>
     public const string Anybody = "*";
 
-    private readonly ConcurrentDictionary<(string From, string To), LinkState> _states = new();
+    private readonly ConcurrentDictionary<(string From, string To), LinkFaultState> _states = new();
     private readonly ConcurrentDictionary<ProxiedConnection, byte> _connections = new();
 
     /// <summary>Whether any link has a fault.</summary>
     public bool HasAnyFault => !_states.IsEmpty;
 
-    /// <summary>The process that opened the connection from this port; see <see cref="SocketOwners.Find"/>.</summary>
+    /// <summary>The process that opened the connection from this port; see <see cref="SocketOwnerLookup.Find"/>.</summary>
     public string Owner(int port, long sinceTimestamp) => owners.Find(port, sinceTimestamp);
 
     /// <summary>The simulated network fault, if any, that affects the bytes sent from one process to another.</summary>
-    public LinkState this[string from, string to] => _states.GetValueOrDefault((from, to));
+    public LinkFaultState this[string from, string to] => _states.GetValueOrDefault((from, to));
 
     /// <summary>Injects a network fault that blocks or delays the bytes that one process sends to another, in that direction only.</summary>
-    public void InjectFault(string from, string to, LinkState state) => _states[(from, to)] = state;
+    public void InjectFault(string from, string to, LinkFaultState state) => _states[(from, to)] = state;
 
     /// <summary>Heals all links, and delivers the held bytes.</summary>
     public void HealAll() => _states.Clear();

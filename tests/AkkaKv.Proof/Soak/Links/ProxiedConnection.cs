@@ -91,9 +91,9 @@ internal sealed class ProxiedConnection(NetworkLinkFaults rules, Socket near, So
         }
     }
 
-    private LinkState State(bool isOutward)
+    private LinkFaultState State(bool isOutward)
     {
-        LinkState ofAll = isOutward ? rules[NetworkLinkFaults.Anybody, target] : rules[target, NetworkLinkFaults.Anybody];
+        LinkFaultState ofAll = isOutward ? rules[NetworkLinkFaults.Anybody, target] : rules[target, NetworkLinkFaults.Anybody];
         return ofAll.IsHeld ? ofAll : isOutward ? rules[Source, target] : rules[target, Source];
     }
 

@@ -13,16 +13,16 @@ namespace AkkaKv.Proof.Soak.Reporting;
 /// The number of history segments (between failovers) whose linearizability check was abandoned because it reached the search limit.
 /// </param>
 /// <param name="Violations">The violations that the history checks found.</param>
-internal sealed record HistoryCheckResult(int Acknowledged, int Lost, int Safe, int Stretches, int Undecided, IReadOnlyList<Violation> Violations)
+internal sealed record HistoryCheckResult(int Acknowledged, int Lost, int Safe, int Stretches, int Undecided, IReadOnlyList<ConsistencyViolation> Violations)
 {
     /// <summary>Checks everything that the clients of a run saw.</summary>
     /// <param name="operations">The operations that the clients recorded.</param>
     /// <param name="final">What the master holds at the end.</param>
     /// <param name="replaced">The failover windows, in which the master was replaced.</param>
-    public static HistoryCheckResult Of(IReadOnlyList<Operation> operations, FinalState final, IReadOnlyList<FailoverWindow> replaced)
+    public static HistoryCheckResult Of(IReadOnlyList<RecordedClientOperation> operations, FinalNodeKeyValues final, IReadOnlyList<FailoverWindow> replaced)
     {
-        ILookup<string, Operation> byKey = operations.ToLookup(operation => operation.Key);
-        var violations = new List<Violation>();
+        ILookup<string, RecordedClientOperation> byKey = operations.ToLookup(operation => operation.Key);
+        var violations = new List<ConsistencyViolation>();
         int acknowledged = 0, lost = 0, stretches = 0, undecided = 0;
         foreach (string key in WorkloadPlan.Collections)
         {
@@ -37,14 +37,14 @@ internal sealed record HistoryCheckResult(int Acknowledged, int Lost, int Safe, 
         foreach (string key in WorkloadPlan.Counters)
         {
             violations.AddRange(CounterTotalsChecker.Violations(key, byKey[key], final.Counters[key], replaced));
-            violations.AddRange(MonotonicReads.Violations(key, byKey[key], replaced));
+            violations.AddRange(MonotonicReadsChecker.Violations(key, byKey[key], replaced));
         }
         violations.AddRange(QueueElementsChecker.Violations(WorkloadPlan.Queue, byKey[WorkloadPlan.Queue], final.Collections[WorkloadPlan.Queue], replaced));
         violations.AddRange(DeletedKeysChecker.Violations(
             operations.Where(operation => operation.Key.StartsWith(WorkloadPlan.DeletePrefix, StringComparison.Ordinal)), final.NotDeleted, replaced));
         foreach (string key in WorkloadPlan.Registers.Concat(WorkloadPlan.Counters))
         {
-            LinearizabilityResult result = Linearizability.Examine(key, [.. byKey[key].Where(IsAnsweredByTheMaster)], replaced);
+            LinearizabilityResult result = LinearizabilityChecker.Examine(key, [.. byKey[key].Where(IsAnsweredByTheMaster)], replaced);
             stretches += result.Stretches;
             undecided += result.Undecided;
             violations.AddRange(result.Violations);
@@ -52,7 +52,7 @@ internal sealed record HistoryCheckResult(int Acknowledged, int Lost, int Safe, 
         return new HistoryCheckResult(acknowledged, lost, safe.Acknowledged, stretches, undecided, violations);
 
         // Exclude reads of counters from the linearizability check, because they may have been answered by a lagging replica.
-        bool IsAnsweredByTheMaster(Operation operation) =>
+        bool IsAnsweredByTheMaster(RecordedClientOperation operation) =>
             operation.Kind != OperationKind.Read || WorkloadPlan.Registers.Contains(operation.Key);
     }
 }

@@ -57,7 +57,7 @@ internal static class MarkdownReport
             text.Append($"\n## {result.Violations.Count} violations\n\n");
         }
 
-        foreach (Violation violation in result.Violations.Take(ViolationsShown))
+        foreach (ConsistencyViolation violation in result.Violations.Take(ViolationsShown))
         {
             text.Append($"- {violation}\n");
         }

@@ -41,18 +41,19 @@ internal static class ResourceGrowthCheck
     }
 
     /// <summary>A violation for each resource that grew beyond its limit.</summary>
-    public static IEnumerable<Violation> Violations(IEnumerable<ProcessResourceGrowth> growth)
+    public static IEnumerable<ConsistencyViolation> Violations(IEnumerable<ProcessResourceGrowth> growth)
     {
         foreach (ProcessResourceGrowth process in growth)
         {
             if (process.HandlesLate - process.HandlesEarly > HandlesMax)
             {
-                yield return new Violation("handles", process.Name, $"{process.HandlesEarly} grew to {process.HandlesLate} in {process.Age.TotalSeconds:0} s");
+                yield return new ConsistencyViolation(
+                    "handles", process.Name, $"{process.HandlesEarly} grew to {process.HandlesLate} in {process.Age.TotalSeconds:0} s");
             }
 
             if (process.ResidentKbLate - process.ResidentKbEarly > ResidentKbMax)
             {
-                yield return new Violation("memory", process.Name,
+                yield return new ConsistencyViolation("memory", process.Name,
                     $"{process.ResidentKbEarly / 1024} MB grew to {process.ResidentKbLate / 1024} MB in {process.Age.TotalSeconds:0} s");
             }
         }

@@ -6,17 +6,17 @@ namespace AkkaKv.Proof.Soak.Scaling;
 /// <summary>
 /// Scales a test cluster by starting and stopping data nodes in groups of three, as an operator would. Between these steps it kills processes.
 /// </summary>
-internal sealed class ScalingEvents(ScalingTopology topology, Timeline timeline, RunClock clock, Random random)
+internal sealed class ScalingEvents(ScalingTopology topology, SoakEventLog timeline, RunClock clock, Random random)
 {
     /// <summary>The fewest data nodes per shard that still have a quorum while one is down.</summary>
     public const int Few = 3;
 
     private static readonly TimeSpan LeaveMax = TimeSpan.FromSeconds(120);
 
-    private readonly List<Violation> _violations = [];
+    private readonly List<ConsistencyViolation> _violations = [];
 
     /// <summary>The violations found: a node that did not leave, or a process that exited by itself.</summary>
-    public IReadOnlyList<Violation> Violations => _violations;
+    public IReadOnlyList<ConsistencyViolation> Violations => _violations;
 
     /// <summary>The number of events of each kind.</summary>
     public Dictionary<string, int> Counts { get; } = [];
@@ -75,7 +75,7 @@ internal sealed class ScalingEvents(ScalingTopology topology, Timeline timeline,
         timeline.Note($"{Names(fewer)} ended after {(clock.NowUs - from) / 1000} ms");
         foreach ((NodeProcess node, int? code) in fewer.Zip(codes).Where(pair => pair.Second != 0))
         {
-            _violations.Add(new Violation("leaves when asked to", node.Name,
+            _violations.Add(new ConsistencyViolation("leaves when asked to", node.Name,
                 code is null ? $"not within {LeaveMax.TotalSeconds:0} s at {RunClock.Show(from)}" : $"with exit code {code} at {RunClock.Show(from)}"));
             await node.KillAsync();
         }
@@ -99,7 +99,7 @@ internal sealed class ScalingEvents(ScalingTopology topology, Timeline timeline,
         foreach (NodeProcess node in topology.Nodes.Where(node => node.HasDied))
         {
             timeline.Note($"{node.Name} has ended by itself");
-            _violations.Add(new Violation("stays alive", node.Name, $"ended by itself before {RunClock.Show(clock.NowUs)}; its log says why"));
+            _violations.Add(new ConsistencyViolation("stays alive", node.Name, $"ended by itself before {RunClock.Show(clock.NowUs)}; its log says why"));
             node.Start();
         }
     }

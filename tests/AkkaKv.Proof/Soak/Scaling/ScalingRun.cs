@@ -25,9 +25,9 @@ internal static class ScalingRun
     {
         string directory = Directory.CreateTempSubdirectory("akkakv-scaling-").FullName;
         var clock = new RunClock();
-        var timeline = new Timeline(clock, output);
-        var history = new History(clock);
-        using var standstills = new MachineStallWatch(clock);
+        var timeline = new SoakEventLog(clock, output);
+        var history = new ClientOperationHistory(clock);
+        using var standstills = new MachineStallDetector(clock);
         using var topology = new ScalingTopology(directory, DataNodes);
         var events = new ScalingEvents(topology, timeline, clock, new Random(seed));
         foreach (NodeProcess node in topology.Nodes.Except(topology.DataNodes.Skip(ScalingEvents.Few)))
@@ -36,7 +36,7 @@ internal static class ScalingRun
         }
 
         var router = new FixedPortServerLocator(WorkloadPlan.RouterRoute, topology.Router.Port);
-        OwnCountersWorkload[] counters = [.. Enumerable.Range(0, CountingClients).Select(number => new OwnCountersWorkload($"{number}"))];
+        PerClientCountersWorkload[] counters = [.. Enumerable.Range(0, CountingClients).Select(number => new PerClientCountersWorkload($"{number}"))];
         IWorkload[] workloads =
         [
             .. counters, .. WorkloadPlan.OfRoute(router, replicas: 0), new DeleteWorkload(WorkloadPlan.DeletePrefix),
@@ -55,38 +55,39 @@ internal static class ScalingRun
         await load;
 
         await ServesAsync(clients[0], clock);
-        foreach ((OwnCountersWorkload counter, WorkloadClient client) in counters.Zip(clients))
+        foreach ((PerClientCountersWorkload counter, WorkloadClient client) in counters.Zip(clients))
         {
             await counter.LookAsync(client);
         }
 
-        HistoryCheckResult examination = HistoryCheckResult.Of(history.Operations(), await FinalState.ReadAsync(topology.Router), []);
-        Violation[] violations =
+        HistoryCheckResult examination = HistoryCheckResult.Of(history.Operations(), await FinalNodeKeyValues.ReadAsync(topology.Router), []);
+        ConsistencyViolation[] violations =
         [
             .. events.Violations, .. history.Violations, .. examination.Violations,
             .. history.Errors.Where(error => OfSlots.Any(kind => error.Key.Contains($" {kind} ", StringComparison.Ordinal)))
-                .Select(error => new Violation("clients of the router know nothing of slots", "", $"{error.Key} {error.Value} times")),
+                .Select(error => new ConsistencyViolation("clients of the router know nothing of slots", "", $"{error.Key} {error.Value} times")),
             .. SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise))
-                .Select(promise => new Violation("every promise is tried", "", $"never: {promise}")),
+                .Select(promise => new ConsistencyViolation("every promise is tried", "", $"never: {promise}")),
         ];
         foreach (WorkloadClient client in clients)
         {
             client.Dispose();
         }
 
-        IReadOnlyList<WriteGap> gaps = WriteGaps.Longest(history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
+        IReadOnlyList<WriteOutagePeriod> gaps = WriteOutageFinder.Longest(
+            history.AcknowledgedWrites(WorkloadPlan.RouterRoute), endUs, standstills.Found, GapsShown);
         await output.WriteLineAsync($"\n# Scaling: {(violations.Length == 0 ? "passed" : "FAILED")}\n");
         await output.WriteLineAsync(string.Create(CultureInfo.InvariantCulture,
             $"- {endUs / 60_000_000.0:0.0} minutes, seed {seed}: {string.Join(", ", events.Counts.Select(count => $"{count.Key} {count.Value}"))}"));
         await output.WriteLineAsync($"- operations: {history.Operations().Count}; acknowledged additions {examination.Acknowledged}, "
-            + $"counters that went on by one {history.Kept.GetValueOrDefault(OwnCountersWorkload.CountersGoOn)}");
+            + $"counters that went on by one {history.Kept.GetValueOrDefault(PerClientCountersWorkload.CountersGoOn)}");
         await output.WriteLineAsync($"- stretches of history that are linearizable: "
             + $"{examination.Stretches - examination.Undecided} of {examination.Stretches}, {examination.Undecided} undecided");
         await output.WriteLineAsync(
             $"- longest times without an acknowledged write: {string.Join(", ", gaps.Select(gap => $"{gap.Ms} ms at {RunClock.Show(gap.FromUs)}"))}");
         await output.WriteLineAsync($"- errors that clients saw: "
             + $"{string.Join(", ", history.Errors.OrderByDescending(error => error.Value).Select(error => $"{error.Key} {error.Value}"))}");
-        foreach (Violation violation in violations.Take(ViolationsShown))
+        foreach (ConsistencyViolation violation in violations.Take(ViolationsShown))
         {
             await output.WriteLineAsync($"- VIOLATION {violation}");
         }

@@ -38,10 +38,11 @@ internal sealed class ScalingTopology : IDisposable
 
             """);
         Sentinels = [.. Enumerable.Range(1, SentinelCount).Select(number =>
-            Create(LocalRole.Sentinel, $"s{number}", number, $"akkakv {{ roles = [sentinel], name = s{number}, sentinel.port = {_basePort + number} }}"))];
-        Router = Create(LocalRole.Router, "router", 0, $"akkakv {{ roles = [gateway], name = router, router.port = {_basePort} }}");
+            Create(
+                LocalProcessRole.Sentinel, $"s{number}", number, $"akkakv {{ roles = [sentinel], name = s{number}, sentinel.port = {_basePort + number} }}"))];
+        Router = Create(LocalProcessRole.Router, "router", 0, $"akkakv {{ roles = [gateway], name = router, router.port = {_basePort} }}");
         DataNodes = [.. Enumerable.Range(SentinelCount + 1, dataNodes).Select(number =>
-            Create(LocalRole.Replica, $"d{number - SentinelCount}", number, $"akkakv {{ roles = [data], gateway.port = {_basePort + number} }}"))];
+            Create(LocalProcessRole.Replica, $"d{number - SentinelCount}", number, $"akkakv {{ roles = [data], gateway.port = {_basePort + number} }}"))];
     }
 
     public IReadOnlyList<NodeProcess> Sentinels { get; }
@@ -66,7 +67,7 @@ internal sealed class ScalingTopology : IDisposable
     private IEnumerable<string> Sentinel(string form) =>
         Enumerable.Range(1, SentinelCount).Select(number => string.Format(null, form, number, _basePort + number, _basePort + number + RemotingOffset));
 
-    private NodeProcess Create(LocalRole role, string name, int number, string hocon)
+    private NodeProcess Create(LocalProcessRole role, string name, int number, string hocon)
     {
         int remoting = _basePort + number + RemotingOffset;
         string own = Write(name, $"{hocon}\nakkakv.cluster.port = {remoting}\n");

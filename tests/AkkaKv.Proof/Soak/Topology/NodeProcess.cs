@@ -4,7 +4,7 @@ using AkkaKv.Server.Local;
 namespace AkkaKv.Proof.Soak.Topology;
 
 /// <summary>One server process of the test cluster. It keeps its name, port and stored state across restarts.</summary>
-internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> files, string logFile, DataDisk? disk, FakeClock? clock) : IDisposable
+internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> files, string logFile, FillableInMemoryDisk? disk, FakeClock? clock) : IDisposable
 {
     private Process? _process;
     private Task _logging = Task.CompletedTask;
@@ -19,12 +19,12 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
     public int Port => plan.Address.Port;
 
     /// <summary>Whether the process is a data node.</summary>
-    public bool IsData => plan.Role is LocalRole.Master or LocalRole.Replica;
+    public bool IsData => plan.Role is LocalProcessRole.Master or LocalProcessRole.Replica;
 
-    public bool IsSentinel => plan.Role == LocalRole.Sentinel;
+    public bool IsSentinel => plan.Role == LocalProcessRole.Sentinel;
 
     /// <summary>The process's private file system; null if it has none.</summary>
-    public DataDisk? Disk => disk;
+    public FillableInMemoryDisk? Disk => disk;
 
     /// <summary>The process's adjustable time of day; null if it cannot be changed.</summary>
     public FakeClock? Clock => clock;

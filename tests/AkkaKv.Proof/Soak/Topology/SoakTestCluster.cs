@@ -18,10 +18,10 @@ internal sealed class SoakTestCluster : IDisposable
     public SoakTestCluster(SoakOptions options, string directory)
     {
         int basePort = FreePorts.Block(2 * ProxyOffset);
-        var local = new LocalOptions(basePort, options.Replicas, options.Sentinels, directory, [], Verbose: false);
-        LocalPlan plan = LocalPlan.Create(local, directory);
-        PlannedProcess master = plan.Processes.First(process => process.Role == LocalRole.Master);
-        Links = new NetworkLinkFaults(new SocketOwners(() => Nodes!));
+        var local = new LocalClusterOptions(basePort, options.Replicas, options.Sentinels, directory, [], Verbose: false);
+        LocalTopologyPlan plan = LocalTopologyPlan.Create(local, directory);
+        PlannedProcess master = plan.Processes.First(process => process.Role == LocalProcessRole.Master);
+        Links = new NetworkLinkFaults(new SocketOwnerLookup(() => Nodes!));
         Nodes =
         [
             .. plan.Processes.Select(process =>
@@ -38,7 +38,7 @@ internal sealed class SoakTestCluster : IDisposable
                 }
 
                 string disk = Path.Combine(directory, "disks", process.Name);
-                var mounted = DataDisk.TryMount(disk);
+                var mounted = FillableInMemoryDisk.TryMount(disk);
                 if (mounted is not null)
                 {
                     files.Add(Write($"{process.Name}.disk.conf", $"akkakv.data-dir = \"{disk}\"\n"));
@@ -87,7 +87,7 @@ internal sealed class SoakTestCluster : IDisposable
 
     public IEnumerable<NodeProcess> Sentinels => Nodes.Where(node => node.IsSentinel);
 
-    public NodeProcess Router => Nodes.First(node => node.Plan.Role == LocalRole.Router);
+    public NodeProcess Router => Nodes.First(node => node.Plan.Role == LocalProcessRole.Router);
 
     /// <summary>Finds the process that announces this port to clients; null if there is none.</summary>
     public NodeProcess? ByClientPort(int port) => Nodes.FirstOrDefault(node => node.Port + ClientOffset == port);
@@ -118,8 +118,8 @@ internal sealed class SoakTestCluster : IDisposable
     {
         foreach (NodeProcess other in Nodes.Where(node => node != victim))
         {
-            Links.InjectFault(victim.Name, other.Name, new LinkState(IsHeld: true, 0));
-            Links.InjectFault(other.Name, victim.Name, new LinkState(IsHeld: true, 0));
+            Links.InjectFault(victim.Name, other.Name, new LinkFaultState(IsHeld: true, 0));
+            Links.InjectFault(other.Name, victim.Name, new LinkFaultState(IsHeld: true, 0));
         }
     }
 
@@ -140,21 +140,23 @@ internal sealed class SoakTestCluster : IDisposable
     /// <summary>
     /// Returns the settings that make a process announce its proxies' ports instead of its own, and connect to its peers through their proxies.
     /// </summary>
-    private static string Announcements(PlannedProcess process, LocalPlan plan, PlannedProcess master, bool isAsynchronous)
+    private static string Announcements(PlannedProcess process, LocalTopologyPlan plan, PlannedProcess master, bool isAsynchronous)
     {
         string sentinels = string.Join(
-            ", ", plan.Processes.Where(one => one.Role == LocalRole.Sentinel).Select(one => $"\"127.0.0.1:{one.Address.Port + ProxyOffset}\""));
+            ", ", plan.Processes.Where(one => one.Role == LocalProcessRole.Sentinel).Select(one => $"\"127.0.0.1:{one.Address.Port + ProxyOffset}\""));
         string seeds = string.Join(
-            ", ", plan.Processes.Where(one => one.Role == LocalRole.Sentinel).Select(one => $"\"127.0.0.1:{one.RemotingPort + ProxyOffset}\""));
+            ", ", plan.Processes.Where(one => one.Role == LocalProcessRole.Sentinel).Select(one => $"\"127.0.0.1:{one.RemotingPort + ProxyOffset}\""));
         string quorum = string.Join(", ",
-            plan.Processes.Where(one => one.Role is LocalRole.Master or LocalRole.Replica).Select(one => $"\"127.0.0.1:{one.Address.Port + ProxyOffset}\""));
+            plan.Processes.Where(one => one.Role is LocalProcessRole.Master or LocalProcessRole.Replica)
+                .Select(one => $"\"127.0.0.1:{one.Address.Port + ProxyOffset}\""));
         int announced = process.Address.Port + ProxyOffset;
         int masterPort = master.Address.Port + ProxyOffset;
         string own = process.Role switch
         {
-            LocalRole.Router => $"akkakv.router.sentinels = [{sentinels}]",
-            LocalRole.Sentinel => $"akkakv.sentinel.announce-port = {announced}\nakkakv.sentinel.masters.{LocalPlan.MasterName}.port = {masterPort}",
-            LocalRole.Replica => $"akkakv.gateway.announce-port = {announced}\nakkakv.replication.replicaof = \"127.0.0.1:{masterPort}\"",
+            LocalProcessRole.Router => $"akkakv.router.sentinels = [{sentinels}]",
+            LocalProcessRole.Sentinel =>
+                $"akkakv.sentinel.announce-port = {announced}\nakkakv.sentinel.masters.{LocalTopologyPlan.MasterName}.port = {masterPort}",
+            LocalProcessRole.Replica => $"akkakv.gateway.announce-port = {announced}\nakkakv.replication.replicaof = \"127.0.0.1:{masterPort}\"",
             _ => $"akkakv.gateway.announce-port = {announced}",
         };
         return $"""

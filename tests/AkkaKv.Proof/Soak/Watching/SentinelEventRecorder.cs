@@ -4,7 +4,7 @@ using AkkaKv.Server.Local;
 namespace AkkaKv.Proof.Soak.Watching;
 
 /// <summary>Subscribes to the events of all sentinels. All are written to a file, and the decisive ones to the timeline.</summary>
-internal sealed class SentinelEventRecorder(SoakTestCluster topology, RunClock clock, Timeline timeline, string file)
+internal sealed class SentinelEventRecorder(SoakTestCluster topology, RunClock clock, SoakEventLog timeline, string file)
 {
     private const long SameUs = 3_000_000;
 
@@ -24,7 +24,8 @@ internal sealed class SentinelEventRecorder(SoakTestCluster topology, RunClock c
     {
         await using var log = new StreamWriter(file) { AutoFlush = true };
         await Task.WhenAll(topology.Sentinels.Select(sentinel =>
-            SentinelEvents.ListenAsync(sentinel.Plan.Address, null, password: "", (name, payload) => Observe(log, sentinel.Name, name, payload), stop)));
+            SentinelEventSubscriber.ListenAsync(
+                sentinel.Plan.Address, null, password: "", (name, payload) => Observe(log, sentinel.Name, name, payload), stop)));
     }
 
     private void Observe(StreamWriter log, string sentinel, string name, string payload)

@@ -37,7 +37,7 @@ internal sealed class SentinelMasterLocator(SoakTestCluster topology) : IServerL
             try
             {
                 using RespClient client = await RespClient.ConnectAsync(new HostPort("127.0.0.1", sentinel.Port), null, deadline.Token);
-                RespValue address = await client.CallAsync(deadline.Token, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", LocalPlan.MasterName);
+                RespValue address = await client.CallAsync(deadline.Token, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", LocalTopologyPlan.MasterName);
                 if (address.Items.Count == 2)
                 {
                     return int.Parse(address[1].Text, CultureInfo.InvariantCulture);

@@ -133,7 +133,7 @@ internal sealed class ScriptWorkload : IWorkload
         int connection = client.Connection;
         if (await client.AskAsync("EVALSHA", _digest, "1", "script:calls") is { } reply && connection == client.Connection)
         {
-            client.Check(SessionGuarantees.ScriptsStay, ReplyOutcomes.ErrorKind(reply) != "NOSCRIPT", reply.Text);
+            client.Check(SessionGuarantees.ScriptsStay, ReplyOutcomeClassifier.ErrorKind(reply) != "NOSCRIPT", reply.Text);
         }
     }
 }

@@ -10,7 +10,7 @@ namespace AkkaKv.Proof.Soak.Workloads;
 /// Moves money between accounts in transactions and scripts, and counts the transfers in the same atomic step. The balances must always sum to zero.
 /// </summary>
 /// <param name="counter">The key that counts the transfers.</param>
-internal sealed class TransferWorkload(string counter) : IWorkload
+internal sealed class BankTransferWorkload(string counter) : IWorkload
 {
     /// <summary>The key prefix of the transfer counters. Its hash tag puts them into the slot of the accounts.</summary>
     public const string Prefix = "{accounts}:transfers:";

@@ -17,7 +17,7 @@ namespace AkkaKv.Proof.Soak.Workloads;
 /// <param name="history">Records the outcome of each operation.</param>
 /// <param name="paceMs">Mean time between two operations in milliseconds.</param>
 /// <param name="random">The random source for the client's operations and pauses.</param>
-internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, History history, int paceMs, Random random) : IDisposable
+internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, ClientOperationHistory history, int paceMs, Random random) : IDisposable
 {
     private static readonly TimeSpan AnswerPatience = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan ConnectPatience = TimeSpan.FromSeconds(2);
@@ -63,7 +63,7 @@ internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, H
         {
             RespValue? reply = await AskAsync(requests[i]);
             replies[i] = reply ?? RespValue.Null;
-            outcome = reply is null ? OperationOutcome.Unknown : ReplyOutcomes.OutcomeOf(reply);
+            outcome = reply is null ? OperationOutcome.Unknown : ReplyOutcomeClassifier.OutcomeOf(reply);
             // If a later request of the operation is refused, the earlier ones have already run, so the operation's outcome is unknown.
             if (i > 0 && outcome == OperationOutcome.Refused)
             {
@@ -77,7 +77,8 @@ internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, H
 
         RespValue first = answer is null || outcome != OperationOutcome.Acknowledged ? replies[0] : answer(replies[0]);
         string? noted = value ?? (first.IsNull || first.IsError ? null : first.Text);
-        history.Add(new Operation(Connection, key, kind, kind == OperationKind.Delete ? null : noted, from, history.Clock.NowUs, outcome), route.Name);
+        history.Add(
+            new RecordedClientOperation(Connection, key, kind, kind == OperationKind.Delete ? null : noted, from, history.Clock.NowUs, outcome), route.Name);
         return outcome == OperationOutcome.Acknowledged ? replies[0] : null;
     }
 
@@ -90,7 +91,7 @@ internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, H
         }
         else
         {
-            history.Violate(new Violation(promise, route.Name, $"{otherwise}, at {RunClock.Show(history.Clock.NowUs)}"));
+            history.Violate(new ConsistencyViolation(promise, route.Name, $"{otherwise}, at {RunClock.Show(history.Clock.NowUs)}"));
         }
     }
 
@@ -109,7 +110,7 @@ internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, H
         try
         {
             RespValue reply = await _client.CallAsync(deadline.Token, request);
-            string error = ReplyOutcomes.ErrorKind(reply);
+            string error = ReplyOutcomeClassifier.ErrorKind(reply);
             if (error.Length > 0)
             {
                 history.Count($"{route.Name}: {error} to {request[0]}");

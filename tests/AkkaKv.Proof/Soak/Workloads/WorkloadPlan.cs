@@ -19,8 +19,8 @@ internal sealed class WorkloadPlan(SoakTestCluster topology, int replicas)
     public const string SafeList = "list:wait";
 
     /// <summary>The keys of the counters that the workloads increment.</summary>
-    public static readonly IReadOnlyList<string> Counters = ["counter:router", "counter:sentinels", TransferWorkload.Prefix + "router",
-        TransferWorkload.Prefix + "sentinels"];
+    public static readonly IReadOnlyList<string> Counters = ["counter:router", "counter:sentinels", BankTransferWorkload.Prefix + "router",
+        BankTransferWorkload.Prefix + "sentinels"];
 
     /// <summary>A list that elements are pushed to at one end and taken from at the other.</summary>
     public const string Queue = "line";
@@ -29,7 +29,7 @@ internal sealed class WorkloadPlan(SoakTestCluster topology, int replicas)
     public static readonly IReadOnlyList<string> Registers = ["register:0", "register:1"];
 
     /// <summary>All clients of a run.</summary>
-    public IEnumerable<WorkloadClient> Clients(History history, int paceMs, int seed)
+    public IEnumerable<WorkloadClient> Clients(ClientOperationHistory history, int paceMs, int seed)
     {
         var router = new FixedPortServerLocator(RouterRoute, topology.Router.Port);
         var sentinels = new SentinelMasterLocator(topology);
@@ -65,7 +65,7 @@ internal sealed class WorkloadPlan(SoakTestCluster topology, int replicas)
         new RestrictedUserWorkload(),
         new BlockingPopWorkload($"queue:{route.Name}"),
         new ScriptWorkload(),
-        new TransferWorkload(TransferWorkload.Prefix + route.Name),
+        new BankTransferWorkload(BankTransferWorkload.Prefix + route.Name),
         new QueueWorkload(Queue, $"{route.Name[0]}"),
         .. Registers.Select((key, i) => new RegisterWorkload(key, string.Create(CultureInfo.InvariantCulture, $"{route.Name[0]}{i}"))),
     ];

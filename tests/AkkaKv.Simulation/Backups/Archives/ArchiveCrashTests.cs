@@ -4,7 +4,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups.Archives;
 
-public sealed class ArchiveCrashTests(ITestOutputHelper output) : ArchiveTest(output)
+public sealed class ArchiveCrashTests(ITestOutputHelper output) : ArchiveTestBase(output)
 {
     private const long RetentionMs = 30_000;
 

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups.Archives;
 
-public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTest(output)
+public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTestBase(output)
 {
     private IDisk Disk => field ??= Tool.Disk.Mount();
 
@@ -124,7 +124,7 @@ public sealed class ArchiveReadingTests(ITestOutputHelper output) : ArchiveTest(
 
         Assert.Equal(2, listing.Ranges.Count);
         Assert.Equal([new(startMs + 10, "FLUSHALL", null, "client of 1"), new(startMs + 30, "FLUSHALL", null, "client of 0"),
-            new ListedFlush(startMs + 40, "FLUSHDB", 7, "client of 1")], listing.Flushes);
+            new RecordedFlushCommand(startMs + 40, "FLUSHDB", 7, "client of 1")], listing.Flushes);
     }
 
     [Fact]

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups.Archives;
 
-public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(output)
+public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTestBase(output)
 {
     [Theory]
     [InlineData(0)]
@@ -195,7 +195,7 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(
     {
         var (followed, _, kept) = (Store(Following), Store(new()), Store(new()));
         Run((loop, _) => BeginAsync(loop, new()));
-        Tool.Hardware.DateErrorMs += SingleBackupCleanup.AbandonedAfterMs + 1_000;
+        Tool.Hardware.DateErrorMs += OneOffBackupCleanup.AbandonedAfterMs + 1_000;
         Run((loop, _) => BeginAsync(loop, new()));
         var interrupted = List().Interrupted;
 
@@ -210,8 +210,8 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTest(
     public void A_single_backup_that_was_taken_for_abandoned_does_not_succeed() => Run(async (loop, stop) =>
     {
         var slow = await BeginAsync(loop, new());
-        Tool.Hardware.DateErrorMs += SingleBackupCleanup.AbandonedAfterMs + 1_000;
-        await SingleBackupCleanup.PruneAsync(new ArchiveFiles(loop, StoreOf(loop)), null, stop);
+        Tool.Hardware.DateErrorMs += OneOffBackupCleanup.AbandonedAfterMs + 1_000;
+        await OneOffBackupCleanup.PruneAsync(new ArchiveFiles(loop, StoreOf(loop)), null, stop);
         await slow.StepAsync();
 
         await Assert.ThrowsAsync<BackupException>(() => slow.Writer.FlushAsync(stop));

@@ -14,7 +14,7 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
 {
     public const int CommandBytes = 32;
 
-    private readonly ShardPosition[] _shards = [new("", 0, new([new SlotRange(0, 99)])), new("", 0, new([new SlotRange(100, KeySlot.Count - 1)]))];
+    private readonly ShardRestorePosition[] _shards = [new("", 0, new([new SlotRange(0, 99)])), new("", 0, new([new SlotRange(100, KeySlot.Count - 1)]))];
 
     public ArchiveWriter Writer => writer;
 
@@ -82,9 +82,9 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
 
     public void WriteEvent(int shard, string command, long timeMs, params int[] databases) =>
         Append(shard, Log(shard, _shards[shard].Offset, _shards[shard].Offset + CommandBytes),
-            new DatabaseEvent(command, _shards[shard].Offset, timeMs, $"client of {shard}", databases));
+            new FlushOrSwapEvent(command, _shards[shard].Offset, timeMs, $"client of {shard}", databases));
 
-    public void Append(int shard, byte[] bytes, params DatabaseEvent[] events)
+    public void Append(int shard, byte[] bytes, params FlushOrSwapEvent[] events)
     {
         _shards[shard] = _shards[shard] with { Offset = _shards[shard].Offset + bytes.Length };
         writer.AppendLog(_shards[shard].ChainId, bytes, new StreamPosition("history", _shards[shard].Offset, 3), events);

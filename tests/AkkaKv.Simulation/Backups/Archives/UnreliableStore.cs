@@ -20,9 +20,9 @@ internal sealed class UnreliableStore(JobEventLoop loop, IArchiveStore store) : 
     public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop) =>
         CallAsync(() => store.TryCreateAsync(name, bytes, stop));
 
-    public IUpload BeginUpload(string name) => store.BeginUpload(name);
+    public IArchiveFileUpload BeginUpload(string name) => store.BeginUpload(name);
 
-    public async Task<IDownload?> OpenAsync(string name, long offset, CancellationToken stop)
+    public async Task<IArchiveFileDownload?> OpenAsync(string name, long offset, CancellationToken stop)
     {
         await DisturbAsync();
         return await store.OpenAsync(name, offset, stop) is { } download ? new UnreliableDownload(this, download) : null;
@@ -54,7 +54,7 @@ internal sealed class UnreliableStore(JobEventLoop loop, IArchiveStore store) : 
         }
     }
 
-    private sealed class UnreliableDownload(UnreliableStore store, IDownload download) : IDownload
+    private sealed class UnreliableDownload(UnreliableStore store, IArchiveFileDownload download) : IArchiveFileDownload
     {
         public long Length => download.Length;
 

@@ -8,7 +8,8 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Backups.Worlds;
 
 /// <summary><c>backup create</c> runs again and again during the faults, and once after them.</summary>
-internal sealed class BackupCreateRun(ClusterSimulation source, BackupPlan plan, DataLossBudget budget) : ArchiveRun(source, plan, budget)
+internal sealed class BackupCreateRun(ClusterSimulation source, BackupSimulationOptions plan, DataLossBudget budget)
+    : ArchiveSimulationRun(source, plan, budget)
 {
     private readonly List<long> _timesMs = [];
     private bool _isRunning;

@@ -8,12 +8,13 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Backups.Worlds;
 
 /// <summary>A simulation run in which <c>backup follow</c> runs as a service.</summary>
-internal sealed class BackupFollowRun(ClusterSimulation source, BackupPlan plan, DataLossBudget budget) : ArchiveRun(source, plan, budget)
+internal sealed class BackupFollowRun(ClusterSimulation source, BackupSimulationOptions plan, DataLossBudget budget)
+    : ArchiveSimulationRun(source, plan, budget)
 {
     /// <summary>The Unix times near which a data node exited or a slot move entered a new stage. The test restores the backup to these times.</summary>
     private readonly List<long> _eventTimesMs = [];
     private JobProgress _progress = new();
-    private ToolProcess? _follower;
+    private SimulatedBackupToolProcess? _follower;
     private long? _firstStoredMs;
     private bool _isStopped;
 
@@ -74,7 +75,7 @@ internal sealed class BackupFollowRun(ClusterSimulation source, BackupPlan plan,
         StoredUntilMs = Math.Max(StoredUntilMs, _progress.CompleteUntilMs ?? 0);
     }
 
-    private ToolProcess<bool> StartFollower()
+    private SimulatedBackupToolProcess<bool> StartFollower()
     {
         _progress = new JobProgress();
         var started = Tool.Start(

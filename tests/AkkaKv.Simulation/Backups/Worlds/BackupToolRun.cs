@@ -16,24 +16,24 @@ internal abstract class BackupToolRun
 
     private readonly FlushAndSwapClient _scratch;
 
-    protected BackupToolRun(ClusterSimulation source, BackupPlan plan, DataLossBudget budget)
+    protected BackupToolRun(ClusterSimulation source, BackupSimulationOptions plan, DataLossBudget budget)
     {
         (Source, Plan, Random) = (source, plan, new SimulationRandom(plan.Seed));
-        Tool = new ToolHost(source, Random.Fork());
-        Faults = new ToolFaults(Tool, plan.Faults, new FaultContext(source, Random.Fork(), budget, Random.Pick(1_500, 12_000)));
+        Tool = new BackupToolMachine(source, Random.Fork());
+        Faults = new BackupToolFaults(Tool, plan.Faults, new FaultContext(source, Random.Fork(), budget, Random.Pick(1_500, 12_000)));
         Ledger = new LedgerWorkload(source, Random.Fork());
         _scratch = new FlushAndSwapClient(source, Random.Fork());
     }
 
-    public BackupPlan Plan { get; }
+    public BackupSimulationOptions Plan { get; }
 
     protected ClusterSimulation Source { get; }
 
     protected SimulationRandom Random { get; }
 
-    protected ToolHost Tool { get; }
+    protected BackupToolMachine Tool { get; }
 
-    protected ToolFaults Faults { get; }
+    protected BackupToolFaults Faults { get; }
 
     protected LedgerWorkload Ledger { get; }
 
@@ -44,11 +44,11 @@ internal abstract class BackupToolRun
     private bool HasForeignNode => Source.Counts.ContainsKey("foreign-directory");
 
     /// <summary>Randomly chooses the backup or copy job that runs during a simulation; null if the seed gives it none.</summary>
-    public static BackupToolRun? Draw(ulong seed, ClusterSimulation source, DataLossBudget budget) => BackupPlan.Draw(seed, source.Options) switch
+    public static BackupToolRun? Draw(ulong seed, ClusterSimulation source, DataLossBudget budget) => BackupSimulationOptions.Draw(seed, source.Options) switch
     {
         null => null,
-        { Job: BackupPlan.Copy } plan => new CopyRun(source, plan, budget),
-        { Job: BackupPlan.Create } plan => new BackupCreateRun(source, plan, budget),
+        { Job: BackupSimulationOptions.Copy } plan => new ClusterCopySimulationRun(source, plan, budget),
+        { Job: BackupSimulationOptions.Create } plan => new BackupCreateRun(source, plan, budget),
         var plan => new BackupFollowRun(source, plan, budget),
     };
 
@@ -80,10 +80,10 @@ internal abstract class BackupToolRun
 
     /// <summary>The address of a router or of a data node that the operator has not removed.</summary>
     protected ServerConnectionOptions DrawAccess(ClusterSimulation cluster) =>
-        ToolHost.AccessTo(Random.Pick([.. Random.Chance(0.5) && !HasForeignNode ? cluster.DataHosts : cluster.Hosts.Where(host => host.HasRouter)]));
+        BackupToolMachine.AccessTo(Random.Pick([.. Random.Chance(0.5) && !HasForeignNode ? cluster.DataHosts : cluster.Hosts.Where(host => host.HasRouter)]));
 
     /// <summary>Starts a job again and again, as a service manager would, until <paramref name="isDone"/> accepts a process that has ended.</summary>
-    protected void Supervise<T>(Func<ToolProcess<T>> start, Func<ToolProcess<T>, bool> isDone)
+    protected void Supervise<T>(Func<SimulatedBackupToolProcess<T>> start, Func<SimulatedBackupToolProcess<T>, bool> isDone)
     {
         var (startedAtMs, process) = (Source.Queue.NowMs, start());
         process.Ended += () => Source.Queue.After(0, () =>
@@ -132,7 +132,7 @@ internal abstract class BackupToolRun
         const int Attempts = 8;
         for (var attempt = 1; ; attempt++, Source.Run(1_000))
         {
-            var (expected, found) = (ClusterData.Read(Source), ClusterData.Read(target.World));
+            var (expected, found) = (ClusterContentsReader.Read(Source), ClusterContentsReader.Read(target.World));
             if (expected.Except(found).Concat(found.Except(expected)).Select(pair => pair.Key).Distinct().ToList() is not [var key, ..] keys)
             {
                 break;

@@ -10,7 +10,7 @@ internal sealed class FlushAndSwapClient(ClusterSimulation source, SimulationRan
 {
     private const long TimeoutMs = 1_000;
 
-    private readonly ClientLink _link = source.Cli.Connect(source.Hosts.First(host => host.HasRouter), Topology.RouterPort);
+    private readonly SimulatedRespClient _link = source.Cli.Connect(source.Hosts.First(host => host.HasRouter), SimulatedClusterTopology.RouterPort);
 
     public bool IsStopped { get; set; }
 

@@ -12,7 +12,7 @@ internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom 
     private const int Clients = 2;
     private const long TimeoutMs = 1_000;
 
-    private readonly List<LedgerWrite> _entries = [];
+    private readonly List<NumberedLedgerWrite> _entries = [];
 
     public bool IsPaused { get; set; }
 
@@ -21,7 +21,7 @@ internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom 
     {
         var router = cluster.Hosts.First(host => host.HasRouter);
         string[][] reads = [.. Enumerable.Range(0, Lists).SelectMany(list => new[] { Select(list), ["LRANGE", KeyOf(list), "0", "-1"] })];
-        return [.. ClusterData.Insist(cluster, () => ClusterData.TrySend(router, reads)).SelectMany(reply => reply.Items)
+        return [.. ClusterContentsReader.Insist(cluster, () => ClusterContentsReader.TrySend(router, reads)).SelectMany(reply => reply.Items)
             .Select(item => int.Parse(item.Text, CultureInfo.InvariantCulture))];
     }
 
@@ -29,7 +29,7 @@ internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom 
     {
         for (var client = 0; client < Clients; client++)
         {
-            Append(source.Cli.Connect(random.Pick([.. source.Hosts.Where(host => host.HasRouter)]), Topology.RouterPort));
+            Append(source.Cli.Connect(random.Pick([.. source.Hosts.Where(host => host.HasRouter)]), SimulatedClusterTopology.RouterPort));
         }
     }
 
@@ -57,7 +57,7 @@ internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom 
             Forbid("order", safe[false].Where(entry => entry.AcknowledgedUs <= last.SentUs), $"has {last}, but lacks");
         }
 
-        void Forbid(string checker, IEnumerable<LedgerWrite> entries, string problem)
+        void Forbid(string checker, IEnumerable<NumberedLedgerWrite> entries, string problem)
         {
             if (entries.ToList() is [var first, ..] all)
             {
@@ -74,7 +74,7 @@ internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom 
     /// Appends the next unique number to a list, usually immediately after the previous reply. Only writes in such quick succession can land between a backup's
     /// checkpoints of two shards.
     /// </summary>
-    private void Append(ClientLink link) => source.Queue.AfterMs(!IsPaused && random.Chance(0.8) ? 0 : random.Between(1, 400), () =>
+    private void Append(SimulatedRespClient link) => source.Queue.AfterMs(!IsPaused && random.Chance(0.8) ? 0 : random.Between(1, 400), () =>
     {
         if (IsPaused)
         {
@@ -83,7 +83,7 @@ internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom 
         }
 
         var list = (int)random.Between(0, Lists - 1);
-        var entry = new LedgerWrite(_entries.Count, KeyOf(list), source.Queue.NowUs);
+        var entry = new NumberedLedgerWrite(_entries.Count, KeyOf(list), source.Queue.NowUs);
         _entries.Add(entry);
         link.Send([Select(list), ["RPUSH", entry.Key, $"{entry.Number}"]], TimeoutMs, (replies, _) =>
         {
@@ -96,7 +96,7 @@ internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom 
         });
     });
 
-    private sealed record LedgerWrite(int Number, string Key, long SentUs)
+    private sealed record NumberedLedgerWrite(int Number, string Key, long SentUs)
     {
         public long? AcknowledgedUs { get; set; }
     }

@@ -53,21 +53,21 @@ internal sealed class TargetCluster
     /// <summary>A node left in import-mode would not expire keys as a master. A shard that owns no hash slots leaves import-mode once it gets some.</summary>
     public void ExpectRelease(string what)
     {
-        if (World.DataHosts.FirstOrDefault(node => ClusterData.TrySend(node, ["CONFIG", "GET", "import-mode"]) is [{ Items: [_, { Text: "yes" }] }]
+        if (World.DataHosts.FirstOrDefault(node => ClusterContentsReader.TrySend(node, ["CONFIG", "GET", "import-mode"]) is [{ Items: [_, { Text: "yes" }] }]
             && ServesSlots(node)) is { } importing)
         {
             throw new InvariantViolation("release", $"after {what}, {importing} is still in import-mode");
         }
     }
 
-    private static bool ServesSlots(Host node) =>
-        ClusterData.TrySend(node, ["CLUSTER", "MYID"], ["CLUSTER", "SLOTS"]) is not [var id, var ranges]
+    private static bool ServesSlots(SimulatedHost node) =>
+        ClusterContentsReader.TrySend(node, ["CLUSTER", "MYID"], ["CLUSTER", "SLOTS"]) is not [var id, var ranges]
             || ranges.Items.Any(range => range.Items.Skip(2).Any(server => server[2].Text == id.Text));
 
     /// <summary>Trigger faults when the backup tool sends data, because a restore finishes so quickly that faults at random times would miss it.</summary>
     private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {
-        if (_aimedStrikesLeft == 0 || !ToolHost.HasAddress(end.Host) || !World.Random.Chance(bytes.Length > 500 ? 0.2 : 0.02))
+        if (_aimedStrikesLeft == 0 || !BackupToolMachine.HasAddress(end.Host) || !World.Random.Chance(bytes.Length > 500 ? 0.2 : 0.02))
         {
             return;
         }

@@ -3,9 +3,9 @@ namespace AkkaKv.Simulation.Workloads.Reference;
 /// <summary>The value and expiry time of a key.</summary>
 /// <param name="Payload">The key's value as a DUMP payload.</param>
 /// <param name="DeadlineMs">The Unix time at which the key expires; 0 for never.</param>
-internal sealed record KeyState(byte[] Payload, long DeadlineMs)
+internal sealed record KeyValueAndExpiry(byte[] Payload, long DeadlineMs)
 {
-    public bool Equals(KeyState? other) => other is not null && DeadlineMs == other.DeadlineMs && Payload.AsSpan().SequenceEqual(other.Payload);
+    public bool Equals(KeyValueAndExpiry? other) => other is not null && DeadlineMs == other.DeadlineMs && Payload.AsSpan().SequenceEqual(other.Payload);
 
     /// <summary>Use the checksum at the end of the DUMP payload as the payload's hash code.</summary>
     public override int GetHashCode() => BitConverter.ToInt32(Payload.AsSpan(^sizeof(int))) ^ (int)DeadlineMs;
@@ -14,7 +14,7 @@ internal sealed record KeyState(byte[] Payload, long DeadlineMs)
 /// <summary>One possible state of a group of keys in the checker's reference model.</summary>
 /// <param name="Keys">What each key holds; null: it does not exist.</param>
 /// <param name="Applied">A bit for each write with an unknown outcome that has been executed, and so cannot be executed again.</param>
-internal sealed record KeyGroupState(KeyState?[] Keys, ulong Applied)
+internal sealed record KeyGroupState(KeyValueAndExpiry?[] Keys, ulong Applied)
 {
     public bool Equals(KeyGroupState? other) => other is not null && Applied == other.Applied && Keys.SequenceEqual(other.Keys);
 

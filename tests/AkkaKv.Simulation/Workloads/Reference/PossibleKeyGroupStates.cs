@@ -7,7 +7,7 @@ namespace AkkaKv.Simulation.Workloads.Reference;
 /// <param name="Expected">The reply that the reference engine must give; null accepts any.</param>
 /// <param name="Answer">The outcome and reply that the client saw.</param>
 /// <param name="MayGoBack">Whether the group of keys may have been rolled back to an earlier state by a data loss before this request.</param>
-internal sealed record HistoryStep(Request Request, RespValue? Expected, RequestResult Answer, bool MayGoBack)
+internal sealed record KeyGroupHistoryEntry(WorkloadRequest Request, RespValue? Expected, RequestResult Answer, bool MayGoBack)
 {
     public bool IsExplainedBy(RespValue reply) => Expected is null || ReplyClassifier.AreSame(Request.Name, reply, Expected);
 }
@@ -17,11 +17,11 @@ internal sealed record HistoryStep(Request Request, RespValue? Expected, Request
 /// Allowing a data loss or an eviction before every request multiplies the states. So the non-exhaustive search assumes one only when nothing else explains a
 /// reply. Every state that it finds is possible, but if it finds none, only an exhaustive search proves a violation.
 /// </remarks>
-internal sealed class PossibleKeyGroupStates(ReferenceKeys keys, WorkloadTarget target, bool isExhaustive)
+internal sealed class PossibleKeyGroupStates(ReferenceEngineKeyGroup keys, WorkloadClusterDescription target, bool isExhaustive)
 {
     private const long WorkMax = 20_000;
 
-    private readonly List<Request> _unknown = [];
+    private readonly List<WorkloadRequest> _unknown = [];
     private readonly HashSet<KeyGroupState> _past = [keys.Empty];
     private HashSet<KeyGroupState> _current = [keys.Empty];
 
@@ -31,7 +31,7 @@ internal sealed class PossibleKeyGroupStates(ReferenceKeys keys, WorkloadTarget 
     public bool IsOverBudget => keys.Work > WorkMax;
 
     /// <summary>Applies the next request of the history; false if no possible state explains its reply.</summary>
-    public bool TryTake(HistoryStep step)
+    public bool TryTake(KeyGroupHistoryEntry step)
     {
         if (step.Answer.Outcome == RequestOutcome.Unknown)
         {
@@ -42,7 +42,8 @@ internal sealed class PossibleKeyGroupStates(ReferenceKeys keys, WorkloadTarget 
     }
 
     /// <summary>Lists the replies to a request that would have been correct in at least one of the states that the keys may be in.</summary>
-    public IEnumerable<RespValue> RepliesTo(HistoryStep step) => Reachable(step.MayGoBack, mayEvict: true).Select(state => keys.Run(state, step.Request).Reply);
+    public IEnumerable<RespValue> RepliesTo(KeyGroupHistoryEntry step) =>
+        Reachable(step.MayGoBack, mayEvict: true).Select(state => keys.Run(state, step.Request).Reply);
 
     /// <summary>
     /// The states that the group of keys can reach without a further request, for example through an eviction or the late effect of a request whose outcome is
@@ -85,7 +86,7 @@ internal sealed class PossibleKeyGroupStates(ReferenceKeys keys, WorkloadTarget 
         }
     }
 
-    private bool TryTake(HistoryStep step, List<KeyGroupState> candidates)
+    private bool TryTake(KeyGroupHistoryEntry step, List<KeyGroupState> candidates)
     {
         HashSet<KeyGroupState> next = [];
         foreach (var state in candidates.TakeWhile(_ => !IsOverBudget))

@@ -11,7 +11,7 @@ namespace AkkaKv.Simulation.Workloads.Reference;
 /// <summary>A real command engine that predicts each command's reply and effect. Its clock is stopped, so nothing expires in it.</summary>
 internal sealed class ReferenceEngine : IDisposable
 {
-    private readonly Store _store = new(databaseCount: 1, hashSeed: 1);
+    private readonly KeyValueStore _store = new(databaseCount: 1, hashSeed: 1);
     private readonly RequestBuilder _request = new();
     private readonly ReplyReader _reader = new();
     private readonly CommandEngine _engine;
@@ -20,7 +20,7 @@ internal sealed class ReferenceEngine : IDisposable
 
     public ReferenceEngine(long unixTimeMs, RedisVersion version = RedisVersion.Redis70)
     {
-        var host = new EngineHost();
+        var host = new ReferenceEngineHost();
         _nowMs = unixTimeMs;
         _engine = new CommandEngine(_store, new ServerSettings { RedisVersion = version }, host, host, host, randomSeed: 1);
         _session = _engine.Connect(host, "reference:1", "reference:2", _nowMs);
@@ -32,7 +32,7 @@ internal sealed class ReferenceEngine : IDisposable
         return Execute();
     }
 
-    public RespValue Run(Request request)
+    public RespValue Run(WorkloadRequest request)
     {
         var reply = RespValue.Null;
         foreach (var command in request.Commands)
@@ -44,11 +44,11 @@ internal sealed class ReferenceEngine : IDisposable
     }
 
     /// <summary>Captures a key's state like DUMP, but without compression, which costs more than most commands.</summary>
-    public KeyState? Capture(string key) => _store[0].Find(Encoding.UTF8.GetBytes(key)) is { Exists: true } entry
-        ? new KeyState(DumpPayload.Create(entry, compress: false, _store.Limits).ToArray(), Math.Max(0, entry.ExpireAtMs))
+    public KeyValueAndExpiry? Capture(string key) => _store[0].Find(Encoding.UTF8.GetBytes(key)) is { Exists: true } entry
+        ? new KeyValueAndExpiry(DumpPayload.Create(entry, compress: false, _store.Limits).ToArray(), Math.Max(0, entry.ExpireAtMs))
         : null;
 
-    public void Restore(string key, KeyState state)
+    public void Restore(string key, KeyValueAndExpiry state)
     {
         Begin(["RESTORE", key, $"{state.DeadlineMs}"]);
         _request.Add(state.Payload);

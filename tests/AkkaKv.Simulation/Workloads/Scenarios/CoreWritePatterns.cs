@@ -1,4 +1,4 @@
-using static AkkaKv.Simulation.Workloads.Request;
+using static AkkaKv.Simulation.Workloads.WorkloadRequest;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
@@ -93,10 +93,10 @@ internal static class CoreWritePatterns
 
     public static KeyGroupWritePattern Scripts { get; } = new(["string", "list"], draw => draw.Roll(4) switch
     {
-        0 => Write("EVAL", ScriptLibrary.Script, "2", draw.Key, draw.Keys[1], draw.Value),
-        1 => Write("EVALSHA", ScriptLibrary.ScriptDigest, "2", draw.Key, draw.Keys[1], draw.Value),
-        2 => Write("FCALL", ScriptLibrary.Function, "2", draw.Key, draw.Keys[1], draw.Value),
-        _ => Write("EVAL", "#!lua\n" + ScriptLibrary.Script, "2", draw.Key, draw.Keys[1], draw.Value),
+        0 => Write("EVAL", WorkloadLuaScripts.Script, "2", draw.Key, draw.Keys[1], draw.Value),
+        1 => Write("EVALSHA", WorkloadLuaScripts.ScriptDigest, "2", draw.Key, draw.Keys[1], draw.Value),
+        2 => Write("FCALL", WorkloadLuaScripts.Function, "2", draw.Key, draw.Keys[1], draw.Value),
+        _ => Write("EVAL", "#!lua\n" + WorkloadLuaScripts.Script, "2", draw.Key, draw.Keys[1], draw.Value),
     });
 
     public static KeyGroupWritePattern UndeclaredKey { get; } = new(["string"], draw => Write("EVAL", "return redis.call('INCR', ARGV[1])", "0", draw.Key))
@@ -131,10 +131,10 @@ internal static class CoreWritePatterns
         new(["hash"], draw => Write("HSET", draw.Key, draw.Field, draw.Value)),
     ];
 
-    public static Request ChangeExpiry(RandomWriteContext draw) =>
+    public static WorkloadRequest ChangeExpiry(RandomWriteContext draw) =>
         draw.Random.Chance(0.7) ? Write("PEXPIREAT", draw.Key, draw.Deadline) : Write("PERSIST", draw.Key);
 
-    private static KeyGroupWritePattern Filled(KeyGroupWritePattern shape, Func<RandomWriteContext, Request> fill) =>
+    private static KeyGroupWritePattern Filled(KeyGroupWritePattern shape, Func<RandomWriteContext, WorkloadRequest> fill) =>
         shape with { Write = draw => draw.Number == 0 ? fill(draw) : shape.Write(draw) };
 
     private static int ElementCount(RandomWriteContext draw) => draw.Random.Pick(600, 1500, 5000);

@@ -20,14 +20,14 @@ internal sealed class IdempotentProducer(WorkloadContext context, SimulationRand
     private const int RepeatDistanceMax = 20;
 
     private readonly string _key = context.NewTag() + ":messages";
-    private readonly Client _client = new(context, random, "idempotent");
+    private readonly SimulatedRedisClient _client = new(context, random, "idempotent");
 
     /// <summary>For each message, the results of its finished XADD attempts.</summary>
     private readonly List<List<RequestResult>> _messages = [[]];
 
     public IReadOnlyList<string> Keys => [_key];
 
-    public IEnumerable<Request> FinalReads => [Request.Read("XRANGE", _key, "-", "+")];
+    public IEnumerable<WorkloadRequest> FinalReads => [WorkloadRequest.Read("XRANGE", _key, "-", "+")];
 
     public void Start(long meanPauseMs)
     {
@@ -70,7 +70,7 @@ internal sealed class IdempotentProducer(WorkloadContext context, SimulationRand
         // Also resend some acknowledged messages, because faults rarely hit between a command's execution and its reply, so real duplicates would be rare.
         var newest = _messages.Count - 1;
         var number = random.Chance(0.3) ? (int)random.Between(Math.Max(0, newest - RepeatDistanceMax), newest) : newest;
-        _client.Send(Request.Write("XADD", _key, "IDMP", $"p{number / MessagesPerName}", $"m{number}", "*", "message", $"m{number}"), answer =>
+        _client.Send(WorkloadRequest.Write("XADD", _key, "IDMP", $"p{number / MessagesPerName}", $"m{number}", "*", "message", $"m{number}"), answer =>
         {
             _messages[number].Add(answer);
             if (number == newest && answer.Outcome == RequestOutcome.Executed)

@@ -8,7 +8,7 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 /// </summary>
 /// <param name="Types">The type of each key, which is also the end of its name.</param>
 /// <param name="Write">Generates the client's next random write request.</param>
-internal sealed record KeyGroupWritePattern(string[] Types, Func<RandomWriteContext, Request> Write)
+internal sealed record KeyGroupWritePattern(string[] Types, Func<RandomWriteContext, WorkloadRequest> Write)
 {
     /// <summary>The names of the hash fields to which the workload may give an expiry time.</summary>
     public static readonly string[] Fields = ["f0", "f1", "f2", "f3"];
@@ -26,16 +26,17 @@ internal sealed record KeyGroupWritePattern(string[] Types, Func<RandomWriteCont
     }
 
     /// <summary>The read requests that show a key's complete state.</summary>
-    public static Request[] ReadsOf(string key) => [.. ValueReadsOf(key), Request.Read("PEXPIRETIME", key)];
+    public static WorkloadRequest[] ReadsOf(string key) => [.. ValueReadsOf(key), WorkloadRequest.Read("PEXPIRETIME", key)];
 
-    private static Request[] ValueReadsOf(string key) => key[(key.LastIndexOf(':') + 1)..] switch
+    private static WorkloadRequest[] ValueReadsOf(string key) => key[(key.LastIndexOf(':') + 1)..] switch
     {
-        "hash" => [Request.Read("HGETALL", key), Request.Read(["HPEXPIRETIME", key, "FIELDS", $"{Fields.Length}", .. Fields])],
-        "list" => [Request.Read("LRANGE", key, "0", "-1")],
-        "set" => [Request.Read("SMEMBERS", key)],
-        "zset" => [Request.Read("ZRANGE", key, "0", "-1", "WITHSCORES")],
-        "stream" => [Request.Read("XRANGE", key, "-", "+"), Request.Read("XPENDING", key, "group", "-", "+", "100000"), Request.Read("XINFO", "GROUPS", key)],
-        var type => ModuleWritePatterns.ReadsOf(type, key) ?? [Request.Read("GET", key)],
+        "hash" => [WorkloadRequest.Read("HGETALL", key), WorkloadRequest.Read(["HPEXPIRETIME", key, "FIELDS", $"{Fields.Length}", .. Fields])],
+        "list" => [WorkloadRequest.Read("LRANGE", key, "0", "-1")],
+        "set" => [WorkloadRequest.Read("SMEMBERS", key)],
+        "zset" => [WorkloadRequest.Read("ZRANGE", key, "0", "-1", "WITHSCORES")],
+        "stream" => [WorkloadRequest.Read("XRANGE", key, "-", "+"), WorkloadRequest.Read("XPENDING", key, "group", "-", "+", "100000"),
+            WorkloadRequest.Read("XINFO", "GROUPS", key)],
+        var type => ModuleWritePatterns.ReadsOf(type, key) ?? [WorkloadRequest.Read("GET", key)],
     };
 }
 

@@ -1,4 +1,4 @@
-using static AkkaKv.Simulation.Workloads.Request;
+using static AkkaKv.Simulation.Workloads.WorkloadRequest;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
@@ -64,16 +64,16 @@ internal static class ModuleWritePatterns
 
     private static readonly KeyGroupWritePattern[] VectorSets = [VectorSet([], ["Q8"]), VectorSet(["REDUCE", "3"], ["NOQUANT", "M", "4"])];
 
-    public static KeyGroupWritePattern[] Of(ModuleKind kind) => kind switch
+    public static KeyGroupWritePattern[] Of(ModuleWorkloadKind kind) => kind switch
     {
-        ModuleKind.SmallJson => [SmallDocument],
-        ModuleKind.LargeJson => [GrowingDocument, LargeDocument],
-        ModuleKind.Bloom => [Bloom],
-        ModuleKind.Cuckoo => [Cuckoo],
-        ModuleKind.CountMin => [CountMin],
-        ModuleKind.TopK => [TopK],
-        ModuleKind.TDigest => [TDigest],
-        ModuleKind.VectorSet => VectorSets,
+        ModuleWorkloadKind.SmallJson => [SmallDocument],
+        ModuleWorkloadKind.LargeJson => [GrowingDocument, LargeDocument],
+        ModuleWorkloadKind.Bloom => [Bloom],
+        ModuleWorkloadKind.Cuckoo => [Cuckoo],
+        ModuleWorkloadKind.CountMin => [CountMin],
+        ModuleWorkloadKind.TopK => [TopK],
+        ModuleWorkloadKind.TDigest => [TDigest],
+        ModuleWorkloadKind.VectorSet => VectorSets,
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 
@@ -81,7 +81,7 @@ internal static class ModuleWritePatterns
     /// The read commands that reveal the complete state of a key of a module type; null for other types. Filters and sketches answer queries only with
     /// estimates, so they are also read with DUMP.
     /// </summary>
-    public static Request[]? ReadsOf(string type, string key) => type switch
+    public static WorkloadRequest[]? ReadsOf(string type, string key) => type switch
     {
         "json" => [Read("JSON.GET", key), Read("JSON.GET", key, "$.count", "$.records[?(@.hits > 0)].id")],
         "bloom" => [Read(["BF.MEXISTS", key, .. Items]), Read("BF.CARD", key), Read("DUMP", key)],
@@ -103,7 +103,8 @@ internal static class ModuleWritePatterns
     /// <summary>
     /// A write pattern whose first writes create the keys. It repeats the create commands occasionally, because the keys may have been evicted or lost.
     /// </summary>
-    private static KeyGroupWritePattern Created(string[] types, Func<RandomWriteContext, string, string[]> create, Func<RandomWriteContext, Request> write) =>
+    private static KeyGroupWritePattern Created(
+        string[] types, Func<RandomWriteContext, string, string[]> create, Func<RandomWriteContext, WorkloadRequest> write) =>
         new(types, draw =>
         draw.Number < types.Length ? Write(create(draw, draw.Keys[draw.Number])) : draw.Roll(20) switch
         {

@@ -11,8 +11,8 @@ internal sealed class MultiKeyClient(WorkloadContext context, ReferenceEngine re
 {
     private const int GroupLengthMax = 40;
 
-    private readonly Client _client = new(context, random, "multi-key", needsRouter: true);
-    private readonly KeyGroup?[] _groups = new KeyGroup?[6];
+    private readonly SimulatedRedisClient _client = new(context, random, "multi-key", needsRouter: true);
+    private readonly SingleClientKeyGroup?[] _groups = new SingleClientKeyGroup?[6];
 
     public void Start(long meanPauseMs) => context.Repeat(random, meanPauseMs, Turn);
 
@@ -23,11 +23,11 @@ internal sealed class MultiKeyClient(WorkloadContext context, ReferenceEngine re
         var name = random.Pick("MSET", "MSET", "MGET", "MGET", "DEL");
         var parts = Array.ConvertAll(groups, group => name switch
         {
-            "MSET" => Request.Write("SET", group.Keys[0], $"v{context.NextNumber()}"),
-            "DEL" => Request.Write("DEL", group.Keys[0]),
-            _ => Request.Read("GET", group.Keys[0]),
+            "MSET" => WorkloadRequest.Write("SET", group.Keys[0], $"v{context.NextNumber()}"),
+            "DEL" => WorkloadRequest.Write("DEL", group.Keys[0]),
+            _ => WorkloadRequest.Read("GET", group.Keys[0]),
         });
-        _client.Send(new Request([[name, .. parts.SelectMany(part => part.Commands[0].Skip(1))]], parts[0].IsWrite), answer =>
+        _client.Send(new WorkloadRequest([[name, .. parts.SelectMany(part => part.Commands[0].Skip(1))]], parts[0].IsWrite), answer =>
         {
             var result = answer.Outcome == RequestOutcome.Executed ? answer.Result : null;
             if (result is not null && (name == "MGET" ? result.Items.Count != groups.Length : result.Integer > groups.Length))
@@ -44,7 +44,7 @@ internal sealed class MultiKeyClient(WorkloadContext context, ReferenceEngine re
         });
     }
 
-    private KeyGroup GroupAt(int index)
+    private SingleClientKeyGroup GroupAt(int index)
     {
         if (_groups[index] is { IsRetired: false, Length: < GroupLengthMax } group)
         {
@@ -52,6 +52,6 @@ internal sealed class MultiKeyClient(WorkloadContext context, ReferenceEngine re
         }
 
         var key = context.NewTag() + ":string";
-        return _groups[index] = new KeyGroup(context, reference, [key], [Request.Read("GET", key)]);
+        return _groups[index] = new SingleClientKeyGroup(context, reference, [key], [WorkloadRequest.Read("GET", key)]);
     }
 }

@@ -17,9 +17,9 @@ internal sealed class RetryingClient(WorkloadContext context, ReferenceEngine re
     /// </summary>
     private const long StopMs = 500;
 
-    private readonly Client _client = new(context, random, "retrying");
-    private KeyGroup? _group;
-    private ClientLink? _witness;
+    private readonly SimulatedRedisClient _client = new(context, random, "retrying");
+    private SingleClientKeyGroup? _group;
+    private SimulatedRespClient? _witness;
 
     public void Start(long meanPauseMs) => context.Repeat(random, meanPauseMs, Turn);
 
@@ -28,10 +28,12 @@ internal sealed class RetryingClient(WorkloadContext context, ReferenceEngine re
         if (_group is not { IsRetired: false, Length: < GroupLengthMax } group)
         {
             var name = context.NewTag() + ":string";
-            _group = group = new KeyGroup(context, reference, [name], [Request.Read("GET", name)]);
+            _group = group = new SingleClientKeyGroup(context, reference, [name], [WorkloadRequest.Read("GET", name)]);
         }
         var key = group.Keys[0];
-        var request = random.Chance(0.5) ? Request.Transaction(["INCR", key]) : Request.Transaction(["SET", key, $"{context.NextNumber()}000", "GET"]);
+        var request = random.Chance(0.5)
+            ? WorkloadRequest.Transaction(["INCR", key])
+            : WorkloadRequest.Transaction(["SET", key, $"{context.NextNumber()}000", "GET"]);
         _client.Send(request, sent => Judge(sent, answer =>
         {
             group.Check([answer]);

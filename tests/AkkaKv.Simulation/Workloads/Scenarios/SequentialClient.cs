@@ -17,15 +17,15 @@ internal sealed class SequentialClient(
     /// </summary>
     private const int LossyGroupLengthMax = 20;
 
-    private readonly Client _client = new(context, random, role);
-    private readonly List<KeyGroup> _earlier = [];
+    private readonly SimulatedRedisClient _client = new(context, random, role);
+    private readonly List<SingleClientKeyGroup> _earlier = [];
     private KeyGroupWritePattern _shape = shapes[0];
-    private KeyGroup? _group;
+    private SingleClientKeyGroup? _group;
     private int _groupLength;
     private int _writes;
 
     /// <summary>Raised just before the client sends a write.</summary>
-    public event Action<Request>? Writing;
+    public event Action<WorkloadRequest>? Writing;
 
     /// <summary>Raised when a write is acknowledged with a reply that is not an error.</summary>
     public event Action? Wrote;
@@ -59,11 +59,12 @@ internal sealed class SequentialClient(
         }
         group ??= BeginGroup();
         var count = _writes > 0 && random.Chance(context.Options.PipelineShare) ? random.Between(2, PipelineLengthMax) : 1;
-        Request[] requests = [.. Enumerable.Range(0, (int)count).Select(_ => _writes > 0 && random.Chance(ReadShare) ? DrawRead(group) : DrawWrite(group))];
+        WorkloadRequest[] requests =
+            [.. Enumerable.Range(0, (int)count).Select(_ => _writes > 0 && random.Chance(ReadShare) ? DrawRead(group) : DrawWrite(group))];
         Send(group, _shape.DeclaresKeys ? requests : Array.FindAll(requests, request => request.IsWrite == requests[0].IsWrite), next);
     }
 
-    private KeyGroup BeginGroup()
+    private SingleClientKeyGroup BeginGroup()
     {
         if (_group is not null)
         {
@@ -74,23 +75,23 @@ internal sealed class SequentialClient(
         var lengthMax = context.Target.KeepsAcknowledgedWrites ? GroupLengthMax : Math.Min(GroupLengthMax, LossyGroupLengthMax);
         (_groupLength, _writes) = ((int)random.Between((lengthMax + 2) / 3, lengthMax), 0);
         var keys = _shape.NewKeys(context);
-        return _group = new KeyGroup(context, reference, keys, keys.SelectMany(KeyGroupWritePattern.ReadsOf));
+        return _group = new SingleClientKeyGroup(context, reference, keys, keys.SelectMany(KeyGroupWritePattern.ReadsOf));
     }
 
-    private Request DrawRead(KeyGroup group)
+    private WorkloadRequest DrawRead(SingleClientKeyGroup group)
     {
         var reads = KeyGroupWritePattern.ReadsOf(group.Keys[(int)random.Between(0, group.Keys.Count - 1)]);
-        return random.Chance(0.6) ? reads[0] : random.Pick<Request>(reads);
+        return random.Chance(0.6) ? reads[0] : random.Pick<WorkloadRequest>(reads);
     }
 
-    private Request DrawWrite(KeyGroup group)
+    private WorkloadRequest DrawWrite(SingleClientKeyGroup group)
     {
         var write = _shape.Write(new RandomWriteContext(context, random, group.Keys, _writes));
         Writing?.Invoke(write);
         return write;
     }
 
-    private void Send(KeyGroup group, Request[] requests, Action next) => _client.Send(requests, answers =>
+    private void Send(SingleClientKeyGroup group, WorkloadRequest[] requests, Action next) => _client.Send(requests, answers =>
     {
         _writes += answers.Count(answer => answer.Request.IsWrite && answer.Outcome != RequestOutcome.Refused);
         group.Check(answers);

@@ -15,38 +15,38 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
     private readonly Dictionary<long, RequestResult> _increments = [];
 
     /// <summary>The highest value that a client has seen and that cannot have been lost.</summary>
-    private ObservedValue? _highest;
+    private ObservedCounterValue? _highest;
 
     /// <summary>The highest value that the counter can have: the number of increments that were sent and not refused.</summary>
     private long _valueMax;
 
     public IReadOnlyList<string> Keys => [_key];
 
-    public IEnumerable<Request> FinalReads => [Read];
+    public IEnumerable<WorkloadRequest> FinalReads => [Read];
 
-    private Request Read => Request.Read("GET", _key);
+    private WorkloadRequest Read => WorkloadRequest.Read("GET", _key);
 
     public void Start(long meanPauseMs)
     {
         context.Checked.Add(this);
         for (var index = 0; index < Clients; index++)
         {
-            var client = new Client(context, random, "counter");
+            var client = new SimulatedRedisClient(context, random, "counter");
             context.Repeat(random, meanPauseMs * Clients, next => Turn(client, next));
         }
     }
 
     public void CheckFinal(RequestResult answer) => Check(answer, ValueOf(answer), _highest);
 
-    private void Turn(Client client, Action next)
+    private void Turn(SimulatedRedisClient client, Action next)
     {
         var (floor, roll) = (_highest, random.Between(0, 9));
         if (roll < 5)
         {
-            Increment(client, Request.Write("INCR", _key), ValueOf, next);
+            Increment(client, WorkloadRequest.Write("INCR", _key), ValueOf, next);
             return;
         }
-        client.Send(roll < 8 ? [Read] : [Request.Read("WATCH", _key), Read], answers =>
+        client.Send(roll < 8 ? [Read] : [WorkloadRequest.Read("WATCH", _key), Read], answers =>
         {
             var read = answers[^1];
             if (read.Outcome == RequestOutcome.Executed)
@@ -57,7 +57,7 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
             if (answers is [{ Outcome: RequestOutcome.Executed, Result.Text: "OK" }, { Outcome: RequestOutcome.Executed }] && client.IsConnected)
             {
                 var value = ValueOf(read) + 1;
-                Increment(client, Request.Transaction(["SET", _key, $"{value}"]) with { FollowsWatch = true }, _ => value, next);
+                Increment(client, WorkloadRequest.Transaction(["SET", _key, $"{value}"]) with { FollowsWatch = true }, _ => value, next);
                 return;
             }
 
@@ -71,7 +71,7 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
         });
     }
 
-    private void Increment(Client client, Request request, Func<RequestResult, long> valueOf, Action next)
+    private void Increment(SimulatedRedisClient client, WorkloadRequest request, Func<RequestResult, long> valueOf, Action next)
     {
         var floor = _highest;
         _valueMax++;
@@ -90,7 +90,7 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
         });
     }
 
-    private void Check(RequestResult answer, long value, ObservedValue? floor)
+    private void Check(RequestResult answer, long value, ObservedCounterValue? floor)
     {
         if (value > _valueMax)
         {
@@ -119,7 +119,7 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
 
         if (_highest is null || value > _highest.Value || !IsDurable(_highest.Answer))
         {
-            _highest = new ObservedValue(value, answer);
+            _highest = new ObservedCounterValue(value, answer);
         }
     }
 
@@ -132,5 +132,5 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
 
     private InvariantViolation Violation(string problem) => new("counter", $"{_key}: {problem}");
 
-    private sealed record ObservedValue(long Value, RequestResult Answer);
+    private sealed record ObservedCounterValue(long Value, RequestResult Answer);
 }

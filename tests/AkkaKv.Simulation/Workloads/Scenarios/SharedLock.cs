@@ -18,14 +18,14 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
 
     public IReadOnlyList<string> Keys => [_key];
 
-    public IEnumerable<Request> FinalReads => [Request.Read("PTTL", _key)];
+    public IEnumerable<WorkloadRequest> FinalReads => [WorkloadRequest.Read("PTTL", _key)];
 
     public void Start(long meanPauseMs)
     {
         context.Checked.Add(this);
         for (var index = 0; index < Contenders; index++)
         {
-            var client = new Client(context, random, "contender");
+            var client = new SimulatedRedisClient(context, random, "contender");
             context.Repeat(random, meanPauseMs * Contenders, next => Acquire(client, next));
         }
     }
@@ -38,10 +38,10 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
         }
     }
 
-    private void Acquire(Client client, Action next)
+    private void Acquire(SimulatedRedisClient client, Action next)
     {
         var token = $"token{context.NextNumber()}";
-        client.Send(Request.Write("SET", _key, token, "NX", "PX", $"{_ttlMs}"), grant =>
+        client.Send(WorkloadRequest.Write("SET", _key, token, "NX", "PX", $"{_ttlMs}"), grant =>
         {
             context.NoteShortTtl(grant, _ttlMs);
             if (grant.Outcome != RequestOutcome.Executed || grant.Result.IsNull)
@@ -62,7 +62,7 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
         });
     }
 
-    private void Unlock(Client client, string token, RequestResult grant, Action next)
+    private void Unlock(SimulatedRedisClient client, string token, RequestResult grant, Action next)
     {
         if (ReferenceEquals(_holder, grant))
         {
@@ -80,9 +80,9 @@ internal sealed class SharedLock(WorkloadContext context, SimulationRandom rando
         });
     }
 
-    private Request ReleaseOf(string token) => context.Options.HasNewerCommands
-        ? random.Pick(Request.Write("DELEX", _key, "IFEQ", token), Request.Write("DELIFEQ", _key, token))
-        : Request.Write("EVAL", Release, "1", _key, token);
+    private WorkloadRequest ReleaseOf(string token) => context.Options.HasNewerCommands
+        ? random.Pick(WorkloadRequest.Write("DELEX", _key, "IFEQ", token), WorkloadRequest.Write("DELIFEQ", _key, token))
+        : WorkloadRequest.Write("EVAL", Release, "1", _key, token);
 
     private bool IsInForce(RequestResult grant) =>
         context.Queue.NowMs < grant.SentMs + _ttlMs - context.ClockMarginMs && !context.MayHaveLostSince(grant.SentMs)

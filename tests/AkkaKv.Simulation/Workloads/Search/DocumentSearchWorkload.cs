@@ -15,9 +15,9 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
     private const long WritePauseMs = 100;
     private const long SearchPauseMs = 60;
 
-    private readonly Client _writer = new(context, random, "document-writer");
-    private readonly Client _searcher = new(context, random, "searcher", needsRouter: true);
-    private readonly List<IndexedKey> _keys = [];
+    private readonly SimulatedRedisClient _writer = new(context, random, "document-writer");
+    private readonly SimulatedRedisClient _searcher = new(context, random, "searcher", needsRouter: true);
+    private readonly List<IndexedKeyWriteHistory> _keys = [];
 
     /// <summary>The send time of the FT.CREATE that all shards have acknowledged; null while the index still has to be created.</summary>
     private long? _createdAtMs;
@@ -27,7 +27,7 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
 
     public IReadOnlyList<string> Keys => _keys.ConvertAll(key => key.Name);
 
-    public IEnumerable<Request> FinalReads => _createdAtMs is null ? [] : [Request.Read(Search("*", "LIMIT", "0", $"{KeyCount}"))];
+    public IEnumerable<WorkloadRequest> FinalReads => _createdAtMs is null ? [] : [WorkloadRequest.Read(Search("*", "LIMIT", "0", $"{KeyCount}"))];
 
     private string Index => isJson ? "documents" : "hashes";
 
@@ -52,7 +52,7 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
     private void Create(Action next)
     {
         string[] Field(string name, params string[] type) => isJson ? [$"$.{name}", "AS", name, .. type] : [name, .. type];
-        var create = Request.Write(
+        var create = WorkloadRequest.Write(
         [
             "FT.CREATE", Index, "ON", isJson ? "JSON" : "HASH", "PREFIX", "1", Prefix, "SCHEMA", .. Field("number", "NUMERIC"), .. Field("color", "TAG"),
             .. Field("words", "TEXT"),
@@ -72,7 +72,7 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
     private void Write(Action next)
     {
         var added = Enumerable.Range(_keys.Count, Math.Min(FilledAtOnce, KeyCount - _keys.Count)).ToList();
-        _keys.AddRange(added.Select(place => new IndexedKey(context, $"{Prefix}{place}}}")));
+        _keys.AddRange(added.Select(place => new IndexedKeyWriteHistory(context, $"{Prefix}{place}}}")));
         var places = added.Count > 0 ? added : [(int)random.Between(0, (random.Chance(0.8) ? BusyKeyCount : KeyCount) - 1)];
         var writes = places.ConvertAll(place => NewWrite(place, isDeletion: added.Count == 0 && random.Chance(0.2)));
         _writer.Send(writes.ConvertAll(write => write.Request), answers =>
@@ -86,13 +86,13 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
         });
     }
 
-    private (DocumentVersion Version, Request Request) NewWrite(int place, bool isDeletion)
+    private (DocumentVersion Version, WorkloadRequest Request) NewWrite(int place, bool isDeletion)
     {
         var (key, ttlMs) = (_keys[place].Name, place < ExpiringKeyCount && !isDeletion ? random.Pick(100L, 700, 2_500) : (long?)null);
         var version = new DocumentVersion(context.NextNumber(), OrderedTimestamp.Now(context)) { IsDeletion = isDeletion, TtlMs = ttlMs };
         _keys[place].Add(version);
         string[] command = isDeletion ? ["DEL", key] : isJson ? version.ToJson(key) : version.ToHash(key);
-        return (version, ttlMs is null ? Request.Write(command) : Request.Transaction(command, ["PEXPIRE", key, $"{ttlMs}"]));
+        return (version, ttlMs is null ? WorkloadRequest.Write(command) : WorkloadRequest.Transaction(command, ["PEXPIRE", key, $"{ttlMs}"]));
     }
 
     private void OnAnswered(DocumentVersion write, RequestResult answer)
@@ -147,7 +147,7 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
         void Ask(string[] query, Func<DocumentVersion, bool> matches, Action<SearchResultChecker> check)
         {
             var began = OrderedTimestamp.Now(context);
-            _searcher.Send(Request.Read(query), answer =>
+            _searcher.Send(WorkloadRequest.Read(query), answer =>
             {
                 Check(answer, began, matches, check);
                 next();

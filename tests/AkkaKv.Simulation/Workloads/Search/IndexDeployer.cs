@@ -10,7 +10,7 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
 {
     private const long PauseMs = 250;
 
-    private readonly Client _client = new(context, random, "index-deployer", needsRouter: true);
+    private readonly SimulatedRedisClient _client = new(context, random, "index-deployer", needsRouter: true);
     private readonly Queue<IndexDeploymentStep> _changes = new();
     private long _beganAtMs;
 
@@ -39,7 +39,7 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
         }
 
         var change = _changes.Peek();
-        _client.Send([Request.Write(change.Command), Request.Read(change.Probe)], answers =>
+        _client.Send([WorkloadRequest.Write(change.Command), WorkloadRequest.Read(change.Probe)], answers =>
         {
             _hasUnknownOutcome |= answers[0].Outcome == RequestOutcome.Unknown;
             if (answers[0].Outcome == RequestOutcome.Executed)

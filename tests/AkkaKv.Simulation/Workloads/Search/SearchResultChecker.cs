@@ -11,12 +11,13 @@ namespace AkkaKv.Simulation.Workloads.Search;
 /// <param name="now">When the query was answered.</param>
 /// <param name="matches">The query's filter.</param>
 internal sealed class SearchResultChecker(
-    RequestResult answer, IReadOnlyList<IndexedKey> keys, OrderedTimestamp began, OrderedTimestamp now, Func<DocumentVersion, bool> matches)
+    RequestResult answer, IReadOnlyList<IndexedKeyWriteHistory> keys, OrderedTimestamp began, OrderedTimestamp now, Func<DocumentVersion, bool> matches)
 {
-    private readonly Dictionary<string, (IndexedKey Key, KeyStates States)> _keys = keys.ToDictionary(key => key.Name, key => (key, key.StatesSince(began)));
+    private readonly Dictionary<string, (IndexedKeyWriteHistory Key, PossibleIndexedKeyStates States)> _keys = keys.ToDictionary(
+        key => key.Name, key => (key, key.StatesSince(began)));
 
     /// <summary>The keys that match the query and did not change while it ran.</summary>
-    private IEnumerable<(IndexedKey Key, DocumentVersion Version)> Certain =>
+    private IEnumerable<(IndexedKeyWriteHistory Key, DocumentVersion Version)> Certain =>
         _keys.Values.Where(entry => entry.States.Certain is { } version && matches(version)).Select(entry => (entry.Key, entry.States.Certain!));
 
     /// <summary>Checks the reply to an FT.SEARCH that has room for all matches, in any order.</summary>
@@ -118,7 +119,7 @@ internal sealed class SearchResultChecker(
     }
 
     /// <summary>The keys that matched the query for its whole duration, even if their documents changed meanwhile.</summary>
-    private IEnumerable<IndexedKey> Steady(Func<DocumentVersion, bool> isCounted) =>
+    private IEnumerable<IndexedKeyWriteHistory> Steady(Func<DocumentVersion, bool> isCounted) =>
         _keys.Values.Where(entry => !entry.States.MayBeMissing && entry.States.Versions.TrueForAll(version => matches(version) && isCounted(version)))
             .Select(entry => entry.Key);
 

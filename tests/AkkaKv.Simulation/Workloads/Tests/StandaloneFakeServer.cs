@@ -35,8 +35,8 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
 
     private const double MistakeRate = 0.03;
 
-    private readonly Store _store = new(databaseCount: 1, hashSeed: 2);
-    private readonly EngineHost _host = new();
+    private readonly KeyValueStore _store = new(databaseCount: 1, hashSeed: 2);
+    private readonly ReferenceEngineHost _host = new();
     private readonly List<FakeServerConnection> _connections = [];
     private readonly Dictionary<string, byte[]> _firstReads = [];
     private readonly EventQueue _queue;
@@ -103,7 +103,7 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
 
     private RespValue Run(byte[][] command)
     {
-        _engine.Execute(_own, new OwnedArguments(command).View, NowMs);
+        _engine.Execute(_own, new OwnedRequestArguments(command).View, NowMs);
         var position = 0;
         new ReplyReader().Read(_own.Output.ToArray(), ref position, out var reply);
         _own.Output.Clear();
@@ -134,7 +134,7 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
             session.Reply.Error("TRYAGAIN No master is reachable; the command was not executed");
             return;
         }
-        var request = new OwnedArguments(Array.ConvertAll(command, Encoding.UTF8.GetBytes));
+        var request = new OwnedRequestArguments(Array.ConvertAll(command, Encoding.UTF8.GetBytes));
         var mistake = isPlain && command.Length > 1 && command[1].StartsWith('{') && _random.Chance(MistakeRate) ? _mistake : InjectedServerBug.None;
         var before = mistake == InjectedServerBug.LostWrite ? Run("DUMP", command[1]) : RespValue.Null;
         if (_engine.Execute(session, request.View, NowMs) == ExecutionResult.Blocked)

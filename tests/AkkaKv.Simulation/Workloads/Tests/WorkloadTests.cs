@@ -49,11 +49,12 @@ public sealed class WorkloadTests(ITestOutputHelper output)
 
     /// <summary>Adding to a Bloom filter or a vector set twice is the same as doing it once.</summary>
     [Fact]
-    public void A_lost_or_doubled_write_is_noticed_in_documents_filters_and_sketches() => Assert.All(Enum.GetValues<ModuleKind>(), kind =>
+    public void A_lost_or_doubled_write_is_noticed_in_documents_filters_and_sketches() => Assert.All(Enum.GetValues<ModuleWorkloadKind>(), kind =>
     {
         var options = new WorkloadOptions { Kinds = [], ModuleKinds = [kind] };
         Assert.Equal("keys", FirstViolation("LostWrite", options, keepsWrites: true)?.Checker);
-        Assert.Equal(kind is ModuleKind.Bloom or ModuleKind.VectorSet ? null : "keys", FirstViolation("ExecutedTwice", options, keepsWrites: true)?.Checker);
+        Assert.Equal(kind is ModuleWorkloadKind.Bloom or ModuleWorkloadKind.VectorSet ? null : "keys",
+            FirstViolation("ExecutedTwice", options, keepsWrites: true)?.Checker);
     });
 
     [Theory]
@@ -65,7 +66,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     [Fact]
     public void A_write_that_is_lost_after_an_accepted_loss_has_ended_is_noticed()
     {
-        using var world = new StandaloneWorld(1, new WorkloadOptions { Kinds = [WorkloadKind.Strings] }, InjectedServerBug.None, keepsWrites: true);
+        using var world = new SingleNodeSimulation(1, new WorkloadOptions { Kinds = [WorkloadKind.Strings] }, InjectedServerBug.None, keepsWrites: true);
         world.Queue.AfterMs(5000, world.Server.Backup);
         world.Queue.AfterMs(10_000, world.AcceptLoss);
         world.Queue.AfterMs(30_000, world.Server.Restore);
@@ -81,7 +82,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     {
         var violation = Enumerable.Range(1, 3).Select(seed =>
         {
-            using var world = new StandaloneWorld((ulong)seed, options, Enum.Parse<InjectedServerBug>(mistake), keepsWrites);
+            using var world = new SingleNodeSimulation((ulong)seed, options, Enum.Parse<InjectedServerBug>(mistake), keepsWrites);
             world.Server.FaultRate = 0.001;
             return InvariantViolation.Of(world.Run);
         }).FirstOrDefault(found => found is not null);
@@ -95,7 +96,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
         var random = new SimulationRandom(seed);
         var (keepsWrites, skewMs) = (random.Chance(0.6), random.Pick(0, 50, 2000));
         var eviction = random.Pick(EvictionPolicy.NoEviction, EvictionPolicy.NoEviction, EvictionPolicy.VolatileLru, EvictionPolicy.AllKeysLru);
-        using var world = new StandaloneWorld(
+        using var world = new SingleNodeSimulation(
             seed, WorkloadOptions.Draw(random) with { Database = 0 }, InjectedServerBug.None, keepsWrites, eviction, skewMs, level);
         var server = world.Server;
         server.FaultRate = random.Pick(0, 0.002, 0.01);
@@ -122,14 +123,14 @@ public sealed class WorkloadTests(ITestOutputHelper output)
         return (server.Requests, world.Workload.Acknowledged, world.Workload.Unknown, world.Workload.UncheckedGroups, world.Trace.Lines);
     }
 
-    private sealed class StandaloneWorld : IDisposable
+    private sealed class SingleNodeSimulation : IDisposable
     {
-        public StandaloneWorld(
+        public SingleNodeSimulation(
             ulong seed, WorkloadOptions options, InjectedServerBug mistake, bool keepsWrites,
             EvictionPolicy eviction = EvictionPolicy.NoEviction, long skewMs = 0, TraceLevel level = TraceLevel.None)
         {
             var random = new SimulationRandom(~seed);
-            var target = new WorkloadTarget
+            var target = new WorkloadClusterDescription
             {
                 Routers = [("router", 1)],
                 DataNodes = () => [("node", 1)],
@@ -138,14 +139,14 @@ public sealed class WorkloadTests(ITestOutputHelper output)
                 Eviction = eviction,
                 KeepsAcknowledgedWrites = keepsWrites,
             };
-            Trace = new Trace(Queue, level);
+            Trace = new SimulationTrace(Queue, level);
             Server = new StandaloneFakeServer(Queue, random.Fork(), mistake);
             Workload = new Workload(options, target, Server, Queue, random.Fork(), Trace);
         }
 
         public EventQueue Queue { get; } = new();
 
-        public Trace Trace { get; }
+        public SimulationTrace Trace { get; }
 
         public StandaloneFakeServer Server { get; }
 

@@ -37,7 +37,7 @@ internal sealed class EngineRestoreTarget : IReplayTarget
 
     public bool IsFull => true;
 
-    public void Write(int database, in Arguments command)
+    public void Write(int database, in RequestArguments command)
     {
         var words = new string[command.Count];
         for (var i = 0; i < words.Length; i++)
@@ -53,7 +53,7 @@ internal sealed class EngineRestoreTarget : IReplayTarget
     }
 
     public void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
-        Write(database, new OwnedArguments("SET"u8.ToArray(), key.ToArray(), value.ToArray()).View);
+        Write(database, new OwnedRequestArguments("SET"u8.ToArray(), key.ToArray(), value.ToArray()).View);
 
     public ValueTask MakeRoomAsync(CancellationToken stop)
     {
@@ -71,7 +71,8 @@ internal sealed class EngineRestoreTarget : IReplayTarget
             Node.Engine.Definitions.ReplaceIndexes(IndexDefinitionSet.Empty);
         }
 
-        foreach (var (index, key, _) in ReplayTest.KeysOf(Node).Where(it => it.Database == (database ?? it.Database) && slots.Has(KeySlot.Of(it.Key))))
+        foreach (var (index, key,
+            _) in BackupReplayTestBase.KeysOf(Node).Where(it => it.Database == (database ?? it.Database) && slots.Has(KeySlot.Of(it.Key))))
         {
             Node.Store[index].Remove(key);
         }
@@ -79,7 +80,7 @@ internal sealed class EngineRestoreTarget : IReplayTarget
         return Task.CompletedTask;
     }
 
-    public Task BroadcastAsync(OwnedArguments command, CancellationToken stop)
+    public Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop)
     {
         // A real restore target may execute this command more than once.
         Write(0, command.View);

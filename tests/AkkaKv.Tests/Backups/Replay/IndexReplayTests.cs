@@ -1,6 +1,6 @@
 namespace AkkaKv.Tests.Backups.Replay;
 
-public sealed class IndexReplayTests : ReplayTest
+public sealed class IndexReplayTests : BackupReplayTestBase
 {
     private const string Create = "FT.CREATE i SCHEMA f TAG";
 

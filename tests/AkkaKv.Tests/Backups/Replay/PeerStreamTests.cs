@@ -9,7 +9,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-public sealed class PeerStreamTests : ReplayTest
+public sealed class PeerStreamTests : BackupReplayTestBase
 {
     /// <summary>Commands that a master replicates in a different form than the client sent. Each of the tested servers rejects some of them.</summary>
     private static readonly string[] OddForms =
@@ -54,7 +54,7 @@ public sealed class PeerStreamTests : ReplayTest
         Target.Node.NowMs = DateTimeOffset.UtcNow.AddDays(1).ToUnixTimeMilliseconds();
         client.Do("DEBUG", "SET-ACTIVE-EXPIRE", "0");
 
-        var samples = ValueSamples.All.Concat(StreamSamples.All).Where(sample => sample.Row is not ("pfselftest" or "migrate"));
+        var samples = ValueCommandSamples.All.Concat(StreamCommandSamples.All).Where(sample => sample.Row is not ("pfselftest" or "migrate"));
         foreach (var lines in samples.Select(sample => sample.Preparation.Append(sample.Request)).Append(OddForms))
         {
             foreach (var line in lines.Prepend("FLUSHALL").Append("PUBLISH channel end-of-sample"))
@@ -72,7 +72,7 @@ public sealed class PeerStreamTests : ReplayTest
 
         async Task ExpectEqualAsync(string what)
         {
-            await AdvanceAsync(new ShardPosition(chainId, stream.Count, SlotSet.All));
+            await AdvanceAsync(new ShardRestorePosition(chainId, stream.Count, SlotSet.All));
             if (Target.Node.Store[0].ExpiringHashCount == 0)
             {
                 Assert.True(client.Do("DEBUG", "DIGEST").Text == DataDigest.Of(Target.Node.Store, shortestScores), $"The data differ after {what}");
@@ -81,7 +81,7 @@ public sealed class PeerStreamTests : ReplayTest
 
             // Valkey computes a different digest for hash fields that have an expiry.
             Source.Node.Store.Clear();
-            new RdbReader(new StoreLoader(Source.Node.Store)).Feed(Save());
+            new RdbReader(new RdbKeyspaceLoader(Source.Node.Store)).Feed(Save());
             AssertTargetEqualsSource();
         }
 

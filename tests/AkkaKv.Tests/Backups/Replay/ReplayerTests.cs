@@ -8,12 +8,12 @@ using AkkaKv.Tests.Commands.Samples;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-public sealed class ReplayerTests : ReplayTest
+public sealed class ReplayerTests : BackupReplayTestBase
 {
     [Fact]
     public async Task The_result_of_every_command_arrives_by_log_and_by_base()
     {
-        foreach (var sample in ValueSamples.All.Concat(StreamSamples.All).Concat(ModuleSamples.All))
+        foreach (var sample in ValueCommandSamples.All.Concat(StreamCommandSamples.All).Concat(ModuleCommandSamples.All))
         {
             Source.Do(["FLUSHALL", .. sample.Preparation]);
             Source.Call(sample.Request.Split(' '));
@@ -200,7 +200,7 @@ public sealed class ReplayerTests : ReplayTest
     public async Task A_check_names_the_chain_and_what_cannot_be_replayed(string line, string reason)
     {
         Source.Append("SET a 1", line);
-        using var check = new VerifyingTarget(Loop, databases: 9);
+        using var check = new DryRunReplayTarget(Loop, databases: 9);
 
         var failure = await Assert.ThrowsAsync<BackupException>(
             () => Loop.RunAsync(() => Replayer.CheckAsync(new RestorePoint(0, [Source.At()], true, []), check, default)));
@@ -233,7 +233,7 @@ public sealed class ReplayerTests : ReplayTest
         Target.Lost = SlotsOf("a");
         Assert.Equal(1, await CountLibrariesAsync());
 
-        static void Load(RecordedShard shard, string name) =>
+        static void Load(BackedUpShardFixture shard, string name) =>
             shard.Call("FUNCTION", "LOAD", $"#!lua name={name}\nredis.register_function('{name}', function() end)");
 
         async Task<int> CountLibrariesAsync()

@@ -4,7 +4,7 @@ using AkkaKv.Backup.Restoring;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-public sealed class RestorePointSelectorTests : ReplayTest
+public sealed class RestorePointSelectorTests : BackupReplayTestBase
 {
     [Theory]
     [InlineData(null, 9_000, "^$")]
@@ -114,7 +114,7 @@ public sealed class RestorePointSelectorTests : ReplayTest
         Assert.Equal("a=1", Strings);
     }
 
-    private void AddPoint(long timeMs, params ShardPosition[] shards) => Archive.Points.Add(new RestorePoint(timeMs, shards, IsOrdered: true, []));
+    private void AddPoint(long timeMs, params ShardRestorePosition[] shards) => Archive.Points.Add(new RestorePoint(timeMs, shards, IsOrdered: true, []));
 
     private async Task<RestorePointSelector> RestoreAsync(long atMs)
     {

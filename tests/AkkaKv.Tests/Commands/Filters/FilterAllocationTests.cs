@@ -5,7 +5,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Commands.Filters;
 
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class FilterAllocationTests
 {
     [Theory]
@@ -25,7 +25,7 @@ public sealed class FilterAllocationTests
         byte[] bytes = encoded.ToArray();
         RequestBatch batch = new();
         Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(bytes, 0, bytes.Length, batch, out _));
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             for (int i = 0; i < 100 * batch.Count; i++)
             {

@@ -105,7 +105,7 @@ public sealed class FilterReplicationTests : IDisposable
             Assert.True(dump.Continue(int.MaxValue));
         }
 
-        RdbReader reader = new(new StoreLoader(_replica.Store));
+        RdbReader reader = new(new RdbKeyspaceLoader(_replica.Store));
         reader.Feed(file.ToArray());
         reader.Complete();
         Assert.NotEqual(digest, DataDigest.Of(_master.Store));

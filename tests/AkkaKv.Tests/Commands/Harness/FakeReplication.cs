@@ -41,7 +41,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public string? Refusal { get; set; }
 
-    public ReplicationFacts Facts { get; set; } = new() { ReplicationId = new string('b', 40) };
+    public ReplicationStatusInfo Facts { get; set; } = new() { ReplicationId = new string('b', 40) };
 
     /// <summary>The propagated commands that the test has not read yet, in RESP.</summary>
     public byte[] PropagatedBytes => _stream.ToArray();
@@ -64,7 +64,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
         string[] commands = new string[batch.Count];
         for (int i = 0; i < commands.Length; i++)
         {
-            Arguments request = batch[i];
+            RequestArguments request = batch[i];
             commands[i] = string.Join(' ', Enumerable.Range(0, request.Count).Select(a => Encoding.Latin1.GetString(request[a])));
         }
 
@@ -98,7 +98,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public void RequestAcknowledgements() => AcknowledgementRequests++;
 
-    public ReplicationFacts GetFacts() => Facts with { Offset = Offset };
+    public ReplicationStatusInfo GetFacts() => Facts with { Offset = Offset };
 
     public string? ReplicaOf(string? host, int port)
     {
@@ -131,9 +131,9 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public string? AbortFailover() => Refusal;
 
-    public void BeginSync(ClientSession session, in Arguments request) => HandedOver.Add(Encoding.Latin1.GetString(request[0]));
+    public void BeginSync(ClientSession session, in RequestArguments request) => HandedOver.Add(Encoding.Latin1.GetString(request[0]));
 
-    public void ReplicaConfiguration(ClientSession session, in Arguments request)
+    public void ReplicaConfiguration(ClientSession session, in RequestArguments request)
     {
         HandedOver.Add(Encoding.Latin1.GetString(request[0]));
         session.Reply.Ok();

@@ -27,7 +27,7 @@ internal sealed class FakeServer : IServerControl
 
     public long UnixTimeMicroseconds { get; set; } = 1_700_000_000_123_456;
 
-    public ServerFacts Facts { get; set; } = new()
+    public ServerProcessInfo Facts { get; set; } = new()
     {
         RunId = new string('a', 40),
         ProcessId = 4711,
@@ -44,9 +44,9 @@ internal sealed class FakeServer : IServerControl
 
     public long ConnectionMemory => MeasureConnections();
 
-    public LoadingFacts? Loading { get; set; }
+    public LoadingProgressInfo? Loading { get; set; }
 
-    public PersistenceFacts Persistence { get; set; } = new() { LastSaveSeconds = 1_699_999_990 };
+    public RdbSaveInfo Persistence { get; set; } = new() { LastSaveSeconds = 1_699_999_990 };
 
     public List<string> AppliedSettings { get; } = [];
 
@@ -66,7 +66,7 @@ internal sealed class FakeServer : IServerControl
 
     public string? AofWriteError { get; set; }
 
-    public AofFacts Aof { get; set; } = new();
+    public AofStatusInfo Aof { get; set; } = new();
 
     /// <summary>How often a command has asked to be notified of an fsync.</summary>
     public int FsyncsAwaited { get; private set; }
@@ -83,7 +83,7 @@ internal sealed class FakeServer : IServerControl
     /// <summary>The exception that LASTSAVE throws, to simulate a defect inside a command.</summary>
     public Exception? Defect { get; set; }
 
-    public PersistenceFacts GetPersistence() => Defect is null ? Persistence : throw Defect;
+    public RdbSaveInfo GetPersistence() => Defect is null ? Persistence : throw Defect;
 
     /// <summary>Simulates the actions of other clients while a script is busy.</summary>
     public Action? WhileBusy { get; set; }
@@ -96,7 +96,7 @@ internal sealed class FakeServer : IServerControl
         return new SaveResult(Refusal, Refusal is null && kind == SaveKind.Later);
     }
 
-    public AofFacts GetAof() => Aof;
+    public AofStatusInfo GetAof() => Aof;
 
     public SaveResult RewriteAof() => AofRewrite;
 
@@ -119,12 +119,12 @@ internal sealed class FakeServer : IServerControl
     }
 
     /// <summary>The key migrations that the engine has started. The test completes them itself.</summary>
-    public List<Migration> Migrations { get; } = [];
+    public List<RunningKeyMigration> Migrations { get; } = [];
 
     /// <summary>Whether connections to other servers can be opened.</summary>
     public bool CanMigrate { get; set; } = true;
 
-    public bool BeginMigration(Migration migration)
+    public bool BeginMigration(RunningKeyMigration migration)
     {
         if (CanMigrate)
         {

@@ -68,7 +68,7 @@ internal sealed class TestClient : ISessionHost
     /// <summary>Sends one request and returns all replies and messages that the connection received as a result.</summary>
     public RespValue[] DoMany(params string[] arguments)
     {
-        Arguments request = Parse(arguments);
+        RequestArguments request = Parse(arguments);
         _requestBytes = request.Raw.Length;
         LastResult = _node.Engine.Execute(Session, request, _node.NowMs);
         _requestBytes = 0;
@@ -85,7 +85,7 @@ internal sealed class TestClient : ISessionHost
         return ReceivedText();
     }
 
-    private Arguments Parse(string[] arguments)
+    private RequestArguments Parse(string[] arguments)
     {
         var output = new OutputBuffer();
         RequestWriter.WriteHeader(output, arguments.Length);

@@ -15,10 +15,10 @@ internal sealed class TestNode : IDisposable
     private readonly List<TestClient> _connected = [];
     private TestClient? _client;
 
-    public TestNode(ServerSettings? settings = null, Store? store = null)
+    public TestNode(ServerSettings? settings = null, KeyValueStore? store = null)
     {
         Settings = settings ?? new ServerSettings();
-        Store = store ?? new Store(Settings.Databases, hashSeed: 0x5EED);
+        Store = store ?? new KeyValueStore(Settings.Databases, hashSeed: 0x5EED);
         Engine = new CommandEngine(Store, Settings, Server, Replication, Replication, randomSeed: 42);
         Server.MeasureConnections = MeasureConnections;
     }
@@ -32,7 +32,7 @@ internal sealed class TestNode : IDisposable
 
     public FakeReplication Replication { get; } = new();
 
-    public Store Store { get; }
+    public KeyValueStore Store { get; }
 
     public CommandEngine Engine { get; }
 

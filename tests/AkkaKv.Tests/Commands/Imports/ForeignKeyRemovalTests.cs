@@ -111,7 +111,7 @@ public sealed class ForeignKeyRemovalTests
     public void A_file_that_is_loaded_after_the_first_maps_is_treated_alike()
     {
         using TestNode node = NodeOf("a");
-        node.Server.Loading = new LoadingFacts(0, 0, 0);
+        node.Server.Loading = new LoadingProgressInfo(0, 0, 0);
         node.Learn(First, Begun, Completed);
         node.Settle();
         node.Store[0].SetString("hello"u8, "1"u8, Database.NoExpiry);

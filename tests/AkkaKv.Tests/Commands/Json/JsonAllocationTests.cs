@@ -4,8 +4,8 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Commands.Json;
 
-[Collection(AllocationCollection.Name)]
-public sealed class JsonAllocationTests : JsonNodeTest
+[Collection(AllocationTestCollection.Name)]
+public sealed class JsonAllocationTests : JsonCommandTestBase
 {
     [Theory]
     [InlineData("JSON.GET j $.a[1].n", "JSON.GET j", "JSON.GET j INDENT _ .s $..n", "JSON.MGET j j $.s", "JSON.RESP j")]
@@ -28,7 +28,7 @@ public sealed class JsonAllocationTests : JsonNodeTest
         byte[] bytes = encoded.ToArray();
         var batch = new RequestBatch();
         Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(bytes, 0, bytes.Length, batch, out _));
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             for (int i = 0; i < 100 * batch.Count; i++)
             {

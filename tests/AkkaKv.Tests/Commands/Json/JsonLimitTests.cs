@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Json.Paths;
 
 namespace AkkaKv.Tests.Commands.Json;
 
-public sealed class JsonLimitTests : JsonNodeTest
+public sealed class JsonLimitTests : JsonCommandTestBase
 {
     private const string TooManySteps = "ERR the path takes too many steps";
 

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Tests.Commands.Json;
 
 /// <summary>Applies random JSON paths and edits, and compares the results with a System.Text.Json model.</summary>
-public sealed class JsonModelTests : JsonNodeTest
+public sealed class JsonModelTests : JsonCommandTestBase
 {
     [Theory]
     [InlineData(1)]
@@ -21,7 +21,7 @@ public sealed class JsonModelTests : JsonNodeTest
             Given(root.Text);
             for (int i = 0; i < 20; i++)
             {
-                ModelPath path = random.Path();
+                ReferenceJsonPath path = random.Path();
                 string[] expected = [.. path.Select(root).Select(place => place.Text)];
                 Assert.Equal($"{path.Text} [{string.Join(',', expected)}]", $"{path.Text} {Node.Do("JSON.GET", "j", path.Text).Text}");
                 Assert.Equal(expected.FirstOrDefault("ERR Path does not exist"), Node.Do("JSON.GET", "j", path.Text[1..]).Text);
@@ -46,7 +46,7 @@ public sealed class JsonModelTests : JsonNodeTest
             for (int i = 0; i < 12 && root.Children.Any(); i++)
             {
                 string before = root.Text;
-                ModelPath path = random.Path();
+                ReferenceJsonPath path = random.Path();
                 string[] request = Edit(random, path.Text, [.. path.Select(root)]);
                 Node.Do(request);
                 RespValue stored = Node.Do("JSON.GET", "j");

@@ -1,6 +1,6 @@
 namespace AkkaKv.Tests.Commands.Json;
 
-public sealed class JsonPathTests : JsonNodeTest
+public sealed class JsonPathTests : JsonCommandTestBase
 {
     private const string Shop = "{`limit`:9,`n`:[0,1,2,3,4],`a b`:1,`q'\\``:2,`x-y:1`:3,`$d`:4,`books`:["
         + "{`id`:1,`price`:8.5,`title`:`Moby Dick`,`tags`:[`sea`,`old`],`sold`:true},"

@@ -1,6 +1,6 @@
 namespace AkkaKv.Tests.Commands.Json;
 
-public sealed class JsonReadTests : JsonNodeTest
+public sealed class JsonReadTests : JsonCommandTestBase
 {
     private const string Sample = "{`a`:[1,2.5,`x`,[1],1],`o`:{`a`:true,`n`:null},`s`:`h\u00c3\u00a9`}";
 

@@ -2,7 +2,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Json;
 
-public sealed class JsonWriteTests : JsonNodeTest
+public sealed class JsonWriteTests : JsonCommandTestBase
 {
     [Theory]
     [InlineData("{`a`:1}", "JSON.SET j . [2]", "OK", "[2]")]

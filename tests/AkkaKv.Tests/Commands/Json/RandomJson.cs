@@ -27,7 +27,7 @@ internal sealed record JsonModelLocation(JsonNode? Value, JsonModelLocation? Par
 }
 
 /// <summary>A JSON path's text, with a simple reference implementation of what it selects.</summary>
-internal sealed record ModelPath(string Text, Func<JsonModelLocation, IEnumerable<JsonModelLocation>> Select);
+internal sealed record ReferenceJsonPath(string Text, Func<JsonModelLocation, IEnumerable<JsonModelLocation>> Select);
 
 /// <summary>Generates random JSON documents and paths from a small set of names and values, so that the paths often match.</summary>
 internal sealed class RandomJson(int seed)
@@ -48,7 +48,7 @@ internal sealed class RandomJson(int seed)
         ? $"[{string.Join(',', Enumerable.Range(0, Random.Next(depth == 1 && Random.Next(10) == 0 ? 200 : 5)).Select(_ => Value(depth - 1)))}]"
         : $"{{{string.Join(',', Names.OrderBy(_ => Random.Next()).Take(Random.Next(1, 5)).Select(name => $"\"{name}\":{Value(depth - 1)}"))}}}";
 
-    public ModelPath Path() => Steps("$", Random.Next(1, 4), filters: 2);
+    public ReferenceJsonPath Path() => Steps("$", Random.Next(1, 4), filters: 2);
 
     private static int Clamp(int index, int count) => Math.Clamp(index < 0 ? index + count : index, 0, count);
 
@@ -76,22 +76,22 @@ internal sealed class RandomJson(int seed)
 
     private T Pick<T>(T[] choices) => choices[Random.Next(choices.Length)];
 
-    private ModelPath Steps(string start, int count, int filters)
+    private ReferenceJsonPath Steps(string start, int count, int filters)
     {
-        var path = new ModelPath(start, place => [start == "$" ? RootOf(place) : place]);
+        var path = new ReferenceJsonPath(start, place => [start == "$" ? RootOf(place) : place]);
         for (int i = 0; i < count; i++)
         {
-            (ModelPath before, ModelPath step) = (path, Step(filters));
+            (ReferenceJsonPath before, ReferenceJsonPath step) = (path, Step(filters));
             path = Random.Next(4) == 0
-                ? new ModelPath($"{before.Text}..{step.Text.TrimStart('.')}",
+                ? new ReferenceJsonPath($"{before.Text}..{step.Text.TrimStart('.')}",
                     place => before.Select(place).SelectMany(found => found.WithDescendants).SelectMany(step.Select))
-                : new ModelPath(before.Text + step.Text, place => before.Select(place).SelectMany(step.Select));
+                : new ReferenceJsonPath(before.Text + step.Text, place => before.Select(place).SelectMany(step.Select));
         }
 
         return path;
     }
 
-    private ModelPath Step(int filters)
+    private ReferenceJsonPath Step(int filters)
     {
         string[] names = [.. Enumerable.Range(0, Random.Next(1, 3)).Select(_ => Pick(Names))];
         int[] indexes = [.. Enumerable.Range(0, Random.Next(1, 3)).Select(_ => Random.Next(-4, 4))];
@@ -103,18 +103,18 @@ internal sealed class RandomJson(int seed)
         {
             case 0 or 1:
                 string text = names is [{ Length: 1 } name] ? "." + name : $"[{string.Join(", ", names.Select(name => $"'{name}'"))}]";
-                return new ModelPath(text, place => names.SelectMany(name => place.Children.Where(child => child.Name == name)));
+                return new ReferenceJsonPath(text, place => names.SelectMany(name => place.Children.Where(child => child.Name == name)));
             case 2:
-                return new ModelPath(
+                return new ReferenceJsonPath(
                     $"[{string.Join(',', indexes)}]", place => indexes.SelectMany(index => Elements(place, (at, count) => at == Clamp(index, count))));
             case 3:
-                return new ModelPath($"[{start}:{end}:{stride}]", place => Elements(place, (at, count) =>
+                return new ReferenceJsonPath($"[{start}:{end}:{stride}]", place => Elements(place, (at, count) =>
                     at >= Clamp(start ?? 0, count) && at < Clamp(end ?? count, count) && (at - Clamp(start ?? 0, count)) % stride == 0));
             case 4:
-                return new ModelPath(Pick([".*", "[*]"]), place => place.Children);
+                return new ReferenceJsonPath(Pick([".*", "[*]"]), place => place.Children);
             default:
                 (string condition, Func<JsonModelLocation, bool> holds) = Condition(filters - 1);
-                return new ModelPath($"[?{condition}]", place => place.Children.Where(holds));
+                return new ReferenceJsonPath($"[?{condition}]", place => place.Children.Where(holds));
         }
     }
 
@@ -127,8 +127,10 @@ internal sealed class RandomJson(int seed)
         }
 
         string literal = Pick(Scalars);
-        ModelPath left = Steps("@", Random.Next(2), filters);
-        ModelPath right = Random.Next(4) == 0 ? Steps(Pick(["@", "$"]), 1, 0) : new ModelPath(literal, _ => [new JsonModelLocation(JsonNode.Parse(literal))]);
+        ReferenceJsonPath left = Steps("@", Random.Next(2), filters);
+        ReferenceJsonPath right = Random.Next(4) == 0
+            ? Steps(Pick(["@", "$"]), 1, 0)
+            : new ReferenceJsonPath(literal, _ => [new JsonModelLocation(JsonNode.Parse(literal))]);
         string comparison = Pick(["", "==", "!=", "<", "<=", ">", ">="]);
         return comparison == ""
             ? (left.Text, place => left.Select(place).Any())

@@ -63,5 +63,5 @@ public class ExpiryTests
         Assert.Equal(error, Parse(words, out _));
 
     private static string? Parse(string words, out ExpiryConditions conditions) => ExpiryCondition.Parse(
-        new OwnedArguments(words.Split(' ').Select(Encoding.Latin1.GetBytes).ToArray()).View, 0, out conditions);
+        new OwnedRequestArguments(words.Split(' ').Select(Encoding.Latin1.GetBytes).ToArray()).View, 0, out conditions);
 }

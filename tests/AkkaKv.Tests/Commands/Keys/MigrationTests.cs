@@ -12,7 +12,7 @@ public sealed class MigrationTests : IDisposable
 
     public void Dispose() => _node.Dispose();
 
-    private Migration Begun => Assert.Single(_node.Server.Migrations);
+    private RunningKeyMigration Begun => Assert.Single(_node.Server.Migrations);
 
     [Fact]
     public void A_key_is_sent_as_RESTORE_and_removed_when_the_target_has_it()
@@ -192,7 +192,7 @@ public sealed class MigrationTests : IDisposable
         string[] commands = new string[batch.Count];
         for (int i = 0; i < commands.Length; i++)
         {
-            Arguments request = batch[i];
+            RequestArguments request = batch[i];
             commands[i] = string.Join(' ', Enumerable.Range(0, request.Count).Select(a => Encoding.Latin1.GetString(request[a])));
         }
 

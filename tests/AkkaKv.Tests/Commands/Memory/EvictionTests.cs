@@ -7,7 +7,7 @@ using AkkaKv.Tests.Protocol;
 namespace AkkaKv.Tests.Commands.Memory;
 
 /// <summary>maxmemory: which keys are evicted, which commands are refused, and which notifications are sent.</summary>
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class EvictionTests : IDisposable
 {
     private const string Oom = "(error) OOM command not allowed when used memory > 'maxmemory'.";

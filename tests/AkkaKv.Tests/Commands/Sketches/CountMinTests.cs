@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Sketches;
 using AkkaKv.Tests.Commands.Harness;
 using Xunit.Abstractions;
-using static AkkaKv.Tests.Commands.Sketches.SketchSupport;
+using static AkkaKv.Tests.Commands.Sketches.SketchTestHelpers;
 
 namespace AkkaKv.Tests.Commands.Sketches;
 

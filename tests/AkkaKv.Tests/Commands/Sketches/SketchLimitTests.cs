@@ -10,7 +10,7 @@ using AkkaKv.Tests.Support;
 namespace AkkaKv.Tests.Commands.Sketches;
 
 /// <summary>Tests memory use, snapshots and key commands for count-min sketches, top-k lists and t-digests.</summary>
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class SketchLimitTests : IDisposable
 {
     private readonly TestNode _node = new();
@@ -50,7 +50,7 @@ public sealed class SketchLimitTests : IDisposable
     {
         _node.Run("TOPK.RESERVE t 3");
         byte[][] request = ["TOPK.ADD"u8.ToArray(), "t"u8.ToArray(), "a"u8.ToArray(), new byte[TopKView.ItemBytesMax]];
-        _node.Engine.Execute(_node.Client.Session, new OwnedArguments(request).View, _node.NowMs);
+        _node.Engine.Execute(_node.Client.Session, new OwnedRequestArguments(request).View, _node.NowMs);
         Assert.Equal(["(error) TopK: the items of a list may have at most 64 MB together"], _node.Client.ReceivedText());
         Assert.Equal("[]", _node.Line("TOPK.LIST t"));
     }
@@ -80,7 +80,7 @@ public sealed class SketchLimitTests : IDisposable
         Assert.True(dump.Continue(1 << 20));
 
         using var loaded = new TestNode();
-        var reader = new RdbReader(new StoreLoader(loaded.Store));
+        var reader = new RdbReader(new RdbKeyspaceLoader(loaded.Store));
         reader.Feed(file.ToArray());
         reader.Complete();
         Assert.Equal(before, DataDigest.Of(loaded.Store));
@@ -98,8 +98,8 @@ public sealed class SketchLimitTests : IDisposable
             "TDIGEST.ADD d 3 1.5 2", "TDIGEST.MERGE e 1 d OVERRIDE", "TDIGEST.QUANTILE d 0.3", "TDIGEST.CDF d 2.5", "TDIGEST.RANK d 2",
             "TDIGEST.BYRANK d 1", "TDIGEST.TRIMMED_MEAN d 0.1 0.9", "TDIGEST.INFO d", "TDIGEST.RESET e",
         ];
-        OwnedArguments[] requests = [.. lines.Select(line => new OwnedArguments([.. line.Split(' ').Select(Encoding.ASCII.GetBytes)]))];
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        OwnedRequestArguments[] requests = [.. lines.Select(line => new OwnedRequestArguments([.. line.Split(' ').Select(Encoding.ASCII.GetBytes)]))];
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             for (int number = 0; number < 2000; number++)
             {

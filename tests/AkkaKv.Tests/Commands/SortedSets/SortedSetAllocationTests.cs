@@ -5,7 +5,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Commands.SortedSets;
 
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class SortedSetAllocationTests
 {
     [Theory]
@@ -45,7 +45,7 @@ public sealed class SortedSetAllocationTests
             byte[] bytes = encoded.ToArray();
             RequestBatch batch = new();
             Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(bytes, 0, bytes.Length, batch, out _));
-            Assert.Equal(0, ManagedMemory.TakenBy(() => Execute(node, batch, times: 500)));
+            Assert.Equal(0, ManagedAllocationMeter.TakenBy(() => Execute(node, batch, times: 500)));
         }
     }
 

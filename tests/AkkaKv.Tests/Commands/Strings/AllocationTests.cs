@@ -5,7 +5,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Commands.Strings;
 
-[Collection(AllocationCollection.Name)]
+[Collection(AllocationTestCollection.Name)]
 public sealed class AllocationTests
 {
     [Theory]
@@ -95,7 +95,7 @@ public sealed class AllocationTests
         byte[] bytes = encoded.ToArray();
         RequestBatch batch = new();
         Assert.Equal(ParseStatus.Ok, new RequestParser().Parse(bytes, 0, bytes.Length, batch, out _));
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             for (int i = 0; i < 1000; i++)
             {
@@ -107,7 +107,7 @@ public sealed class AllocationTests
         }));
     }
 
-    private static void Execute(TestNode node, in Arguments request)
+    private static void Execute(TestNode node, in RequestArguments request)
     {
         node.Engine.Execute(node.Client.Session, request, node.NowMs);
         node.Client.Session.Output.Clear();

@@ -45,6 +45,6 @@ public class StringOptionsTests
         Assert.Equal(new StringOptions(flags ?? StringOptionFlags.None, expiryArgument), options);
     }
 
-    private static Arguments Request(string start, string words) => new OwnedArguments(
+    private static RequestArguments Request(string start, string words) => new OwnedRequestArguments(
         (start + " " + words).Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Encoding.Latin1.GetBytes).ToArray()).View;
 }

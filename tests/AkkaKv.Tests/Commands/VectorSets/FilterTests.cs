@@ -130,7 +130,8 @@ public sealed class FilterTests
     public void Compiling_and_evaluating_allocate_nothing()
     {
         (byte[] filter, byte[] attributes) = ([.. "(.n ** 2 > 3.5 and 'q\"' in .a) && .q in ['x', 'a\"b'] and .h > 1"u8], Encoding.UTF8.GetBytes(Attributes));
-        Assert.Equal(0, ManagedMemory.TakenBy(() => Assert.True(_program.Compile(filter, out _) == FilterCompileError.None && _evaluator.Accepts(attributes))));
+        Assert.Equal(
+            0, ManagedAllocationMeter.TakenBy(() => Assert.True(_program.Compile(filter, out _) == FilterCompileError.None && _evaluator.Accepts(attributes))));
     }
 
     private static double Truth(bool value) => value ? 1 : 0;

@@ -186,10 +186,10 @@ public sealed class VectorSetCommandTests : IDisposable
             "VSETATTR k a []", "VGETATTR k a", "VEMB k a", "VEMB k a RAW", "VLINKS k a WITHSCORES", "VINFO k", "VRANGE k - +", "VRANDMEMBER k 2",
             "VISMEMBER k a", "VREM k a",
         ];
-        OwnedArguments[] requests = [.. lines.Select(Request)];
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        OwnedRequestArguments[] requests = [.. lines.Select(Request)];
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
-            foreach (OwnedArguments request in requests)
+            foreach (OwnedRequestArguments request in requests)
             {
                 _node.Engine.Execute(_node.Client.Session, request.View, _node.NowMs);
                 _node.Client.Session.Output.Consume(_node.Client.Session.Output.Length);
@@ -222,5 +222,5 @@ public sealed class VectorSetCommandTests : IDisposable
             request => Assert.Contains("no permissions to run", _node.Line($"ACL DRYRUN u {request}")));
     }
 
-    private static OwnedArguments Request(string line) => new([.. line.Split(' ').Select(Encoding.ASCII.GetBytes)]);
+    private static OwnedRequestArguments Request(string line) => new([.. line.Split(' ').Select(Encoding.ASCII.GetBytes)]);
 }

@@ -1,7 +1,7 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Values.Hashes;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Hashes;
 
@@ -14,7 +14,7 @@ public sealed class ExpiringFieldTests
     [InlineData(4, 10_000, 30_000)]
     public void Random_operations_agree_with_plain_dictionaries(int seed, int fieldCount, int operations)
     {
-        using var run = new ModelledHashes(seed, fieldCount) { Expires = true };
+        using var run = new HashesWithReferenceModel(seed, fieldCount) { Expires = true };
         run.Store.Limits.HashMaxListpackEntries = seed * 16;
         for (var i = 0; i < operations; i++)
         {
@@ -37,7 +37,7 @@ public sealed class ExpiringFieldTests
     [Fact]
     public void A_compact_hash_has_its_fields_in_the_order_in_which_they_expire()
     {
-        using var store = new Store(1, 1, guarded: true);
+        using var store = new KeyValueStore(1, 1, guarded: true);
         var hash = store[0].CreateHash("hash"u8);
         foreach (var field in new[] { "a", "b", "c", "d", "e" })
         {
@@ -58,7 +58,7 @@ public sealed class ExpiringFieldTests
             var all = "";
             foreach (var field in store[0].ReadHash(store[0].Find("hash"u8)))
             {
-                all += ModelledHashes.Text(field.Name);
+                all += HashesWithReferenceModel.Text(field.Name);
             }
 
             return all;
@@ -68,7 +68,7 @@ public sealed class ExpiringFieldTests
     [Fact]
     public void A_hash_whose_last_expiry_has_gone_takes_no_more_than_one_that_never_had_any()
     {
-        using var store = new Store(1, 1);
+        using var store = new KeyValueStore(1, 1);
         foreach (var count in new[] { 10, 1_000 })
         {
             var hash = store[0].CreateHash("hash"u8);
@@ -90,7 +90,7 @@ public sealed class ExpiringFieldTests
     [Fact]
     public void A_snapshot_in_parts_gives_each_field_with_the_expiry_that_it_had()
     {
-        using var store = new Store(1, 1, guarded: true);
+        using var store = new KeyValueStore(1, 1, guarded: true);
         var hash = store[0].CreateHash("hash"u8);
         for (var i = 0; i < 2_000; i++)
         {
@@ -112,7 +112,7 @@ public sealed class ExpiringFieldTests
         Assert.Equal(334, hash.RemoveExpired(6, 400, ref removed, static (ref int count, HashField _) => count++));
         Assert.Equal(334, removed);
         var seen = new Dictionary<string, long>();
-        while (!snapshot.Continue(1, ref seen, static (ref Dictionary<string, long> _, int _, Entry _) => Assert.Fail("In one piece."), Note))
+        while (!snapshot.Continue(1, ref seen, static (ref Dictionary<string, long> _, int _, KeyValueEntry _) => Assert.Fail("In one piece."), Note))
         {
             Assert.False(snapshot.IsFinished);
         }

@@ -1,7 +1,7 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Hashes;
 using AkkaKv.Tests.Support;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Hashes;
 
@@ -14,7 +14,7 @@ public sealed class HashTests
     [InlineData(4, 30_000, 60_000)]
     public void Random_operations_agree_with_plain_dictionaries(int seed, int fieldCount, int operations)
     {
-        using var run = new ModelledHashes(seed, fieldCount);
+        using var run = new HashesWithReferenceModel(seed, fieldCount);
         run.Store.Limits.HashMaxListpackEntries = seed * 16;
         for (var i = 0; i < operations; i++)
         {
@@ -32,7 +32,7 @@ public sealed class HashTests
     [Fact]
     public void A_hash_becomes_a_table_with_one_field_or_byte_too_many_and_stays_one()
     {
-        using var run = new ModelledHashes(1, 1);
+        using var run = new HashesWithReferenceModel(1, 1);
         for (var i = 0; i < 512; i++)
         {
             run.Set(0, "many", $"f{i}", "v");
@@ -64,7 +64,7 @@ public sealed class HashTests
     [InlineData(5_000)]
     public void Each_field_is_drawn_at_random_about_equally_often(int count)
     {
-        using var store = new Store(1, 3);
+        using var store = new KeyValueStore(1, 3);
         var editor = store[0].CreateHash("hash"u8);
         for (var i = 0; i < count; i++)
         {
@@ -75,7 +75,7 @@ public sealed class HashTests
         var random = new Random(5);
         for (var i = 0; i < count * 100; i++)
         {
-            var name = ModelledHashes.Text(editor.View.Random((ulong)random.NextInt64(long.MinValue, long.MaxValue)).Name);
+            var name = HashesWithReferenceModel.Text(editor.View.Random((ulong)random.NextInt64(long.MinValue, long.MaxValue)).Name);
             draws[name] = draws.GetValueOrDefault(name) + 1;
         }
 
@@ -89,7 +89,7 @@ public sealed class HashTests
     [InlineData(3)]
     public void Scanning_misses_no_field_that_stays_whatever_changes_meanwhile(int seed)
     {
-        using var store = new Store(1, (ulong)seed);
+        using var store = new KeyValueStore(1, (ulong)seed);
         var random = new Random(seed);
         var editor = store[0].CreateHash("hash"u8);
         for (var i = 0; i < 2_000; i++)
@@ -101,7 +101,8 @@ public sealed class HashTests
         var cursor = 0UL;
         do
         {
-            cursor = editor.View.Scan(cursor, ref seen, static (ref HashSet<string> all, HashField field) => all.Add(ModelledHashes.Text(field.Name)));
+            cursor = editor.View.Scan(
+                cursor, ref seen, static (ref HashSet<string> all, HashField field) => all.Add(HashesWithReferenceModel.Text(field.Name)));
             for (var i = 0; i < 20; i++)
             {
                 var field = Of($"other{random.Next(10_000)}");
@@ -127,7 +128,7 @@ public sealed class HashTests
     [InlineData(true)]
     public void A_snapshot_gives_hashes_as_they_were(bool expires)
     {
-        using var run = new ModelledHashes(9, 3_000) { Expires = expires };
+        using var run = new HashesWithReferenceModel(9, 3_000) { Expires = expires };
         for (var i = 0; i < 20_000; i++)
         {
             run.Step();
@@ -144,12 +145,13 @@ public sealed class HashTests
         while (!snapshot.IsFinished)
         {
             snapshot.Continue(
-                5, ref state, static (ref (Store Store, Dictionary<string, Dictionary<string, ModelledField>>[] Expected) it, int index, Entry entry) =>
+                5, ref state,
+                static (ref (KeyValueStore Store, Dictionary<string, Dictionary<string, ModelledField>>[] Expected) it, int index, KeyValueEntry entry) =>
             {
                 var seen = new Dictionary<string, ModelledField>();
                 foreach (var field in it.Store[index].ReadHash(entry))
                 {
-                    seen.Add(ModelledHashes.Text(field.Name), new ModelledField(ModelledHashes.Text(field.Value), field.ExpireAtMs));
+                    seen.Add(HashesWithReferenceModel.Text(field.Name), new ModelledField(HashesWithReferenceModel.Text(field.Value), field.ExpireAtMs));
                 }
 
                 Assert.True(it.Expected[index].Remove(Text(entry.Key), out var model));
@@ -167,7 +169,7 @@ public sealed class HashTests
     [Fact]
     public void The_measured_size_of_a_hash_equals_its_memory_use()
     {
-        using var store = new Store(1, 1);
+        using var store = new KeyValueStore(1, 1);
         var editor = store[0].CreateHash("hash"u8);
         for (var i = 0; i < 20_000; i++)
         {
@@ -189,11 +191,11 @@ public sealed class HashTests
     [Fact]
     public void Reading_and_changing_allocates_nothing_managed()
     {
-        using var store = new Store(1, 1);
+        using var store = new KeyValueStore(1, 1);
         var fields = Enumerable.Range(0, 600).Select(i => Of($"field{i}")).ToArray();
         Assert.Equal(600 * (5 + 2), Exercise(store, fields));
         var sum = 0;
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             sum = 0;
             for (var round = 0; round < 20; round++)
@@ -204,7 +206,7 @@ public sealed class HashTests
         Assert.Equal(20 * 600 * (5 + 2), sum);
     }
 
-    private static int Exercise(Store store, byte[][] fields)
+    private static int Exercise(KeyValueStore store, byte[][] fields)
     {
         var database = store[0];
         var editor = database.CreateHash("hash"u8);

@@ -13,14 +13,14 @@ namespace AkkaKv.Tests.Keyspace.Json;
 /// <summary>Edits of a document in memory give what the same edits give in System.Text.Json, in every layout.</summary>
 public sealed class JsonEditorTests : IDisposable
 {
-    private readonly LimitedMemory _memory = new();
-    private readonly Store _store;
+    private readonly LimitedMemorySource _memory = new();
+    private readonly KeyValueStore _store;
     private readonly JsonParser _parser = new();
     private JsonNode? _expected;
 
-    public JsonEditorTests() => _store = new Store(1, hashSeed: 0x5EED, guarded: true, _memory);
+    public JsonEditorTests() => _store = new KeyValueStore(1, hashSeed: 0x5EED, guarded: true, _memory);
 
-    private Entry Entry => _store[0].Find("doc"u8);
+    private KeyValueEntry Entry => _store[0].Find("doc"u8);
 
     private JsonEditor Editor => _store[0].EditJson(Entry);
 
@@ -78,8 +78,8 @@ public sealed class JsonEditorTests : IDisposable
             }
             while (!dump.Continue(1000));
 
-            using var loaded = new Store(1, hashSeed: 0x5EED);
-            var reader = new RdbReader(new StoreLoader(loaded));
+            using var loaded = new KeyValueStore(1, hashSeed: 0x5EED);
+            var reader = new RdbReader(new RdbKeyspaceLoader(loaded));
             reader.Feed(file.ToArray());
             reader.Complete();
             Assert.Equal(digest, DataDigest.Of(loaded));
@@ -157,7 +157,7 @@ public sealed class JsonEditorTests : IDisposable
         foreach (var edit in edits)
         {
             Assert.ThrowsAny<OutOfMemoryException>(edit);
-            Assert.True(JsonReference.AreEqual(JsonSerializer.SerializeToElement(_expected), Editor.Root));
+            Assert.True(JsonReferenceComparison.AreEqual(JsonSerializer.SerializeToElement(_expected), Editor.Root));
         }
     }
 
@@ -185,7 +185,7 @@ public sealed class JsonEditorTests : IDisposable
     private void AssertAsExpected()
     {
         var root = Editor.Root;
-        Assert.True(JsonReference.AreEqual(JsonSerializer.SerializeToElement(_expected), root));
+        Assert.True(JsonReferenceComparison.AreEqual(JsonSerializer.SerializeToElement(_expected), root));
         Assert.True(root.DeepEquals(Parse(_expected)));
         var room = JsonLimits.TextSizeMax - root.TextSize;
         Assert.Equal((true, false), (Editor.HasRoomFor(room), Editor.HasRoomFor(room + 1)));

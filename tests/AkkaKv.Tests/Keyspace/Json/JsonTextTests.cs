@@ -86,9 +86,9 @@ public sealed class JsonTextTests : IDisposable
         {
             var options = round % 3 == 0 ? Indented : JsonSerializerOptions.Default;
             var text = Encoding.UTF8.GetBytes(RandomJson.Value(random, round % 100 == 0 ? 2000 : random.Next(12))?.ToJsonString(options) ?? "null");
-            Assert.Null(JsonReference.Compare(text, _parser, _writer));
+            Assert.Null(JsonReferenceComparison.Compare(text, _parser, _writer));
             text[random.Next(text.Length)] = symbols[random.Next(symbols.Length)];
-            Assert.Null(JsonReference.Compare(round % 5 == 0 ? text[..random.Next(text.Length)] : text, _parser, _writer));
+            Assert.Null(JsonReferenceComparison.Compare(round % 5 == 0 ? text[..random.Next(text.Length)] : text, _parser, _writer));
         }
     }
 

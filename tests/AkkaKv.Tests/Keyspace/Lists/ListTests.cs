@@ -1,7 +1,7 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Lists;
 using AkkaKv.Keyspace.Values.Packed;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Lists;
 
@@ -39,7 +39,7 @@ public sealed class ListTests
     [InlineData(true, true)]
     public void A_list_that_is_filled_and_drained_a_hundred_times_takes_no_more_memory_than_once(bool pushesFirst, bool popsFirst)
     {
-        using var store = new Store(1, 7, guarded: true);
+        using var store = new KeyValueStore(1, 7, guarded: true);
         var editor = store[0].CreateList("queue"u8);
         var most = 0L;
         for (var round = 0; round < 100; round++)
@@ -88,7 +88,7 @@ public sealed class ListTests
     [Fact]
     public void A_queue_of_steady_length_stays_in_its_node()
     {
-        using var store = new Store(1, 7, guarded: true);
+        using var store = new KeyValueStore(1, 7, guarded: true);
         var editor = store[0].CreateList("queue"u8);
         for (var i = 0; i < 200; i++)
         {
@@ -114,7 +114,7 @@ public sealed class ListTests
     [InlineData(-5, 65536)]
     public void A_node_holds_the_bytes_that_list_max_listpack_size_allows(int setting, int bytes)
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         store.Limits.ListMaxListpackSize = setting;
         var editor = store[0].CreateList("list"u8);
         for (var i = 0; i < 20_000; i++)
@@ -135,7 +135,7 @@ public sealed class ListTests
     [Fact]
     public void A_node_holds_as_many_elements_as_a_positive_list_max_listpack_size_says()
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         store.Limits.ListMaxListpackSize = 10;
         var editor = store[0].CreateList("list"u8);
         for (var i = 0; i < 95; i++)
@@ -151,7 +151,7 @@ public sealed class ListTests
     {
         foreach (var count in (int[])[1, 20, 300, 3_000, 70_000])
         {
-            using var store = new Store(1, 3, guarded: true);
+            using var store = new KeyValueStore(1, 3, guarded: true);
             var buffer = new byte[2_000_000];
             Listpack.Initialize(buffer);
             for (var i = 0; i < count; i++)
@@ -174,7 +174,7 @@ public sealed class ListTests
     [Fact]
     public void A_snapshot_sees_a_list_as_it_was()
     {
-        using var store = new Store(1, 3, guarded: true);
+        using var store = new KeyValueStore(1, 3, guarded: true);
         var editor = store[0].CreateList("list"u8);
         for (var i = 0; i < 5_000; i++)
         {
@@ -185,7 +185,7 @@ public sealed class ListTests
         editor.RemoveFirst(4_000);
         editor.PushFirst("new"u8);
         var seen = new List<long>();
-        while (!snapshot.Continue(1, ref seen, (ref List<long> counts, int _, Entry entry) => counts.Add(store[0].ReadList(entry).Count)))
+        while (!snapshot.Continue(1, ref seen, (ref List<long> counts, int _, KeyValueEntry entry) => counts.Add(store[0].ReadList(entry).Count)))
         {
         }
 

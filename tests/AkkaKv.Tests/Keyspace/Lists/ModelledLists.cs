@@ -1,7 +1,7 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Lists;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Lists;
 
@@ -13,7 +13,7 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
 {
     private readonly Random _random = new(seed);
 
-    public Store Store { get; } = new(2, (ulong)seed, guarded: true);
+    public KeyValueStore Store { get; } = new(2, (ulong)seed, guarded: true);
 
     public Dictionary<string, List<string>>[] Models { get; } = [[], []];
 
@@ -144,7 +144,7 @@ internal sealed class ModelledLists(int seed, int lengthWanted) : IDisposable
         Assert.Equal(0, Store.UsedMemory);
     }
 
-    public static string Text(Element element) => Keys.Text(element.AsBytes(new byte[Element.ScratchSize]));
+    public static string Text(CollectionElement element) => TestKeyHelpers.Text(element.AsBytes(new byte[CollectionElement.ScratchSize]));
 
     private static void RemoveEqual(ListEditor editor, List<string> model, string value, int count, bool fromEnd)
     {

@@ -10,7 +10,7 @@ public sealed class CountedTreeTests
     public void Random_operations_agree_with_a_sorted_list(int seed, int scores, int operations)
     {
         var random = new Random(seed);
-        using var tree = new ModelledTree();
+        using var tree = new TreeWithReferenceModel();
         for (var i = 0; i < operations; i++)
         {
             // The tree grows in the first half of the operations and shrinks in the second.
@@ -60,7 +60,7 @@ public sealed class CountedTreeTests
     [InlineData(true, true)]
     public void A_queue_is_filled_and_emptied_from_either_end(bool fillFromBelow, bool emptyFromBelow)
     {
-        using var tree = new ModelledTree();
+        using var tree = new TreeWithReferenceModel();
         const int Size = 8_000;
         for (var i = 0; i < Size; i++)
         {
@@ -97,7 +97,7 @@ public sealed class CountedTreeTests
 
         static double BytesPerElement(Func<int, double> score)
         {
-            using var tree = new ModelledTree();
+            using var tree = new TreeWithReferenceModel();
             for (var i = 0; i < Size; i++)
             {
                 tree.Add(score(i), BitConverter.GetBytes((long)i));

@@ -17,7 +17,7 @@ internal sealed class ModelledSortedSet : IDisposable
         Store.Limits.ZsetMaxListpackEntries = packedEntries;
     }
 
-    public Store Store { get; } = new(2, 1, guarded: true);
+    public KeyValueStore Store { get; } = new(2, 1, guarded: true);
 
     public static byte[] Key => "zset"u8.ToArray();
 
@@ -120,7 +120,8 @@ internal sealed class ModelledSortedSet : IDisposable
             Remove(Bytes(before[random.Next(before.Count)].Member));
             var seen = new List<(double, string)>();
             while (!snapshot.Continue(
-                1, ref seen, (ref List<(double, string)> list, int _, Entry entry) => list.AddRange(Elements(Database.ReadSortedSet(entry).GetEnumerator()))))
+                1, ref seen,
+                (ref List<(double, string)> list, int _, KeyValueEntry entry) => list.AddRange(Elements(Database.ReadSortedSet(entry).GetEnumerator()))))
             {
                 // The loop's condition reads the snapshot piece by piece until it is finished.
             }
@@ -162,7 +163,7 @@ internal sealed class ModelledSortedSet : IDisposable
     private static List<(double Score, string Member)> Elements(SortedSetEnumerator walk)
     {
         var elements = new List<(double, string)>();
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         while (walk.MoveNext())
         {
             elements.Add((walk.Score, Name(walk.Member.AsBytes(scratch))));

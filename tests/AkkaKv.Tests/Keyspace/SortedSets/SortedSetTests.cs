@@ -71,17 +71,17 @@ public sealed class SortedSetTests
     [InlineData(double.Epsilon, "4.9406564584124654e-324")]
     public void Scores_of_compact_sorted_sets_are_written_as_Redis_writes_them(double score, string text)
     {
-        Span<byte> scratch = stackalloc byte[ScoreText.MaxLength];
-        Span<byte> digits = stackalloc byte[Element.ScratchSize];
-        var element = ScoreText.Write(score, scratch);
+        Span<byte> scratch = stackalloc byte[ListpackScoreEncoding.MaxLength];
+        Span<byte> digits = stackalloc byte[CollectionElement.ScratchSize];
+        var element = ListpackScoreEncoding.Write(score, scratch);
         Assert.Equal(text, Encoding.ASCII.GetString(element.AsBytes(digits)));
-        Assert.Equal(BitConverter.DoubleToInt64Bits(score), BitConverter.DoubleToInt64Bits(ScoreText.Read(element)));
+        Assert.Equal(BitConverter.DoubleToInt64Bits(score), BitConverter.DoubleToInt64Bits(ListpackScoreEncoding.Read(element)));
     }
 
     [Fact]
     public void A_compact_sorted_set_becomes_large_beyond_the_limits_and_stays_so()
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         var database = store[0];
         var editor = database.CreateSortedSet("k"u8);
         for (var i = 0; i < 128; i++)
@@ -106,7 +106,7 @@ public sealed class SortedSetTests
     [Fact]
     public void A_compact_one_does_not_outgrow_the_longest_value_whatever_its_limits_allow()
     {
-        using var store = new Store(1, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         store.Limits.ZsetMaxListpackValue = long.MaxValue;
         var member = GC.AllocateUninitializedArray<byte>((Database.MaxLength / 2) + 1);
         var editor = store[0].CreateSortedSet("k"u8);
@@ -124,7 +124,7 @@ public sealed class SortedSetTests
     {
         foreach (var packedEntries in (long[])[128, 2])
         {
-            using var store = new Store(1, hashSeed: 0x5EED);
+            using var store = new KeyValueStore(1, hashSeed: 0x5EED);
             store.Limits.ZsetMaxListpackEntries = packedEntries;
             var editor = store[0].CreateSortedSet("k"u8);
             foreach (var member in (string[])["a", "b", "bb", "c", "d"])

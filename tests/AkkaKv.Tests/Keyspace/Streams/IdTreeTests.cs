@@ -12,8 +12,8 @@ public sealed unsafe class IdTreeTests
     public void Random_changes_agree_with_a_sorted_dictionary(int seed, int idCount, int operations)
     {
         using var heap = new NativeHeap(guarded: true);
-        var root = default(IdTreeRoot);
-        var tree = new IdTree(&root, heap);
+        var root = default(IdTreeHeader);
+        var tree = new StreamIdTree(&root, heap);
         var model = new SortedDictionary<StreamId, nint>();
         var random = new Random(seed);
         for (var i = 0; i < operations; i++)
@@ -48,8 +48,8 @@ public sealed unsafe class IdTreeTests
     public void Ids_in_order_fill_the_nodes()
     {
         using var heap = new NativeHeap(guarded: true);
-        var root = default(IdTreeRoot);
-        var tree = new IdTree(&root, heap);
+        var root = default(IdTreeHeader);
+        var tree = new StreamIdTree(&root, heap);
         for (var i = 1; i <= 100_000; i++)
         {
             tree.Insert(new StreamId((ulong)i, 0), (byte*)i);
@@ -65,7 +65,7 @@ public sealed unsafe class IdTreeTests
         Assert.InRange(heap.UsedBytes, 0, 5_000);
     }
 
-    private static void Check(IdTree tree, SortedDictionary<StreamId, nint> model, Random random, int idCount)
+    private static void Check(StreamIdTree tree, SortedDictionary<StreamId, nint> model, Random random, int idCount)
     {
         Assert.Equal(model.Count, tree.Count);
         var forwards = new List<StreamId>();

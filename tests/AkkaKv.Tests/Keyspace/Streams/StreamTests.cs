@@ -2,7 +2,7 @@ using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Keyspace.Values.Streams;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Streams;
 
@@ -14,7 +14,7 @@ public sealed class StreamTests
     [InlineData(3, 0, 300)]
     public void Random_changes_agree_with_a_plain_list(int seed, int nodeEntries, int nodeBytes)
     {
-        using var store = new Store(2, (ulong)seed, guarded: true);
+        using var store = new KeyValueStore(2, (ulong)seed, guarded: true);
         store.Limits.StreamNodeMaxEntries = nodeEntries;
         store.Limits.StreamNodeMaxBytes = nodeBytes;
         var random = new Random(seed);
@@ -65,7 +65,7 @@ public sealed class StreamTests
     [Fact]
     public void Nodes_are_well_formed_and_can_be_taken_over_as_they_are()
     {
-        using var store = new Store(1, 1, guarded: true);
+        using var store = new KeyValueStore(1, 1, guarded: true);
         var editor = store[0].CreateStream("s"u8);
         for (var i = 1ul; i <= 500; i++)
         {
@@ -98,7 +98,7 @@ public sealed class StreamTests
     [InlineData(2)]
     public void Pending_entries_agree_with_plain_dictionaries(int seed)
     {
-        using var store = new Store(2, (ulong)seed, guarded: true);
+        using var store = new KeyValueStore(2, (ulong)seed, guarded: true);
         var random = new Random(seed);
         var editor = store[0].CreateStream("s"u8);
         var pending = new Dictionary<string, SortedDictionary<StreamId, string>>();
@@ -190,7 +190,7 @@ public sealed class StreamTests
         var minId = kept == 0 ? StreamId.Max : model.Keys.ElementAt(model.Count - kept);
         var approximate = random.Next(2) == 0;
         var before = model.Count;
-        var deleted = editor.Trim(new StreamTrim(byId ? null : kept, byId ? minId : default, approximate, 0));
+        var deleted = editor.Trim(new StreamTrimOptions(byId ? null : kept, byId ? minId : default, approximate, 0));
         Assert.InRange(deleted, approximate ? 0 : before - kept, before - kept);
         foreach (var id in model.Keys.Take((int)deleted).ToArray())
         {
@@ -230,7 +230,7 @@ public sealed class StreamTests
 
     private static List<string> Show(StreamView view)
     {
-        var scratch = new byte[Element.ScratchSize];
+        var scratch = new byte[CollectionElement.ScratchSize];
         var all = new List<string>();
         foreach (var entry in view.Range(StreamId.Min, StreamId.Max))
         {

@@ -2,19 +2,19 @@ using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Keyspace.Values.Streams;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Stress;
 
 /// <summary>A running snapshot, and what it must show: the store as it was when it began, however much has changed since.</summary>
 internal sealed class ExpectedSnapshot : IDisposable
 {
-    private readonly Store _store;
+    private readonly KeyValueStore _store;
     private readonly StoreSnapshot _snapshot;
     private readonly Dictionary<(int Database, string Key), string> _expected = [];
     private ExpectedKeyValue? _part;
 
-    public ExpectedSnapshot(Store store, Dictionary<string, ExpectedKeyValue>[] models, bool inParts)
+    public ExpectedSnapshot(KeyValueStore store, Dictionary<string, ExpectedKeyValue>[] models, bool inParts)
     {
         _store = store;
         _snapshot = store.TryBeginSnapshot(inParts) ?? throw new InvalidOperationException("There are too many snapshots.");
@@ -35,7 +35,8 @@ internal sealed class ExpectedSnapshot : IDisposable
         _snapshot.Continue(
             steps,
             ref self,
-            static (ref ExpectedSnapshot it, int database, Entry entry) => it.See(database, Text(entry.Key), StoredValues.Read(it._store[database], entry)),
+            static (ref ExpectedSnapshot it, int database, KeyValueEntry entry) => it.See(
+                database, Text(entry.Key), StoreContentReader.Read(it._store[database], entry)),
             static (ref ExpectedSnapshot it, int database, in SnapshotPart part) => it.SeePart(database, part));
         if (_snapshot.IsFinished)
         {
@@ -87,7 +88,7 @@ internal sealed class ExpectedSnapshot : IDisposable
         var bytes = part.Entries;
         for (var i = 0; i < part.EntryCount; i++)
         {
-            _part!.Items.Add(StoredValues.TextOf(ListpackEntry.Read(in bytes[0])));
+            _part!.Items.Add(StoreContentReader.TextOf(ListpackEntry.Read(in bytes[0])));
             bytes = bytes[ListpackEntry.SizeAt(in bytes[0])..];
         }
 
@@ -112,7 +113,7 @@ internal sealed class ExpectedSnapshot : IDisposable
 
             foreach (var field in new StreamEntry(node, entry))
             {
-                _part!.Log.Add(entry.Id, StoredValues.TextOf(field.Name) + StoredValues.TextOf(field.Value));
+                _part!.Log.Add(entry.Id, StoreContentReader.TextOf(field.Name) + StoreContentReader.TextOf(field.Value));
             }
         }
     }

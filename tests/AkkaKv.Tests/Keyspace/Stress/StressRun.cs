@@ -1,6 +1,6 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Types;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Stress;
 
@@ -15,24 +15,24 @@ internal sealed class StressRun : IDisposable
     private const long HorizonMs = 2000;
 
     /// <summary>The data types whose expected contents the test can keep in an ordinary .NET collection: all except the module types.</summary>
-    private static readonly DataType[] Types = [.. Enum.GetValues<DataType>().Where(type => ValueTypes.Of(type) is not ModuleOperations)];
+    private static readonly DataType[] Types = [.. Enum.GetValues<DataType>().Where(type => ValueTypeRegistry.Of(type) is not ModuleTypeOperations)];
 
     private readonly Random _random;
-    private readonly ValueChanges _changes;
-    private readonly LimitedMemory _memory = new();
-    private readonly Store _store;
+    private readonly RandomValueMutator _changes;
+    private readonly LimitedMemorySource _memory = new();
+    private readonly KeyValueStore _store;
     private readonly Dictionary<string, ExpectedKeyValue>[] _models = [[], [], []];
     private readonly List<ExpectedSnapshot> _snapshots = [];
-    private readonly List<DetachedMemory> _detached = [];
+    private readonly List<MemoryPendingFree> _detached = [];
     private readonly int _keyCount;
     private long _nowMs;
 
     public StressRun(int seed)
     {
         _random = new Random(seed);
-        _changes = new ValueChanges(_random);
+        _changes = new RandomValueMutator(_random);
         _keyCount = _random.Next(5, 120);
-        _store = new Store(Databases, (ulong)seed, guarded: true, _memory);
+        _store = new KeyValueStore(Databases, (ulong)seed, guarded: true, _memory);
     }
 
     public void Execute(int operations)
@@ -163,7 +163,7 @@ internal sealed class StressRun : IDisposable
 
     private void Remove(Database database, Dictionary<string, ExpectedKeyValue> model, string name)
     {
-        DetachedMemory? remains = null;
+        MemoryPendingFree? remains = null;
         Assert.Equal(model.Remove(name), _random.Next(2) == 0 ? database.Remove(Of(name)) : database.Unlink(Of(name), out remains));
         if (remains != null)
         {
@@ -205,7 +205,8 @@ internal sealed class StressRun : IDisposable
         _nowMs += _random.Next(100);
         var state = (database, model, nowMs: _nowMs);
         database.ExpireSome(
-            _nowMs, _random.Next(1, 10), ref state, static (ref (Database Database, Dictionary<string, ExpectedKeyValue> Model, long NowMs) it, Entry entry) =>
+            _nowMs, _random.Next(1, 10), ref state,
+            static (ref (Database Database, Dictionary<string, ExpectedKeyValue> Model, long NowMs) it, KeyValueEntry entry) =>
         {
             Assert.True(it.Model.Remove(Text(entry.Key), out var value));
             Assert.True(value.ExpireAtMs < it.NowMs);
@@ -250,7 +251,7 @@ internal sealed class StressRun : IDisposable
         Assert.Equal(model.TryGetValue(name, out var plain), entry.Exists);
         if (entry.Exists)
         {
-            Assert.Equal(plain!.Describe(), StoredValues.Read(database, entry).Describe());
+            Assert.Equal(plain!.Describe(), StoreContentReader.Read(database, entry).Describe());
         }
     }
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Tests.Support;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Values;
 

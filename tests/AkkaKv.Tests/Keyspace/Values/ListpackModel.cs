@@ -83,8 +83,8 @@ internal sealed class ListpackModel
     private void CheckAt(int at, byte[] expected)
     {
         var element = Listpack.Get(_pack, at);
-        Assert.True(element.AsBytes(new byte[Element.ScratchSize]).SequenceEqual(expected));
+        Assert.True(element.AsBytes(new byte[CollectionElement.ScratchSize]).SequenceEqual(expected));
         Assert.Equal(expected.Length, element.Length);
-        Assert.Equal(Element.Canonical(expected).IsInteger, element.IsInteger);
+        Assert.Equal(CollectionElement.Canonical(expected).IsInteger, element.IsInteger);
     }
 }

@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Packed;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Values;
 
@@ -38,7 +38,7 @@ public sealed class ListpackTests
         var pack = ListpackModel.PackOf(Of(text));
         Assert.Equal(expected, Convert.ToHexString(pack[6..^1]).Chunk(2).Aggregate("", (all, pair) => all + " " + new string(pair)).Trim());
         Assert.Equal(pack.Length - Listpack.EmptySize, Listpack.EncodedSize(Of(text)));
-        Assert.Equal(text, Text(Listpack.Get(pack, Listpack.First(pack)).AsBytes(new byte[Element.ScratchSize])));
+        Assert.Equal(text, Text(Listpack.Get(pack, Listpack.First(pack)).AsBytes(new byte[CollectionElement.ScratchSize])));
     }
 
     [Theory]
@@ -78,7 +78,7 @@ public sealed class ListpackTests
             var value = random.NextInt64(long.MinValue, long.MaxValue) >> random.Next(64);
             var pack = new byte[Listpack.EmptySize + Listpack.EncodedSize(value)];
             Listpack.Initialize(pack);
-            Listpack.Append(pack, new Element(value));
+            Listpack.Append(pack, new CollectionElement(value));
             Assert.Equal(value, Listpack.Get(pack, 6).Integer);
             Assert.Equal(6, Listpack.Last(pack));
             Assert.Equal(Listpack.EncodedSize(value), Listpack.EncodedSize(Of(value.ToString(CultureInfo.InvariantCulture))));
@@ -148,13 +148,13 @@ public sealed class ListpackTests
         Listpack.Initialize(pack);
         for (var i = 0; i < 65_534; i++)
         {
-            Listpack.Append(pack, new Element(i & 63));
+            Listpack.Append(pack, new CollectionElement(i & 63));
         }
 
         Assert.Equal([0xFE, 0xFF], pack[4..6]);
         for (var i = 65_534; i < 65_600; i++)
         {
-            Listpack.Append(pack, new Element(i & 63));
+            Listpack.Append(pack, new CollectionElement(i & 63));
             Assert.Equal([0xFF, 0xFF], pack[4..6]);
             Assert.Equal(i + 1, Listpack.Count(pack));
         }

@@ -1,6 +1,6 @@
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Packed;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Values;
 
@@ -109,7 +109,7 @@ public sealed class ListpackValidationTests
     {
         var forwards = 0;
         var backwards = 0;
-        var scratch = new byte[Element.ScratchSize];
+        var scratch = new byte[CollectionElement.ScratchSize];
         for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at), forwards++)
         {
             Assert.InRange(Listpack.Get(pack, at).AsBytes(scratch).Length, 0, pack.Length);

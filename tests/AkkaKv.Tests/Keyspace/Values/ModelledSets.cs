@@ -3,7 +3,7 @@ using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Sets;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Values;
 
@@ -22,11 +22,11 @@ internal sealed class ModelledSets : IDisposable
     {
         _random = new Random(seed);
         _memberCount = memberCount;
-        Store = new Store(2, (ulong)seed, guarded: true);
+        Store = new KeyValueStore(2, (ulong)seed, guarded: true);
         Store.Limits.SetMaxIntsetEntries = maxIntsetEntries;
     }
 
-    public Store Store { get; }
+    public KeyValueStore Store { get; }
 
     public void Dispose()
     {
@@ -88,7 +88,7 @@ internal sealed class ModelledSets : IDisposable
     public Dictionary<string, SortedSet<string>>[] Copy() =>
         [.. _models.Select(model => model.ToDictionary(pair => pair.Key, pair => new SortedSet<string>(pair.Value, StringComparer.Ordinal)))];
 
-    public SortedSet<string> Members(int database, Entry entry)
+    public SortedSet<string> Members(int database, KeyValueEntry entry)
     {
         SortedSet<string> members = new(StringComparer.Ordinal);
         foreach (var member in Store[database].ReadSet(entry))
@@ -248,7 +248,7 @@ internal sealed class ModelledSets : IDisposable
         Assert.Equal(members.Count, set.Count);
         var probe = RandomMember(members);
         Assert.Equal(members.Contains(probe), set.Contains(Bytes(probe)));
-        Assert.Equal(members.Contains(probe), set.Contains(new Element(Bytes(probe))));
+        Assert.Equal(members.Contains(probe), set.Contains(new CollectionElement(Bytes(probe))));
         Assert.Contains(Read(set.Random((ulong)_random.NextInt64())), members);
         Assert.True(!set.IsIntset || (members.All(IsInteger) && members.Count <= Store.Limits.SetMaxIntsetEntries));
         Assert.True(entry.MemoryUsage > (set.IsCompact ? 0 : members.Sum(member => Math.Max(16, 8 + member.Length) + 7)));
@@ -257,7 +257,7 @@ internal sealed class ModelledSets : IDisposable
         var cursor = 0UL;
         do
         {
-            cursor = set.Scan(cursor, ref scanned, static (ref SortedSet<string> seen, Element member) => seen.Add(Read(member)));
+            cursor = set.Scan(cursor, ref scanned, static (ref SortedSet<string> seen, CollectionElement member) => seen.Add(Read(member)));
         }
         while (cursor != 0);
         Assert.True(members.SetEquals(scanned), $"The scan of {key} differs.");
@@ -295,9 +295,9 @@ internal sealed class ModelledSets : IDisposable
     private static bool IsInteger(string member) =>
         long.TryParse(member, CultureInfo.InvariantCulture, out var value) && value.ToString(CultureInfo.InvariantCulture) == member;
 
-    private static string Read(Element member)
+    private static string Read(CollectionElement member)
     {
-        Span<byte> scratch = stackalloc byte[Element.ScratchSize];
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         return Text(member.AsBytes(scratch));
     }
 

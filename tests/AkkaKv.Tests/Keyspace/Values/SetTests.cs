@@ -2,13 +2,13 @@ using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Sets;
-using static AkkaKv.Tests.Keyspace.Keys;
+using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 
 namespace AkkaKv.Tests.Keyspace.Values;
 
 public sealed class SetTests : IDisposable
 {
-    private readonly Store _store = new(1, 1, guarded: true);
+    private readonly KeyValueStore _store = new(1, 1, guarded: true);
 
     private Database Database => _store[0];
 
@@ -160,7 +160,7 @@ public sealed class SetTests : IDisposable
 
     public void Dispose() => _store.Dispose();
 
-    private static void Strike(ref (ModelledSets Run, Dictionary<string, SortedSet<string>>[] Left) state, int database, Entry entry)
+    private static void Strike(ref (ModelledSets Run, Dictionary<string, SortedSet<string>>[] Left) state, int database, KeyValueEntry entry)
     {
         Assert.True(state.Left[database].Remove(Text(entry.Key), out var expected), "a key that was not there, or twice");
         Assert.Equal(expected, state.Run.Members(database, entry), StringComparer.Ordinal);

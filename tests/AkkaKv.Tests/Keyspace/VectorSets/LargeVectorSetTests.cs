@@ -30,7 +30,7 @@ public sealed class LargeVectorSetTests
         source.Line("PEXPIRE hello 100000");
 
         // Fake the vector set's recorded size instead of filling it, to save the test memory and time.
-        VectorSetRoot.Of(source.Store[0].Find("hello"u8).Block)->Bytes += 1L << 30;
+        VectorSetHeader.Of(source.Store[0].Find("hello"u8).Block)->Bytes += 1L << 30;
         using var target = NodeOf("b", First, Begun);
         var connection = target.StartImport();
         using var snapshot = source.Store.TryBeginSnapshot()!;
@@ -102,7 +102,7 @@ public sealed class LargeVectorSetTests
 
     private static unsafe List<(byte[] Name, byte[] Attributes, byte[] Record)> Records(SampleVectorSet set)
     {
-        var root = VectorSetRoot.Of(set.Entry.Block);
+        var root = VectorSetHeader.Of(set.Entry.Block);
         var buffer = new byte[VectorSetElementRecord.BytesMax(root->Graph.Format)];
         var records = new List<(byte[], byte[], byte[])>();
         for (var id = 0; id < root->Graph.Count; id++)

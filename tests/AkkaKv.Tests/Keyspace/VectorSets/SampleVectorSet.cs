@@ -12,20 +12,20 @@ internal sealed class SampleVectorSet : IDisposable
 {
     private readonly float[][] _centres;
 
-    public SampleVectorSet(VectorSetParameters shape, bool guarded = false, MemorySource? source = null)
+    public SampleVectorSet(VectorSetParameters shape, bool guarded = false, NativeMemorySource? source = null)
     {
-        Store = new Store(1, hashSeed: 0x5EED, guarded, source);
+        Store = new KeyValueStore(1, hashSeed: 0x5EED, guarded, source);
         Database.CreateVectorSet("set"u8, shape);
         _centres = [.. Enumerable.Range(0, 12).Select(_ => Near(new float[shape.Dimensions], 1))];
     }
 
     public Random Random { get; } = new(7);
 
-    public Store Store { get; }
+    public KeyValueStore Store { get; }
 
     public Database Database => Store[0];
 
-    public Entry Entry => Database.Find("set"u8);
+    public KeyValueEntry Entry => Database.Find("set"u8);
 
     public VectorSetEditor Editor => Database.EditVectorSet(Entry);
 
@@ -33,7 +33,7 @@ internal sealed class SampleVectorSet : IDisposable
 
     public static byte[] Name(int number) => Encoding.ASCII.GetBytes($"e{number}");
 
-    public static byte[] Dump(Entry entry) => DumpPayload.Create(entry, compress: false).ToArray();
+    public static byte[] Dump(KeyValueEntry entry) => DumpPayload.Create(entry, compress: false).ToArray();
 
     public float[] NextVector() => Near(_centres[Random.Next(_centres.Length)], 0.4f);
 
@@ -70,7 +70,7 @@ internal sealed class SampleVectorSet : IDisposable
     /// </summary>
     public unsafe int CheckGraph()
     {
-        var graph = &VectorSetRoot.Of(Entry.Block)->Graph;
+        var graph = &VectorSetHeader.Of(Entry.Block)->Graph;
         for (var id = 0; id < graph->Count; id++)
         {
             var node = graph->Nodes[id];

@@ -130,7 +130,7 @@ public sealed class VectorGraphTests
     [Fact]
     public void A_set_is_intact_after_memory_has_run_out()
     {
-        var memory = new LimitedMemory();
+        var memory = new LimitedMemorySource();
         using var set = new SampleVectorSet(new VectorSetParameters(2, Quantization.None, M: 4), source: memory);
         memory.Limit = memory.Taken;
         var added = 0;
@@ -152,7 +152,7 @@ public sealed class VectorGraphTests
         using var set = new SampleVectorSet(Shape);
         set.Fill(300);
         var (vector, filter) = (set.NextVector(), new SingleValueFilter("42"));
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             set.Editor.Add("new"u8, vector, ef: 100, "42"u8);
             set.View.Search(vector, ef: 20);

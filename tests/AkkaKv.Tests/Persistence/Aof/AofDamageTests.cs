@@ -46,7 +46,7 @@ public sealed class AofDamageTests : IDisposable
         {
             byte[] damaged = [.. file];
             damaged[bit / 8] ^= (byte)(1 << (bit % 8));
-            LoadedState? loaded = null;
+            AofReplayOutcome? loaded = null;
             if (Record.Exception(() => loaded = Replay(damaged)) is not AofFormatException)
             {
                 Assert.Equal(states[^1], loaded);
@@ -148,7 +148,7 @@ public sealed class AofDamageTests : IDisposable
         var (file, _) = Write(withPlaces: true, Command("SET", "k", "v"));
         byte[] continued = [.. file, .. Encoding.ASCII.GetBytes(Command("SELECT", "0") + Command("SET", "k", "newer"))];
         var digest = Replay(Encoding.ASCII.GetBytes(Command("SET", "k", "newer"))).Digest;
-        Assert.Equal(new LoadedState(continued.Length, digest, null), Replay([.. continued, .. "*3\r\n$3\r\nSE"u8]));
+        Assert.Equal(new AofReplayOutcome(continued.Length, digest, null), Replay([.. continued, .. "*3\r\n$3\r\nSE"u8]));
     }
 
     [Fact]
@@ -177,16 +177,16 @@ public sealed class AofDamageTests : IDisposable
     /// Writes batches of commands to an append-only file. Returns the file's bytes, and the state expected from loading none of the batches, the first, the
     /// first two, and so on.
     /// </summary>
-    private (byte[] File, List<LoadedState> States) Write(bool withPlaces, params string[] blocks)
+    private (byte[] File, List<AofReplayOutcome> States) Write(bool withPlaces, params string[] blocks)
     {
         var file = new FailingFile();
-        var stream = new AofStream(Machine.Real, file, FsyncPolicy.No, () => { });
+        var stream = new AofStream(MachineServices.Real, file, FsyncPolicy.No, () => { });
         if (withPlaces)
         {
             stream.AppendPosition(new AofPosition(History, 0, 0));
         }
 
-        List<LoadedState> states = [Replay([])];
+        List<AofReplayOutcome> states = [Replay([])];
         var plain = "";
         foreach (var block in withPlaces ? blocks.Prepend("") : blocks)
         {
@@ -200,22 +200,22 @@ public sealed class AofDamageTests : IDisposable
             }
 
             Assert.Null(stream.Writer.Flush(stream.EndOffset, TimeSpan.FromSeconds(20)));
-            states.Add(new LoadedState(file.Length, Replay(Encoding.ASCII.GetBytes(plain)).Digest, position));
+            states.Add(new AofReplayOutcome(file.Length, Replay(Encoding.ASCII.GetBytes(plain)).Digest, position));
         }
 
         stream.End();
         return (file.OnDisk, states);
     }
 
-    private LoadedState Replay(byte[] bytes, bool verifies = true, bool beginsWithBlock = false)
+    private AofReplayOutcome Replay(byte[] bytes, bool verifies = true, bool beginsWithBlock = false)
     {
         using var file = SystemDisk.Instance.Open(Path.Combine(_directory.FullName, "increment"), FileMode.OpenOrCreate, FileAccess.ReadWrite);
         file.Write(bytes, 0);
-        using var store = new Store(16, hashSeed: 0x5EED);
+        using var store = new KeyValueStore(16, hashSeed: 0x5EED);
         using var replay = new AofReplay(SystemClock.Instance, store, new ServerSettings()) { VerifiesChecksums = verifies };
         var end = replay.Run(file, 0, bytes.Length, beginsWithBlock);
-        return new LoadedState(end, DataDigest.Of(store), replay.Position);
+        return new AofReplayOutcome(end, DataDigest.Of(store), replay.Position);
     }
 
-    private sealed record LoadedState(long End, string Digest, AofPosition? Place);
+    private sealed record AofReplayOutcome(long End, string Digest, AofPosition? Place);
 }

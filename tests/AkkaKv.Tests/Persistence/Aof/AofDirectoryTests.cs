@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Persistence.Aof;
 public sealed class AofDirectoryTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("akkakv-aof-");
-    private readonly Queue<RenameFault> _faults = new();
+    private readonly Queue<FileRenameFailurePoint> _faults = new();
     private readonly AofDirectory _directory;
 
     public AofDirectoryTests()
@@ -16,7 +16,7 @@ public sealed class AofDirectoryTests : IDisposable
         _directory.Continue().Dispose();
     }
 
-    public enum RenameFault
+    public enum FileRenameFailurePoint
     {
         None,
         BeforeRename,
@@ -30,9 +30,9 @@ public sealed class AofDirectoryTests : IDisposable
     public void Dispose() => _folder.Delete(recursive: true);
 
     [Theory]
-    [InlineData(RenameFault.BeforeRename)]
-    [InlineData(RenameFault.AfterRename)]
-    public void An_increment_that_the_disk_does_not_take_is_in_no_manifest(RenameFault fault)
+    [InlineData(FileRenameFailurePoint.BeforeRename)]
+    [InlineData(FileRenameFailurePoint.AfterRename)]
+    public void An_increment_that_the_disk_does_not_take_is_in_no_manifest(FileRenameFailurePoint fault)
     {
         var before = _directory.Manifest;
         _faults.Enqueue(fault);
@@ -43,17 +43,17 @@ public sealed class AofDirectoryTests : IDisposable
     }
 
     [Theory]
-    [InlineData(AofRewriteKind.Continued, RenameFault.BeforeRename)]
-    [InlineData(AofRewriteKind.Continued, RenameFault.AfterRename)]
-    [InlineData(AofRewriteKind.BaseOnly, RenameFault.AfterRename)]
-    [InlineData(AofRewriteKind.Fresh, RenameFault.BeforeRename)]
-    [InlineData(AofRewriteKind.Fresh, RenameFault.AfterRename)]
-    public void A_base_that_the_disk_does_not_take_leaves_the_files_of_before_and_the_next_one_succeeds(object kind, RenameFault fault)
+    [InlineData(AofRewriteKind.Continued, FileRenameFailurePoint.BeforeRename)]
+    [InlineData(AofRewriteKind.Continued, FileRenameFailurePoint.AfterRename)]
+    [InlineData(AofRewriteKind.BaseOnly, FileRenameFailurePoint.AfterRename)]
+    [InlineData(AofRewriteKind.Fresh, FileRenameFailurePoint.BeforeRename)]
+    [InlineData(AofRewriteKind.Fresh, FileRenameFailurePoint.AfterRename)]
+    public void A_base_that_the_disk_does_not_take_leaves_the_files_of_before_and_the_next_one_succeeds(object kind, FileRenameFailurePoint fault)
     {
         var before = _directory.Manifest;
         if (kind is AofRewriteKind.Fresh)
         {
-            _faults.Enqueue(RenameFault.None);
+            _faults.Enqueue(FileRenameFailurePoint.None);
         }
 
         _faults.Enqueue(fault);
@@ -71,11 +71,11 @@ public sealed class AofDirectoryTests : IDisposable
     {
         if (kind is AofRewriteKind.Fresh)
         {
-            _faults.Enqueue(RenameFault.None);
+            _faults.Enqueue(FileRenameFailurePoint.None);
         }
 
-        _faults.Enqueue(RenameFault.AfterRename);
-        _faults.Enqueue(RenameFault.BeforeRename);
+        _faults.Enqueue(FileRenameFailurePoint.AfterRename);
+        _faults.Enqueue(FileRenameFailurePoint.BeforeRename);
         Assert.Throws<IOException>(() => Write((AofRewriteKind)kind));
         Assert.Equal(1, _directory.Manifest.Base!.Sequence);
         Assert.All(_directory.Manifest.Loaded, file => Assert.Contains(file.Name, Files));
@@ -139,24 +139,24 @@ public sealed class AofDirectoryTests : IDisposable
         file.Commit();
     }
 
-    private sealed class FailingRenames(Queue<RenameFault> faults) : ForwardingDisk
+    private sealed class FailingRenames(Queue<FileRenameFailurePoint> faults) : ForwardingDisk
     {
         public override void Move(string source, string target, bool overwrite)
         {
             // Inject faults only into renames of the AOF manifest and incremental files, which are the only renames that the class under test does itself.
-            var fault = RenameFault.None;
+            var fault = FileRenameFailurePoint.None;
             if (!target.EndsWith(".rdb", StringComparison.Ordinal))
             {
                 faults.TryDequeue(out fault);
             }
 
-            if (fault == RenameFault.BeforeRename)
+            if (fault == FileRenameFailurePoint.BeforeRename)
             {
                 throw new IOException("Input/output error");
             }
 
             base.Move(source, target, overwrite);
-            if (fault == RenameFault.AfterRename)
+            if (fault == FileRenameFailurePoint.AfterRename)
             {
                 throw new IOException("Input/output error");
             }

@@ -290,7 +290,7 @@ public sealed class AofStreamTests
         return text.ToString();
     }
 
-    private AofStream Open(FsyncPolicy policy) => new(Machine.Real, _file, policy, () => Interlocked.Increment(ref _told));
+    private AofStream Open(FsyncPolicy policy) => new(MachineServices.Real, _file, policy, () => Interlocked.Increment(ref _told));
 
     private static void Write(AofStream stream, string text)
     {

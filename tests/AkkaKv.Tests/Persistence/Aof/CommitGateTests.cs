@@ -13,9 +13,9 @@ public sealed class CommitGateTests
     private readonly FailingFile _file = new();
     private readonly FakeReplyQuorum _quorum = new();
     private readonly List<string> _events = [];
-    private readonly CommitGate _gate;
+    private readonly ReplyDurabilityGate _gate;
 
-    public CommitGateTests() => _gate = new CommitGate(_machine, _quorum);
+    public CommitGateTests() => _gate = new ReplyDurabilityGate(_machine, _quorum);
 
     [Fact]
     public void Without_a_file_or_a_quorum_no_reply_waits() => Assert.False(Holds("a"));
@@ -198,7 +198,7 @@ public sealed class CommitGateTests
         return _events;
     }
 
-    private sealed class FakeReplyQuorum : IReplyQuorum
+    private sealed class FakeReplyQuorum : IWriteQuorumState
     {
         public bool IsOn { get; set; }
 
@@ -213,7 +213,7 @@ public sealed class CommitGateTests
         public TimeSpan ReplyTimeout => TimeSpan.FromSeconds(1);
     }
 
-    private sealed class RecordingHeldConnection(string name, List<string> events) : IHeldConnection
+    private sealed class RecordingHeldConnection(string name, List<string> events) : IConnectionAwaitingCommit
     {
         public Queue<Action> AfterRelease { get; } = new();
 

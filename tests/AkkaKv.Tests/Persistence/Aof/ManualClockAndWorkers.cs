@@ -4,11 +4,11 @@ using AkkaKv.Platform;
 namespace AkkaKv.Tests.Persistence.Aof;
 
 /// <summary>A clock that the test sets, and workers whose steps the test runs one at a time.</summary>
-internal sealed class ManualClockAndWorkers : IClock, IWorkers
+internal sealed class ManualClockAndWorkers : IClock, IBackgroundWorkRunner
 {
     private readonly Dictionary<string, SteppedWorker> _workers = [];
 
-    public Machine Machine => Machine.Real with { Clock = this, Workers = this };
+    public MachineServices Machine => MachineServices.Real with { Clock = this, Workers = this };
 
     public long MonotonicMs { get; set; } = 1;
 
@@ -32,7 +32,7 @@ internal sealed class ManualClockAndWorkers : IClock, IWorkers
 
     public bool HasEnded(string name) => _workers[name].HasEnded;
 
-    public IWorker StartWorker(string name, Func<WorkerNextStep> step) => _workers[name] = new SteppedWorker(this, step);
+    public IBackgroundJobThread StartWorker(string name, Func<WorkerNextStep> step) => _workers[name] = new SteppedWorker(this, step);
 
     public void Run(IThreadPoolWorkItem work) => throw new NotSupportedException();
 
@@ -44,7 +44,7 @@ internal sealed class ManualClockAndWorkers : IClock, IWorkers
 
     public bool WaitUntil(Func<bool> isDone, TimeSpan timeout) => throw new NotSupportedException();
 
-    private sealed class SteppedWorker(IClock clock, Func<WorkerNextStep> step) : IWorker
+    private sealed class SteppedWorker(IClock clock, Func<WorkerNextStep> step) : IBackgroundJobThread
     {
         private WorkerNextStep _next = WorkerNextStep.WhenWoken;
         private long _steppedAtMs;

@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Replication.Quorum;
 /// <summary>The master's messages to the operator about the members of its shard.</summary>
 public sealed class MemberDiagnosticsTests
 {
-    private readonly MemberDiagnostics _roll = new();
+    private readonly QuorumMemberDiagnostics _roll = new();
     private readonly QuorumMemberState _self = new("a:1");
 
     [Fact]
@@ -44,7 +44,7 @@ public sealed class MemberDiagnosticsTests
         Assert.Null(_roll.RecordRequest(Statement("b:1", offset, isWhole), 2_000));
     }
 
-    private static QuorumMemberHello Statement(string name, long offset, bool isWhole) => new(name, new DataPosition(3, offset), isWhole, "token");
+    private static QuorumMemberHello Statement(string name, long offset, bool isWhole) => new(name, new EpochAndOffset(3, offset), isWhole, "token");
 
     private string? Explain(long nowMs) => _roll.Explain(_self, QuorumJournalFixture.Members, hasPast: true, "ACCEPT", nowMs);
 }

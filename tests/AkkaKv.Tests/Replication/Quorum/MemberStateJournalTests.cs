@@ -24,7 +24,7 @@ public sealed class MemberStateJournalTests : IDisposable
         var node = Start();
         node.Standing.BecomeMaster(node.History.Offset);
         node.Load(files);
-        Assert.Equal(new DataPosition(3, files.Offset), node.Standing.Introduce("token", files.Offset + 10).Position);
+        Assert.Equal(new EpochAndOffset(3, files.Offset), node.Standing.Introduce("token", files.Offset + 10).Position);
     }
 
     [Fact]
@@ -226,7 +226,7 @@ public sealed class MemberStateJournalTests : IDisposable
         File.WriteAllText(
             FilePath,
             $$"""{"format":1,"epoch":3,"members":["a:1","b:1","c:1"],"is-whole":true,"history":"{{history}}","marked-at":10,"ended-at":{{endedAt}},"stream-database":0,"kept-by":"System","boot":"first boot"}""");
-        var standing = Start(boot).Load(new LoadedFiles(history, offset, IsAppendOnly: true, HasKeys: true)).Standing;
+        var standing = Start(boot).Load(new LoadedDataSummary(history, offset, IsAppendOnly: true, HasKeys: true)).Standing;
         Assert.Equal((3, isWhole), (standing.Epoch, standing.IsWhole));
     }
 

@@ -22,7 +22,7 @@ internal sealed class QuorumJournalFixture
     public QuorumJournalFixture(string directory, string boot = Boot)
     {
         var file = new QuorumFile(SystemDisk.Instance, directory);
-        Journal = new MemberStateJournal(Standing, History, file, boot, new MemberStateMessages("shard1", file.FilePath), _log);
+        Journal = new MemberStateJournal(Standing, History, file, boot, new QuorumStateLogMessages("shard1", file.FilePath), _log);
         Journal.Begin();
     }
 
@@ -32,21 +32,21 @@ internal sealed class QuorumJournalFixture
 
     public MemberStateJournal Journal { get; }
 
-    public StartupDataVerdict Verdict { get; private set; } = null!;
+    public StartupQuorumStateDecision Verdict { get; private set; } = null!;
 
     public List<(LogLevel Level, string Text)> Log => _log.Lines;
 
     /// <summary>Describes an append-only file that contains all writes up to the current replication offset.</summary>
-    public LoadedFiles AppendOnlyFile => new(History.Id.ToString(), History.Offset, IsAppendOnly: true, HasKeys: true);
+    public LoadedDataSummary AppendOnlyFile => new(History.Id.ToString(), History.Offset, IsAppendOnly: true, HasKeys: true);
 
     /// <summary>Describes an RDB file as if it were saved at the current replication offset.</summary>
-    public LoadedFiles RdbFile => AppendOnlyFile with { IsAppendOnly = false };
+    public LoadedDataSummary RdbFile => AppendOnlyFile with { IsAppendOnly = false };
 
     /// <summary>
     /// Simulates loading the data files at startup. The node then continues the replication stream from the files' offset, unless it is a master that is still
     /// waiting to learn its role.
     /// </summary>
-    public QuorumJournalFixture Load(LoadedFiles files, bool keepsStream = true)
+    public QuorumJournalFixture Load(LoadedDataSummary files, bool keepsStream = true)
     {
         Verdict = Journal.Examine(files);
         if (files.History is { } text && ReplicationId.TryParse(System.Text.Encoding.ASCII.GetBytes(text), out var id))

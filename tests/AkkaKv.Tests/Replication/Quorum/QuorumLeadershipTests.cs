@@ -9,8 +9,8 @@ namespace AkkaKv.Tests.Replication.Quorum;
 public class QuorumLeadershipTests
 {
     private static readonly string[] Members = ["a:1", "b:1", "c:1"];
-    private static readonly SyncDecision Continues = SyncDecision.Continue(100);
-    private static readonly SyncDecision NeedsAll = SyncDecision.Full(FullSyncReason.OtherHistory);
+    private static readonly PsyncDecision Continues = PsyncDecision.Continue(100);
+    private static readonly PsyncDecision NeedsAll = PsyncDecision.Full(FullSyncReason.OtherHistory);
 
     [Fact]
     public void The_first_master_of_a_shard_leads_when_a_majority_follows_it()
@@ -183,10 +183,10 @@ public class QuorumLeadershipTests
         var standing = new QuorumMemberState("a:1");
         standing.Restore(2, Members, isWhole: true);
         standing.BecomeMaster(100);
-        Assert.Equal(new DataPosition(2, 100), standing.At(137));
+        Assert.Equal(new EpochAndOffset(2, 100), standing.At(137));
         standing.Lead(new QuorumEpochMarker(3, Members));
-        Assert.Equal(new DataPosition(3, 150), standing.At(150));
-        Assert.True(new DataPosition(3, 1) > new DataPosition(2, 1_000));
+        Assert.Equal(new EpochAndOffset(3, 150), standing.At(150));
+        Assert.True(new EpochAndOffset(3, 1) > new EpochAndOffset(2, 1_000));
     }
 
     private static (QuorumLeadership Leadership, QuorumMemberState Standing) Create(bool isWhole, long epoch)
@@ -205,7 +205,7 @@ public class QuorumLeadershipTests
     private static ReplicaHandshake Handshake(string name, long epoch, long offset, bool isWhole, long heardIn)
     {
         var handshake = new ReplicaHandshake();
-        string statement = new QuorumMemberHello(name, new DataPosition(epoch, offset), isWhole, $"token-of-{name[0]}").Encode();
+        string statement = new QuorumMemberHello(name, new EpochAndOffset(epoch, offset), isWhole, $"token-of-{name[0]}").Encode();
         Assert.Null(handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(statement)));
         handshake.HeardInEpoch = heardIn;
         return handshake;

@@ -12,7 +12,7 @@ internal sealed class MasterLink : ISessionHost
     private readonly TestMaster _master;
     private readonly FakeSocket _socket;
     private readonly ClientSession _session;
-    private readonly Queue<OwnedArguments> _requests = new();
+    private readonly Queue<OwnedRequestArguments> _requests = new();
     private bool _isClosing;
 
     public MasterLink(TestMaster master, FakeSocket socket)
@@ -73,7 +73,7 @@ internal sealed class MasterLink : ISessionHost
         _socket.FromRouter.RemoveRange(0, consumed);
         for (var i = 0; i < batch.Count; i++)
         {
-            _requests.Enqueue(new OwnedArguments(batch[i]));
+            _requests.Enqueue(new OwnedRequestArguments(batch[i]));
         }
 
         var waiting = _requests.Count;

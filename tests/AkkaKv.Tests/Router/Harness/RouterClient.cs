@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Router.Harness;
 
-/// <summary>A client of the router. Requests are inline commands and replies are <see cref="ShortReply"/>s, both separated by <c>|</c>.</summary>
+/// <summary>A client of the router. Requests are inline commands and replies are <see cref="CompactReplyFormatter"/>s, both separated by <c>|</c>.</summary>
 internal sealed class RouterClient(RouterSimulation world, FakeSocket socket)
 {
     public FakeSocket Socket => socket;
@@ -22,7 +22,7 @@ internal sealed class RouterClient(RouterSimulation world, FakeSocket socket)
     }
 
     /// <summary>Returns, in short form, the complete replies that have arrived since the last call.</summary>
-    public string Read() => string.Join('|', ReadValues().Select(ShortReply.Of));
+    public string Read() => string.Join('|', ReadValues().Select(CompactReplyFormatter.Of));
 
     /// <summary>Like <see cref="Read"/>, but with the replies in full.</summary>
     public List<RespValue> ReadValues()

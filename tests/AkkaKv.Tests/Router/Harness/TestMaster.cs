@@ -39,7 +39,7 @@ internal sealed class TestMaster : IDisposable
     public bool IsDead { get; private set; }
 
     /// <summary>Runs a command on a direct connection.</summary>
-    public string Ask(string line) => ShortReply.Of(Node.Do(line.Split(' ')));
+    public string Ask(string line) => CompactReplyFormatter.Of(Node.Do(line.Split(' ')));
 
     /// <summary>Runs an action once, just before this request is executed.</summary>
     public void Before(string request, Action action) => _before[request] = action;

@@ -5,7 +5,7 @@ using AkkaKv.Search.Aggregation;
 namespace AkkaKv.Tests.Search.Aggregation;
 
 /// <summary>An aggregation works in short steps and in bounded memory.</summary>
-public sealed class AggregateLimitTests(AggregateLimitTests.ManyDocuments many) : IClassFixture<AggregateLimitTests.ManyDocuments>
+public sealed class AggregateLimitTests(AggregateLimitTests.LargeAggregationFixture many) : IClassFixture<AggregateLimitTests.LargeAggregationFixture>
 {
     private const int Documents = 5000;
 
@@ -84,9 +84,9 @@ public sealed class AggregateLimitTests(AggregateLimitTests.ManyDocuments many) 
         Assert.InRange(_index.PartOf("* FILTER @n>7 SORTBY 1 @n LIMIT 2 3").Length, 1, 300);
     }
 
-    public sealed class ManyDocuments : IDisposable
+    public sealed class LargeAggregationFixture : IDisposable
     {
-        public ManyDocuments()
+        public LargeAggregationFixture()
         {
             for (int i = 0; i < Documents; i++)
             {

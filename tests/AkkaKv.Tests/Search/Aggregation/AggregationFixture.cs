@@ -15,19 +15,19 @@ internal sealed class AggregationFixture : IDisposable
 {
     private readonly TestNode _node = new();
 
-    public AggregationFixture(string schema) => Index = new SearchIndex(DefinitionParser.Parse(ArgumentsOf("FT.CREATE i " + schema)), _node.Store);
+    public AggregationFixture(string schema) => Index = new SearchIndex(IndexDefinitionParser.Parse(ArgumentsOf("FT.CREATE i " + schema)), _node.Store);
 
     public SearchIndex Index { get; }
 
     public CursorTable Cursors { get; set; } = new(randomSeed: 1);
 
-    public static Arguments ArgumentsOf(string line) => new OwnedArguments([.. Split(line).Select(Encoding.Latin1.GetBytes)]).View;
+    public static RequestArguments ArgumentsOf(string line) => new OwnedRequestArguments([.. Split(line).Select(Encoding.Latin1.GetBytes)]).View;
 
     /// <summary>Encodes a one-dimensional FLOAT64 vector as a command argument. It is wrapped in backticks, because one of its bytes may be a space.</summary>
     public static string Vector(int component) => $"`{Encoding.Latin1.GetString(BitConverter.GetBytes(component + 0.0))}`";
 
     /// <summary>Runs all steps of an aggregation, and parses the reply that they have written.</summary>
-    public static RespValue Run(Func<ReplyWriter, IEnumerable<WorkStep>> start, int respVersion = 2)
+    public static RespValue Run(Func<ReplyWriter, IEnumerable<WorkYieldPoint>> start, int respVersion = 2)
     {
         var reply = new ReplyWriter(new OutputBuffer()) { RespVersion = respVersion };
         _ = start(reply).Count();
@@ -51,7 +51,7 @@ internal sealed class AggregationFixture : IDisposable
 
     public AggregateRequest Parse(string line) => AggregateRequest.Parse(ArgumentsOf("FT.AGGREGATE i " + line), Index.Definition, 2, Cursors, "ada");
 
-    public QueryScope ScopeOf(ReplyWriter? reply = null, SlotFilter? slots = null) =>
+    public QueryExecutionContext ScopeOf(ReplyWriter? reply = null, SlotFilter? slots = null) =>
         new() { NowMs = _node.NowMs, Reply = reply ?? new ReplyWriter(new OutputBuffer()), Slots = slots };
 
     public RespValue Answer(string line, int respVersion = 2) => Run(reply => Parse(line).Answer(Index, ScopeOf(reply)), respVersion);

@@ -121,9 +121,9 @@ public sealed class CursorTableTests : IDisposable
     public void A_read_that_is_given_up_closes_the_cursor_so_that_no_rows_are_skipped()
     {
         Fill(1000);
-        Arguments read = AggregationFixture.ArgumentsOf($"FT.CURSOR READ i {Open()} COUNT 900");
+        RequestArguments read = AggregationFixture.ArgumentsOf($"FT.CURSOR READ i {Open()} COUNT 900");
 
-        using (IEnumerator<WorkStep> steps = Cursors.Read(read, "i", "ada", _index.ScopeOf().Reply).GetEnumerator())
+        using (IEnumerator<WorkYieldPoint> steps = Cursors.Read(read, "i", "ada", _index.ScopeOf().Reply).GetEnumerator())
         {
             Assert.True(steps.MoveNext());
             Cursors.ExpireIdle(0);

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using AkkaKv.Keyspace.Values.Types;
-using static AkkaKv.Tests.Persistence.RdbBytes;
+using static AkkaKv.Tests.Persistence.HandWrittenRdbBuilder;
 
 namespace AkkaKv.Tests.Search.Definitions;
 

@@ -14,7 +14,7 @@ namespace AkkaKv.Tests.Search.Definitions;
 /// <summary>The definitions of indexes in our RDB files and in those of Redis and Valkey.</summary>
 public sealed class SavedIndexesTests : IDisposable
 {
-    private static readonly byte[] LaterKey = RdbBytes.Key(0, "later", RdbBytes.Text("value"));
+    private static readonly byte[] LaterKey = HandWrittenRdbBuilder.Key(0, "later", HandWrittenRdbBuilder.Text("value"));
     private static readonly object[] Price = Field("price", 2, 0);
 
     private static readonly object[] Shop =
@@ -28,7 +28,7 @@ public sealed class SavedIndexesTests : IDisposable
         2, "foo"u8.ToArray(), "bar"u8.ToArray(), 0, 2, "current", "store",
     ];
 
-    private Store _store = new(1, hashSeed: 1);
+    private KeyValueStore _store = new(1, hashSeed: 1);
 
     public void Dispose() => _store.Dispose();
 
@@ -85,8 +85,8 @@ public sealed class SavedIndexesTests : IDisposable
                 Plain("vamana", 25, Field("v", 16, 0, 12, 2, 3, 0, 0, 3, 0, 0, 0, 32, 200, 0, 10, 0.01)),
                 ["german", UsualFlags, 1, Price, Rule(25, language: 9), 0, 0],
                 ["similar", UsualFlags | 0x100, 1, Price, Rule(25), 1, "car", 2, "g1", "g2", 0, 0]),
-            RdbBytes.Key(0, "first", RdbBytes.Text("value")),
-            [252, .. RdbBytes.Int64(long.MaxValue / 2), .. ModuleKey("hints", "trietype0", 1, "hello", 1.0, 0)],
+            HandWrittenRdbBuilder.Key(0, "first", HandWrittenRdbBuilder.Text("value")),
+            [252, .. HandWrittenRdbBuilder.Int64(long.MaxValue / 2), .. ModuleKey("hints", "trietype0", 1, "hello", 1.0, 0)],
             LaterKey,
             ModuleData("scdtype00", 1, 1, "words", 1, "hello", 1.0),
             ModuleData("Vk-Search", 1, 1, "anything"))));
@@ -157,7 +157,7 @@ public sealed class SavedIndexesTests : IDisposable
 
         string? Convert(bool dropsIndexes) =>
             new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, 1) { DropsIndexes = dropsIndexes }.Convert(
-                source, target, Dialect.Redis88WithModules, null);
+                source, target, ReceiverFormatSupport.Redis88WithModules, null);
     }
 
     private static string[] Lines(IEnumerable<byte[][]> requests) =>
@@ -165,7 +165,7 @@ public sealed class SavedIndexesTests : IDisposable
 
     private static byte[] Save(IReadOnlyList<byte[][]> requests)
     {
-        using var store = new Store(1, hashSeed: 1);
+        using var store = new KeyValueStore(1, hashSeed: 1);
         using var snapshot = store.TryBeginSnapshot()!;
         var output = new ArrayBufferWriter<byte>();
         Assert.True(
@@ -177,8 +177,8 @@ public sealed class SavedIndexesTests : IDisposable
     private SavedIndexes Load(byte[] file, int pieceBytes = 4096)
     {
         _store.Dispose();
-        _store = new Store(1, hashSeed: 1);
-        var loader = new StoreLoader(_store);
+        _store = new KeyValueStore(1, hashSeed: 1);
+        var loader = new RdbKeyspaceLoader(_store);
         var reader = new RdbReader(loader);
         foreach (var piece in file.Chunk(pieceBytes))
         {

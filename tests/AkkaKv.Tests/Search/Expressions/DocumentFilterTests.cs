@@ -39,6 +39,6 @@ public sealed class DocumentFilterTests : IDisposable
         bool Accepts() => filter.Accepts(_node.Store[0], _node.Store[0].Find(type == DocumentType.Json ? "json"u8 : "hash"u8), _node.NowMs);
 
         Assert.Equal(expected, Accepts());
-        Assert.Equal(0, ManagedMemory.TakenBy(() => Accepts()));
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() => Accepts()));
     }
 }

@@ -11,8 +11,9 @@ public sealed class ExpressionTests
     private static readonly string[] Names = ["n", "s", "digits", "time", "gone", "a.b"];
 
     // The time is Friday, 1 March 2024, 13:05:09.
-    private static readonly Value[] Row =
-        [Value.Of(7), Value.Of("Hello, World"u8.ToArray()), Value.Of("10"u8.ToArray()), Value.Of(1_709_298_309), default, Value.Of(2)];
+    private static readonly ExpressionValue[] Row =
+        [ExpressionValue.Of(7), ExpressionValue.Of("Hello, World"u8.ToArray()), ExpressionValue.Of("10"u8.ToArray()), ExpressionValue.Of(1_709_298_309),
+            default, ExpressionValue.Of(2)];
 
     [Theory]
     [InlineData("1 + 2 * 3 - 4 / 8", "6.5")]
@@ -132,21 +133,22 @@ public sealed class ExpressionTests
 
     private static string Evaluate(string text)
     {
-        Expression expression = ExpressionParser.Parse(text, name => Array.IndexOf(Names, name), new Dictionary<string, byte[]> { ["two"] = [(byte)'2'] });
+        AggregateRowExpression expression = ExpressionParser.Parse(
+            text, name => Array.IndexOf(Names, name), new Dictionary<string, byte[]> { ["two"] = [(byte)'2'] });
         var evaluation = new RowExpressionContext();
         evaluation.Begin(Row);
-        Value result = expression.Evaluate(evaluation);
+        ExpressionValue result = expression.Evaluate(evaluation);
         return evaluation.Failure ?? Show(result);
     }
 
-    private static string Show(Value value)
+    private static string Show(ExpressionValue value)
     {
-        ValueReader items = value.Items;
+        ExpressionValueReader items = value.Items;
         return value.Kind switch
         {
-            ValueKind.Null => "(nil)",
-            ValueKind.List => $"[{string.Join('|', Enumerable.Range(0, (int)value.Number).Select(_ => Show(items.ReadItem())))}]",
-            _ => Encoding.Latin1.GetString(value.Kind == ValueKind.Number ? NumberText.ToBytes(value.Number) : value.Bytes),
+            ExpressionValueKind.Null => "(nil)",
+            ExpressionValueKind.List => $"[{string.Join('|', Enumerable.Range(0, (int)value.Number).Select(_ => Show(items.ReadItem())))}]",
+            _ => Encoding.Latin1.GetString(value.Kind == ExpressionValueKind.Number ? SearchNumberFormat.ToBytes(value.Number) : value.Bytes),
         };
     }
 }

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Geo;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
 using AkkaKv.Search.Text;
-using static AkkaKv.Tests.Search.Indexes.IndexedStore;
+using static AkkaKv.Tests.Search.Indexes.IndexedStoreFixture;
 
 namespace AkkaKv.Tests.Search.Indexes;
 
@@ -43,33 +43,33 @@ internal sealed class BruteForceMatcher(IndexDefinition definition)
 
     private bool Holds(QueryNode node, ModelDocument document) => node switch
     {
-        MatchAllNode or OptionalNode => true,
-        AndNode and => and.Children.All(child => Holds(child, document))
+        MatchAllQueryNode or OptionalQueryNode => true,
+        AndQueryNode and => and.Children.All(child => Holds(child, document))
             && (and.Slop is null || AreNear([.. and.Children.Select(child => PositionsOf(child, document))], and.Slop.Value, and.IsInOrder, [])),
-        OrNode or => or.Children.Any(child => Holds(child, document)),
-        NotNode not => !Holds(not.Child, document),
-        WordNode => PositionsOf(node, document).Count > 0,
-        TagNode tag => document.Of<string>(tag.Field)
+        OrQueryNode or => or.Children.Any(child => Holds(child, document)),
+        NotQueryNode not => !Holds(not.Child, document),
+        WordQueryNode => PositionsOf(node, document).Count > 0,
+        TagQueryNode tag => document.Of<string>(tag.Field)
             .Select(value => Bytes(tag.Field.IsCaseSensitive ? value : value.ToLowerInvariant()))
             .Any(value => (value.Length > 0 || tag.Field.IndexesEmpty) && tag.Patterns.Any(pattern => TermMatcher.Matches(pattern, value))),
-        RangeNode range => document.Of<double>(range.Field)
+        NumericRangeQueryNode range => document.Of<double>(range.Field)
             .Any(value => value >= range.Min && value <= range.Max && !(range.ExcludesMin && value == range.Min) && !(range.ExcludesMax && value == range.Max)),
-        CircleNode circle => document.Of<GeoPoint>(circle.Field)
+        GeoRadiusQueryNode circle => document.Of<GeoPoint>(circle.Field)
             .Any(point => GeoMath.Distance(new GeoPoint(circle.Longitude, circle.Latitude), point) <= circle.RadiusMeters),
-        VectorRangeNode range => document.Of<(float, float)>(range.Field).Any(point => DistanceOf(point, range.Vector) <= range.Radius),
-        MissingFieldNode missing => document.IsMissing(missing.Field),
-        KeysNode keys => keys.Keys.Any(key => key.AsSpan().SequenceEqual(Bytes(document.Key))),
+        VectorRangeQueryNode range => document.Of<(float, float)>(range.Field).Any(point => DistanceOf(point, range.Vector) <= range.Radius),
+        MissingFieldQueryNode missing => document.IsMissing(missing.Field),
+        KeysQueryNode keys => keys.Keys.Any(key => key.AsSpan().SequenceEqual(Bytes(document.Key))),
         _ => false,
     };
 
     private List<int> PositionsOf(QueryNode node, ModelDocument document)
     {
-        if (node is OrNode or)
+        if (node is OrQueryNode or)
         {
             return [.. or.Children.SelectMany(child => PositionsOf(child, document))];
         }
 
-        var sought = (WordNode)node;
+        var sought = (WordQueryNode)node;
         List<int> positions = [];
         int position = 0;
         foreach ((int bit, TextField field) in definition.Fields.OfType<TextField>().Index())

@@ -4,7 +4,7 @@ using AkkaKv.Search.Indexes;
 using AkkaKv.Search.Matching;
 using AkkaKv.Tests.Keyspace;
 using AkkaKv.Tests.Support;
-using static AkkaKv.Tests.Search.Indexes.IndexedStore;
+using static AkkaKv.Tests.Search.Indexes.IndexedStoreFixture;
 
 namespace AkkaKv.Tests.Search.Indexes;
 
@@ -16,7 +16,7 @@ public sealed class IndexMemoryTests
     public void Adding_changing_failing_and_removing_allocate_no_managed_memory(int seed)
     {
         var world = new RandomSearchData(seed);
-        using var store = new IndexedStore(world.Definition);
+        using var store = new IndexedStoreFixture(world.Definition);
         byte[] key = Bytes("k");
         world.Write(store, world.Document("other"));
         for (int round = 0; round < 5; round++)
@@ -25,7 +25,7 @@ public sealed class IndexMemoryTests
             versions[2].Values["f2"] = ["no number"];
             Array.ForEach(versions, version => world.Write(store, version));
             byte[][] sources = [Bytes("a"), Bytes("b"), Bytes("c"), Bytes("a")];
-            Assert.Equal(0, ManagedMemory.TakenBy(() =>
+            Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
             {
                 foreach (byte[] source in sources)
                 {
@@ -43,7 +43,7 @@ public sealed class IndexMemoryTests
     public void A_document_with_a_unique_tag_and_a_number_is_small_and_its_memory_returns()
     {
         const int Count = 5000;
-        using var store = new IndexedStore(Schema(Tag("id"), Numeric("n")));
+        using var store = new IndexedStoreFixture(Schema(Tag("id"), Numeric("n")));
         long empty = store.Index.Figures.TotalBytes;
         for (int number = 0; number < Count; number++)
         {
@@ -63,7 +63,7 @@ public sealed class IndexMemoryTests
     [Fact]
     public void Ids_stay_few_under_churn_although_some_query_always_runs()
     {
-        using var store = new IndexedStore(Schema(Tag("t")));
+        using var store = new IndexedStoreFixture(Schema(Tag("t")));
         QueryMatcher Begin() => new(store.Index, store.Parse("*"), store.Scope, Scorer.None);
         QueryMatcher running = Begin();
         for (int number = 0; number < 3000; number++)
@@ -86,7 +86,7 @@ public sealed class IndexMemoryTests
     [Fact]
     public void A_removed_key_keeps_its_id_until_every_query_that_can_know_it_has_ended()
     {
-        using var store = new IndexedStore(Schema(Tag("t")));
+        using var store = new IndexedStoreFixture(Schema(Tag("t")));
         QueryMatcher Begin() => new(store.Index, store.Parse("*"), store.Scope, Scorer.None);
         store.SetHash("a", "t", "x");
         QueryMatcher first = Begin();
@@ -112,8 +112,8 @@ public sealed class IndexMemoryTests
     public void When_memory_runs_out_only_the_key_at_hand_leaves_the_index()
     {
         const int Count = 1500;
-        var memory = new LimitedMemory();
-        using var store = new IndexedStore(Schema(Text("t"), Numeric("n")), memory);
+        var memory = new LimitedMemorySource();
+        using var store = new IndexedStoreFixture(Schema(Text("t"), Numeric("n")), memory);
         long empty = store.Index.Figures.TotalBytes;
         for (int number = 0; number < Count; number++)
         {
@@ -159,9 +159,9 @@ public sealed class IndexMemoryTests
     [Fact]
     public void A_dropped_index_stops_counting_at_once_and_is_freed_elsewhere()
     {
-        var memory = new LimitedMemory();
-        List<DetachedMemory> detached = [];
-        var store = new Store(1, hashSeed: 1, guarded: false, memory, detached.Add);
+        var memory = new LimitedMemorySource();
+        List<MemoryPendingFree> detached = [];
+        var store = new KeyValueStore(1, hashSeed: 1, guarded: false, memory, detached.Add);
         var index = new SearchIndex(Schema(Vector("v")), store);
         Assert.InRange(store.DescribeMemory().Active, store.UsedMemory, PagePool.ChunkSize);
 

@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Search.Indexes;
 using AkkaKv.Search.Schema;
-using static AkkaKv.Tests.Search.Indexes.IndexedStore;
+using static AkkaKv.Tests.Search.Indexes.IndexedStoreFixture;
 
 namespace AkkaKv.Tests.Search.Indexes;
 
@@ -15,14 +15,14 @@ public sealed class IndexingTests
     [InlineData("v", "four", "Could not add vector with blob size 4 (expected size 8)")]
     public void A_wrong_value_takes_a_hash_out_of_the_index_and_is_reported(string field, string value, string error)
     {
-        using var store = new IndexedStore(Schema(Tag("t"), Numeric("n"), Geo("g"), Vector("v")));
+        using var store = new IndexedStoreFixture(Schema(Tag("t"), Numeric("n"), Geo("g"), Vector("v")));
         store.SetHash("a", "t", "x");
         store.SetHash("a", "t", "x", field, value);
 
         IndexStatistics figures = store.Index.Figures;
         Assert.Equal("", store.Find("@t:{x}"));
         Assert.Equal((0, 1, error, "a"), (figures.Documents, figures.Failures, figures.LastError, figures.LastErrorKey));
-        Assert.Equal(new FieldFailures(1, error, "a"), figures.Fields[store.Index.Definition.FindField(field)!.Number]);
+        Assert.Equal(new FieldIndexingFailures(1, error, "a"), figures.Fields[store.Index.Definition.FindField(field)!.Number]);
     }
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class IndexingTests
     [InlineData("""{"v":[[1,2],[3,4]]}""", "Several vectors")]
     public void A_JSON_value_of_the_wrong_kind_keeps_the_document_out(string json, string error)
     {
-        using var store = new IndexedStore(JsonSchema(Tag("t"), Numeric("n"), Vector("v")));
+        using var store = new IndexedStoreFixture(JsonSchema(Tag("t"), Numeric("n"), Vector("v")));
         store.SetJson("a", json);
 
         Assert.Equal("", store.Find("*"));
@@ -48,7 +48,7 @@ public sealed class IndexingTests
     [Fact]
     public void Booleans_are_tags_and_null_is_neither_a_value_nor_missing()
     {
-        using var store = new IndexedStore(JsonSchema(Tag("t") with { IndexesMissing = true }));
+        using var store = new IndexedStoreFixture(JsonSchema(Tag("t") with { IndexesMissing = true }));
         store.SetJson("yes", """{"t":true}""");
         store.SetJson("null", """{"t":null}""");
         store.SetJson("none", "{}");
@@ -59,7 +59,7 @@ public sealed class IndexingTests
     [Fact]
     public void All_matches_of_a_path_are_indexed_and_the_first_is_the_sort_value()
     {
-        using var store = new IndexedStore(JsonSchema(
+        using var store = new IndexedStoreFixture(JsonSchema(
             Text("name") with { Identifier = "$.items[*].name", IsSortable = true }, Numeric("price") with { Identifier = "$..price" }));
         store.SetJson("a", """{"items":[{"name":"Red Pen","price":7},{"name":"blue ink","price":2}]}""");
         IReadOnlyList<FieldDefinition> fields = store.Index.Definition.Fields;
@@ -73,7 +73,7 @@ public sealed class IndexingTests
     [Fact]
     public void Only_keys_with_a_prefix_and_the_right_type_that_pass_the_filter_are_indexed()
     {
-        using var store = new IndexedStore(Schema(Numeric("n")) with { Prefixes = ["a:", "b:"], Filter = "@n > 1" });
+        using var store = new IndexedStoreFixture(Schema(Numeric("n")) with { Prefixes = ["a:", "b:"], Filter = "@n > 1" });
         store.SetHash("a:1", "n", "2");
         store.SetHash("a:2", "n", "2");
         store.SetHash("b:1", "n", "2");
@@ -88,7 +88,7 @@ public sealed class IndexingTests
     [Fact]
     public void Empty_values_are_found_only_with_INDEXEMPTY_and_NOINDEX_only_sorts()
     {
-        using var store = new IndexedStore(Schema(
+        using var store = new IndexedStoreFixture(Schema(
             Text("a") with { IndexesEmpty = true }, Text("b"), Text("c") with { IsNotIndexed = true, IsSortable = true, IsUnnormalized = true }));
         store.SetHash("1", "a", "", "c", "Word");
         store.SetHash("2", "a", "word", "b", "");
@@ -101,7 +101,7 @@ public sealed class IndexingTests
     [Fact]
     public void Keys_and_fields_are_hidden_after_their_last_millisecond_and_stay_in_the_store()
     {
-        using var store = new IndexedStore(Schema(Numeric("n") with { IndexesMissing = true }));
+        using var store = new IndexedStoreFixture(Schema(Numeric("n") with { IndexesMissing = true }));
         store.SetHash("key", "n", "1");
         store.SetHash("field", "n", "1", "other", "1");
         store.Expire("key", 2000);
@@ -119,7 +119,7 @@ public sealed class IndexingTests
     [Fact]
     public void A_change_of_other_fields_gives_a_new_version_but_touches_neither_terms_nor_vectors()
     {
-        using var store = new IndexedStore(Schema(Text("t"), Vector("v", VectorAlgorithm.Hnsw)));
+        using var store = new IndexedStoreFixture(Schema(Text("t"), Vector("v", VectorAlgorithm.Hnsw)));
         store.SetHash("a", "t", "some words", "v", Blob(1, 2), "visits", "1");
         store.Maintain();
         (uint version, long terms) = (store.Index.Documents.VersionOf(0), store.Index.Inverted.Terms.Version);
@@ -134,7 +134,7 @@ public sealed class IndexingTests
     [Fact]
     public void A_document_with_too_many_values_is_an_indexing_failure()
     {
-        using var store = new IndexedStore(JsonSchema(Text("t")));
+        using var store = new IndexedStoreFixture(JsonSchema(Text("t")));
         store.SetJson("a", "{\"t\":[" + string.Join(',', Enumerable.Repeat("\"x\"", FieldValueValidator.BytesMax / TermCollector.ValueGap)) + "]}");
 
         Assert.Equal((0, "The indexed values are larger than 32 MB"), (store.Index.Figures.Documents, store.Index.Figures.LastError));

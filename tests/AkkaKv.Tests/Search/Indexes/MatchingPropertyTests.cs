@@ -17,7 +17,7 @@ public sealed class MatchingPropertyTests
     {
         var world = new RandomSearchData(seed);
         var scan = new BruteForceMatcher(world.Definition);
-        using var store = new IndexedStore(world.Definition, guarded: true);
+        using var store = new IndexedStoreFixture(world.Definition, guarded: true);
         Dictionary<string, ModelDocument> documents = [];
         for (int round = 0; round < 60; round++)
         {
@@ -52,7 +52,7 @@ public sealed class MatchingPropertyTests
     {
         var world = new RandomSearchData(100 + seed);
         var scan = new BruteForceMatcher(world.Definition);
-        using var store = new IndexedStore(world.Definition, guarded: true);
+        using var store = new IndexedStoreFixture(world.Definition, guarded: true);
         Dictionary<string, ModelDocument> documents = [];
         for (int write = 0; write < Keys; write++)
         {
@@ -67,7 +67,7 @@ public sealed class MatchingPropertyTests
                 && (query.Nearest is null || !document.IsMissing(query.Nearest.Field));
             HashSet<string> steady = [.. documents.Keys.Where(Matches)];
             using var matcher = new QueryMatcher(store.Index, query, Later(store), Scorer.Bm25Std);
-            bool Accept(Match match)
+            bool Accept(ScoredDocumentMatch match)
             {
                 string key = store.KeyOf(match.Document);
                 Assert.True(found.Add(key) && scan.Matches(query.Filter, documents[key]), key);
@@ -75,7 +75,7 @@ public sealed class MatchingPropertyTests
                 return true;
             }
 
-            foreach (WorkStep _ in matcher.Run(Accept))
+            foreach (WorkYieldPoint _ in matcher.Run(Accept))
             {
                 for (int write = 0; write < 6; write++)
                 {
@@ -107,7 +107,7 @@ public sealed class MatchingPropertyTests
     public void With_the_statistics_of_all_shards_a_document_scores_as_on_one_server(int seed, Scorer scorer)
     {
         var world = new RandomSearchData(200 + seed);
-        using IndexedStore whole = new(world.Definition), first = new(world.Definition), second = new(world.Definition);
+        using IndexedStoreFixture whole = new(world.Definition), first = new(world.Definition), second = new(world.Definition);
         for (int number = 0; number < Keys; number++)
         {
             ModelDocument document = world.Document($"k{number}");
@@ -115,27 +115,32 @@ public sealed class MatchingPropertyTests
             world.Write(number % 3 == 0 ? first : second, document);
         }
 
-        IndexedStore[] shards = [first, second];
+        IndexedStoreFixture[] shards = [first, second];
         for (int round = 0; round < 30; round++)
         {
             Query query = world.Query() with { Nearest = null };
-            var scope = new QueryScope { NowMs = 2000, Reply = whole.Scope.Reply, Statistics = [.. shards.Select(shard => StatisticsOf(shard, query))] };
+            var scope = new QueryExecutionContext
+            {
+                NowMs = 2000,
+                Reply = whole.Scope.Reply,
+                Statistics = [.. shards.Select(shard => StatisticsOf(shard, query))],
+            };
             Assert.Equal(
                 whole.Run(query, scorer, Later(whole)).Select(found => (found.Key, found.Match.Score)).Order(),
                 shards.SelectMany(shard => shard.Run(query, scorer, scope)).Select(found => (found.Key, found.Match.Score)).Order());
         }
     }
 
-    internal static ReadOnlyMemory<byte> StatisticsOf(IndexedStore shard, Query query)
+    internal static ReadOnlyMemory<byte> StatisticsOf(IndexedStoreFixture shard, Query query)
     {
         var output = new ArrayBufferWriter<byte>();
-        _ = TextStatistics.Collect(shard.Index, query, output).Count();
+        _ = IndexScoringStatistics.Collect(shard.Index, query, output).Count();
         return output.WrittenMemory;
     }
 
-    private static QueryScope Later(IndexedStore store) => new() { NowMs = store.NowMs + 2, Reply = store.Scope.Reply };
+    private static QueryExecutionContext Later(IndexedStoreFixture store) => new() { NowMs = store.NowMs + 2, Reply = store.Scope.Reply };
 
-    private static string Change(RandomSearchData world, IndexedStore store, Dictionary<string, ModelDocument> documents)
+    private static string Change(RandomSearchData world, IndexedStoreFixture store, Dictionary<string, ModelDocument> documents)
     {
         string key = $"k{world.Next(Keys)}";
         if (world.Chance(4))

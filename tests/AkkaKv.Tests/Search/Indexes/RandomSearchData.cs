@@ -2,7 +2,7 @@ using System.Globalization;
 using AkkaKv.Keyspace.Geo;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
-using static AkkaKv.Tests.Search.Indexes.IndexedStore;
+using static AkkaKv.Tests.Search.Indexes.IndexedStoreFixture;
 
 namespace AkkaKv.Tests.Search.Indexes;
 
@@ -57,7 +57,7 @@ internal sealed class RandomSearchData
     }
 
     /// <summary>Keys and fields that get an expiry expire a millisecond from now.</summary>
-    public void Write(IndexedStore store, ModelDocument document)
+    public void Write(IndexedStoreFixture store, ModelDocument document)
     {
         if (IsJson)
         {
@@ -82,8 +82,8 @@ internal sealed class RandomSearchData
     public Query Query()
     {
         QueryNode filter = Node(depth: 3);
-        filter = Chance(12) ? new AndNode([filter, new KeysNode([.. Enumerable.Range(0, 40).Select(_ => Bytes($"k{Next(100)}"))])]) : filter;
-        return new Query(filter, Chance(5) ? new NearestClause(Field<VectorField>(), 1 + Next(12), QueryVector(), "d", null, IsExact: false) : null);
+        filter = Chance(12) ? new AndQueryNode([filter, new KeysQueryNode([.. Enumerable.Range(0, 40).Select(_ => Bytes($"k{Next(100)}"))])]) : filter;
+        return new Query(filter, Chance(5) ? new KnnClause(Field<VectorField>(), 1 + Next(12), QueryVector(), "d", null, IsExact: false) : null);
     }
 
     private static string Plain(object value) => value switch
@@ -134,11 +134,11 @@ internal sealed class RandomSearchData
         _ => new(PatternKind.Exact, Bytes(Word())),
     };
 
-    private WordNode WordNode()
+    private WordQueryNode WordNode()
     {
         TermPattern pattern = Pattern();
         byte[]? stem = pattern.Kind == PatternKind.Exact && !Chance(3) ? BruteForceMatcher.StemOf(pattern.Text) : null;
-        return new WordNode(Chance(3) ? (UInt128)Next(8) : UInt128.MaxValue, pattern, stem);
+        return new WordQueryNode(Chance(3) ? (UInt128)Next(8) : UInt128.MaxValue, pattern, stem);
     }
 
     private QueryNode[] Some(int min, Func<QueryNode> node) => [.. Enumerable.Range(0, min + Next(2)).Select(_ => node())];
@@ -146,15 +146,18 @@ internal sealed class RandomSearchData
     private QueryNode Node(int depth) => Next(depth > 0 ? 17 : 10) switch
     {
         0 or 1 => WordNode() with { Weight = 1 + Next(2) },
-        2 => new TagNode(Field<TagField>(), [.. Enumerable.Range(0, Chance(5) ? 30 : 2).Select(_ => Chance(9) ? new(PatternKind.Exact, []) : Pattern())]),
-        3 or 4 when Next(40) / 2.0 - 10 is var min => new RangeNode(Field<NumericField>(), min, Chance(2), min + Next(8) - 1, Chance(2)),
-        5 when Point() is var center => new CircleNode(Field<GeoField>(), center.Longitude, center.Latitude, Pick([10, 3333, 31_234, 1.5e6, 9.1e6, 3e7])),
-        6 => new VectorRangeNode(Field<VectorField>(), Next(20), QueryVector(), null, null),
-        7 => Field<FieldDefinition>() is { IndexesMissing: true } field ? new MissingFieldNode(field) : Chance(2) ? new MatchAllNode() : new MatchNothingNode(),
-        <= 9 => new AndNode(Some(2, () => Chance(4) ? new OrNode(Some(2, WordNode)) : WordNode()), Slop: Next(3), IsInOrder: Chance(2)),
-        10 or 11 => new AndNode(Some(2, () => Node(depth - 1))),
-        12 or 13 => new OrNode(Chance(6) ? Some(16, () => Chance(9) ? Node(0) : WordNode()) : Some(2, () => Node(depth - 1))),
-        14 or 15 => new NotNode(Node(depth - 1)),
-        _ => new OptionalNode(Node(depth - 1)),
+        2 => new TagQueryNode(Field<TagField>(), [.. Enumerable.Range(0, Chance(5) ? 30 : 2).Select(_ => Chance(9) ? new(PatternKind.Exact, []) : Pattern())]),
+        3 or 4 when Next(40) / 2.0 - 10 is var min => new NumericRangeQueryNode(Field<NumericField>(), min, Chance(2), min + Next(8) - 1, Chance(2)),
+        5 when Point() is var center =>
+            new GeoRadiusQueryNode(Field<GeoField>(), center.Longitude, center.Latitude, Pick([10, 3333, 31_234, 1.5e6, 9.1e6, 3e7])),
+        6 => new VectorRangeQueryNode(Field<VectorField>(), Next(20), QueryVector(), null, null),
+        7 => Field<FieldDefinition>() is { IndexesMissing: true } field ? new MissingFieldQueryNode(field) : Chance(2)
+            ? new MatchAllQueryNode()
+            : new MatchNothingQueryNode(),
+        <= 9 => new AndQueryNode(Some(2, () => Chance(4) ? new OrQueryNode(Some(2, WordNode)) : WordNode()), Slop: Next(3), IsInOrder: Chance(2)),
+        10 or 11 => new AndQueryNode(Some(2, () => Node(depth - 1))),
+        12 or 13 => new OrQueryNode(Chance(6) ? Some(16, () => Chance(9) ? Node(0) : WordNode()) : Some(2, () => Node(depth - 1))),
+        14 or 15 => new NotQueryNode(Node(depth - 1)),
+        _ => new OptionalQueryNode(Node(depth - 1)),
     };
 }

@@ -2,7 +2,7 @@ using AkkaKv.Search;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Matching;
 using AkkaKv.Search.Queries;
-using static AkkaKv.Tests.Search.Indexes.IndexedStore;
+using static AkkaKv.Tests.Search.Indexes.IndexedStoreFixture;
 
 namespace AkkaKv.Tests.Search.Indexes;
 
@@ -13,7 +13,7 @@ public sealed class ScoreTests
     [InlineData("*", 1.1139240529250303, 0.9072164933249958)]
     public void BM25STD_has_the_digits_of_Redis(string query, double ofShort, double ofLong)
     {
-        using var store = new IndexedStore(Schema(Text("t")));
+        using var store = new IndexedStoreFixture(Schema(Text("t")));
         store.SetHash("short", "t", "hot green soup");
         store.SetHash("long", "t", "hot green tea from china");
 
@@ -30,7 +30,7 @@ public sealed class ScoreTests
     [InlineData(Scorer.DocScore, 0.5)]
     public void The_other_scorers_use_weights_distances_and_the_score_field(Scorer scorer, double score)
     {
-        using var store = new IndexedStore(Schema(Text("title") with { Weight = 3 }, Text("body")) with { ScoreField = "rank" });
+        using var store = new IndexedStoreFixture(Schema(Text("title") with { Weight = 3 }, Text("body")) with { ScoreField = "rank" });
         store.SetHash("a", "title", "fox den red", "body", "red", "rank", "0.5");
         store.SetHash("b", "body", "owl");
 
@@ -40,7 +40,7 @@ public sealed class ScoreTests
     [Fact]
     public void An_index_without_text_has_finite_scores()
     {
-        using var store = new IndexedStore(Schema(Tag("t")) with { DefaultScore = 0.5 });
+        using var store = new IndexedStoreFixture(Schema(Tag("t")) with { DefaultScore = 0.5 });
         store.SetHash("a", "t", "x");
 
         Assert.Equal(0.5, store.Run(store.Parse("*"), Scorer.Bm25Std)[0].Match.Score, 1e-6);
@@ -50,7 +50,7 @@ public sealed class ScoreTests
     [Fact]
     public void Equal_documents_score_alike_although_others_come_during_the_query()
     {
-        using var store = new IndexedStore(Schema(Text("t")));
+        using var store = new IndexedStoreFixture(Schema(Text("t")));
         int number = 0;
         while (number < 400)
         {
@@ -66,7 +66,7 @@ public sealed class ScoreTests
     [Fact]
     public void Damaged_statistics_give_an_error_or_a_finite_score()
     {
-        using var store = new IndexedStore(Schema(Text("t")));
+        using var store = new IndexedStoreFixture(Schema(Text("t")));
         store.SetHash("a", "t", "one word");
         Query query = store.Parse("one word");
         byte[] whole = MatchingPropertyTests.StatisticsOf(store, query).ToArray();
@@ -74,7 +74,7 @@ public sealed class ScoreTests
         {
             foreach (byte[] damaged in new[] { whole[..position], [.. whole[..position], 0xFF, .. whole[(position + 1)..]] })
             {
-                var scope = new QueryScope { NowMs = 0, Reply = store.Scope.Reply, Statistics = [damaged, damaged] };
+                var scope = new QueryExecutionContext { NowMs = 0, Reply = store.Scope.Reply, Statistics = [damaged, damaged] };
                 Exception? error = Record.Exception(() => Assert.True(double.IsFinite(store.Run(query, Scorer.Bm25Std, scope)[0].Match.Score)));
                 Assert.True(error is null or SearchException, error?.ToString());
             }

@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Search.Language;
 
 public sealed class IndexInfoReplyTests
 {
-    private static readonly IndexDefinition Index = Requests.Define(
+    private static readonly IndexDefinition Index = TestSearchRequestBuilder.Define(
         "PREFIX 1 doc: NOFREQS SCHEMA t AS title TEXT NOSTEM SORTABLE tag TAG v VECTOR HNSW 6 TYPE FLOAT32 DIM 3 DISTANCE_METRIC COSINE");
 
     private static readonly IndexStatistics Figures = new()

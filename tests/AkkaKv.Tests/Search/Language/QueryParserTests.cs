@@ -1,6 +1,6 @@
 using AkkaKv.Search;
 using AkkaKv.Search.Queries;
-using static AkkaKv.Tests.Search.Language.QueryText;
+using static AkkaKv.Tests.Search.Language.QueryTreePrinter;
 
 namespace AkkaKv.Tests.Search.Language;
 
@@ -65,14 +65,14 @@ public sealed class QueryParserTests
     [InlineData("@nope:x")]
     [InlineData("@nope:{x}")]
     [InlineData("@tag:[1 2]")]
-    public void In_dialect_1_a_wrong_field_matches_nothing(string query) => Assert.IsType<MatchNothingNode>(Parse(query, "DIALECT 1").Filter);
+    public void In_dialect_1_a_wrong_field_matches_nothing(string query) => Assert.IsType<MatchNothingQueryNode>(Parse(query, "DIALECT 1").Filter);
 
     [Fact]
     public void Only_plain_words_are_stemmed()
     {
-        Assert.Equal("run"u8.ToArray(), Assert.IsType<WordNode>(Parse("Running").Filter).Stem);
-        Assert.Null(Assert.IsType<WordNode>(Parse("\"running\"").Filter).Stem);
-        Assert.Null(Assert.IsType<WordNode>(Parse("running", "VERBATIM").Filter).Stem);
+        Assert.Equal("run"u8.ToArray(), Assert.IsType<WordQueryNode>(Parse("Running").Filter).Stem);
+        Assert.Null(Assert.IsType<WordQueryNode>(Parse("\"running\"").Filter).Stem);
+        Assert.Null(Assert.IsType<WordQueryNode>(Parse("running", "VERBATIM").Filter).Stem);
     }
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class QueryParserTests
     public void A_KNN_clause_follows_its_filter(string text, string filter, string nearest)
     {
         Query query = Parse(text);
-        NearestClause clause = query.Nearest!;
+        KnnClause clause = query.Nearest!;
         Assert.Equal(filter, Print(query.Filter));
         Assert.Equal(nearest, $"{clause.Field.Name} {clause.Count} {clause.DistanceName} {clause.EfRuntime} {clause.IsExact}");
         Assert.Equal("12345678"u8.ToArray(), clause.Vector);
@@ -146,8 +146,8 @@ public sealed class QueryParserTests
     public void Long_lists_are_flat_and_do_not_count_as_depth()
     {
         IEnumerable<string> words = Enumerable.Range(0, 5000).Select(i => $"w{i}*");
-        Assert.Equal(5000, Assert.IsType<OrNode>(Parse(string.Join('|', words)).Filter).Children.Count);
-        Assert.Equal(5000, Assert.IsType<AndNode>(Parse(string.Join(' ', words)).Filter).Children.Count);
+        Assert.Equal(5000, Assert.IsType<OrQueryNode>(Parse(string.Join('|', words)).Filter).Children.Count);
+        Assert.Equal(5000, Assert.IsType<AndQueryNode>(Parse(string.Join(' ', words)).Filter).Children.Count);
         Assert.Equal("x", Print(Parse($"{new string('(', 256)}x{new string(')', 256)}").Filter));
     }
 }

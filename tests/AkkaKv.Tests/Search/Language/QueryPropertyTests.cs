@@ -22,7 +22,7 @@ public sealed class QueryPropertyTests
         for (int i = 0; i < 1000; i++)
         {
             (string text, ulong documents, _) = Formula(random, dialect, depth: 4);
-            Assert.True(documents == Evaluate(QueryText.Parse(text, $"DIALECT {dialect}").Filter), text);
+            Assert.True(documents == Evaluate(QueryTreePrinter.Parse(text, $"DIALECT {dialect}").Filter), text);
         }
     }
 
@@ -40,11 +40,11 @@ public sealed class QueryPropertyTests
 
             var words = new Tokenizer(Encoding.UTF8.GetBytes(escaped), buffer);
             Assert.True(words.MoveNext());
-            Assert.Equal(words.Current.ToArray(), Assert.IsType<WordNode>(QueryText.Parse(escaped, options).Filter).Pattern.Text);
+            Assert.Equal(words.Current.ToArray(), Assert.IsType<WordQueryNode>(QueryTreePrinter.Parse(escaped, options).Filter).Pattern.Text);
 
-            var tags = new TagSplitter(Encoding.UTF8.GetBytes(value), (TagField)QueryText.Index.FindField("tag")!, buffer);
+            var tags = new TagSplitter(Encoding.UTF8.GetBytes(value), (TagField)QueryTreePrinter.Index.FindField("tag")!, buffer);
             Assert.True(tags.MoveNext());
-            Assert.Equal(tags.Current.ToArray(), Assert.IsType<TagNode>(QueryText.Parse($"@tag:{{{escaped}}}", options).Filter).Patterns[0].Text);
+            Assert.Equal(tags.Current.ToArray(), Assert.IsType<TagQueryNode>(QueryTreePrinter.Parse($"@tag:{{{escaped}}}", options).Filter).Patterns[0].Text);
         }
     }
 
@@ -56,7 +56,7 @@ public sealed class QueryPropertyTests
         {
             string before = Formula(random, dialect: 2, depth: 3).Text;
             string text = $"{before}{")]};"[i % 4]} {Formula(random, dialect: 2, depth: 2).Text}";
-            Assert.StartsWith($"Syntax error at offset {before.Length} near ", Assert.Throws<SearchException>(() => QueryText.Parse(text)).Message);
+            Assert.StartsWith($"Syntax error at offset {before.Length} near ", Assert.Throws<SearchException>(() => QueryTreePrinter.Parse(text)).Message);
         }
     }
 
@@ -90,11 +90,11 @@ public sealed class QueryPropertyTests
 
     private static ulong Evaluate(QueryNode node) => node switch
     {
-        AndNode and => and.Children.Aggregate(ulong.MaxValue, (set, child) => set & Evaluate(child)),
-        OrNode or => or.Children.Aggregate(0UL, (set, child) => set | Evaluate(child)),
-        NotNode not => ~Evaluate(not.Child),
-        WordNode word => DocumentsWith[word.Pattern.Text[1] - '0'],
-        TagNode tag => DocumentsWith[tag.Patterns[0].Text[1] - '0'],
-        _ => DocumentsWith[(int)((RangeNode)node).Min],
+        AndQueryNode and => and.Children.Aggregate(ulong.MaxValue, (set, child) => set & Evaluate(child)),
+        OrQueryNode or => or.Children.Aggregate(0UL, (set, child) => set | Evaluate(child)),
+        NotQueryNode not => ~Evaluate(not.Child),
+        WordQueryNode word => DocumentsWith[word.Pattern.Text[1] - '0'],
+        TagQueryNode tag => DocumentsWith[tag.Patterns[0].Text[1] - '0'],
+        _ => DocumentsWith[(int)((NumericRangeQueryNode)node).Min],
     };
 }

@@ -43,7 +43,7 @@ public sealed class TextAnalysisTests
     {
         List<string> tags = [];
         foreach (ReadOnlySpan<byte> tag in new TagSplitter(
-            Encoding.UTF8.GetBytes(value), (TagField)Requests.Define(schema).Fields[0], new byte[TagSplitter.TagLengthMax]))
+            Encoding.UTF8.GetBytes(value), (TagField)TestSearchRequestBuilder.Define(schema).Fields[0], new byte[TagSplitter.TagLengthMax]))
         {
             tags.Add(Encoding.UTF8.GetString(tag));
         }
@@ -57,7 +57,7 @@ public sealed class TextAnalysisTests
     [InlineData("STOPWORDS 3 ÜBER Cat cat ", "cat über")]
     public void Stop_words_are_the_default_ones_or_those_of_the_index(string option, string expected)
     {
-        StopWords stopWords = StopWords.Of(Requests.Define($"{option}SCHEMA f TEXT"));
+        StopWords stopWords = StopWords.Of(TestSearchRequestBuilder.Define($"{option}SCHEMA f TEXT"));
         Assert.Equal(expected, string.Join(' ', "a cat the them their with über".Split(' ').Where(word => stopWords.Contains(Encoding.UTF8.GetBytes(word)))));
     }
 
@@ -119,10 +119,10 @@ public sealed class TextAnalysisTests
     [Fact]
     public void Indexing_a_text_allocates_nothing()
     {
-        IndexDefinition index = Requests.Define("STOPWORDS 1 the SCHEMA f TEXT");
+        IndexDefinition index = TestSearchRequestBuilder.Define("STOPWORDS 1 the SCHEMA f TEXT");
         (byte[] buffer, byte[] stem) = (new byte[Tokenizer.WordLengthMax], new byte[Tokenizer.WordLengthMax]);
         int stemBytes = 0;
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             stemBytes = 0;
             foreach (ReadOnlySpan<byte> word in new Tokenizer("The RUNNING cafÉs"u8, buffer))

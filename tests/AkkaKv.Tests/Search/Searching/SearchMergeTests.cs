@@ -35,7 +35,7 @@ public sealed class SearchMergeTests
             string[] arguments = RandomSearch(random);
             IQueryRequest request = whole.Parse(arguments);
             int respVersion = 2 + (round % 2);
-            (QueryScope alone, QueryScope merged) = (whole.NewScope(respVersion), whole.NewScope(respVersion));
+            (QueryExecutionContext alone, QueryExecutionContext merged) = (whole.NewScope(respVersion), whole.NewScope(respVersion));
             ReadOnlyMemory<byte>[] statistics = request.UsesScores ? [.. shards.Select(shard => shard.StatisticsFor(request))] : [];
 
             Finish(request.Answer(whole.Index, alone));
@@ -59,7 +59,7 @@ public sealed class SearchMergeTests
         near.Write("HSET", "b", "n", "8", "v", Vector(2, 0));
         far.Write("HSET", "c", "n", "1", "v", Vector(3, 0));
         IQueryRequest request = near.Parse("*=>[KNN 2 @v $q]", "PARAMS", "2", "q", Vector(0, 0), "SORTBY", "n", "NOCONTENT", "LIMIT", "0", "1");
-        QueryScope scope = near.NewScope();
+        QueryExecutionContext scope = near.NewScope();
 
         Finish(request.Merge([near.PartOf(request), far.PartOf(request)], scope));
 
@@ -92,7 +92,7 @@ public sealed class SearchMergeTests
 
         void Merge(byte[] bytes)
         {
-            QueryScope scope = index.NewScope();
+            QueryExecutionContext scope = index.NewScope();
             Finish(request.Merge([bytes], scope));
             ReplyOf(scope);
         }

@@ -18,7 +18,8 @@ internal sealed class StepwiseQueryFixture : IDisposable
 {
     private readonly TestNode _node = new();
 
-    public StepwiseQueryFixture(string schema) => Index = new SearchIndex(DefinitionParser.Parse(ArgumentsOf(Split("FT.CREATE i " + schema))), _node.Store);
+    public StepwiseQueryFixture(string schema) =>
+        Index = new SearchIndex(IndexDefinitionParser.Parse(ArgumentsOf(Split("FT.CREATE i " + schema))), _node.Store);
 
     public SearchIndex Index { get; }
 
@@ -27,9 +28,9 @@ internal sealed class StepwiseQueryFixture : IDisposable
     public static string Vector(params float[] components) => Encoding.Latin1.GetString([.. components.SelectMany(BitConverter.GetBytes)]);
 
     /// <summary>Runs an incremental search index operation to its end, and returns the number of iterations that it took.</summary>
-    public static int Finish(IEnumerable<WorkStep> steps) => steps.Count();
+    public static int Finish(IEnumerable<WorkYieldPoint> steps) => steps.Count();
 
-    public static RespValue ReplyOf(QueryScope scope)
+    public static RespValue ReplyOf(QueryExecutionContext scope)
     {
         (byte[] bytes, int position) = (scope.Reply.Output.ToArray(), 0);
         Assert.Equal(ParseStatus.Ok, new ReplyReader().Read(bytes, ref position, out RespValue value));
@@ -46,13 +47,13 @@ internal sealed class StepwiseQueryFixture : IDisposable
 
     public IQueryRequest Parse(params string[] arguments) => SearchRequest.Parse(ArgumentsOf(["FT.SEARCH", "i", .. arguments]), Index.Definition, 2);
 
-    public QueryScope NewScope(int respVersion = 2, IReadOnlyList<ReadOnlyMemory<byte>>? statistics = null) =>
+    public QueryExecutionContext NewScope(int respVersion = 2, IReadOnlyList<ReadOnlyMemory<byte>>? statistics = null) =>
         new() { NowMs = _node.NowMs, Reply = new ReplyWriter(new OutputBuffer()) { RespVersion = respVersion }, Statistics = statistics ?? [] };
 
     public ReadOnlyMemory<byte> StatisticsFor(IQueryRequest request)
     {
         var statistics = new ArrayBufferWriter<byte>();
-        Finish(TextStatistics.Collect(Index, request.Query, statistics));
+        Finish(IndexScoringStatistics.Collect(Index, request.Query, statistics));
         return statistics.WrittenMemory;
     }
 
@@ -68,9 +69,9 @@ internal sealed class StepwiseQueryFixture : IDisposable
     /// </summary>
     public RespValue Answer(IQueryRequest request, Action<int>? afterStep = null)
     {
-        QueryScope scope = NewScope();
+        QueryExecutionContext scope = NewScope();
         int number = 0;
-        foreach (WorkStep _ in request.Answer(Index, scope))
+        foreach (WorkYieldPoint _ in request.Answer(Index, scope))
         {
             afterStep?.Invoke(number++);
         }
@@ -84,5 +85,5 @@ internal sealed class StepwiseQueryFixture : IDisposable
         _node.Dispose();
     }
 
-    private static Arguments ArgumentsOf(string[] arguments) => new OwnedArguments([.. arguments.Select(Encoding.Latin1.GetBytes)]).View;
+    private static RequestArguments ArgumentsOf(string[] arguments) => new OwnedRequestArguments([.. arguments.Select(Encoding.Latin1.GetBytes)]).View;
 }

@@ -3,7 +3,7 @@ using AkkaKv.Commands.Cluster;
 namespace AkkaKv.Tests.Search.Shards;
 
 /// <summary>Tests search queries that run while the hash slot of the key "hello" moves from the first shard to the second, or while a master fails.</summary>
-public sealed class SearchDuringChangesTests : ShardedSearchTest
+public sealed class SearchDuringChangesTests : ShardedSearchTestBase
 {
     public SearchDuringChangesTests() => Fill();
 

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Search.Shards;
 
-public sealed class SearchOverShardsTests : ShardedSearchTest
+public sealed class SearchOverShardsTests : ShardedSearchTestBase
 {
     private static readonly string[] Words = ["red", "green", "blue", "running", "runs", "stone"];
 
@@ -86,7 +86,7 @@ public sealed class SearchOverShardsTests : ShardedSearchTest
         World.Replace(prepare: master => Replay(master, Create));
         var cursor = Call(Client, "FT.AGGREGATE idx * LOAD 1 @n SORTBY 2 @n ASC WITHCURSOR COUNT 1".Split(' '))[1].Integer;
 
-        Assert.Equal("[n 3]", ShortReply.Of(Call(World.Connect(), "FT.CURSOR", "READ", "idx", $"{cursor}")[0][1]));
+        Assert.Equal("[n 3]", CompactReplyFormatter.Of(Call(World.Connect(), "FT.CURSOR", "READ", "idx", $"{cursor}")[0][1]));
         Assert.DoesNotContain(World.Master.Requests, request => request.StartsWith("FT.CURSOR", StringComparison.Ordinal));
     }
 

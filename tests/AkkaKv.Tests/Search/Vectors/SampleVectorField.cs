@@ -45,7 +45,7 @@ internal sealed class SampleVectorField : IDisposable
     public static KnnSearchOptions Request(int count, int? ef = null, bool isExact = false) => new(count, (left, right) => right.CompareTo(left), ef, isExact);
 
     /// <summary>Runs a search to its end, with an action between its steps.</summary>
-    public static List<VectorHit> Run(Func<Func<VectorHit, bool>, IEnumerable<WorkStep>> search, Action? betweenSteps = null)
+    public static List<VectorHit> Run(Func<Func<VectorHit, bool>, IEnumerable<WorkYieldPoint>> search, Action? betweenSteps = null)
     {
         List<VectorHit> hits = [];
         foreach (var _ in search(hit => { hits.Add(hit); return true; }))

@@ -75,7 +75,7 @@ public sealed class VectorDistanceTests
             using var field = new SampleVectorField(Hnsw(3, type: type));
             Assert.True(new JsonParser().TryParse(Encoding.ASCII.GetBytes(json), out var value, out _));
             var bytes = new byte[field.Index.Field.VectorBytes];
-            Assert.Equal(isVector, VectorBytes.FromJson(value, field.Index.Field, bytes));
+            Assert.Equal(isVector, VectorFormatConverter.FromJson(value, field.Index.Field, bytes));
             Assert.True(!isVector || bytes.SequenceEqual(field.Bytes([1, -2.5, 0.1])));
         }
     }

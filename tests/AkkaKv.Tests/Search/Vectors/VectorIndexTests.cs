@@ -89,8 +89,8 @@ public sealed class VectorIndexTests
     [Fact]
     public void A_document_keeps_its_vector_when_memory_runs_out()
     {
-        var memory = new LimitedMemory();
-        using var field = new SampleVectorField(Hnsw(1000), new NativeHeap(new HeapContext(memory)));
+        var memory = new LimitedMemorySource();
+        using var field = new SampleVectorField(Hnsw(1000), new NativeHeap(new SharedHeapState(memory)));
         var (kept, other) = (field.NextVector(), field.NextVector());
         field.Set(0, kept);
         memory.Limit = memory.Taken;
@@ -111,7 +111,7 @@ public sealed class VectorIndexTests
         using var field = new SampleVectorField(Hnsw(metric: VectorMetric.Cosine));
         field.Fill(200);
         var (first, second) = (field.Bytes(field.NextVector()), field.Bytes(field.NextVector()));
-        Assert.Equal(0, ManagedMemory.TakenBy(() =>
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() =>
         {
             field.Index.Set(300, first);
             field.LinkAll();

@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Sentinel.World;
 internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, MasterSettings settings, DeclaredVoters? voters)
 {
     private readonly SentinelOutbox _outbox = new();
-    private readonly Dictionary<int, FakeInstance> _links = [];
+    private readonly Dictionary<int, FakeMonitoredDataNode> _links = [];
     private readonly HashSet<int> _listening = [];
     private readonly SentinelLinks _sentinels = new(world, id);
     private readonly Dictionary<long, string> _votes = [];
@@ -69,7 +69,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
     }
 
     /// <summary>Delivers a hello message published on a Redis instance to this sentinel, if the sentinel is subscribed on that instance.</summary>
-    public void Hear(FakeInstance instance, string payload)
+    public void Hear(FakeMonitoredDataNode instance, string payload)
     {
         foreach (var link in _listening.Where(link => _links.GetValueOrDefault(link) == instance))
         {
@@ -97,7 +97,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
     /// <summary>Executes a SENTINEL command that the monitor answers.</summary>
     public void Execute(SentinelArguments request, ReplyWriter reply)
     {
-        MasterCommands.Execute(Monitor ?? throw new InvalidOperationException($"{Id} has crashed."), world.Now, request, reply, _outbox);
+        PerMasterSentinelCommands.Execute(Monitor ?? throw new InvalidOperationException($"{Id} has crashed."), world.Now, request, reply, _outbox);
         Perform();
         Schedule();
     }
@@ -115,7 +115,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
         });
     }
 
-    public void LoseLinks(FakeInstance instance, LinkFailure reason, int exceptLink = 0)
+    public void LoseLinks(FakeMonitoredDataNode instance, LinkFailure reason, int exceptLink = 0)
     {
         foreach (var (link, _) in _links.Where(entry => entry.Value == instance && entry.Key != exceptLink).ToList())
         {
@@ -171,7 +171,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
             case BroadcastToSentinels tell:
                 world.Broadcast(Id, Checked(tell.Message));
                 break;
-            case PublishEvent { Level: EventLevel.Verbose }:
+            case PublishEvent { Level: SentinelEventSeverity.Verbose }:
                 // Do not log verbose events: they only repeat what the test scenario made an instance report, and Redis's logs omit them too.
                 break;
             case PublishEvent happened:
@@ -180,7 +180,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
             case WriteLog line:
                 world.Log(Id, line.Line);
                 break;
-            case RecordTimeline record:
+            case RecordFailoverTimeline record:
                 Timelines.Add(record.Timeline);
                 break;
             case AnnounceHandover or GrantLease:
@@ -188,10 +188,10 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
             case AnnounceMaster announcement:
                 Announcements.Add(announcement);
                 break;
-            case SummaryChanged changed:
+            case MasterSummaryChanged changed:
                 Summary = changed.Summary;
                 break;
-            case RunScript script:
+            case RunUserScript script:
                 Scripts.Add(string.Join(' ', script.Arguments));
                 break;
             default:

@@ -73,9 +73,9 @@ internal sealed class MonitorTestDriver
         Feed(MonitorTimerElapsed.Instance);
         Feed(new LinkOpened(LastLink));
         Pong();
-        return Feed(new ReplyArrived(LastLink, SentCommandPurpose.Info, ReplyKind.Text, info));
+        return Feed(new ReplyArrived(LastLink, SentCommandPurpose.Info, InstanceReplyKind.Text, info));
     }
 
-    public MonitorTestDriver Pong(string text = "PONG", ReplyKind kind = ReplyKind.Status) =>
+    public MonitorTestDriver Pong(string text = "PONG", InstanceReplyKind kind = InstanceReplyKind.Status) =>
         Feed(new ReplyArrived(LastLink, SentCommandPurpose.Ping, kind, text));
 }

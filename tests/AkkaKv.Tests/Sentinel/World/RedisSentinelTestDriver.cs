@@ -88,11 +88,11 @@ internal sealed class RedisSentinelTestDriver
     {
         if (send.Tag == SentCommandPurpose.Ping)
         {
-            Feed(new ReplyArrived(send.Link, SentCommandPurpose.Ping, ReplyKind.Status, "PONG"));
+            Feed(new ReplyArrived(send.Link, SentCommandPurpose.Ping, InstanceReplyKind.Status, "PONG"));
         }
         else if (send.Tag == SentCommandPurpose.Info)
         {
-            Feed(new ReplyArrived(send.Link, SentCommandPurpose.Info, ReplyKind.Text, "run_id:aaaa\r\nrole:master\r\n"));
+            Feed(new ReplyArrived(send.Link, SentCommandPurpose.Info, InstanceReplyKind.Text, "run_id:aaaa\r\nrole:master\r\n"));
         }
     }
 }

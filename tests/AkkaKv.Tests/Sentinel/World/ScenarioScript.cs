@@ -141,7 +141,7 @@ internal sealed class ScenarioScript
     /// Simulates a FAILOVER command sent directly to the master: master and replica swap roles, and both report their new roles to the sentinels, as a
     /// cluster's data nodes do.
     /// </summary>
-    private void HandOver(FakeInstance master, FakeInstance replica)
+    private void HandOver(FakeMonitoredDataNode master, FakeMonitoredDataNode replica)
     {
         (replica.MasterPort, master.MasterPort) = (0, replica.Port);
         _world.Tell(replica);
@@ -171,7 +171,7 @@ internal sealed class ScenarioScript
         }
     }
 
-    private FakeInstance Instance(string port) =>
+    private FakeMonitoredDataNode Instance(string port) =>
         _world.Instance(int.Parse(port)) ?? throw new InvalidOperationException($"No instance {port}.");
 
     private static long Option(string[] words, string name, long fallback)

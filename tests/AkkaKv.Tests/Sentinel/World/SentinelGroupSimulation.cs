@@ -11,7 +11,7 @@ internal sealed class SentinelGroupSimulation
 {
     public const long LatencyMs = 1;
     private readonly PriorityQueue<Action, (long At, long Order)> _agenda = new();
-    private readonly SortedDictionary<int, FakeInstance> _instances = [];
+    private readonly SortedDictionary<int, FakeMonitoredDataNode> _instances = [];
     private readonly SortedDictionary<string, FakeSentinel> _sentinels = new(StringComparer.Ordinal);
     private readonly Dictionary<long, string> _leaders = [];
     private readonly List<(string Sentinel, string Text)> _crashOn = [];
@@ -23,17 +23,17 @@ internal sealed class SentinelGroupSimulation
     /// <summary>Every event and log line: <c>@time sentinel line</c>.</summary>
     public List<string> Trace { get; } = [];
 
-    public IEnumerable<FakeInstance> Instances => _instances.Values;
+    public IEnumerable<FakeMonitoredDataNode> Instances => _instances.Values;
 
     public IEnumerable<FakeSentinel> Sentinels => _sentinels.Values;
 
-    public FakeInstance? Instance(int port) => _instances.GetValueOrDefault(port);
+    public FakeMonitoredDataNode? Instance(int port) => _instances.GetValueOrDefault(port);
 
     public FakeSentinel Sentinel(string id) => _sentinels[id];
 
-    public FakeInstance AddInstance(int port, int masterPort)
+    public FakeMonitoredDataNode AddInstance(int port, int masterPort)
     {
-        var instance = new FakeInstance(this, port);
+        var instance = new FakeMonitoredDataNode(this, port);
         _instances[port] = instance;
         instance.Start(masterPort);
         return instance;
@@ -83,7 +83,7 @@ internal sealed class SentinelGroupSimulation
     }
 
     /// <summary>Publishes a message to the sentinels that subscribe at the instance.</summary>
-    public void Publish(FakeInstance instance, string payload)
+    public void Publish(FakeMonitoredDataNode instance, string payload)
     {
         foreach (var sentinel in _sentinels.Values.Where(sentinel => CanTalk(sentinel.Id, instance.Port.ToString())))
         {
@@ -92,7 +92,7 @@ internal sealed class SentinelGroupSimulation
     }
 
     /// <summary>The server closes its clients' connections.</summary>
-    public void DropLinks(FakeInstance instance, (string Sentinel, int Link) except)
+    public void DropLinks(FakeMonitoredDataNode instance, (string Sentinel, int Link) except)
     {
         foreach (var sentinel in _sentinels.Values)
         {
@@ -101,7 +101,7 @@ internal sealed class SentinelGroupSimulation
     }
 
     /// <summary>Makes a fake data node push its status to every reachable sentinel. A replica reports its replication link as up.</summary>
-    public void Tell(FakeInstance instance)
+    public void Tell(FakeMonitoredDataNode instance)
     {
         HostPort? master = instance.MasterPort == 0 ? null : Instance(instance.MasterPort)!.Address;
         var role = master is null ? InstanceRole.Master : InstanceRole.Replica;

@@ -82,17 +82,17 @@ internal sealed class SentinelLinks(SentinelGroupSimulation world, string id)
         switch (send.Arguments[0])
         {
             case "PING":
-                return new ReplyArrived(send.Link, send.Tag, ReplyKind.Status, "PONG");
+                return new ReplyArrived(send.Link, send.Tag, InstanceReplyKind.Status, "PONG");
             case "PUBLISH":
                 other.Feed(new RedisHelloArrived(send.Arguments[2]));
-                return new ReplyArrived(send.Link, send.Tag, ReplyKind.Other, "");
+                return new ReplyArrived(send.Link, send.Tag, InstanceReplyKind.Other, "");
             case "SENTINEL":
                 var opinion = new FakeSentinelDirectory(world, other.Id).Send(string.Join(' ', send.Arguments));
                 var leader = opinion[1].Text;
                 Assert.True(opinion[2].Integer <= (other.Disk?.LeaderEpoch ?? 0), $"{other.Id} told a vote that it had not written down.");
                 return new MasterDownReplyArrived(send.Link, opinion[0].Integer == 1, leader == "*" ? "" : leader, opinion[2].Integer);
             default:
-                return new ReplyArrived(send.Link, send.Tag, ReplyKind.Status, "OK");
+                return new ReplyArrived(send.Link, send.Tag, InstanceReplyKind.Status, "OK");
         }
     }
 }

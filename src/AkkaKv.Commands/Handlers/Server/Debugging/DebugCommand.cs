@@ -25,7 +25,7 @@ internal static class DebugCommand
         new("OBJECT", 1, 2, DebugValueCommands.Describe, "key [FAST]", "Shows the internals of a value."),
         new("PAUSE-CRON", 1, 1, DebugSwitchCommands.PauseCron, "0|1", "Pauses or resumes the periodic tasks."),
         new("POPULATE", 1, 3, DebugDataCommands.Populate, "count [prefix [size]]", "Creates that many string keys."),
-        new("PROTOCOL", 1, 1, DebugProtocol.Write, DebugProtocol.Types, "Answers a reply of that type."),
+        new("PROTOCOL", 1, 1, DebugProtocolCommand.Write, DebugProtocolCommand.Types, "Answers a reply of that type."),
         new("QUICKLIST", 1, 2, DebugValueCommands.LogQuicklist, "key [0|1]", "Writes the nodes of a list to the server's log; with 1 their elements, too."),
         new("QUICKLIST-PACKED-THRESHOLD", 1, 1, DebugSwitchCommands.SetPackedThreshold, "size",
             "List elements of at least this size get their own plain node. 0 means 1gb."),
@@ -61,7 +61,7 @@ internal static class DebugCommand
     {
         context.Reply.Array(1 + (2 * All.Length));
         context.Reply.SimpleString(
-            Encoding.Latin1.GetBytes($"{ErrorText.Container(context.Args)} <subcommand> [<argument> ...], where the subcommand is one of these:"));
+            Encoding.Latin1.GetBytes($"{CommonErrorReplies.Container(context.Args)} <subcommand> [<argument> ...], where the subcommand is one of these:"));
         foreach (DebugSubcommand subcommand in All)
         {
             context.Reply.SimpleString(Encoding.ASCII.GetBytes($"{subcommand.Name} {subcommand.Usage}".TrimEnd()));

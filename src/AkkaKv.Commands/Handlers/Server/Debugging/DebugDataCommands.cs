@@ -29,7 +29,7 @@ internal static class DebugDataCommands
     /// <summary>DEBUG RELOAD [MERGE] [NOFLUSH] [NOSAVE].</summary>
     public static void Reload(CommandContext context)
     {
-        var options = new ReloadOptions(Saves: true, Flushes: true, Merges: false);
+        var options = new DebugReloadOptions(Saves: true, Flushes: true, Merges: false);
         for (int i = 2; i < context.Args.Count; i++)
         {
             if (context.IsWord(i, "MERGE"u8))
@@ -76,12 +76,12 @@ internal static class DebugDataCommands
     /// <summary>DEBUG POPULATE count [prefix [size]].</summary>
     public static void Populate(CommandContext context)
     {
-        Arguments args = context.Args;
+        RequestArguments args = context.Args;
         long size = 0;
         if (!DecimalNumber.TryParse(args[2], out long count) || (args.Count > 4 && !DecimalNumber.TryParse(args[4], out size))
             || count < 0 || size < 0 || size > context.Settings.ProtoMaxBulkLength)
         {
-            context.Reply.Error(ErrorText.NotPositive);
+            context.Reply.Error(CommonErrorReplies.NotPositive);
             return;
         }
 

@@ -30,7 +30,7 @@ internal static class DebugHashTableCommands
         do
         {
             int found = 0;
-            cursor = database.Scan(cursor, ref found, static (ref int count, Entry _) => count++);
+            cursor = database.Scan(cursor, ref found, static (ref int count, KeyValueEntry _) => count++);
             shape.Add(found);
         }
         while (cursor != 0);
@@ -41,10 +41,10 @@ internal static class DebugHashTableCommands
     /// <summary>DEBUG HTSTATS-KEY key: describes a value's hash table.</summary>
     public static void DescribeValue(CommandContext context)
     {
-        Entry entry = context.Database.Find(context.Args[2]);
+        KeyValueEntry entry = context.Database.Find(context.Args[2]);
         if (!entry.Exists)
         {
-            context.Reply.Error(ErrorText.NoSuchKey);
+            context.Reply.Error(CommonErrorReplies.NoSuchKey);
             return;
         }
 
@@ -63,8 +63,9 @@ internal static class DebugHashTableCommands
             cursor = entry.Type switch
             {
                 DataType.Hash => context.Database.ReadHash(entry).Scan(cursor, ref found, static (ref int count, HashField _) => count++),
-                DataType.Set => context.Database.ReadSet(entry).Scan(cursor, ref found, static (ref int count, Keyspace.Values.Element _) => count++),
-                _ => context.Database.ReadSortedSet(entry).Scan(cursor, ref found, static (ref int count, Keyspace.Values.Element _, double _) => count++),
+                DataType.Set => context.Database.ReadSet(entry).Scan(cursor, ref found, static (ref int count, Keyspace.Values.CollectionElement _) => count++),
+                _ => context.Database.ReadSortedSet(entry)
+                    .Scan(cursor, ref found, static (ref int count, Keyspace.Values.CollectionElement _, double _) => count++),
             };
             shape.Add(found);
         }
@@ -76,7 +77,7 @@ internal static class DebugHashTableCommands
     /// <summary>DEBUG JMAP: reports the memory usage of the store and of each database.</summary>
     public static void DescribeHeaps(CommandContext context)
     {
-        Store store = context.Store;
+        KeyValueStore store = context.Store;
         context.Reply.Array(store.DatabaseCount + 1);
         context.Reply.SimpleString(Encoding.ASCII.GetBytes($"used:{store.UsedMemory} reserved:{store.ReservedMemory}"));
         for (int i = 0; i < store.DatabaseCount; i++)

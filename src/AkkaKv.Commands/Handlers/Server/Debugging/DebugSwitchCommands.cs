@@ -74,7 +74,7 @@ internal static class DebugSwitchCommands
     /// <summary>REPLICATE command [argument ...]: propagates the command unchecked, in the replication stream's current database.</summary>
     public static void Replicate(CommandContext context)
     {
-        Execution.Propagation propagation = context.Engine.Propagation;
+        Execution.WriteCommandPropagator propagation = context.Engine.Propagation;
         context.PropagateNothing();
         propagation.Add(Math.Max(propagation.SelectedDatabase, 0), context.Args.Count - 2);
         for (int i = 2; i < context.Args.Count; i++)

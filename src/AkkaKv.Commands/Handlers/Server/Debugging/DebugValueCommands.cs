@@ -27,12 +27,12 @@ internal static class DebugValueCommands
             return;
         }
 
-        if (!TryFind(context, out Entry entry))
+        if (!TryFind(context, out KeyValueEntry entry))
         {
             return;
         }
 
-        long idle = AccessClock.IdleSeconds(entry.AccessClock, context.NowMs);
+        long idle = KeyLastAccessClock.IdleSeconds(entry.AccessClock, context.NowMs);
         string line = string.Create(
             CultureInfo.InvariantCulture,
             $"Value at:0x0 refcount:1 encoding:{Encoding.ASCII.GetString(ObjectCommands.EncodingOf(context, entry))} "
@@ -48,7 +48,7 @@ internal static class DebugValueCommands
     /// <summary>DEBUG LISTPACK key: writes a value's listpack to the log.</summary>
     public static void LogListpack(CommandContext context)
     {
-        if (!TryFind(context, out Entry entry))
+        if (!TryFind(context, out KeyValueEntry entry))
         {
             return;
         }
@@ -85,7 +85,7 @@ internal static class DebugValueCommands
     /// <summary>DEBUG QUICKLIST key [0|1]: writes a list's nodes to the log.</summary>
     public static void LogQuicklist(CommandContext context)
     {
-        if (!TryFind(context, out Entry entry))
+        if (!TryFind(context, out KeyValueEntry entry))
         {
             return;
         }
@@ -106,7 +106,7 @@ internal static class DebugValueCommands
         if (withElements)
         {
             var text = new StringBuilder();
-            foreach (Element element in context.Database.ReadList(entry))
+            foreach (CollectionElement element in context.Database.ReadList(entry))
             {
                 Append(text, element);
             }
@@ -136,7 +136,7 @@ internal static class DebugValueCommands
 
         if (length < 0 || length > context.Settings.ProtoMaxBulkLength)
         {
-            context.Reply.Error(ErrorText.NotPositive);
+            context.Reply.Error(CommonErrorReplies.NotPositive);
             return;
         }
 
@@ -146,7 +146,7 @@ internal static class DebugValueCommands
     }
 
     /// <summary>Redis's fields for a list's nodes: their number, average element count and uncompressed size.</summary>
-    private static string DescribeNodes(CommandContext context, Entry entry)
+    private static string DescribeNodes(CommandContext context, KeyValueEntry entry)
     {
         ListView list = context.Database.ReadList(entry);
         long count = 0;
@@ -165,12 +165,12 @@ internal static class DebugValueCommands
 
     private static long SizeOf(in QuicklistNodeEnumerator nodes) => nodes.IsPlain ? nodes.Element.Length : nodes.Entries.Length + EncodedListpackOverhead;
 
-    private static bool TryFind(CommandContext context, out Entry entry)
+    private static bool TryFind(CommandContext context, out KeyValueEntry entry)
     {
         entry = context.Database.Find(context.Args[2]);
         if (!entry.Exists)
         {
-            context.Reply.Error(ErrorText.NoSuchKey);
+            context.Reply.Error(CommonErrorReplies.NoSuchKey);
         }
 
         return entry.Exists;
@@ -178,6 +178,6 @@ internal static class DebugValueCommands
 
     private static void Log(CommandContext context, string text) => context.Engine.Server.Log(WarningLevel, "DEBUG LOG: " + text);
 
-    private static void Append(StringBuilder text, Element element) =>
-        text.Append(' ').Append(Encoding.Latin1.GetString(element.AsBytes(stackalloc byte[Element.ScratchSize])));
+    private static void Append(StringBuilder text, CollectionElement element) =>
+        text.Append(' ').Append(Encoding.Latin1.GetString(element.AsBytes(stackalloc byte[CollectionElement.ScratchSize])));
 }

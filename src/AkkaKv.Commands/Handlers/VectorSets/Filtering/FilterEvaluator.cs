@@ -54,13 +54,13 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
         {
             switch (step.Symbol)
             {
-                case FilterSymbol.Literal:
+                case FilterTokenKind.Literal:
                     _stack[count++] = step.Value;
                     break;
-                case FilterSymbol.Field:
+                case FilterTokenKind.Field:
                     _stack[count++] = _fields[step.Value.Start];
                     break;
-                case FilterSymbol.Not:
+                case FilterTokenKind.Not:
                     _stack[count - 1] = FilterValue.Of(!_stack[count - 1].IsTrue);
                     break;
                 default:
@@ -76,18 +76,18 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     /// <summary>Frees the buffer for unescaped strings if large attributes have made it grow.</summary>
     public void Trim() => _unescaped = _unescaped.Length > KeptLength ? [] : _unescaped;
 
-    private static FilterValue Calculate(FilterSymbol operation, double left, double right) => operation switch
+    private static FilterValue Calculate(FilterTokenKind operation, double left, double right) => operation switch
     {
-        FilterSymbol.Less => FilterValue.Of(left < right),
-        FilterSymbol.LessOrEqual => FilterValue.Of(left <= right),
-        FilterSymbol.Greater => FilterValue.Of(left > right),
-        FilterSymbol.GreaterOrEqual => FilterValue.Of(left >= right),
-        FilterSymbol.Add => FilterValue.Of(left + right),
-        FilterSymbol.Subtract => FilterValue.Of(left - right),
-        FilterSymbol.Multiply => FilterValue.Of(left * right),
-        FilterSymbol.Divide => FilterValue.Of(left / right),
-        FilterSymbol.Remainder => FilterValue.Of(left % right),
-        FilterSymbol.Power => FilterValue.Of(Math.Pow(left, right)),
+        FilterTokenKind.Less => FilterValue.Of(left < right),
+        FilterTokenKind.LessOrEqual => FilterValue.Of(left <= right),
+        FilterTokenKind.Greater => FilterValue.Of(left > right),
+        FilterTokenKind.GreaterOrEqual => FilterValue.Of(left >= right),
+        FilterTokenKind.Add => FilterValue.Of(left + right),
+        FilterTokenKind.Subtract => FilterValue.Of(left - right),
+        FilterTokenKind.Multiply => FilterValue.Of(left * right),
+        FilterTokenKind.Divide => FilterValue.Of(left / right),
+        FilterTokenKind.Remainder => FilterValue.Of(left % right),
+        FilterTokenKind.Power => FilterValue.Of(Math.Pow(left, right)),
         _ => throw new ArgumentOutOfRangeException(nameof(operation)),
     };
 
@@ -128,13 +128,13 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
         return new(FilterValueKind.UnescapedText, start, _unescapedLength - start);
     }
 
-    private FilterValue Apply(FilterSymbol operation, in FilterValue left, in FilterValue right, ReadOnlySpan<byte> json) => operation switch
+    private FilterValue Apply(FilterTokenKind operation, in FilterValue left, in FilterValue right, ReadOnlySpan<byte> json) => operation switch
     {
-        FilterSymbol.Or => FilterValue.Of(left.IsTrue || right.IsTrue),
-        FilterSymbol.And => FilterValue.Of(left.IsTrue && right.IsTrue),
-        FilterSymbol.Equal => FilterValue.Of(AreEqual(left, right, json)),
-        FilterSymbol.NotEqual => FilterValue.Of(!AreEqual(left, right, json)),
-        FilterSymbol.In => FilterValue.Of(IsIn(left, right, json)),
+        FilterTokenKind.Or => FilterValue.Of(left.IsTrue || right.IsTrue),
+        FilterTokenKind.And => FilterValue.Of(left.IsTrue && right.IsTrue),
+        FilterTokenKind.Equal => FilterValue.Of(AreEqual(left, right, json)),
+        FilterTokenKind.NotEqual => FilterValue.Of(!AreEqual(left, right, json)),
+        FilterTokenKind.In => FilterValue.Of(IsIn(left, right, json)),
         _ => Calculate(operation, NumberOf(left, json), NumberOf(right, json)),
     };
 

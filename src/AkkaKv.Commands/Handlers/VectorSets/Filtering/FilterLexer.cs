@@ -17,15 +17,16 @@ internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items
     /// <summary>
     /// The keywords and operators of vector set filters. An operator is listed before any shorter one that is its prefix, so that the longest one matches.
     /// </summary>
-    private static readonly (byte[] Spelling, FilterSymbol Symbol)[] Words =
+    private static readonly (byte[] Spelling, FilterTokenKind Symbol)[] Words =
     [
-        ([.. "null"u8], FilterSymbol.Literal), ([.. "("u8], FilterSymbol.Open), ([.. ")"u8], FilterSymbol.Close),
-        ([.. "or"u8], FilterSymbol.Or), ([.. "||"u8], FilterSymbol.Or), ([.. "and"u8], FilterSymbol.And), ([.. "&&"u8], FilterSymbol.And),
-        ([.. "=="u8], FilterSymbol.Equal), ([.. "!="u8], FilterSymbol.NotEqual), ([.. "not"u8], FilterSymbol.Not), ([.. "!"u8], FilterSymbol.Not),
-        ([.. "<="u8], FilterSymbol.LessOrEqual), ([.. "<"u8], FilterSymbol.Less), ([.. ">="u8], FilterSymbol.GreaterOrEqual),
-        ([.. ">"u8], FilterSymbol.Greater),
-        ([.. "in"u8], FilterSymbol.In), ([.. "+"u8], FilterSymbol.Add), ([.. "-"u8], FilterSymbol.Subtract),
-        ([.. "**"u8], FilterSymbol.Power), ([.. "*"u8], FilterSymbol.Multiply), ([.. "/"u8], FilterSymbol.Divide), ([.. "%"u8], FilterSymbol.Remainder),
+        ([.. "null"u8], FilterTokenKind.Literal), ([.. "("u8], FilterTokenKind.Open), ([.. ")"u8], FilterTokenKind.Close),
+        ([.. "or"u8], FilterTokenKind.Or), ([.. "||"u8], FilterTokenKind.Or), ([.. "and"u8], FilterTokenKind.And), ([.. "&&"u8], FilterTokenKind.And),
+        ([.. "=="u8], FilterTokenKind.Equal), ([.. "!="u8], FilterTokenKind.NotEqual), ([.. "not"u8], FilterTokenKind.Not), ([.. "!"u8], FilterTokenKind.Not),
+        ([.. "<="u8], FilterTokenKind.LessOrEqual), ([.. "<"u8], FilterTokenKind.Less), ([.. ">="u8], FilterTokenKind.GreaterOrEqual),
+        ([.. ">"u8], FilterTokenKind.Greater),
+        ([.. "in"u8], FilterTokenKind.In), ([.. "+"u8], FilterTokenKind.Add), ([.. "-"u8], FilterTokenKind.Subtract),
+        ([.. "**"u8], FilterTokenKind.Power), ([.. "*"u8], FilterTokenKind.Multiply), ([.. "/"u8], FilterTokenKind.Divide),
+        ([.. "%"u8], FilterTokenKind.Remainder),
     ];
 
     private readonly ReadOnlySpan<byte> _text = text;
@@ -41,7 +42,7 @@ internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items
         SkipBlanks();
         token = default;
         bool isRead = Position == _text.Length || TryReadToken(out token);
-        _isAfterOperand = token.Symbol is FilterSymbol.Literal or FilterSymbol.Field or FilterSymbol.Close;
+        _isAfterOperand = token.Symbol is FilterTokenKind.Literal or FilterTokenKind.Field or FilterTokenKind.Close;
         return isRead;
     }
 
@@ -55,7 +56,7 @@ internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items
         {
             int start = ++Position;
             Skip(NameBytes);
-            token = new(FilterSymbol.Field, new(FilterValueKind.LiteralText, start, Position - start));
+            token = new(FilterTokenKind.Field, new(FilterValueKind.LiteralText, start, Position - start));
             return true;
         }
 
@@ -63,11 +64,11 @@ internal ref struct FilterLexer(ReadOnlySpan<byte> text, List<FilterValue> items
         if (isNegative || IsDigit(Current) || Current is '"' or '\'' or '[')
         {
             bool isRead = Current == '[' ? TryReadList(out FilterValue value) : TryReadScalar(out value);
-            token = new(FilterSymbol.Literal, value);
+            token = new(FilterTokenKind.Literal, value);
             return isRead;
         }
 
-        foreach ((byte[] spelling, FilterSymbol symbol) in Words)
+        foreach ((byte[] spelling, FilterTokenKind symbol) in Words)
         {
             if (_text[Position..].StartsWith(spelling))
             {

@@ -60,7 +60,7 @@ internal sealed class FilterProgram
 
         Reset(text);
         var lexer = new FilterLexer(text, _items);
-        while (_tokens is not [.., { Symbol: FilterSymbol.End }])
+        while (_tokens is not [.., { Symbol: FilterTokenKind.End }])
         {
             if (_tokens.Count > TokensMax)
             {
@@ -76,7 +76,7 @@ internal sealed class FilterProgram
             _tokens.Add(token);
         }
 
-        if (TryParse(level: 1, depth: 0) && _tokens[_next].Symbol == FilterSymbol.End)
+        if (TryParse(level: 1, depth: 0) && _tokens[_next].Symbol == FilterTokenKind.End)
         {
             return FilterCompileError.None;
         }
@@ -85,14 +85,14 @@ internal sealed class FilterProgram
     }
 
     /// <summary>How tightly a binary operator binds; 0 for other tokens.</summary>
-    private static int LevelOf(FilterSymbol symbol) => symbol switch
+    private static int LevelOf(FilterTokenKind symbol) => symbol switch
     {
-        FilterSymbol.Or => 1,
-        FilterSymbol.And => 2,
-        >= FilterSymbol.Equal and <= FilterSymbol.In => 3,
-        FilterSymbol.Add or FilterSymbol.Subtract => 4,
-        FilterSymbol.Multiply or FilterSymbol.Divide or FilterSymbol.Remainder => 5,
-        FilterSymbol.Power => PowerLevel,
+        FilterTokenKind.Or => 1,
+        FilterTokenKind.And => 2,
+        >= FilterTokenKind.Equal and <= FilterTokenKind.In => 3,
+        FilterTokenKind.Add or FilterTokenKind.Subtract => 4,
+        FilterTokenKind.Multiply or FilterTokenKind.Divide or FilterTokenKind.Remainder => 5,
+        FilterTokenKind.Power => PowerLevel,
         _ => 0,
     };
 
@@ -142,13 +142,13 @@ internal sealed class FilterProgram
         FilterToken token = _tokens[_next++];
         switch (token.Symbol)
         {
-            case FilterSymbol.Open:
-                return TryParse(level: 1, depth + 1) && _tokens[_next++].Symbol == FilterSymbol.Close;
-            case FilterSymbol.Field:
+            case FilterTokenKind.Open:
+                return TryParse(level: 1, depth + 1) && _tokens[_next++].Symbol == FilterTokenKind.Close;
+            case FilterTokenKind.Field:
                 _steps.Add(token with { Value = token.Value with { Start = IndexOfField(token.Value) } });
                 return true;
-            case FilterSymbol.Literal:
-            case FilterSymbol.Not when TryParseOperand(depth + 1):
+            case FilterTokenKind.Literal:
+            case FilterTokenKind.Not when TryParseOperand(depth + 1):
                 _steps.Add(token);
                 return true;
             default:

@@ -1,7 +1,7 @@
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
 /// <summary>The kind of a filter token.</summary>
-internal enum FilterSymbol
+internal enum FilterTokenKind
 {
     End,
     Literal,
@@ -29,4 +29,4 @@ internal enum FilterSymbol
 /// <summary>A token of a VSIM filter expression. Tokens also serve as the instructions of the compiled filter.</summary>
 /// <param name="Symbol">The token's kind.</param>
 /// <param name="Value">A literal's value, or a field's name.</param>
-internal readonly record struct FilterToken(FilterSymbol Symbol, FilterValue Value = default);
+internal readonly record struct FilterToken(FilterTokenKind Symbol, FilterValue Value = default);

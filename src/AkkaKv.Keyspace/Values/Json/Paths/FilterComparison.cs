@@ -31,7 +31,7 @@ internal readonly ref struct FilterOperand
         }
     }
 
-    public FilterOperand(JsonPath path, scoped in PathNode literal)
+    public FilterOperand(JsonPath path, scoped in CompiledJsonPathNode literal)
     {
         Kind = literal.Kind switch
         {

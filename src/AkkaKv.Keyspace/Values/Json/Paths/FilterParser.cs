@@ -29,8 +29,8 @@ internal static class FilterParser
     /// </summary>
     private static bool TryReadList(ref PathParser parser, PathNodeKind kind, out int node)
     {
-        node = PathNode.None;
-        int last = PathNode.None;
+        node = CompiledJsonPathNode.None;
+        int last = CompiledJsonPathNode.None;
         do
         {
             if (!(kind == PathNodeKind.Or ? TryReadList(ref parser, PathNodeKind.And, out int operand) : TryReadOperand(ref parser, out operand)))
@@ -48,7 +48,7 @@ internal static class FilterParser
 
     private static bool TryReadOperand(ref PathParser parser, out int node)
     {
-        node = PathNode.None;
+        node = CompiledJsonPathNode.None;
         if (parser.Peek() == '(')
         {
             return TryReadGroup(ref parser, out node);
@@ -75,7 +75,7 @@ internal static class FilterParser
 
     private static bool TryReadGroup(ref PathParser parser, out int node)
     {
-        node = PathNode.None;
+        node = CompiledJsonPathNode.None;
         if (++parser.Parentheses > JsonPathLimits.ParenthesesMax)
         {
             return parser.Fail("parentheses are nested too deeply");
@@ -111,18 +111,19 @@ internal static class FilterParser
             : parser.Accept("false"u8) ? parser.Path.Add(PathNodeKind.Boolean)
             : parser.Accept("null"u8) ? parser.Path.Add(PathNodeKind.Null)
             : ReadNumber(ref parser);
-        return node != PathNode.None || parser.Fail(ExpectedTerm);
+        return node != CompiledJsonPathNode.None || parser.Fail(ExpectedTerm);
     }
 
     /// <summary>
-    /// Parses a number in a JSONPath filter, where exponents are not allowed. Returns <c>PathNode.None</c> if the text does not continue with a number.
+    /// Parses a number in a JSONPath filter, where exponents are not allowed. Returns <c>CompiledJsonPathNode.None</c> if the text does not continue with a
+    /// number.
     /// </summary>
     private static int ReadNumber(ref PathParser parser)
     {
         int start = parser.Position;
         if (!parser.AcceptInteger(out _))
         {
-            return PathNode.None;
+            return CompiledJsonPathNode.None;
         }
 
         if (parser.Text[parser.Position..] is [(byte)'.', >= (byte)'0' and <= (byte)'9', ..])

@@ -19,7 +19,7 @@ public sealed class JsonPath
     // How many bytes of the path an error message quotes on each side of the position.
     private const int ShownMax = 128;
 
-    private PathNode[] _nodes = new PathNode[16];
+    private CompiledJsonPathNode[] _nodes = new CompiledJsonPathNode[16];
     private byte[] _text = new byte[128];
     private int _nodeCount;
     private int _errorPosition;
@@ -29,14 +29,14 @@ public sealed class JsonPath
     public bool IsLegacy { get; private set; }
 
     /// <summary>Whether the JSON path selects the document's root.</summary>
-    public bool IsRoot => FirstStep == PathNode.None;
+    public bool IsRoot => FirstStep == CompiledJsonPathNode.None;
 
     /// <summary>Whether the JSON path consists only of single names and indexes, and so selects at most one value.</summary>
     public bool IsDefinite { get; private set; }
 
-    internal int FirstStep { get; private set; } = PathNode.None;
+    internal int FirstStep { get; private set; } = CompiledJsonPathNode.None;
 
-    internal PathNode[] Nodes => _nodes;
+    internal CompiledJsonPathNode[] Nodes => _nodes;
 
     /// <summary>
     /// Compiles <paramref name="text"/>, replacing the previous path. After a failure, <see cref="DescribeError"/> says why, and the path must not be
@@ -97,10 +97,10 @@ public sealed class JsonPath
     /// <summary>Clears the path and releases oversized buffers.</summary>
     public void Trim()
     {
-        (FirstStep, _nodeCount) = (PathNode.None, 0);
+        (FirstStep, _nodeCount) = (CompiledJsonPathNode.None, 0);
         if (_nodes.Length > KeptNodes)
         {
-            _nodes = new PathNode[KeptNodes];
+            _nodes = new CompiledJsonPathNode[KeptNodes];
         }
 
         if (_text.Length > KeptTextLength)
@@ -109,7 +109,7 @@ public sealed class JsonPath
         }
     }
 
-    internal ReadOnlySpan<byte> TextOf(scoped in PathNode node) => _text.AsSpan(node.First, node.Second);
+    internal ReadOnlySpan<byte> TextOf(scoped in CompiledJsonPathNode node) => _text.AsSpan(node.First, node.Second);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal int Add(PathNodeKind kind, int first = 0, int second = 0, long number = 0)
@@ -119,7 +119,7 @@ public sealed class JsonPath
             Array.Resize(ref _nodes, _nodeCount * 2);
         }
 
-        _nodes[_nodeCount] = new PathNode { Kind = kind, Next = PathNode.None, First = first, Second = second, Number = number };
+        _nodes[_nodeCount] = new CompiledJsonPathNode { Kind = kind, Next = CompiledJsonPathNode.None, First = first, Second = second, Number = number };
         return _nodeCount++;
     }
 

@@ -103,7 +103,7 @@ public sealed class JsonPathEvaluator
     private static int ClampIndex(int index, int count) => index < 0 ? Math.Max(index + count, 0) : Math.Min(index, count);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    private static bool TryStep(JsonPath path, in PathNode step, JsonValue value, out int position, out JsonValue child)
+    private static bool TryStep(JsonPath path, in CompiledJsonPathNode step, JsonValue value, out int position, out JsonValue child)
     {
         (position, child) = (0, default);
         if (step.Kind == PathNodeKind.Member)
@@ -128,10 +128,11 @@ public sealed class JsonPathEvaluator
     private void SelectDefinite(JsonPath path, bool withLocations, bool isParent)
     {
         Matches.Clear();
-        PathNode[] nodes = path.Nodes;
+        CompiledJsonPathNode[] nodes = path.Nodes;
         JsonValue value = _document;
         int depth = 0;
-        for (int step = path.FirstStep; step != PathNode.None && !(isParent && nodes[step].Next == PathNode.None); step = nodes[step].Next)
+        for (int step = path.FirstStep; step != CompiledJsonPathNode.None && !(isParent && nodes[step].Next == CompiledJsonPathNode.None);
+            step = nodes[step].Next)
         {
             if (!TryStep(path, nodes[step], value, out _location[depth++], out value))
             {
@@ -150,7 +151,7 @@ public sealed class JsonPathEvaluator
             return;
         }
 
-        if (at == PathNode.None)
+        if (at == CompiledJsonPathNode.None)
         {
             Keep(value, depth);
             return;
@@ -162,14 +163,14 @@ public sealed class JsonPathEvaluator
             return;
         }
 
-        ref readonly PathNode step = ref _path.Nodes[at];
+        ref readonly CompiledJsonPathNode step = ref _path.Nodes[at];
         switch (step.Kind)
         {
             case PathNodeKind.Member or PathNodeKind.Element:
                 WalkChild(step, step.Next, value, depth);
                 break;
             case PathNodeKind.Union:
-                for (int choice = step.First; choice != PathNode.None && !_budget.HasFailed; choice = _path.Nodes[choice].Next)
+                for (int choice = step.First; choice != CompiledJsonPathNode.None && !_budget.HasFailed; choice = _path.Nodes[choice].Next)
                 {
                     WalkChild(_path.Nodes[choice], step.Next, value, depth);
                 }
@@ -180,15 +181,15 @@ public sealed class JsonPathEvaluator
                 break;
             case PathNodeKind.Descent:
                 Walk(step.Next, value, depth);
-                WalkChildren(PathNode.None, at, value, depth);
+                WalkChildren(CompiledJsonPathNode.None, at, value, depth);
                 break;
             default:
-                WalkChildren(step.Kind == PathNodeKind.Filter ? step.First : PathNode.None, step.Next, value, depth);
+                WalkChildren(step.Kind == PathNodeKind.Filter ? step.First : CompiledJsonPathNode.None, step.Next, value, depth);
                 break;
         }
     }
 
-    private void WalkChild(in PathNode step, int next, JsonValue value, int depth)
+    private void WalkChild(in CompiledJsonPathNode step, int next, JsonValue value, int depth)
     {
         if (_budget.TrySpendOnSearch(value.Count) && _budget.TrySpend(step.Second / FilterComparison.BytesPerStep)
             && TryStep(_path, step, value, out int position, out JsonValue child))
@@ -197,7 +198,7 @@ public sealed class JsonPathEvaluator
         }
     }
 
-    private void WalkSlice(in PathNode step, JsonValue value, int depth)
+    private void WalkSlice(in CompiledJsonPathNode step, JsonValue value, int depth)
     {
         int count = value.Kind == JsonKind.Array ? value.Count : 0;
         int end = _budget.TrySpendOnSearch(count) ? ClampIndex(step.Second, count) : 0;
@@ -225,7 +226,7 @@ public sealed class JsonPathEvaluator
                 return;
             }
 
-            if (condition == PathNode.None || Holds(condition, child.Value))
+            if (condition == CompiledJsonPathNode.None || Holds(condition, child.Value))
             {
                 Walk(next, child.Value, Enter(depth, child.Position));
             }
@@ -263,11 +264,11 @@ public sealed class JsonPathEvaluator
 
     private bool Holds(int at, JsonValue current)
     {
-        ref readonly PathNode condition = ref _path.Nodes[at];
+        ref readonly CompiledJsonPathNode condition = ref _path.Nodes[at];
         if (condition.Kind is PathNodeKind.Or or PathNodeKind.And)
         {
             bool decisive = condition.Kind == PathNodeKind.Or;
-            for (int operand = condition.First; operand != PathNode.None && !_budget.HasFailed; operand = _path.Nodes[operand].Next)
+            for (int operand = condition.First; operand != CompiledJsonPathNode.None && !_budget.HasFailed; operand = _path.Nodes[operand].Next)
             {
                 if (Holds(operand, current) == decisive)
                 {
@@ -289,7 +290,7 @@ public sealed class JsonPathEvaluator
     /// Evaluates a comparison in a JSON path filter. Each operand may have several values, and the comparison holds if it holds for any pair of them; <c>!=</c>
     /// is the negation of <c>==</c>.
     /// </summary>
-    private bool Compares(in PathNode condition, int leftStart, int leftCount, JsonValue current)
+    private bool Compares(in CompiledJsonPathNode condition, int leftStart, int leftCount, JsonValue current)
     {
         bool isNegated = condition.Kind == PathNodeKind.NotEqual;
         int rightStart = _terms.Count;
@@ -314,7 +315,7 @@ public sealed class JsonPathEvaluator
     /// </summary>
     private int Evaluate(int at, JsonValue current)
     {
-        ref readonly PathNode term = ref _path.Nodes[at];
+        ref readonly CompiledJsonPathNode term = ref _path.Nodes[at];
         if (term.Kind is not (PathNodeKind.FromCurrent or PathNodeKind.FromRoot))
         {
             return _budget.TrySpend(1) ? 1 : 0;

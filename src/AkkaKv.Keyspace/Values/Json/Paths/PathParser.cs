@@ -37,8 +37,8 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
     /// <summary>Reads the steps after <c>$</c> or <c>@</c>, up to the first token that is not a step. The first step may lack its dot.</summary>
     public bool TryReadSteps(out int first)
     {
-        first = PathNode.None;
-        int last = PathNode.None;
+        first = CompiledJsonPathNode.None;
+        int last = CompiledJsonPathNode.None;
         while (true)
         {
             byte token = Peek();
@@ -51,7 +51,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
                     Append(ref first, ref last, AddIndefinite(PathNodeKind.Descent));
                 }
             }
-            else if (token != '[' && (first != PathNode.None || !(token == '*' || IsNameByte(token))))
+            else if (token != '[' && (first != CompiledJsonPathNode.None || !(token == '*' || IsNameByte(token))))
             {
                 return true;
             }
@@ -69,7 +69,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly void Append(ref int first, ref int last, int node)
     {
-        if (last == PathNode.None)
+        if (last == CompiledJsonPathNode.None)
         {
             first = node;
         }
@@ -114,7 +114,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
     /// <summary>Reads the quoted string at the current position. As in RedisJSON, only its quote and the backslash can be escaped.</summary>
     public bool TryReadString(PathNodeKind kind, out int node)
     {
-        node = PathNode.None;
+        node = CompiledJsonPathNode.None;
         byte quote = _text[Position++];
         int start = Position;
         int end = start;
@@ -198,7 +198,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
 
     private bool TryReadSelector(out int step)
     {
-        step = PathNode.None;
+        step = CompiledJsonPathNode.None;
         if (Accept('*'))
         {
             step = AddIndefinite(PathNodeKind.Wildcard);
@@ -270,7 +270,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
 
     private bool TryReadFilter(out int step)
     {
-        step = PathNode.None;
+        step = CompiledJsonPathNode.None;
         if (++_filters > JsonPathLimits.FilterNestingMax)
         {
             return Fail("filters are nested too deeply");

@@ -20,7 +20,7 @@ internal sealed class RegexPatternCache(JsonPathStepBudget budget)
 
     // The cached regular expressions, most recently used first.
     private readonly List<CachedRegex> _patterns = [];
-    private readonly PatternMatcher _matcher = new(budget);
+    private readonly JsonPathRegexMatcher _matcher = new(budget);
 
     /// <summary>
     /// The number of regular expressions at the front of the cache whose compilation cost has already been charged to the current command's budget.
@@ -65,8 +65,8 @@ internal sealed class RegexPatternCache(JsonPathStepBudget budget)
 
     private CachedRegex? Compile(ReadOnlySpan<byte> source)
     {
-        var compiler = new PatternCompiler(Encoding.UTF8.GetString(source), budget.IsLimited ? JsonPathLimits.PatternStatesMax : ForeignStatesMax);
-        PatternState[]? states = compiler.Compile();
+        var compiler = new JsonPathRegexCompiler(Encoding.UTF8.GetString(source), budget.IsLimited ? JsonPathLimits.PatternStatesMax : ForeignStatesMax);
+        RegexAutomatonState[]? states = compiler.Compile();
         if (compiler.IsTooLarge && budget.IsLimited)
         {
             budget.Fail(JsonPathFailure.PatternTooLarge);
@@ -76,5 +76,5 @@ internal sealed class RegexPatternCache(JsonPathStepBudget budget)
         return new CachedRegex(source.ToArray(), budget.IsLimited, states, compiler.Size);
     }
 
-    private sealed record CachedRegex(byte[] Source, bool IsLimited, PatternState[]? States, long Size);
+    private sealed record CachedRegex(byte[] Source, bool IsLimited, RegexAutomatonState[]? States, long Size);
 }

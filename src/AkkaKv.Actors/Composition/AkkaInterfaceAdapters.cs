@@ -1,0 +1,62 @@
+using Akka.Actor;
+using Akka.Event;
+using AkkaKv.Node;
+
+namespace AkkaKv.Actors.Composition;
+
+/// <summary>
+/// Adapts Akka's actors, logs and actor systems to the interfaces used by the cores (the classes that hold a node's logic and do not depend on Akka).
+/// </summary>
+internal static class AkkaInterfaceAdapters
+{
+    /// <summary>The clock, disk and network of an actor system: the machine given to <see cref="RunOn"/>, or else the real machine.</summary>
+    public static MachineServices GetMachine(this ActorSystem system) =>
+        system.TryGetExtension<MachineExtension>(out var extension) ? extension.Machine : MachineServices.Real;
+
+    /// <inheritdoc cref="GetMachine(ActorSystem)"/>
+    public static MachineServices GetMachine(this IActorContext context) => context.System.GetMachine();
+
+    /// <summary>Sets the machine of a new actor system, before any of our actors is started in it.</summary>
+    public static void RunOn(this ActorSystem system, MachineServices machine) => system.RegisterExtension(new MachineExtensionId(machine));
+
+    /// <summary>Wraps an actor as a mailbox that forwards all messages to the actor.</summary>
+    /// <param name="actor">The actor that receives the mailbox's messages.</param>
+    /// <param name="sender">The actor named as the sender of the mailbox's messages; null for no sender.</param>
+    public static IMailbox AsMailbox(this ICanTell actor, IActorRef? sender = null) => new ActorMailbox(actor, sender);
+
+    /// <summary>Wraps an Akka log for code that does not depend on Akka.</summary>
+    public static ILog AsLog(this ILoggingAdapter log) => new AkkaLogAdapter(log);
+
+    private sealed record MachineExtension(MachineServices Machine) : IExtension;
+
+    private sealed class MachineExtensionId(MachineServices machine) : ExtensionIdProvider<MachineExtension>
+    {
+        public override MachineExtension CreateExtension(ExtendedActorSystem system) => new(machine);
+    }
+
+    private sealed class ActorMailbox(ICanTell actor, IActorRef? sender) : IMailbox
+    {
+        public void Post(object message) => actor.Tell(message, sender);
+    }
+
+    private sealed class AkkaLogAdapter(ILoggingAdapter log) : ILog
+    {
+        public void Debug(string format, params object?[] arguments) => Write(LogLevel.DebugLevel, null, format, arguments);
+
+        public void Info(string format, params object?[] arguments) => Write(LogLevel.InfoLevel, null, format, arguments);
+
+        public void Warning(string format, params object?[] arguments) => Write(LogLevel.WarningLevel, null, format, arguments);
+
+        public void Error(string format, params object?[] arguments) => Write(LogLevel.ErrorLevel, null, format, arguments);
+
+        public void Error(Exception cause, string format, params object?[] arguments) => Write(LogLevel.ErrorLevel, cause, format, arguments);
+
+        private void Write(LogLevel level, Exception? cause, string format, object?[] arguments)
+        {
+            if (log.IsEnabled(level))
+            {
+                log.Log(level, cause, arguments.Length == 0 ? format : string.Format(System.Globalization.CultureInfo.InvariantCulture, format, arguments));
+            }
+        }
+    }
+}

@@ -1,0 +1,71 @@
+using Akka.Actor;
+using AkkaKv.Actors.Cluster;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Actors.Dispatch;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Placement;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Actors.Node;
+
+/// <summary>
+/// <c>/user/place</c>: runs the <see cref="ShardAssignment"/> and the <see cref="LeavePermissionRequester"/> of a data node whose shard the sentinels choose.
+/// </summary>
+internal sealed class ShardAssignmentActor : HandlerActor, IWithTimers
+{
+    private readonly LeavePermissionRequester _departure;
+    private IDisposable? _subscription;
+
+    public ShardAssignmentActor(NodeSettings settings, AutoShardSettings shards, IActorRef keyspace, Action<ShardAssignmentChange> changed)
+    {
+        var turns = new ActorWorkScheduler(Self, Timers);
+        var links = new ActorClusterLinks(Context, Self);
+        var sentinels = new SentinelMailboxes(links);
+        _departure = new LeavePermissionRequester(
+            settings, shards.LeaveTimeout, sentinels, links, keyspace.AsMailbox(Self), turns, Context.GetMachine(), Context.GetActorLog().AsLog());
+        var assignment = new ShardAssignment(settings.IsSpare, _departure, keyspace.AsMailbox(Self), turns, changed);
+        Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
+        Receive<ClusterMember>(member => sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status));
+
+        // Pass the shard assignment to NodeActor, because only it knows the cluster id. It drops an assignment from another cluster, and sends a valid one back
+        // as VerifiedShardAssignment.
+        Receive<ShardAssignmentNotice>(told => Context.ActorSelection($"../{ActorNames.Node}").Tell(told, Sender));
+        Receive<VerifiedShardAssignment>(told => assignment.OnNotice(told.Assignment));
+        Receive<ManualShardAssignment>(assignment.OnChosen);
+        Receive<ReleaseAssignmentResult>(assignment.OnReleased);
+        Receive<AwaitLeavePermission>(ask => _departure.Begin(ask, Sender.AsMailbox(Self)));
+        Receive<LeavePermissionRequest>(asked => _departure.OnAskedByDataNode(asked, Sender.AsMailbox(Self)));
+        Receive<LeavePermissionResponse>(OnAnswered);
+    }
+
+    /// <inheritdoc/>
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    /// <summary>The Akka props that create the actor that handles the node's shard assignment.</summary>
+    /// <param name="settings">The node's settings.</param>
+    /// <param name="shards">The settings for automatically assigned shards.</param>
+    /// <param name="keyspace">The node's keyspace.</param>
+    /// <param name="changed">Restarts the node with its new shard assignment.</param>
+    public static Props Props(NodeSettings settings, AutoShardSettings shards, IActorRef keyspace, Action<ShardAssignmentChange> changed) =>
+        Akka.Actor.Props.Create(() => new ShardAssignmentActor(settings, shards, keyspace, changed));
+
+    /// <inheritdoc/>
+    protected override void PreStart() => _subscription = Context.GetMembership().Subscribe(Self);
+
+    /// <inheritdoc/>
+    protected override void PostStop() => _subscription?.Dispose();
+
+    private void OnAnswered(LeavePermissionResponse answer)
+    {
+        if (Sender.Path.Name == ActorNames.Assignment)
+        {
+            _departure.OnDataNodeAnswered();
+        }
+        else
+        {
+            _departure.OnSentinelAnswered(answer.Verdict);
+        }
+    }
+}

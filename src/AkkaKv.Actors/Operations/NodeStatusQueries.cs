@@ -1,0 +1,57 @@
+using Akka.Actor;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Node.Health;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Operations;
+
+namespace AkkaKv.Actors.Operations;
+
+/// <summary>Answers operators' questions about a node. Safe from any thread at any time, also before its start and after its stop.</summary>
+public sealed class NodeStatusQueries(RunningNode node)
+{
+    private static readonly TimeSpan ViewTimeout = TimeSpan.FromSeconds(5);
+
+    /// <summary>A report of the node's current state.</summary>
+    public async Task<NodeReport> InspectAsync()
+    {
+        if (node.Actors is not { AreStarted: true } actors)
+        {
+            return new NodeReport { Silent = node.Settings.Roles };
+        }
+
+        var report = await new NodeInspector(actors.Keyspace, actors.Sentinel, actors.Router).InspectAsync().ConfigureAwait(false);
+        return report with
+        {
+            IsStopping = node.State > NodeState.Serving,
+            HasSecretReloadFailed = actors.Secrets is { HasFailed: true },
+            Tls = actors.Certificates?.Describe(),
+        };
+    }
+
+    /// <summary>Asks each sentinel for its view of the cluster. Returns one JSON object per sentinel that answers in time.</summary>
+    public async Task<IReadOnlyList<string>> AskSentinelsAsync() =>
+        [.. (await GatherViewsAsync().ConfigureAwait(false)).Select(view => SentinelViewWriter.Write(view).Json)];
+
+    /// <summary>The status of the node's cluster.</summary>
+    public Task<ClusterStatus> DiagnoseAsync() => node.Status.GetAsync();
+
+    internal async Task<IReadOnlyList<SentinelOutlook>> GatherViewsAsync()
+    {
+        var member = node.Actors.Node;
+        if (member.IsNobody())
+        {
+            return await NodeInspector.ViewAsync(node.Actors.Sentinel, node.Status.Credentials).ConfigureAwait(false) is { } alone ? [alone] : [];
+        }
+
+        try
+        {
+            var answer = await member.Ask<SentinelViews>(CollectSentinelViews.Instance, ViewTimeout).ConfigureAwait(false);
+            return answer.Views;
+        }
+        catch (AskTimeoutException)
+        {
+            // The node is stopping, so there are no sentinel views to return.
+            return [];
+        }
+    }
+}

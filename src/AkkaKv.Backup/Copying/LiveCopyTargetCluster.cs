@@ -1,0 +1,177 @@
+using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Replay;
+using AkkaKv.Backup.Targets;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>
+/// The target cluster of a live copy. It tracks which restore point of the copy's local staging archive the target holds, and writes nothing to the target
+/// until there is a restore point to apply.
+/// </summary>
+/// <param name="loop">The job's event loop.</param>
+/// <param name="target">The cluster that the copy writes to.</param>
+/// <param name="sourceName">
+/// A description of the source cluster. Every copy from that source writes it into the keys that mark the target as having an unfinished copy.
+/// </param>
+/// <param name="options">The copy's options, which decide whether the initial load may delete keys that the target cluster already has.</param>
+/// <param name="progress">The job's progress.</param>
+internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTarget target, string sourceName, CopyOptions options, JobProgress progress)
+{
+    public const string Job = "copy";
+
+    private readonly RebuildMarkingReplayTarget _marking = new(target, progress);
+    private readonly AclUserCopier _users = new(loop, target);
+    private IReadOnlyList<string> _sentUsers = [];
+    private TargetClusterState? _state;
+    private RestorePointReplayer? _replayer;
+    private long _completedClears = -1;
+
+    /// <summary>The restore point that the target holds; null while the target is between points or in an unknown state.</summary>
+    public RestorePoint? Applied { get; private set; }
+
+    public bool HasBegun { get; private set; }
+
+    /// <summary>How many times a restore point was applied to the target.</summary>
+    public long Steps { get; private set; }
+
+    /// <summary>
+    /// Whether the operator has allowed the live copy to delete the target cluster's keys when it applies its first restore point. If an earlier run has
+    /// already filled the target, --force is needed too, because --replace may be left over from the first start.
+    /// </summary>
+    public bool MayReplace => options.Replaces && !HasBegun && (options.Forces || _state?.Mark is not { Job: Job });
+
+    /// <summary>A counter that changes whenever the copy clears hash slots on the target cluster in order to refill them.</summary>
+    public long Clears => _marking.Clears;
+
+    public async Task<long> CountKeysAsync(CancellationToken stop) => (await target.InspectAsync(stop)).Keys;
+
+    /// <summary>
+    /// Throws if this live copy may not overwrite the target cluster. If the target holds an earlier run of the same copy, returns the name of the restore
+    /// point at which that run was suspended; otherwise null.
+    /// </summary>
+    public async Task<string?> AdmitAsync(CancellationToken stop)
+    {
+        var former = _state;
+        _state = await target.InspectAsync(stop);
+        if (_state.Mark is { Job: Job } own && own.Description == sourceName)
+        {
+            return own.SuspendedAt;
+        }
+
+        if (former?.Mark is not null && _state.Mark is null)
+        {
+            throw RestoreTargetLock.MarksAreGone(Job);
+        }
+
+        if (!options.Replaces && _state.Mark is { } mark)
+        {
+            throw new BackupException(BackupFailureKind.InUse,
+                $"The target belongs to a {mark.Job} from {mark.Description}, but this source is {sourceName}. Add --replace to remove the target's data.");
+        }
+
+        if (!options.Replaces && _state.Keys > 0)
+        {
+            throw new BackupException(BackupFailureKind.InUse, $"The target has {_state.Keys} keys. Add --replace to remove them.");
+        }
+
+        return null;
+    }
+
+    /// <summary>Sets the archive from which all further restore points are read.</summary>
+    public void Attach(IArchiveReader archive, RestorePoint? applied)
+    {
+        (_replayer, Applied) = (new RestorePointReplayer(loop, archive, _marking, progress), applied);
+        if (applied is not null)
+        {
+            (_sentUsers, progress.CompleteUntilMs) = (applied.Users, applied.TimeMs);
+        }
+    }
+
+    public async Task AdvanceAsync(RestorePoint point, CancellationToken stop)
+    {
+        if (!HasBegun)
+        {
+            await BeginAsync(stop);
+        }
+
+        var from = Applied;
+        Applied = null;
+        if (from is null)
+        {
+            await _marking.ClearAsync(SlotSet.All, null, stop);
+        }
+
+        await _replayer!.AdvanceAsync(from, point, stop);
+        await CompleteAsync(point, stop);
+    }
+
+    /// <summary>Rewrites the given slots, the functions and the users on the target.</summary>
+    public async Task RebuildAsync(SlotSet slots, CancellationToken stop)
+    {
+        var point = Applied!;
+        Applied = null;
+        await _marking.ClearAsync(slots, null, stop);
+        await _replayer!.FillAsync(point, slots, stop);
+        await CompleteAsync(point, stop);
+    }
+
+    /// <summary>
+    /// Checks the copy's target cluster while there is no new restore point to apply: detects whether it was promoted to normal use, and rewrites any data that
+    /// it has lost.
+    /// </summary>
+    public Task WatchAsync(CancellationToken stop) =>
+        !HasBegun ? AdmitAsync(stop) : Applied is { } point ? AdvanceAsync(point, stop) : target.CommitAsync(stop);
+
+    /// <summary>
+    /// Writes to every shard of the target cluster, so that the live copy's next update of the target can detect whether a shard has lost any data written so
+    /// far.
+    /// </summary>
+    public Task ProbeAsync(CancellationToken stop) => target.SetCompleteAsync(true, stop);
+
+    /// <summary>
+    /// Stores the name of the last applied restore point, if any, in the target cluster, so that the live copy can resume from there when it is run again.
+    /// </summary>
+    public Task SuspendAsync(CancellationToken stop) =>
+        HasBegun && Applied is { } point ? target.SuspendAsync(CopyStagingArchive.NameOf(point), stop) : Task.CompletedTask;
+
+    /// <summary>Releases the copy's target for normal use. After a transient failure the target is still a standby.</summary>
+    public async Task FinishAsync(CancellationToken stop)
+    {
+        Applied = null;
+        try
+        {
+            await target.FinishAsync(stop);
+        }
+        catch (BackupException e) when (e.IsTransient)
+        {
+            await target.BeginAsync(stop);
+            throw;
+        }
+    }
+
+    private async Task BeginAsync(CancellationToken stop)
+    {
+        // Check the target again, because reading the source may have taken a long time.
+        var suspendedAt = await AdmitAsync(stop);
+        if (Applied is not null && suspendedAt != CopyStagingArchive.NameOf(Applied))
+        {
+            Applied = null;
+        }
+
+        await target.BeginAsync(stop);
+        HasBegun = true;
+    }
+
+    private async Task CompleteAsync(RestorePoint point, CancellationToken stop)
+    {
+        // Send the ACL users if they have changed, and also after slots were rebuilt on the target: a shard that has lost keys may have lost its users too.
+        if (_completedClears != Clears || !_sentUsers.SequenceEqual(point.Users))
+        {
+            await _users.ApplyAsync(_sentUsers, point.Users, _state!, stop);
+            await target.SetCompleteAsync(true, stop);
+        }
+
+        Steps++;
+        (Applied, _sentUsers, _completedClears, progress.CompleteUntilMs) = (point, point.Users, Clears, point.TimeMs);
+    }
+}

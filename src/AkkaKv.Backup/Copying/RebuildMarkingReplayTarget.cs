@@ -1,0 +1,39 @@
+using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Search;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Copying;
+
+/// <summary>Marks the target as incomplete before any slots are cleared, so that a later promotion of the target can detect an interrupted rebuild.</summary>
+internal sealed class RebuildMarkingReplayTarget(ClusterRestoreTarget target, JobProgress progress) : IReplayTarget
+{
+    /// <summary>How many times the copy has deleted the keys of a set of hash slots on the target cluster.</summary>
+    public long Clears { get; private set; }
+
+    public bool IsFull => target.IsFull;
+
+    public void Write(int database, in RequestArguments command) => target.Write(database, command);
+
+    public void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => target.WriteString(database, key, value);
+
+    public ValueTask MakeRoomAsync(CancellationToken stop) => target.MakeRoomAsync(stop);
+
+    public Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop) => target.BroadcastAsync(command, stop);
+
+    public Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop) => target.SetIndexesAsync(indexes, stop);
+
+    public Task<SlotSet> CommitAsync(CancellationToken stop) => target.CommitAsync(stop);
+
+    public async Task ClearAsync(SlotSet slots, int? database, CancellationToken stop)
+    {
+        Clears++;
+        progress.CompleteUntilMs = null;
+        if (progress.Phase != "loading")
+        {
+            progress.Begin("loading");
+        }
+
+        await target.SetCompleteAsync(false, stop);
+        await target.ClearAsync(slots, database, stop);
+    }
+}

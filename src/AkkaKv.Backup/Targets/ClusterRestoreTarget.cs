@@ -1,0 +1,274 @@
+using System.Text;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Search;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Backup.Targets;
+
+/// <summary>An AkkaKv node or cluster as the target of a restore or copy. One batch is filled while the one before it is applied.</summary>
+/// <remarks>
+/// The commands sent to the target must come from a replication stream or a snapshot, because conditional commands such as MSETNX are assumed to have succeeded
+/// at the source.
+/// </remarks>
+internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
+{
+    private const long IdleCheckIntervalMs = 1_000;
+
+    private readonly JobEventLoop _loop;
+    private readonly ServerConnectionOptions _access;
+    private readonly TargetClusterOptions _options;
+    private readonly TargetMasters _masters;
+    private readonly RestoreTargetLock _claim;
+    private readonly BatchSender _sender;
+
+    /// <summary>Cancels running batches on disposal. A batch outlives the call that sent it, so that call's token cannot be used.</summary>
+    private readonly CancellationTokenSource _disposed = new();
+    private CommandBatch _filling = new();
+    private CommandBatch _sent = new();
+    private Task _sending = Task.CompletedTask;
+    private long _nextCheckMs = long.MinValue;
+
+    private ClusterRestoreTarget(JobEventLoop loop, ServerConnectionOptions access, TargetClusterOptions options)
+    {
+        (_loop, _access, _options) = (loop, access, options);
+        _masters = new TargetMasters(loop, access, options.PatienceMs);
+        _claim = new RestoreTargetLock(loop, _masters, options);
+        _sender = new BatchSender(_masters, _claim);
+    }
+
+    public bool IsFull => _filling.IsFull;
+
+    /// <summary>Connects to the masters, and writes nothing.</summary>
+    public static async Task<ClusterRestoreTarget> OpenAsync(
+        JobEventLoop loop, ServerConnectionOptions access, TargetClusterOptions options, CancellationToken stop)
+    {
+        var target = new ClusterRestoreTarget(loop, access, options);
+        await target._masters.RetryAsync(() => Task.CompletedTask, stop);
+        return target;
+    }
+
+    public static bool IsMark(ReadOnlySpan<byte> key) => ImportMarkerKeys.IsKey(key);
+
+    public async Task<TargetClusterState> InspectAsync(CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        TargetClusterState? state = null;
+        await _masters.RetryAsync(async () => state = await ReadStateAsync(stop), stop);
+        return state!;
+    }
+
+    /// <summary>
+    /// Begins a restore or copy on the target: sets a key in every shard that marks the job as unfinished, turns import-mode on, and stops any earlier run that
+    /// is still writing.
+    /// </summary>
+    public Task BeginAsync(CancellationToken stop)
+    {
+        _claim.KeepsImportMode = true;
+        return _claim.RetryAsync(() => _masters.SendToEmptyShardsAsync(SetImportMode("yes"), stop), stop);
+    }
+
+    public void Write(int database, in RequestArguments command) => _filling.Add(database, command);
+
+    public void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => _filling.AddString(database, key, value);
+
+    public async ValueTask MakeRoomAsync(CancellationToken stop)
+    {
+        await _sending.WaitAsync(stop);
+        if (_filling.Count == 0)
+        {
+            return;
+        }
+
+        stop.ThrowIfCancellationRequested();
+        (_filling, _sent, _nextCheckMs) = (_sent, _filling, long.MinValue);
+        _sending = _sender.ApplyAsync(_sent, _disposed.Token);
+    }
+
+    public Task ClearAsync(SlotSet slots, int? database, CancellationToken stop) => RemoveAsync(slots, database, glob: null, stop);
+
+    /// <summary>Removes the keys that match a pattern, in all databases.</summary>
+    public Task ClearMatchingAsync(byte[] glob, CancellationToken stop) => RemoveAsync(SlotSet.All, database: null, glob, stop);
+
+    /// <summary>Removes the keys that match a pattern in the given slots, in one database or all.</summary>
+    public Task ClearMatchingAsync(byte[] glob, SlotSet slots, int? database, CancellationToken stop) => RemoveAsync(slots, database, glob, stop);
+
+    /// <summary>Executes a command on every shard of the target. If a shard refuses it, throws immediately; the target can still be used afterwards.</summary>
+    public async Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop)
+    {
+        await DrainAsync(stop);
+
+        // Name only the command in messages: its arguments may be secrets or payloads.
+        var shownWords = ReplicatedSearchCommands.IsCommand(command.View[0]) ? 1 : Math.Min(2, command.View.Count);
+        var name = string.Join(' ', Enumerable.Range(0, shownWords).Select(i => Encoding.Latin1.GetString(command.View[i]).ToUpperInvariant()));
+        await _claim.RetryAsync(
+            async () =>
+            {
+                await _masters.EachAsync(shard => _claim.RunAsync(shard, Transaction(shard), stop));
+                await _masters.SendToEmptyShardsAsync(command, stop);
+                await _masters.EachAsync(shard => shard.CheckRoleAsync(stop));
+            },
+            stop);
+
+        ShardTransaction Transaction(TargetShard shard)
+        {
+            var transaction = new ShardTransaction
+            {
+                Describe = _ => name,
+                OnError = (_, error) =>
+                {
+                    if (name != "FUNCTION DELETE" || error != "ERR Library not found")
+                    {
+                        throw shard.Refusal(name, error);
+                    }
+                },
+            };
+            RequestWriter.Write(transaction.Next(0), command.View);
+            return transaction;
+        }
+    }
+
+    /// <summary>
+    /// Sets the target's search indexes. Sends nothing if nothing changes, so that data without indexes can also go to a release without search.
+    /// </summary>
+    public async Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop)
+    {
+        if (indexes.Count > 0 || (!_options.KeepsOtherIndexes && await HasIndexesAsync(stop)))
+        {
+            await BroadcastAsync(indexes.ToCommand(_options.KeepsOtherIndexes), stop);
+        }
+    }
+
+    public async Task<SlotSet> CommitAsync(CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        if (_loop.NowMs >= _nextCheckMs)
+        {
+            await _claim.CheckAsync(stop);
+            _nextCheckMs = _loop.NowMs + IdleCheckIntervalMs;
+        }
+
+        return _sender.TakeLost();
+    }
+
+    /// <summary>
+    /// Records on the target cluster whether it holds a complete copy of the data (<see cref="UnfinishedJobMarker.IsComplete"/>). Any data loss on the target
+    /// resets the flag.
+    /// </summary>
+    public async Task SetCompleteAsync(bool isComplete, CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        _claim.IsComplete = isComplete && _claim.Lost.IsEmpty;
+        await _claim.RunEverywhereAsync(_ => new(), stop);
+    }
+
+    /// <summary>
+    /// Stores on the target cluster how far the suspended restore or copy has got (<see cref="UnfinishedJobMarker.SuspendedAt"/>), unless the target has lost
+    /// writes since the last commit. Any later write clears the stored position.
+    /// </summary>
+    public async Task SuspendAsync(string position, CancellationToken stop)
+    {
+        _claim.Suspension = (position, (await InspectAsync(stop)).Keys);
+        try
+        {
+            await _claim.RunEverywhereAsync(_ => new(), stop);
+        }
+        finally
+        {
+            _claim.Suspension = null;
+        }
+    }
+
+    /// <summary>
+    /// Turns import-mode off, and then removes the keys that mark the restore or copy as unfinished. If <see cref="BeginAsync"/> was not called, this ends the
+    /// job that another run began.
+    /// </summary>
+    public async Task FinishAsync(CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        var hasBegun = _claim.KeepsImportMode;
+        await _claim.CheckAsync(stop);
+        RefuseLoss();
+        _claim.KeepsImportMode = false;
+        await BroadcastAsync(SetImportMode("no"), stop);
+        RefuseLoss();
+        await _claim.RemoveMarksAsync(stop);
+
+        void RefuseLoss()
+        {
+            if (hasBegun && !_claim.Lost.IsEmpty)
+            {
+                throw new BackupException(BackupFailureKind.Unreachable,
+                    $"The target has lost data just before the end of the {_options.Job}, and stays marked as incomplete. Run this again.");
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        _disposed.Cancel();
+        _masters.Dispose();
+    }
+
+    private static OwnedRequestArguments SetImportMode(string value) =>
+        new([.. ((string[])["CONFIG", "SET", "import-mode", value]).Select(Encoding.ASCII.GetBytes)]);
+
+    /// <summary>User names are bytes, which ACL LIST lines carry as Latin-1.</summary>
+    private static string AsLatin1(string name) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(name));
+
+    private async Task DrainAsync(CancellationToken stop)
+    {
+        await MakeRoomAsync(stop);
+        await _sending.WaitAsync(stop);
+    }
+
+    private async Task RemoveAsync(SlotSet slots, int? database, byte[]? glob, CancellationToken stop)
+    {
+        await DrainAsync(stop);
+
+        // Use FLUSHALL or FLUSHDB only if all hash slots are to be cleared, because a shard may have received other slots by the time the flush runs. Do not
+        // flush if search indexes must be kept, because a flush drops them too.
+        var mayFlush = slots.IsAll && glob is null && !(_options.KeepsOtherIndexes && await HasIndexesAsync(stop));
+        await new TargetKeyRemover(_masters, _claim, _sender).RunAsync(slots, database, glob, mayFlush, stop);
+    }
+
+    /// <summary>Whether the target has search indexes. A release without search answers the query with an error.</summary>
+    private async Task<bool> HasIndexesAsync(CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        var hasAny = false;
+        await _claim.RetryAsync(() => _masters.EachAsync(AskAsync), stop);
+        return hasAny;
+
+        async Task AskAsync(TargetShard shard)
+        {
+            if (await shard.Connection.CallAsync(["FT._LIST"], stop) is { IsError: false, Items.Count: > 0 })
+            {
+                hasAny = true;
+            }
+        }
+    }
+
+    private async Task<TargetClusterState> ReadStateAsync(CancellationToken stop)
+    {
+        var marks = await _masters.SurveyAsync(stop);
+        var users = new SortedSet<string>(StringComparer.Ordinal);
+        await _masters.EachAsync(async shard =>
+        {
+            var names = await shard.Connection.RequireAsync(["ACL", "USERS"], stop);
+            users.UnionWith(names.Items.Select(name => Encoding.Latin1.GetString(name.Bytes)));
+            await shard.CheckRoleAsync(stop);
+        });
+        var mark = JobMarkerKeyValue.Summarize(marks.Values, _masters.Shards);
+        _claim.Inherited = mark?.SuspendedAt is not null && mark.Job == _options.Job ? marks : null;
+        var facts = _masters.Shards.Select(shard => shard.Facts).ToList();
+        string[] needed = ["default", _access.User, .. facts.Select(master => master.MasterUser)];
+        return new TargetClusterState(
+            Math.Max(0, facts.Sum(master => master.Keys) - marks.Count),
+            facts.Count,
+            facts.Min(master => master.Databases),
+            mark,
+            [.. users],
+            [.. needed.Where(name => name.Length > 0).Select(AsLatin1).Distinct()]);
+    }
+}

@@ -1,0 +1,157 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Cluster;
+
+/// <summary>
+/// Makes a newly started data node wait for the cluster-wide users and settings, which were set through a router and may be missing from its own files. While
+/// waiting, the node serves no data or Pub/Sub messages, and clients cannot grant themselves permissions. Any master that owns slots can supply the users and
+/// settings.
+/// </summary>
+/// <remarks>
+/// A master that owns hash slots does not wait for the cluster's settings, because it may be the only such master. Times in this class are monotonic
+/// milliseconds, except those named <c>nowMs</c>.
+/// </remarks>
+public sealed class StartupSettingsSyncGate : ISessionHost
+{
+    /// <summary>
+    /// How long to wait for the cluster's settings from a master of an earlier release, which does not answer a request for them. Such a master sends them at
+    /// the start of the replication stream or of a slot import, which takes far less time.
+    /// </summary>
+    private const long StreamMs = 3_000;
+
+    /// <summary>
+    /// How long a master that has begun serving without the cluster's settings keeps requesting them. It may lack them because it replaces a lost shard, or has
+    /// lost them in a restart.
+    /// </summary>
+    private const long AskOnMs = 5_000;
+
+    /// <summary>
+    /// How long a master keeps requesting the cluster's settings if other shards own slots. The time is long because a node that was killed can reach those
+    /// shards only after rejoining the cluster, which can be slow.
+    /// </summary>
+    private const long AskOthersMs = 300_000;
+
+    private bool _isReceived;
+    private bool? _wasOpen;
+    private long? _streamsSince;
+    private long? _overSince;
+
+    /// <summary>Whether the node still refuses clients because it lacks the cluster's users and settings.</summary>
+    public bool IsOn { get; private set; } = true;
+
+    /// <inheritdoc/>
+    ConnectionBufferSizes ISessionHost.Buffers => default;
+
+    /// <summary>The error for clients while the node waits for the cluster's settings. Clients treat it like LOADING at any start.</summary>
+    internal static ReadOnlySpan<byte> Error => "LOADING This node does not have the users and settings of its cluster yet"u8;
+
+    /// <summary>Whether this node's users and settings are authoritative, because routers send changes of users and settings to this node.</summary>
+    public static bool IsSource(CommandEngine engine) =>
+        !engine.Replication.IsReplica && engine.Server.Loading is null && engine.Cluster is { View.Map: { } map } cluster
+            && map.RangesOf(cluster.ShardName).Count > 0;
+
+    /// <summary>
+    /// Checks whether a newly started node may stop waiting for the cluster's users and settings; call it several times a second. Returns whether the node
+    /// should keep requesting them.
+    /// </summary>
+    public bool Poll(CommandEngine engine, long now)
+    {
+        _wasOpen ??= engine.Access.Default.IsOpen;
+        bool streams = engine.Replication.IsReplica ? engine.Replication.IsMasterLinkUp : engine.Cluster?.Import is not null;
+        _streamsSince = streams ? _streamsSince ?? now : null;
+        if (IsOn && (IsSource(engine) || now - _streamsSince >= StreamMs))
+        {
+            End(engine);
+        }
+
+        _overSince ??= IsOn ? null : now;
+        bool hasOthers = IsSource(engine) && engine.Cluster is { View.Map: { } map } cluster
+            && map.Shards.Any(shard => shard != cluster.ShardName && map.RangesOf(shard).Count > 0);
+        return !_isReceived && !(now - _overSince >= (hasOthers ? AskOthersMs : AskOnMs));
+    }
+
+    /// <summary>
+    /// Applies the cluster's users and settings, which a master has sent as a list of commands. Values that this node already got through its replication
+    /// stream are at least as new, and are kept.
+    /// </summary>
+    public void Receive(CommandEngine engine, IReadOnlyList<byte[][]> requests, long nowMs)
+    {
+        if (_isReceived)
+        {
+            return;
+        }
+
+        _isReceived = true;
+        _wasOpen ??= engine.Access.Default.IsOpen;
+        List<byte[][]> missing = engine.ShardSettings.FindMissing(requests);
+        if (missing.Count > 0)
+        {
+            ClientSession session = engine.Connect(this, "cluster", "", nowMs);
+            session.Kind = SessionKind.Master;
+            session.IsAuthenticated = true;
+            foreach (byte[][] request in missing)
+            {
+                engine.Execute(session, new OwnedRequestArguments(request).View, nowMs);
+            }
+
+            session.Output.Clear();
+            engine.Disconnect(session);
+        }
+
+        End(engine);
+    }
+
+    /// <summary>
+    /// Whether a command must be refused while the node waits for the cluster's settings. Commands that nodes, sentinels and redis-cli need to set up a cluster
+    /// are served.
+    /// </summary>
+    internal bool Refuses(CommandEngine engine, ClientSession session, CommandRow row, CommandFlags flags)
+    {
+        // A replica need not refuse a router's request here: it answers READONLY anyway, which makes the router ask the master instead.
+        if (IsSource(engine) || (session.IsRouted && engine.Replication.IsReplica && !row.Has(CommandFlags.SubscribedContext)))
+        {
+            return false;
+        }
+
+        // Allow reads while the node has not yet learned about its cluster. Its data, users and settings then all come from its own files, so an operator may
+        // read that data.
+        return (flags & (CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.PubSub | CommandFlags.RunsScript)) != 0
+            || ((flags & CommandFlags.ReadOnly) != 0 && (engine.Cluster!.IsKnown || (engine.Replication.IsReplica && engine.Replication.IsMasterLinkUp)))
+            || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor"
+                && (session.IsRouted || !ProtectedFeatureAccess.Local.Allows(session)));
+    }
+
+    void ISessionHost.OutputReady()
+    {
+        // Does nothing: the internal session's replies are dropped when all its requests have run.
+    }
+
+    void ISessionHost.Close(string reason)
+    {
+        // Does nothing, because the internal session has no connection.
+    }
+
+    /// <summary>
+    /// Stops waiting for the cluster's users and settings. If the cluster turns out to require a password, closes the connections that were admitted without
+    /// one.
+    /// </summary>
+    private void End(CommandEngine engine)
+    {
+        IsOn = false;
+        if (_wasOpen != true || engine.Access.Default.IsOpen)
+        {
+            return;
+        }
+
+        _wasOpen = false;
+        foreach (ClientSession session in engine.Sessions.All.Where(one => one is { Kind: SessionKind.Normal, Import: null, IsAuthenticated: true }
+            && one.Account == engine.Access.Default).ToList())
+        {
+            engine.Closing.Dismiss(session, "it connected before this node knew the cluster's users");
+        }
+    }
+}

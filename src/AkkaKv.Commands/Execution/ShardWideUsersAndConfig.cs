@@ -1,0 +1,201 @@
+using System.Text;
+using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Execution;
+
+/// <summary>
+/// Users and parameters set through a router. They apply to the whole shard, because the operator cannot know which node answers. The master replicates each
+/// change, and resends all of them to replicas that attach later; its successor does the same. Changes made directly on a node stay local, as in Redis.
+/// </summary>
+internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
+{
+    private readonly CommandRow[] _rows =
+        [.. ((string[])["config|set", "config|rewrite", "acl|setuser", "acl|deluser", "acl|save"])
+            .Select(name => engine.Table.FindServed(Encoding.ASCII.GetBytes(name))!)];
+
+    private readonly Dictionary<string, string> _parameters = new(StringComparer.OrdinalIgnoreCase);
+    private readonly HashSet<string> _users = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _removedUsers = new(StringComparer.Ordinal);
+
+    private ConfiguredPasswords Passwords => engine.Definitions.Passwords;
+
+    /// <summary>Whether the command changes shard-wide settings when it comes through a router or from the master.</summary>
+    public bool Has(CommandRow row) => row.Has(CommandFlags.Admin) && Array.IndexOf(_rows, row) >= 0;
+
+    /// <summary>Whether the parameter's value was set for the whole shard.</summary>
+    public bool Sets(ConfigParameter parameter) => _parameters.ContainsKey(parameter.Name);
+
+    /// <summary>The error, naming this node, for a per-node parameter that is set through a router; null if it may be set.</summary>
+    public static string? Refusal(ClientSession by, string parameter) => by.IsRouted && ConfigTable.Find(parameter)?.Is(SettingTraits.PerNode) == true
+        ? $"ERR '{parameter}' is a per-node setting and cannot be set through a router; set it on the node itself (the current master is {by.LocalAddress})"
+        : null;
+
+    /// <summary>
+    /// Nodes send a fingerprint of their configured password, disguised as the user name of an ACL DELUSER, before they forward a password change. This method
+    /// detects such a name and stores the fingerprint; see <see cref="ConfiguredPasswords"/>.
+    /// </summary>
+    public void ReadLabel(ClientSession by, ReadOnlySpan<byte> name)
+    {
+        if (IsNode(by))
+        {
+            Passwords.ReadLabel(AclByteStringConverter.Of(name));
+        }
+    }
+
+    /// <summary>Whether this node's configured password overrides the one in a request from another node.</summary>
+    public bool KeepsPassword(ClientSession by, string? subject) => subject is not null && IsNode(by) && Passwords.Overrules(subject);
+
+    /// <summary>Records the parameters that CONFIG SET has changed, and replicates the change if it is shard-wide.</summary>
+    public void Changed(ClientSession by, IReadOnlyList<(string Name, string Value)> values)
+    {
+        foreach ((string name, string value) in values)
+        {
+            if (name.Equals("requirepass", StringComparison.OrdinalIgnoreCase))
+            {
+                engine.Routers.UsersChanged();
+            }
+
+            if (IsForShard(by))
+            {
+                _parameters[name] = value;
+            }
+            else
+            {
+                _parameters.Remove(name);
+            }
+        }
+
+        if (MeansShard(by))
+        {
+            Send(Encode(["CONFIG", "SET", .. values.SelectMany(pair => (string[])[pair.Name, pair.Value])], Encoding.UTF8.GetBytes));
+        }
+    }
+
+    /// <summary>
+    /// Turns import-mode off before a shard gets its first hash slots. Restores and copies do not wait for a shard without slots, so such a shard may have
+    /// missed the command that ended import-mode, and the slot move's source would not resend it after a restart. If the source is itself in import-mode, it
+    /// turns the mode back on for this shard.
+    /// </summary>
+    public void ResetImportMode(ClientSession source)
+    {
+        if (engine.Settings.ImportMode && Sets(Setting.ImportMode))
+        {
+            engine.Settings.ImportMode = false;
+            Changed(source, [(Setting.ImportMode.Name, "no")]);
+        }
+    }
+
+    /// <summary>Records that ACL SETUSER has changed a user, and replicates the change if it is shard-wide.</summary>
+    public void Changed(ClientSession by, AclUser user, bool hasNewPasswords)
+    {
+        engine.Routers.UsersChanged();
+        if (!IsForShard(by))
+        {
+            return;
+        }
+
+        _users.Add(user.Name);
+        _removedUsers.Remove(user.Name);
+        if (MeansShard(by))
+        {
+            Array.ForEach(Passwords.Label(hasNewPasswords && by.IsRouted ? null : ConfiguredPasswords.SubjectOf(user.Name), Encode(user)), Send);
+        }
+    }
+
+    /// <summary>Records that ACL DELUSER has removed a user, and replicates the removal if it is shard-wide.</summary>
+    public void Removed(ClientSession by, AclUser user)
+    {
+        if (!IsForShard(by))
+        {
+            return;
+        }
+
+        _users.Remove(user.Name);
+        _removedUsers.Add(user.Name);
+        if (MeansShard(by))
+        {
+            Send(Encode(["ACL", "DELUSER", user.Name], AclByteStringConverter.Bytes));
+        }
+    }
+
+    /// <summary>Forwards a routed CONFIG REWRITE or ACL SAVE to the replicas, so that they save their settings too.</summary>
+    public void ForwardSave(ClientSession by, CommandRow row)
+    {
+        if (by.IsRouted)
+        {
+            Send(Encode([row.Parent!.Name.ToUpperInvariant(), row.Name.ToUpperInvariant()], Encoding.UTF8.GetBytes));
+        }
+    }
+
+    /// <summary>Sends all shard-wide settings to the replicas.</summary>
+    public void Repeat()
+    {
+        foreach (byte[][] request in GetRequests())
+        {
+            Send(request);
+        }
+    }
+
+    /// <summary>All shard-wide settings, as requests that apply them on another node.</summary>
+    /// <param name="forOtherShard">Whether the receiving node belongs to another shard, which has its own value of the <c>quorum-nodes</c> setting.</param>
+    public IEnumerable<byte[][]> GetRequests(bool forOtherShard = false)
+    {
+        foreach ((string name, string value) in _parameters.Where(parameter => !forOtherShard || parameter.Key != "quorum-nodes"))
+        {
+            foreach (byte[][] request in Passwords.Label(
+                ConfiguredPasswords.SubjectOf(ConfigTable.Find(name)), Encode(["CONFIG", "SET", name, value], Encoding.UTF8.GetBytes)))
+            {
+                yield return request;
+            }
+        }
+
+        foreach (AclUser user in _users.Select(engine.Access.Find).OfType<AclUser>())
+        {
+            foreach (byte[][] request in Passwords.Label(ConfiguredPasswords.SubjectOf(user.Name), Encode(user)))
+            {
+                yield return request;
+            }
+        }
+
+        foreach (string name in _removedUsers)
+        {
+            yield return Encode(["ACL", "DELUSER", name], AclByteStringConverter.Bytes);
+        }
+    }
+
+    /// <summary>
+    /// From the commands that another node's <see cref="GetRequests"/> returned, selects those that set a parameter or user that this node has not set yet. A
+    /// password fingerprint that precedes a selected command is kept with it.
+    /// </summary>
+    public List<byte[][]> FindMissing(IReadOnlyList<byte[][]> requests) =>
+        [.. requests.Where((request, at) => Lacks(ConfiguredPasswords.IsLabel(request) ? requests.ElementAtOrDefault(at + 1) ?? [] : request))];
+
+    private bool Lacks(byte[][] request) => request is [_, var subcommand, var name, ..] && (subcommand.AsSpan().SequenceEqual("SET"u8)
+        ? !_parameters.ContainsKey(Encoding.UTF8.GetString(name))
+        : !_users.Contains(AclByteStringConverter.Of(name)) && !_removedUsers.Contains(AclByteStringConverter.Of(name)));
+
+    /// <summary>
+    /// Whether a settings change applies to the whole shard. It does if it comes through a router, or from the master that is moving this shard's first hash
+    /// slots to it.
+    /// </summary>
+    private static bool MeansShard(ClientSession by) => by.IsRouted || by.Import is not null;
+
+    private static bool IsNode(ClientSession by) => by.Import is not null || by.Kind == SessionKind.Master;
+
+    private static bool IsForShard(ClientSession by) => MeansShard(by) || by.Kind == SessionKind.Master;
+
+    /// <summary>
+    /// Encodes a user as an ACL SETUSER command, with hashed passwords. The ACL rules are sent as they were originally written, because rules recomputed from
+    /// the user's permissions could name commands that an older release does not know.
+    /// </summary>
+    private static byte[][] Encode(AclUser user) =>
+        Encode(["ACL", "SETUSER", user.Name, "reset", .. AclFile.Words(UserRules.Describe(user, AclRuleFormat.Given))], AclByteStringConverter.Bytes);
+
+    private static byte[][] Encode(string[] words, Func<string, byte[]> encode) => [.. words.Select(encode)];
+
+    private void Send(byte[][] request) => engine.Propagation.SendToReplicas(new OwnedRequestArguments(request).View);
+}

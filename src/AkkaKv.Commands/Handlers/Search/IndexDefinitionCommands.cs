@@ -1,0 +1,112 @@
+using AkkaKv.Commands.Search;
+using AkkaKv.Search;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Commands.Handlers.Search;
+
+/// <summary>FT.CREATE, FT.ALTER and the alias commands, with the forms in which Redis sends them to its replicas.</summary>
+internal static class IndexDefinitionCommands
+{
+    private const long FirstSliceNanoseconds = 500_000;
+
+    public static void Create(CommandContext context)
+    {
+        if (context.Database.Index != 0)
+        {
+            throw new SearchException("Cannot create index on db != 0");
+        }
+
+        BuildFirstSlice(context, context.Engine.Indexes.Create(IndexDefinitionParser.Parse(context.Args)));
+        context.Changed();
+    }
+
+    public static void CreateIfMissing(CommandContext context)
+    {
+        if (context.Engine.Indexes.Find(context.Name(1)) is null)
+        {
+            Create(context);
+            return;
+        }
+
+        context.Reply.Ok();
+    }
+
+    public static void Alter(CommandContext context)
+    {
+        SearchIndexCatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
+        context.Engine.Indexes.Rebuild(entry, IndexDefinitionParser.Alter(entry.Definition, context.Args));
+        BuildFirstSlice(context, entry);
+        context.Changed();
+    }
+
+    public static void AlterIfMissing(CommandContext context)
+    {
+        IndexDefinition index = context.FindIndex(1, SearchCommand.UnknownIndex).Definition;
+        int first = context.IndexOfWord(2, "ADD"u8) + 1;
+        bool hasAlias = first + 2 < context.Args.Count && context.IsWord(first + 1, "AS"u8);
+        if (first > 0 && first < context.Args.Count && index.FindField(context.Name(hasAlias ? first + 2 : first)) is not null)
+        {
+            context.Reply.Ok();
+            return;
+        }
+
+        Alter(context);
+    }
+
+    public static void AddAlias(CommandContext context)
+    {
+        if (context.Engine.Indexes.HasAlias(context.Name(1)))
+        {
+            throw new SearchException("Alias already exists");
+        }
+
+        UpdateAlias(context);
+    }
+
+    public static void UpdateAlias(CommandContext context)
+    {
+        context.FindIndex(2, "Unknown index name (or name is an alias itself)");
+        if (context.Engine.Indexes.HasAlias(context.Name(1)))
+        {
+            // Updating an alias removes it from the search index that it currently points to, so check that the user may access that index too.
+            context.FindIndex(1, SearchCommand.UnknownIndex);
+        }
+
+        context.Engine.Indexes.SetAlias(context.Name(1), context.Name(2));
+        context.Changed();
+    }
+
+    public static void DeleteAlias(CommandContext context)
+    {
+        const string unknown = "Alias does not exist";
+        context.FindIndex(1, unknown);
+        if (!context.Engine.Indexes.RemoveAlias(context.Name(1)))
+        {
+            throw new SearchException(unknown);
+        }
+
+        context.Changed();
+    }
+
+    public static void DeleteAliasIfThere(CommandContext context)
+    {
+        if (context.Engine.Indexes.HasAlias(context.Name(1)))
+        {
+            DeleteAlias(context);
+            return;
+        }
+
+        context.Reply.Ok();
+    }
+
+    /// <summary>
+    /// Builds a new search index for a short time before replying, so that an index over few keys is already complete when the client gets the reply.
+    /// </summary>
+    private static void BuildFirstSlice(CommandContext context, SearchIndexCatalogEntry entry)
+    {
+        long until = context.Engine.Server.TimestampNanoseconds + FirstSliceNanoseconds;
+        while (!entry.IsBuilt && context.Engine.Server.TimestampNanoseconds < until && context.Engine.Indexes.Updates.WorkSome(context.NowMs))
+        {
+        }
+    }
+}

@@ -1,0 +1,77 @@
+using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Search;
+using AkkaKv.Persistence.Rdb.Indexes;
+using AkkaKv.Search;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Commands.Handlers.Search;
+
+/// <summary>
+/// FT._RESTORE payload FLUSH|REPLACE, which a restore, a copy or the source of a slot move uses to send all index definitions at once. REPLACE keeps indexes
+/// with other names. It is idempotent, and the sender need not know the server's indexes.
+/// </summary>
+internal static class RestoreIndexDefinitionsCommand
+{
+    public static void Run(CommandContext context)
+    {
+        bool keepsOthers = context.IsWord(2, "REPLACE"u8);
+        if (!keepsOthers && !context.IsWord(2, "FLUSH"u8))
+        {
+            throw new SearchException("ERR syntax error");
+        }
+
+        var wanted = IndexDefinitionSet.Of(
+            IndexDefinitionsPayload.Read(context.Args[1]) ?? throw new SearchException("ERR The payload is not a list of index definitions"));
+        IndexDefinitionSet present = Present(context);
+        foreach (IndexDefinition definition in wanted.Definitions.Concat(present.Definitions))
+        {
+            SearchIndexPermissionCheck.Require(context.Session, context.Row, definition, KeyPermissions.Read);
+        }
+
+        wanted = keepsOthers ? wanted.Union(present) : wanted;
+        if (wanted.Count > IndexCatalog.CountMax || wanted.Requests.Count - wanted.Count > IndexCatalog.CountMax)
+        {
+            throw new SearchException($"Maximum number of indexes or aliases ({IndexCatalog.CountMax}) reached");
+        }
+
+        // Ignore index definitions from the source of a slot move if this shard already owns slots. Such a shard gets every index change from clients, and a
+        // lagging source's definitions would undo the latest one.
+        if (context.Session.Import is null || !HasSlots(context))
+        {
+            Replace(context, present, wanted);
+        }
+
+        context.Reply.Ok();
+    }
+
+    /// <summary>
+    /// Drops all search indexes when a shard without slots begins to import some. Such a shard has missed index changes, and a source that has no indexes would
+    /// send nothing to replace the stale ones.
+    /// </summary>
+    public static void DropStale(CommandContext context)
+    {
+        if (!HasSlots(context))
+        {
+            Replace(context, Present(context), IndexDefinitionSet.Empty);
+        }
+    }
+
+    private static IndexDefinitionSet Present(CommandContext context) => IndexDefinitionSet.Of(context.Engine.Indexes.GetDefinitionRequests());
+
+    private static bool HasSlots(CommandContext context) =>
+        context.Engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;
+
+    /// <summary>
+    /// Replaces the current search index definitions with <paramref name="wanted"/>, and propagates only the differences, as ordinary commands.
+    /// </summary>
+    private static void Replace(CommandContext context, IndexDefinitionSet present, IndexDefinitionSet wanted)
+    {
+        context.Engine.Indexes.ReplaceDefinitions(wanted.Requests);
+        foreach (byte[][] change in wanted.ChangesFrom(present))
+        {
+            context.SignalChanged();
+            context.PropagateInstead(context.Store[0], change.Length);
+            Array.ForEach(change, argument => context.PropagateArgument(argument));
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Sets;
+using AkkaKv.Keyspace.Values.SortedSets;
+
+namespace AkkaKv.Commands.Handlers.SortedSets;
+
+/// <summary>An input of ZUNION and its relatives: a sorted set, a set, whose members have the score 1, or a missing key.</summary>
+/// <param name="Entry">The entry of the input's key.</param>
+/// <param name="Weight">The factor by which the input's scores are multiplied.</param>
+internal readonly record struct SortedSetOperationInput(KeyValueEntry Entry, double Weight)
+{
+    /// <summary>The number of members in the input set.</summary>
+    public long Count(Database database) => !Entry.Exists ? 0
+        : Entry.Type == DataType.Set ? database.ReadSet(Entry).Count
+        : database.ReadSortedSet(Entry).Count;
+
+    /// <summary>A member's unweighted score. False if there is no such member.</summary>
+    public bool TryGetScore(Database database, ReadOnlySpan<byte> member, out double score)
+    {
+        score = 1;
+        if (!Entry.Exists)
+        {
+            return false;
+        }
+
+        return Entry.Type == DataType.Set
+            ? database.ReadSet(Entry).Contains(member)
+            : database.ReadSortedSet(Entry).TryGetScore(member, out score);
+    }
+
+    /// <summary>Enumerates the members of this input set with their scores, before WEIGHTS is applied.</summary>
+    public AggregateSourceEnumerator GetMembers(Database database) => new(database, Entry);
+}
+
+/// <summary>Enumerates the members of one input set of ZUNION, ZINTER or ZDIFF; see <see cref="SortedSetOperationInput"/>.</summary>
+internal ref struct AggregateSourceEnumerator
+{
+    private readonly bool _isSet;
+    private SetEnumerator _members;
+    private SortedSetEnumerator _elements;
+
+    public AggregateSourceEnumerator(Database database, KeyValueEntry entry)
+    {
+        _isSet = entry.Exists && entry.Type == DataType.Set;
+        if (_isSet)
+        {
+            _members = database.ReadSet(entry).GetEnumerator();
+        }
+        else if (entry.Exists)
+        {
+            _elements = database.ReadSortedSet(entry).GetEnumerator();
+        }
+    }
+
+    /// <summary>The current member of the input set.</summary>
+    public readonly CollectionElement Member => _isSet ? _members.Current : _elements.Member;
+
+    /// <summary>The current member's unweighted score.</summary>
+    public readonly double Score => _isSet ? 1 : _elements.Score;
+
+    /// <summary>Advances to the next member. The first call moves to the first member.</summary>
+    public bool MoveNext() => _isSet ? _members.MoveNext() : _elements.MoveNext();
+}

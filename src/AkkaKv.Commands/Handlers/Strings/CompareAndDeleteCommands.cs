@@ -1,0 +1,91 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Keyspace;
+
+namespace AkkaKv.Commands.Handlers.Strings;
+
+/// <summary>
+/// DELEX and DELIFEQ, which delete a string only if its value meets a condition, and DIGEST, which returns a hash of the value for such conditions.
+/// </summary>
+internal static class CompareAndDeleteCommands
+{
+    /// <summary>DIGEST key: null if the key is missing.</summary>
+    public static void Digest(CommandContext context)
+    {
+        if (!context.TryReadString(context.Args[1], out KeyValueEntry entry))
+        {
+            return;
+        }
+
+        if (!entry.Exists)
+        {
+            context.Reply.NullBulk();
+            return;
+        }
+
+        Span<byte> digest = stackalloc byte[StringComparisonCondition.DigestLength];
+        StringComparisonCondition.WriteDigest(entry.StringValue, digest);
+        context.Reply.Bulk(digest);
+    }
+
+    /// <summary>
+    /// DELEX key [IFEQ value | IFNE value | IFDEQ digest | IFDNE digest]: 1 if it was removed. Without a condition the key may have any type.
+    /// </summary>
+    public static void DeleteIf(CommandContext context)
+    {
+        ReadOnlySpan<byte> key = context.Args[1];
+        if (context.Args.Count == 2)
+        {
+            End(context, removes: context.LookupWrite(key).Exists);
+            return;
+        }
+
+        if (context.Args.Count != 4)
+        {
+            context.WrongArgumentCount();
+            return;
+        }
+
+        KeyValueEntry entry = context.LookupRead(key);
+        StringOptionFlags condition = StringComparisonCondition.Of(context.Args[2]);
+        if (!entry.Exists)
+        {
+            context.Reply.Integer(0);
+        }
+        else if (entry.Type != DataType.String)
+        {
+            context.Reply.Error("ERR Key should be of string type if conditions are specified"u8);
+        }
+        else if (condition == StringOptionFlags.None)
+        {
+            context.Reply.Error("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE"u8);
+        }
+        else if (StringComparisonCondition.TryTest(context, condition, context.Args[3], entry.StringValue, out bool holds))
+        {
+            End(context, holds);
+        }
+    }
+
+    /// <summary>DELIFEQ key value, Valkey's form: 1 if it was removed.</summary>
+    public static void DeleteIfEqual(CommandContext context)
+    {
+        if (context.TryWriteString(context.Args[1], out KeyValueEntry entry))
+        {
+            End(context, removes: entry.Exists && entry.StringValue.SequenceEqual(context.Args[2]));
+        }
+    }
+
+    private static void End(CommandContext context, bool removes)
+    {
+        if (removes)
+        {
+            ReadOnlySpan<byte> key = context.Args[1];
+            bool lazily = context.Settings.LazyFreeLazyUserDel;
+            context.Engine.LazyFree.Remove(context.Database, key, lazily);
+            context.SignalModified(key);
+            context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key);
+            DeterministicPropagation.Delete(context, key, lazily);
+        }
+
+        context.Reply.Integer(removes ? 1 : 0);
+    }
+}

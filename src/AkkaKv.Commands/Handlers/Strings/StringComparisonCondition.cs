@@ -1,0 +1,50 @@
+using System.Buffers;
+using System.Buffers.Text;
+using System.IO.Hashing;
+using System.Text;
+
+namespace AkkaKv.Commands.Handlers.Strings;
+
+/// <summary>IFEQ, IFNE, IFDEQ and IFDNE of SET and DELEX: comparisons with a string's value or with its digest.</summary>
+internal static class StringComparisonCondition
+{
+    /// <summary>The length of a digest: the 64 bits of XXH3 in hexadecimal.</summary>
+    public const int DigestLength = 16;
+
+    /// <summary>Parses IFEQ, IFNE, IFDEQ or IFDNE; <see cref="StringOptionFlags.None"/> for any other word.</summary>
+    public static StringOptionFlags Of(ReadOnlySpan<byte> word) =>
+        Ascii.EqualsIgnoreCase(word, "IFEQ"u8) ? StringOptionFlags.IfEqual
+        : Ascii.EqualsIgnoreCase(word, "IFNE"u8) ? StringOptionFlags.IfNotEqual
+        : Ascii.EqualsIgnoreCase(word, "IFDEQ"u8) ? StringOptionFlags.IfDigestEqual
+        : Ascii.EqualsIgnoreCase(word, "IFDNE"u8) ? StringOptionFlags.IfDigestNotEqual
+        : StringOptionFlags.None;
+
+    /// <summary>Writes a value's hexadecimal digest into <paramref name="digest"/>, which has <see cref="DigestLength"/> bytes.</summary>
+    public static void WriteDigest(ReadOnlySpan<byte> value, Span<byte> digest) =>
+        Utf8Formatter.TryFormat(XxHash3.HashToUInt64(value), digest, out _, new StandardFormat('x', DigestLength));
+
+    /// <summary>
+    /// Evaluates the IFEQ, IFNE, IFDEQ or IFDNE condition in <paramref name="flags"/> against a string value. If a digest argument has the wrong length, writes
+    /// an error reply and returns false.
+    /// </summary>
+    public static bool TryTest(CommandContext context, StringOptionFlags flags, ReadOnlySpan<byte> argument, ReadOnlySpan<byte> value, out bool holds)
+    {
+        holds = false;
+        if ((flags & (StringOptionFlags.IfEqual | StringOptionFlags.IfNotEqual)) != 0)
+        {
+            holds = value.SequenceEqual(argument) == ((flags & StringOptionFlags.IfEqual) != 0);
+            return true;
+        }
+
+        if (argument.Length != DigestLength)
+        {
+            context.Reply.Error("ERR must be exactly 16 hexadecimal characters"u8);
+            return false;
+        }
+
+        Span<byte> digest = stackalloc byte[DigestLength];
+        WriteDigest(value, digest);
+        holds = Ascii.EqualsIgnoreCase(digest, argument) == ((flags & StringOptionFlags.IfDigestEqual) != 0);
+        return true;
+    }
+}

@@ -1,0 +1,39 @@
+using AkkaKv.Commands.Handlers.VectorSets.Filtering;
+using AkkaKv.Keyspace.Values.VectorSets;
+
+namespace AkkaKv.Commands.Handlers.VectorSets;
+
+/// <summary>Per-thread buffers for the vector set commands. No state carries over from one command to the next.</summary>
+internal sealed class VectorCommandScratchBuffers
+{
+    private float[] _input = [];
+    private float[] _projected = [];
+
+    private VectorCommandScratchBuffers() => Evaluator = new FilterEvaluator(Filter);
+
+    [field: ThreadStatic]
+    public static VectorCommandScratchBuffers OfThread => field ??= new VectorCommandScratchBuffers();
+
+    public FilterProgram Filter { get; } = new();
+
+    public FilterEvaluator Evaluator { get; }
+
+    /// <summary>The ranks that VRANDMEMBER has drawn.</summary>
+    public HashSet<int> Drawn { get; } = [];
+
+    /// <summary>Returns the reused buffer for a command's input vector. A command can use one at a time.</summary>
+    public Span<float> Vector(int dimensions) => Room(ref _input, dimensions);
+
+    public Span<float> Project(ReadOnlySpan<float> vector, int dimensions)
+    {
+        Span<float> projected = Room(ref _projected, dimensions);
+        VectorProjection.Apply(vector, projected);
+        return projected;
+    }
+
+    private static Span<float> Room(ref float[] buffer, int length)
+    {
+        buffer = buffer.Length < length ? new float[length] : buffer;
+        return buffer.AsSpan(0, length);
+    }
+}

@@ -1,0 +1,142 @@
+using System.Text;
+using AkkaKv.Commands.Handlers.Sorting;
+using AkkaKv.Commands.Migrations;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Table;
+
+/// <summary>Finds the keys of a request by its command's key specifications.</summary>
+public static class CommandKeyExtractor
+{
+    /// <summary>
+    /// Finds the argument positions of the keys in <paramref name="request"/>, each with the key specification that matched it. Returns false if the request
+    /// does not fit one of its command's key specifications, which makes it invalid.
+    /// </summary>
+    /// <param name="row">The request's row in the command table.</param>
+    /// <param name="request">The request whose keys are to be found.</param>
+    /// <param name="keys">Receives the argument positions of the keys.</param>
+    /// <param name="withChannels">Whether to include shard channels, which hash to slots like keys.</param>
+    public static bool TryFind(CommandRow row, in RequestArguments request, List<(int Position, KeySpec Spec)> keys, bool withChannels = false)
+    {
+        if (row.Name == "migrate")
+        {
+            // MIGRATE's keys cannot be found by searching for the keyword KEYS, because the password argument may be that word too.
+            return TryFindMigrating(row, request, keys);
+        }
+
+        foreach (KeySpec spec in row.Keys)
+        {
+            if (!withChannels && spec.Flags.Contains("not_key", StringComparison.Ordinal))
+            {
+                continue;
+            }
+
+            if (spec.Begin is KeyStartUnknown)
+            {
+                // SORT's destination cannot be found by searching for the keyword STORE, because a pattern may be that word too. The keys that BY and GET
+                // patterns produce are not arguments, so they are not listed.
+                int target = row.Name == "sort" && spec.Flags.StartsWith("OW", StringComparison.Ordinal) ? SortRequest.FindTarget(request) : 0;
+                if (target > 0)
+                {
+                    keys.Add((target, spec));
+                }
+
+                continue;
+            }
+
+            int begin = Begin(spec.Begin, request);
+            if (begin < 0)
+            {
+                continue;
+            }
+
+            if (!TryAdd(spec, begin, request, keys))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static bool TryFindMigrating(CommandRow row, in RequestArguments request, List<(int Position, KeySpec Spec)> keys)
+    {
+        if (!MigrationRequest.TryFindKeys(request, out int first, out int count))
+        {
+            return false;
+        }
+
+        for (int i = 0; i < count; i++)
+        {
+            keys.Add((first + i, row.Keys[0]));
+        }
+
+        return true;
+    }
+
+    private static int Begin(KeyStartLocator search, in RequestArguments request)
+    {
+        switch (search)
+        {
+            case KeyStartAtPosition index:
+                return index.Position < request.Count ? index.Position : -1;
+            case KeyStartAfterKeyword keyword:
+                byte[] word = Encoding.ASCII.GetBytes(keyword.Keyword);
+                int step = keyword.StartFrom > 0 ? 1 : -1;
+                int start = keyword.StartFrom > 0 ? keyword.StartFrom : request.Count + keyword.StartFrom;
+                for (int i = start; i > 0 && i < request.Count; i += step)
+                {
+                    if (Ascii.EqualsIgnoreCase(request[i], word))
+                    {
+                        return i + 1 < request.Count ? i + 1 : -1;
+                    }
+                }
+
+                return -1;
+            default:
+                return -1;
+        }
+    }
+
+    private static bool TryAdd(KeySpec spec, int begin, in RequestArguments request, List<(int Position, KeySpec Spec)> keys)
+    {
+        int last;
+        int step;
+        switch (spec.Find)
+        {
+            case KeyArgumentRange range:
+                step = range.Step;
+                last = range.Last >= 0
+                    ? begin + range.Last
+                    : range.Limit <= 1 || range.Last < -1
+                        ? request.Count + range.Last
+                        : begin + ((request.Count - begin) / range.Limit) - 1;
+                break;
+            case NumKeysKeyFinder count:
+                step = count.Step;
+                if (begin + count.NumberIndex >= request.Count
+                    || !DecimalNumber.TryParse(request[begin + count.NumberIndex], out long number) || number < 0 || number > request.Count)
+                {
+                    return false;
+                }
+
+                begin += count.FirstKey;
+                last = begin + ((int)number - 1) * step;
+                break;
+            default:
+                return true;
+        }
+
+        if (last >= request.Count)
+        {
+            return false;
+        }
+
+        for (int i = begin; i <= last; i += step)
+        {
+            keys.Add((i, spec));
+        }
+
+        return true;
+    }
+}

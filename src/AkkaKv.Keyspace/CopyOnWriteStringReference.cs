@@ -1,0 +1,45 @@
+using System.Buffers;
+using AkkaKv.Keyspace.Memory;
+
+namespace AkkaKv.Keyspace;
+
+/// <summary>
+/// A reference to the current bytes of a large string value, for reading later on another thread. The bytes stay valid until it is disposed, whatever happens
+/// to the key. A write to the value meanwhile works on a copy.
+/// </summary>
+public sealed unsafe class CopyOnWriteStringReference : MemoryManager<byte>
+{
+    private readonly NativeMemorySource _source;
+    private readonly int _length;
+    private LargeBlock* _block;
+
+    internal CopyOnWriteStringReference(LargeBlock* block, int length, NativeMemorySource source)
+    {
+        _block = block;
+        (_length, _source) = (length, source);
+        LargeBlock.Share(block);
+    }
+
+    /// <inheritdoc/>
+    public override Span<byte> GetSpan() => new(LargeBlock.Content(_block), _length);
+
+    /// <inheritdoc/>
+    public override MemoryHandle Pin(int elementIndex = 0) => new(LargeBlock.Content(_block) + elementIndex);
+
+    /// <inheritdoc/>
+    public override void Unpin()
+    {
+        // The memory never moves, so there is nothing to unpin.
+    }
+
+    /// <inheritdoc/>
+    protected override void Dispose(bool disposing)
+    {
+        if (_block != null)
+        {
+            LargeBlock.Free(_block, _source);
+        }
+
+        _block = null;
+    }
+}

@@ -1,0 +1,172 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Keyspace.Memory;
+
+/// <summary>
+/// Allocates large aligned memory blocks from the operating system and returns them. On Linux it maps the blocks directly, because malloc would keep freed
+/// blocks and waste up to the alignment size on each. On other systems it uses the .NET runtime's aligned allocation.
+/// </summary>
+/// <remarks>
+/// Huge pages are not requested: the first write to one stalled for 3 to 7 ms while a virtual machine's host found the memory, and collapsing a full chunk into
+/// one takes as long. They would make lookups among a million keys a fifth faster, which is a few percent of a request.
+/// </remarks>
+internal sealed unsafe partial class OperatingSystemMemorySource : NativeMemorySource
+{
+    public static readonly OperatingSystemMemorySource Instance = new();
+
+    private const int ProtectReadWrite = 0x3;
+    private const int MapPrivateAnonymous = 0x22;
+
+    // glibc's M_MMAP_THRESHOLD. Setting it fixes the threshold; otherwise it grows with the size of freed blocks, and malloc would retain large blocks.
+    private const int MallocMapThreshold = -3;
+    private const int AdviseDontNeed = 4;
+    private const int AdvisePopulateWrite = 23;
+
+    private OperatingSystemMemorySource()
+    {
+        BlockCache = new LargeBlockCache(this);
+        if (!OperatingSystem.IsLinux())
+        {
+            return;
+        }
+
+        try
+        {
+            _ = SetMallocOption(MallocMapThreshold, LargeBlock.MappedFrom);
+        }
+        catch (EntryPointNotFoundException)
+        {
+            // The C library is not glibc, so its malloc cannot be tuned.
+        }
+    }
+
+    /// <inheritdoc/>
+    public override byte* Map(nuint size)
+    {
+        Debug.Assert(nuint.IsPow2(size));
+        if (!OperatingSystem.IsLinux())
+        {
+            var block = (byte*)NativeMemory.AlignedAlloc(size, size);
+            NativeMemory.Clear(block, size);
+            return block;
+        }
+
+        // Try a plain mapping first: mmap usually places mappings next to each other, so once one is aligned, the following ones are too.
+        var first = MapOrThrow(size);
+        if (((nuint)first & (size - 1)) == 0)
+        {
+            return first;
+        }
+
+        Check(UnmapMemory(first, size));
+        var wide = MapOrThrow(size * 2);
+        var aligned = (byte*)(((nuint)wide + size - 1) & ~(size - 1));
+        var before = (nuint)(aligned - wide);
+        if (before != 0)
+        {
+            Check(UnmapMemory(wide, before));
+        }
+
+        Check(UnmapMemory(aligned + size, size - before));
+        return aligned;
+    }
+
+    /// <inheritdoc/>
+    public override void Unmap(byte* block, nuint size)
+    {
+        if (OperatingSystem.IsLinux())
+        {
+            Check(UnmapMemory(block, size));
+        }
+        else
+        {
+            NativeMemory.AlignedFree(block);
+        }
+    }
+
+    /// <summary>Releases physical pages only on Linux; elsewhere the memory stays resident until it is unmapped.</summary>
+    public override void Release(byte* block, nuint size)
+    {
+        if (OperatingSystem.IsLinux())
+        {
+            _ = AdviseMemory(block, size, AdviseDontNeed);
+        }
+    }
+
+    /// <summary>
+    /// Linux before 5.14 cannot prefault pages with madvise. There each system page faults separately, which in a virtual machine can cost ten times as much.
+    /// </summary>
+    public override void Populate(byte* block, nuint size)
+    {
+        if (OperatingSystem.IsLinux())
+        {
+            _ = AdviseMemory(block, size, AdvisePopulateWrite);
+        }
+    }
+
+    /// <inheritdoc/>
+    public override byte* Allocate(nuint size) => (byte*)NativeMemory.Alloc(size);
+
+    /// <inheritdoc/>
+    public override byte* Resize(byte* block, nuint size) => (byte*)NativeMemory.Realloc(block, size);
+
+    /// <inheritdoc/>
+    public override void Free(byte* block) => NativeMemory.Free(block);
+
+    /// <inheritdoc/>
+    public override LargeBlockCache BlockCache { get; }
+
+    /// <inheritdoc/>
+    public override void Trim()
+    {
+        BlockCache.ReleaseAll();
+        if (!OperatingSystem.IsLinux())
+        {
+            return;
+        }
+
+        try
+        {
+            _ = TrimHeap(0);
+        }
+        catch (EntryPointNotFoundException)
+        {
+            // A C library other than glibc; musl returns freed memory by itself.
+        }
+    }
+
+    private static byte* MapOrThrow(nuint size)
+    {
+        var block = MapMemory(null, size, ProtectReadWrite, MapPrivateAnonymous, -1, 0);
+        if ((nint)block == -1)
+        {
+            throw new OutOfMemoryException($"The system refused {size} bytes of memory (errno {Marshal.GetLastPInvokeError()}).");
+        }
+
+        return block;
+    }
+
+    private static void Check(int result)
+    {
+        if (result != 0)
+        {
+            throw new InvalidOperationException($"munmap failed (errno {Marshal.GetLastPInvokeError()}): the heap is corrupt.");
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "mmap", SetLastError = true)]
+    private static partial byte* MapMemory(void* address, nuint length, int protection, int flags, int file, nint offset);
+
+    [LibraryImport("libc", EntryPoint = "munmap", SetLastError = true)]
+    private static partial int UnmapMemory(void* address, nuint length);
+
+    [LibraryImport("libc", EntryPoint = "mallopt")]
+    private static partial int SetMallocOption(int option, int value);
+
+    [LibraryImport("libc", EntryPoint = "malloc_trim")]
+    private static partial int TrimHeap(nuint pad);
+
+    [LibraryImport("libc", EntryPoint = "madvise", SetLastError = true)]
+    private static partial int AdviseMemory(void* address, nuint length, int advice);
+}

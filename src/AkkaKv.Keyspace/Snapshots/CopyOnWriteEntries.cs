@@ -1,0 +1,111 @@
+using System.Diagnostics;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Snapshots;
+
+/// <summary>
+/// Holds copies of keyspace entries that were changed after a snapshot began, until the snapshot has visited them (copy-on-write). The copies and the stack of
+/// their addresses are in the snapshot's heap. The stack is a chain of memory blocks, each starting with the address of the previous block.
+/// </summary>
+internal sealed unsafe class CopyOnWriteEntries(NativeHeap heap)
+{
+    private const int BlockSize = 1024;
+    private const int AddressesPerBlock = BlockSize / 8;
+
+    private static readonly byte BlockClass = SizeClasses.ClassOf(BlockSize);
+
+    private nint* _block;
+    private int _used;
+
+    /// <summary>The number of entry copies that wait for the snapshot to visit them.</summary>
+    public long Count { get; private set; }
+
+    /// <summary>The most recently saved entry copy; there must be one. It is valid until <see cref="Pop"/>.</summary>
+    public EntryBlock Last => new((byte*)_block[_used - 1]);
+
+    /// <summary>Saves a copy of an entry for the snapshot: its key, value, type, encoding and expiry.</summary>
+    public void Push(EntryBlock entry, KeyHasher hasher)
+    {
+        if (_block == null || _used == AddressesPerBlock)
+        {
+            var block = (nint*)heap.Allocate(BlockSize, out var sizeClass);
+            Debug.Assert(sizeClass == BlockClass);
+            block[0] = (nint)_block;
+            _block = block;
+            _used = 1;
+        }
+
+        try
+        {
+            var copy = CopyOf(entry, entry.ValueLength, heap);
+            entry.Value.CopyTo(copy.Value);
+            if (entry.IsStructured)
+            {
+                ValueTypeRegistry.StructureOf(entry).Copy(entry, copy, heap, hasher);
+            }
+
+            _block[_used] = (nint)copy.Address;
+        }
+        catch (OutOfMemoryException)
+        {
+            if (_used == 1)
+            {
+                FreeBlock();
+            }
+
+            throw;
+        }
+
+        _used++;
+        Count++;
+    }
+
+    /// <summary>A copy of an entry without its value: key, type, expiry. It is the caller's to free.</summary>
+    public static EntryBlock CopyKey(EntryBlock entry, NativeHeap heap)
+    {
+        var copy = CopyOf(entry, 0, heap);
+        copy.SetTypeAndLayout(entry.Type, ValueLayout.Packed);
+        return copy;
+    }
+
+    /// <summary>Frees the most recently saved entry copy.</summary>
+    public void Pop()
+    {
+        var last = Last;
+        var unlimited = int.MaxValue;
+        if (last.IsStructured)
+        {
+            ValueTypeRegistry.StructureOf(last).FreeSome(last, heap, ref unlimited);
+        }
+
+        last.FreeBlocks(heap);
+        Count--;
+        if (--_used == 1)
+        {
+            FreeBlock();
+        }
+    }
+
+    private void FreeBlock()
+    {
+        var below = (nint*)_block[0];
+        heap.Free((byte*)_block, BlockClass);
+        _block = below;
+        _used = AddressesPerBlock;
+    }
+
+    private static EntryBlock CopyOf(EntryBlock entry, int valueLength, NativeHeap heap)
+    {
+        var copy = EntryBlock.Create(heap, entry.Key, valueLength, valueLength, entry.HasExpiry);
+        copy.CopyMetadataFrom(entry);
+        if (entry.HasExpiry)
+        {
+            copy.ExpireAtMs = entry.ExpireAtMs;
+        }
+
+        return copy;
+    }
+}

@@ -1,0 +1,118 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values.Filters;
+
+/// <summary>
+/// The operations that Bloom and cuckoo filters share. The in-memory header of both begins with a <see cref="FilterLayerChain{TShape}"/>, and both can be
+/// loaded in chunks.
+/// </summary>
+internal abstract unsafe class FilterTypeOperations<TShape>(string moduleName, int version)
+    : ModuleTypeOperations(moduleName, version), IMultiBlockValueOperations
+    where TShape : unmanaged
+{
+    // A larger Bloom or cuckoo filter is migrated to another server in chunks of this size. RESTORE cannot carry the largest filters, and needs memory for
+    // several copies of its payload.
+    private const int MovedChunkBytes = 1024 * 1024;
+
+    /// <summary>The name of the command that loads a filter's header or one chunk of its data.</summary>
+    protected abstract ReadOnlySpan<byte> LoadCommand { get; }
+
+    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget)
+    {
+        budget -= ChainOf(entry)->Count;
+        ChainOf(entry)->Free(heap);
+        return true;
+    }
+
+    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
+    {
+        var source = ChainOf(entry);
+        var target = ChainOf(copy);
+        *target = default;
+        try
+        {
+            for (var index = 0; index < source->Count; index++)
+            {
+                target->Append(heap, source->Layers[index].Bytes, source->Layers[index].Shape);
+            }
+        }
+        catch (OutOfMemoryException)
+        {
+            target->Free(heap);
+            throw;
+        }
+    }
+
+    public long CostOf(EntryBlock entry) => ChainOf(entry)->Cost;
+
+    public HashTableHeader* TableOf(EntryBlock entry) => null;
+
+    public HashTableHeader* MovableElementsOf(EntryBlock entry) => null;
+
+    internal sealed override void Digest(KeyValueEntry entry, ref ValueDigest digest)
+    {
+        digest.Mix(HeaderOf(entry));
+        var chain = ChainOf(entry.Block);
+        for (var index = 0; index < chain->Count; index++)
+        {
+            digest.Mix(chain->Layers[index].Bytes);
+        }
+    }
+
+    internal sealed override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output)
+    {
+        var chain = ChainOf(entry.Block);
+        if (chain->DataBytes <= MovedChunkBytes)
+        {
+            output.Restore(entry);
+            return;
+        }
+
+        var commands = output.Commands;
+        Begin(commands, 2, "DEL"u8, entry);
+        WriteChunk(commands, entry, 1, HeaderOf(entry));
+        for (long offset = 0; offset < chain->DataBytes;)
+        {
+            var rest = chain->From(offset);
+            var chunk = rest[..Math.Min(rest.Length, MovedChunkBytes)];
+            offset += chunk.Length;
+            if (chunk.ContainsAnyExcept((byte)0))
+            {
+                WriteChunk(commands, entry, offset + 1, chunk);
+            }
+        }
+
+        if (entry.ExpireAtMs == Database.NoExpiry)
+        {
+            return;
+        }
+
+        Begin(commands, 3, "PEXPIREAT"u8, entry);
+        commands.Argument(entry.ExpireAtMs);
+    }
+
+    /// <summary>Reads the next field of a saved Bloom or cuckoo filter, which must be a number of at most <paramref name="max"/>.</summary>
+    protected static ulong TakeAtMost(RdbModuleFieldBuffer fields, ulong max) =>
+        fields.TakeNumber() is var number && number <= max ? number : throw new InvalidDataException($"it has the number {number} where the limit is {max}");
+
+    /// <summary>The header of a Bloom or cuckoo filter, as returned by the first SCANDUMP call.</summary>
+    protected abstract byte[] HeaderOf(KeyValueEntry entry);
+
+    private static FilterLayerChain<TShape>* ChainOf(EntryBlock entry) => (FilterLayerChain<TShape>*)entry.ValueAddress;
+
+    private static void Begin(ICommandWriter commands, int argumentCount, ReadOnlySpan<byte> name, KeyValueEntry entry)
+    {
+        commands.Begin(argumentCount);
+        commands.Argument(name);
+        commands.Argument(entry.Key);
+    }
+
+    private void WriteChunk(ICommandWriter commands, KeyValueEntry entry, long position, ReadOnlySpan<byte> chunk)
+    {
+        Begin(commands, 4, LoadCommand, entry);
+        commands.Argument(position);
+        commands.Argument(chunk);
+    }
+}

@@ -1,0 +1,96 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>
+/// The operations of JSON documents. They are saved as text (version 3), which every Redis 8 and Valkey can load; Redis 8.8 itself saves CBOR (version 4).
+/// </summary>
+internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON-RL", TextVersion), IMultiBlockValueOperations
+{
+    private const int TextAndIndexVersion = 2;
+    private const int TextVersion = 3;
+    private const int CborVersion = 4;
+
+    // One JSON parser per thread, because files are loaded and saved on several threads.
+    [ThreadStatic]
+    private static JsonParser? _parser;
+
+    [ThreadStatic]
+    private static JsonWriter? _writer;
+
+    public override DataType Type => DataType.Json;
+
+    public override int Version => CborVersion;
+
+    public override bool IsCopiedByRedis => true;
+
+    public override void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields)
+    {
+        if (fields.Version < TextAndIndexVersion)
+        {
+            throw new InvalidDataException($"version {fields.Version} is too old; load and save the file with Redis 8 first");
+        }
+
+        var content = fields.TakeString();
+
+        // An early RedisJSON release saved a search index name after the document. No later release uses that name.
+        if (fields.Version == TextAndIndexVersion && fields.TakeNumber() > 0)
+        {
+            fields.TakeString();
+            fields.TakeString();
+        }
+
+        var parser = _parser ??= new JsonParser();
+        try
+        {
+            var isRead = fields.Version == CborVersion
+                ? parser.TryParseCbor(content, out var value, out var error)
+                : parser.TryParse(content, out value, out error);
+            database.CreateJson(key, isRead ? value : throw new InvalidDataException(error));
+        }
+        finally
+        {
+            parser.Reset();
+        }
+    }
+
+    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) =>
+        new JsonBlockAllocator(heap, LargeJsonHeader.Of(entry)).FreeSome(entry.ValueAddress, ref budget);
+
+    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
+    {
+        LargeJsonHeader.Of(copy)->Bytes = 0;
+        *copy.ValueAddress = JsonBinaryFormat.Vacant;
+        new JsonBlockAllocator(heap, LargeJsonHeader.Of(copy)).Copy(copy.ValueAddress, entry.ValueAddress);
+    }
+
+    public long CostOf(EntryBlock entry) => LargeJsonHeader.Of(entry)->Bytes;
+
+    public HashTableHeader* TableOf(EntryBlock entry) => null;
+
+    public HashTableHeader* MovableElementsOf(EntryBlock entry) => null;
+
+    internal override void Digest(KeyValueEntry entry, ref ValueDigest digest)
+    {
+        var writer = WriteText(entry);
+        digest.Mix(writer.Written);
+        writer.Reset();
+    }
+
+    protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
+    {
+        var writer = WriteText(entry);
+        fields.String(writer.Written);
+        writer.Reset();
+    }
+
+    private static JsonWriter WriteText(KeyValueEntry entry)
+    {
+        var writer = _writer ??= new JsonWriter();
+        writer.Reset();
+        writer.Write(JsonValueAccessor.RootOf(entry));
+        return writer.IsTooLong ? throw new InvalidOperationException("A JSON document is larger than its limit, and cannot be saved.") : writer;
+    }
+}

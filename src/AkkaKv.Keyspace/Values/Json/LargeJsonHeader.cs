@@ -1,0 +1,25 @@
+using System.Runtime.InteropServices;
+
+namespace AkkaKv.Keyspace.Values.Json;
+
+/// <summary>
+/// The header of a JSON document of more than <see cref="JsonBinaryFormat.PackedMax"/> bytes, stored in the same memory block as the document's key. A smaller
+/// document has no such header and is itself stored in that block.
+/// </summary>
+[StructLayout(LayoutKind.Sequential, Pack = 1)]
+internal unsafe struct LargeJsonHeader
+{
+    /// <summary>
+    /// The JSON document's root value. It is the first field so that the root is at the start of the key's value both in large documents, which have this
+    /// header, and in small ones, which do not.
+    /// </summary>
+    public fixed byte Cell[JsonBinaryFormat.CellSize];
+
+    /// <summary>The total size in bytes of all memory blocks allocated for the JSON document's contents.</summary>
+    public long Bytes;
+
+    /// <summary>The <see cref="JsonValue.TextSize"/> of the document.</summary>
+    public long TextSize;
+
+    public static LargeJsonHeader* Of(EntryBlock entry) => (LargeJsonHeader*)entry.ValueAddress;
+}

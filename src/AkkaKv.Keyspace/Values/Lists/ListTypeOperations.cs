@@ -1,0 +1,166 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Packed;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values.Lists;
+
+/// <summary>Implements the per-type operations for lists. A large list is saved and moved incrementally, one quicklist node at a time.</summary>
+internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncrementalSaveOperations, ICollectionOperations
+{
+    private const long WalkedFromNodes = 16;
+
+    // The kinds of quicklist nodes in RDB files.
+    private const ulong PlainNode = 1;
+    private const ulong PackedNode = 2;
+
+    public override DataType Type => DataType.List;
+
+    public override ReadOnlySpan<byte> Name => "list"u8;
+
+    internal override uint RedisNumber => 1;
+
+    public override ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) => "quicklist"u8;
+
+    public override ReadOnlySpan<byte> Redis8EncodingOf(KeyValueEntry entry) =>
+        !entry.IsCompact && RootOf(entry.Block)->IsQuicklist ? "quicklist"u8 : "listpack"u8;
+
+    public override bool HoldsNothing(Database database, KeyValueEntry entry) => database.ReadList(entry).Count == 0;
+
+    public override bool CountsAsLazyFree(Database database, KeyValueEntry entry)
+    {
+        var nodes = 0;
+        for (var pieces = database.ReadList(entry).Pieces; nodes <= LazyFreeThreshold && pieces.MoveNext();)
+        {
+            nodes++;
+        }
+
+        return nodes > LazyFreeThreshold;
+    }
+
+    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => LargeListHeader.FreeSome(RootOf(entry), heap, ref budget);
+
+    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher) => LargeListHeader.Copy(RootOf(entry), RootOf(copy), heap);
+
+    public long CostOf(EntryBlock entry) => RootOf(entry)->Bytes;
+
+    public HashTableHeader* TableOf(EntryBlock entry) => null;
+
+    public HashTableHeader* MovableElementsOf(EntryBlock entry) => null;
+
+    public bool IsWorthWalking(EntryBlock entry) =>
+        RootOf(entry)->NodeCount >= WalkedFromNodes || CostOf(entry) >= IIncrementalSaveOperations.AlwaysWalkedFromBytes;
+
+    public uint* SnapshotLinkOf(EntryBlock entry) => &RootOf(entry)->SnapshotLink;
+
+    public void MarkAll(EntryBlock entry, byte bit, byte marks)
+    {
+        for (var node = RootOf(entry)->First; !node.IsNull; node = node.Next)
+        {
+            node.SnapshotMarks = (byte)((node.SnapshotMarks & ~bit) | (marks & bit));
+        }
+    }
+
+    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) =>
+        new ListSnapshotIterator(contents, entry, bit, heap);
+
+    public byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.ListQuicklist2;
+
+    public void SavePart(in SnapshotPart part, IRdbValueOutput output)
+    {
+        if (part.Kind == SnapshotPartKind.Start)
+        {
+            output.Number((ulong)part.Count);
+        }
+        else if (part.Kind == SnapshotPartKind.Element)
+        {
+            SaveNode(part.Entries, part.EntryCount, output);
+        }
+    }
+
+    public IIncrementalCommandRewriter BeginRewrite(in SnapshotPart start, IValueRewriteOutput output)
+    {
+        output.BeginBatches("RPUSH"u8);
+        return new ListCommandRewriter();
+    }
+
+    public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key)
+    {
+        Span<byte> empty = stackalloc byte[Listpack.EmptySize];
+        Listpack.Initialize(empty);
+        return database.Create(key, Type, ValueLayout.Packed, empty);
+    }
+
+    public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
+    {
+        // A list grows a node at a time, so there is nothing to reserve in advance.
+    }
+
+    internal override bool IsExpanded(KeyValueEntry entry) => !entry.IsCompact;
+
+    internal override void Expand(Database database, KeyValueEntry entry)
+    {
+        // A list migrated from another server needs no conversion, because a list's encoding follows from its size.
+    }
+
+    internal override void Digest(KeyValueEntry entry, ref ValueDigest digest)
+    {
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
+        foreach (var element in new ListView(entry.Block))
+        {
+            digest.Mix(element.AsBytes(scratch));
+        }
+    }
+
+    internal override byte RdbTypeOf(KeyValueEntry entry) => RdbValueType.ListQuicklist2;
+
+    internal override void Save(KeyValueEntry entry, IRdbValueOutput output)
+    {
+        var list = new ListView(entry.Block);
+        var count = 0UL;
+        for (var nodes = new QuicklistNodeEnumerator(list, output.ListPlainLength); nodes.MoveNext();)
+        {
+            count++;
+        }
+
+        output.Number(count);
+        for (var nodes = new QuicklistNodeEnumerator(list, output.ListPlainLength); nodes.MoveNext();)
+        {
+            if (nodes.IsPlain)
+            {
+                output.Number(PlainNode);
+                output.String(nodes.Element);
+            }
+            else
+            {
+                SaveNode(nodes.Entries, nodes.Count, output);
+            }
+        }
+    }
+
+    internal override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output) => output.Restore(entry);
+
+    private static LargeListHeader* RootOf(EntryBlock entry) => (LargeListHeader*)entry.ValueAddress;
+
+    private static void SaveNode(ReadOnlySpan<byte> entries, int count, IRdbValueOutput output)
+    {
+        output.Number(PackedNode);
+        output.Listpack(entries, count);
+    }
+
+    private sealed class ListCommandRewriter : IIncrementalCommandRewriter
+    {
+        private readonly ListpackBuffer _buffer = new();
+
+        public void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, IValueRewriteOutput output)
+        {
+            var pack = _buffer.Wrap(part.Entries, part.EntryCount);
+            Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
+            for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at))
+            {
+                output.AddToBatch(Listpack.Get(pack, at).AsBytes(scratch));
+            }
+        }
+    }
+}

@@ -1,0 +1,127 @@
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values.Streams;
+
+/// <summary>Implements the per-type operations, such as saving and freeing, for streams and their consumer groups.</summary>
+internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrementalSaveOperations, ICollectionOperations
+{
+    private const long WalkedFromNodes = 16;
+
+    // A snapshot saves a stream of at least this many bytes incrementally. The limit is in bytes because a stream with few entries can still be large, if its
+    // consumer groups have many pending entries.
+    private const long WalkedFromBytes = 64 * 1024;
+
+    // When keys are written as commands, as in a slot move, a stream of up to this many bytes is written as one serialised payload. That is quicker, and at
+    // this size does not block for long.
+    private const long PayloadBytesMax = 8 * 1024 * 1024;
+
+    public override DataType Type => DataType.Stream;
+
+    public override ReadOnlySpan<byte> Name => "stream"u8;
+
+    internal override uint RedisNumber => 6;
+
+    public override ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) => "stream"u8;
+
+    public override bool HoldsNothing(Database database, KeyValueEntry entry) => false;
+
+    public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => database.ReadStream(entry).NodeCount > LazyFreeThreshold;
+
+    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => StreamValueHeader.FreeSome(RootOf(entry), heap, ref budget);
+
+    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher) => StreamValueHeader.Copy(RootOf(entry), RootOf(copy), heap, hasher);
+
+    public long CostOf(EntryBlock entry) => RootOf(entry)->Bytes;
+
+    public HashTableHeader* TableOf(EntryBlock entry) => null;
+
+    public HashTableHeader* MovableElementsOf(EntryBlock entry) => null;
+
+    public bool IsWorthWalking(EntryBlock entry) => RootOf(entry)->Nodes.Count >= WalkedFromNodes || CostOf(entry) >= WalkedFromBytes;
+
+    public uint* SnapshotLinkOf(EntryBlock entry) => &RootOf(entry)->SnapshotLink;
+
+    public void MarkAll(EntryBlock entry, byte bit, byte marks) => StreamValueHeader.MarkAll(RootOf(entry), bit, marks);
+
+    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) =>
+        new StreamSnapshotIterator(contents, entry, bit, heap);
+
+    public byte RdbTypeOfParts(in SnapshotPart start) => start.StreamRdbType;
+
+    public void SavePart(in SnapshotPart part, IRdbValueOutput output)
+    {
+        switch (part.Kind)
+        {
+            case SnapshotPartKind.Start:
+                output.Number((ulong)part.Count);
+                break;
+            case SnapshotPartKind.Element:
+                StreamSaver.WriteNode(output, part.StreamNodeId, part.Entries);
+                break;
+            case SnapshotPartKind.Stream:
+                StreamSaver.WriteState(output, part.Stream);
+                break;
+            case SnapshotPartKind.Group:
+                StreamSaver.WritePart(output, part.Group, part.StreamRdbType);
+                break;
+            case SnapshotPartKind.Idempotency:
+                StreamSaver.BeginProducers(output, part.Idempotency);
+                break;
+            case SnapshotPartKind.Producer:
+                StreamSaver.WriteProducer(output, part.Producer);
+                break;
+            case SnapshotPartKind.End when part.StreamRdbType >= RdbValueType.StreamListpacks4:
+                StreamSaver.EndProducers(output, part.Idempotency);
+                break;
+        }
+    }
+
+    public IIncrementalCommandRewriter? BeginRewrite(in SnapshotPart start, IValueRewriteOutput output) =>
+        start.StreamBytes <= PayloadBytesMax ? null : new StreamCommandRewriter(output.Commands);
+
+    public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key) => database.LocationOf(database.CreateStream(key).Entry);
+
+    public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
+    {
+        // A stream grows a node at a time, so there is nothing to reserve in advance.
+    }
+
+    internal override bool IsExpanded(KeyValueEntry entry) => true;
+
+    internal override void Expand(Database database, KeyValueEntry entry)
+    {
+        // A stream has no compact encoding, so there is nothing to convert.
+    }
+
+    internal override void Digest(KeyValueEntry entry, ref ValueDigest digest)
+    {
+        Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
+        Span<byte> id = stackalloc byte[StreamId.MaxTextLength];
+        foreach (var item in ViewOf(entry).Range(StreamId.Min, StreamId.Max))
+        {
+            // Format the stream id as "ms.sequence" for the digest.
+            var length = item.Id.Write(id);
+            id[..length].Replace((byte)'-', (byte)'.');
+            digest.Mix(id[..length]);
+            foreach (var field in item)
+            {
+                digest.Mix(field.Name.AsBytes(scratch));
+                digest.Mix(field.Value.AsBytes(scratch));
+            }
+        }
+    }
+
+    internal override byte RdbTypeOf(KeyValueEntry entry) => ViewOf(entry).RdbType;
+
+    internal override void Save(KeyValueEntry entry, IRdbValueOutput output) => StreamSaver.Write(output, ViewOf(entry));
+
+    internal override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output) => output.Restore(entry);
+
+    private static StreamValueHeader* RootOf(EntryBlock entry) => (StreamValueHeader*)entry.ValueAddress;
+
+    /// <summary>Creates a stream view that is only enumerated, and so needs no hash function.</summary>
+    private static StreamView ViewOf(KeyValueEntry entry) => new(entry.Block, hasher: null);
+}

@@ -1,0 +1,64 @@
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Keyspace.Values.Strings;
+
+/// <summary>Implements the per-type operations, such as saving, for strings. GET and SET use none of them.</summary>
+internal sealed class StringTypeOperations : ValueTypeOperations
+{
+    // The longest string that Redis allocates together with its object header ("embstr").
+    private const int EmbeddedLengthMax = 44;
+
+    // The longest key plus value that Redis 8 embeds: it stores the key in the same 64 bytes as the string.
+    private const int EmbeddedWithKeyLengthMax = 41;
+
+    public override DataType Type => DataType.String;
+
+    public override ReadOnlySpan<byte> Name => "string"u8;
+
+    internal override uint RedisNumber => 0;
+
+    public override ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) => EncodingOf(entry, EmbeddedLengthMax);
+
+    public override ReadOnlySpan<byte> Redis8EncodingOf(KeyValueEntry entry) => EncodingOf(entry, EmbeddedWithKeyLengthMax - entry.Key.Length);
+
+    public override bool HoldsNothing(Database database, KeyValueEntry entry) => false;
+
+    public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => false;
+
+    internal override bool IsExpanded(KeyValueEntry entry) => false;
+
+    internal override void Expand(Database database, KeyValueEntry entry)
+    {
+        // Nothing to do: a string migrated from another server already has the right encoding. The encoding is derived from the string's bytes and from a hint
+        // about how it was created, and that hint is migrated with the key's eviction data.
+    }
+
+    internal override void Digest(KeyValueEntry entry, ref ValueDigest digest) => digest.Mix(entry.StringValue);
+
+    internal override byte RdbTypeOf(KeyValueEntry entry) => RdbValueType.String;
+
+    internal override void Save(KeyValueEntry entry, IRdbValueOutput output) => output.String(entry.StringValue);
+
+    internal override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output)
+    {
+        var command = output.Commands;
+        var expires = entry.ExpireAtMs != Database.NoExpiry;
+        command.Begin(expires ? 5 : 3);
+        command.Argument("SET"u8);
+        command.Argument(entry.Key);
+        command.Argument(entry.StringValue);
+        if (!expires)
+        {
+            return;
+        }
+
+        command.Argument("PXAT"u8);
+        command.Argument(entry.ExpireAtMs);
+    }
+
+    private static ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry, int embeddedLengthMax) =>
+        entry.Form == StringEncodingHint.Raw ? "raw"u8
+        : entry.Form == StringEncodingHint.Plain && CanonicalInteger.TryParse(entry.StringValue, out _) ? "int"u8
+        : entry.StringValue.Length <= embeddedLengthMax ? "embstr"u8
+        : "raw"u8;
+}

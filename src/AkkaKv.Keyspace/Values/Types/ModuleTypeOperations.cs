@@ -1,0 +1,66 @@
+using System.Text;
+
+namespace AkkaKv.Keyspace.Values.Types;
+
+/// <summary>
+/// A data type that Redis implements in a module. RDB files store the type's name and version, followed by fields that are each tagged with their kind.
+/// </summary>
+/// <param name="moduleName">The nine characters by which files name the type, such as <c>ReJSON-RL</c>.</param>
+/// <param name="version">The version of the module type's serialization format that is written to RDB files.</param>
+internal abstract class ModuleTypeOperations(string moduleName, int version) : ValueTypeOperations
+{
+    private readonly ulong _id = ModuleId.Of(moduleName, version);
+    private readonly byte[] _name = Encoding.ASCII.GetBytes(moduleName);
+
+    /// <summary>The module type's name in RDB files.</summary>
+    public string ModuleName => ModuleId.NameOf(_id);
+
+    /// <summary>The newest version of this module type's RDB format that <see cref="Load"/> can read. Values saved in a newer version are refused.</summary>
+    public virtual int Version => ModuleId.VersionOf(_id);
+
+    /// <summary>The name that TYPE returns, which is the module type's name in RDB files.</summary>
+    public override ReadOnlySpan<byte> Name => _name;
+
+    /// <summary>Redis's COPY does not support module types by default: a module must implement it itself, and most do not.</summary>
+    public override bool IsCopiedByRedis => false;
+
+    /// <summary>Redis's object type number for module values, OBJ_MODULE.</summary>
+    internal sealed override uint RedisNumber => 5;
+
+    /// <summary>
+    /// Deserializes a value of this module type from its RDB fields, and stores it under a new key. An implementation must read all the fields.
+    /// </summary>
+    /// <exception cref="InvalidDataException">The fields are not a value of this type.</exception>
+    public abstract void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields);
+
+    public override ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) => "raw"u8;
+
+    public override bool HoldsNothing(Database database, KeyValueEntry entry) => false;
+
+    public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => false;
+
+    /// <summary>
+    /// Digests only the state that is equal on a Redis master and its replica. A type whose commands Redis replicates inexactly omits the rest.
+    /// </summary>
+    internal virtual void DigestReplicated(KeyValueEntry entry, ref ValueDigest digest) => Digest(entry, ref digest);
+
+    internal override bool IsExpanded(KeyValueEntry entry) => false;
+
+    internal override void Expand(Database database, KeyValueEntry entry)
+    {
+    }
+
+    internal override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output) => output.Restore(entry);
+
+    internal sealed override byte RdbTypeOf(KeyValueEntry entry) => RdbValueType.Module;
+
+    internal sealed override void Save(KeyValueEntry entry, IRdbValueOutput output)
+    {
+        output.Number(_id);
+        SaveFields(entry, new ModuleFieldWriter(output));
+        output.Number((ulong)ModuleFieldKind.End);
+    }
+
+    /// <summary>Writes a value as the module fields of an RDB file.</summary>
+    protected abstract void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields);
+}

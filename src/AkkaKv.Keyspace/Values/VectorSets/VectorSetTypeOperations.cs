@@ -1,0 +1,102 @@
+using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Keyspace.Vectors;
+
+namespace AkkaKv.Keyspace.Values.VectorSets;
+
+/// <summary>Implements the per-type operations, such as saving and loading, for vector sets.</summary>
+internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("vectorset", 0), IMultiBlockValueOperations
+{
+    // A vector set of more than this many bytes is migrated one element at a time. RESTORE cannot carry the largest sets, and blocks the target server while it
+    // loads one.
+    private const long RestoredBytesMax = 64 * 1024 * 1024;
+
+    public override DataType Type => DataType.VectorSet;
+
+    public override bool HoldsNothing(Database database, KeyValueEntry entry) => entry.ReadVectorSet().Count == 0;
+
+    public override void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields) => VectorSetLoader.Load(database, key, fields);
+
+    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget)
+    {
+        var before = heap.UsedBytes;
+        var isFreed = new VectorSetAllocator(VectorSetHeader.Of(entry), heap).FreeSome(ref budget);
+        VectorSetHeader.Of(entry)->Bytes += heap.UsedBytes - before;
+        return isFreed;
+    }
+
+    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
+    {
+        var before = heap.UsedBytes;
+        new VectorSetAllocator(VectorSetHeader.Of(copy), heap).CopyFrom(VectorSetHeader.Of(entry));
+        VectorSetHeader.Of(copy)->Bytes = heap.UsedBytes - before;
+    }
+
+    public long CostOf(EntryBlock entry) => VectorSetHeader.Of(entry)->Bytes;
+
+    public HashTableHeader* TableOf(EntryBlock entry) => null;
+
+    public HashTableHeader* MovableElementsOf(EntryBlock entry) => null;
+
+    /// <summary>
+    /// A vector set's digest omits the HNSW graph, because Redis assigns graph levels at random, so two sets with the same elements can have different graphs.
+    /// </summary>
+    internal override void Digest(KeyValueEntry entry, ref ValueDigest digest)
+    {
+        var set = entry.ReadVectorSet();
+        var shape = set.Shape;
+        digest.Mix(MemoryMarshal.AsBytes<int>([shape.Dimensions, (int)shape.Quantization, shape.M, shape.ProjectedFrom]));
+        var graph = &VectorSetHeader.Of(entry.Block)->Graph;
+        for (var id = 0; id < graph->Count; id++)
+        {
+            var element = new VectorElement(graph, graph->Nodes[id]);
+            var part = default(ValueDigest);
+            part.Mix(element.Name);
+            part.Mix(element.Stored);
+            part.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<VectorScale>(&graph->Nodes[id]->Scale, 1)));
+            part.Mix(element.Attributes);
+            digest.Xor(part);
+        }
+    }
+
+    internal override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output)
+    {
+        var root = VectorSetHeader.Of(entry.Block);
+        if (root->Bytes <= RestoredBytesMax)
+        {
+            output.Restore(entry);
+            return;
+        }
+
+        var commands = output.Commands;
+        Begin(commands, 2, "DEL"u8, entry);
+        var record = new byte[VectorSetElementRecord.BytesMax(root->Graph.Format)];
+        for (var id = 0; id < root->Graph.Count; id++)
+        {
+            var element = new VectorElement(&root->Graph, root->Graph.Nodes[id]);
+            Begin(commands, 5, "VLOAD"u8, entry);
+            commands.Argument(element.Name);
+            commands.Argument(element.Attributes);
+            commands.Argument(record.AsSpan(0, VectorSetElementRecord.Write(root, element.Node, record)));
+        }
+
+        if (entry.ExpireAtMs == Database.NoExpiry)
+        {
+            return;
+        }
+
+        Begin(commands, 3, "PEXPIREAT"u8, entry);
+        commands.Argument(entry.ExpireAtMs);
+    }
+
+    protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields) => VectorSetSaver.Save(VectorSetHeader.Of(entry.Block), fields);
+
+    private static void Begin(ICommandWriter commands, int argumentCount, ReadOnlySpan<byte> name, KeyValueEntry entry)
+    {
+        commands.Begin(argumentCount);
+        commands.Argument(name);
+        commands.Argument(entry.Key);
+    }
+}

@@ -1,8 +1,0 @@
-using AkkaKv.Node.Cluster;
-
-namespace AkkaKv.Node.DataNode;
-
-/// <summary>Notifies the keyspace that a sentinel has named the master.</summary>
-/// <param name="Change">The sentinel's notice that names the current master.</param>
-/// <param name="IsSelf">Whether the master is this node.</param>
-internal sealed record MasterNotice(MasterChanged Change, bool IsSelf);

@@ -1,0 +1,33 @@
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Durability;
+
+/// <summary>
+/// Saves a copy of this node's data before a full resynchronisation overwrites them, unless the master is proven to have all of that data. Used only inside the
+/// keyspace actor.
+/// </summary>
+/// <param name="quorum">This node's membership in the write quorum of its shard.</param>
+/// <param name="history">The node's replication history.</param>
+/// <param name="keepAside">Keeps a copy of the node's data, for the given reason. Returns an error text, or null.</param>
+internal sealed class BackupBeforeResyncPolicy(ShardQuorum quorum, ReplicationHistory history, Func<string, string?> keepAside)
+{
+    private (ReplicationId Id, long Offset)? _keptAside;
+
+    /// <summary>Keeps a copy of the node's data, if needed, before a full resynchronisation. Returns why the data must not be replaced, or null.</summary>
+    /// <param name="masterId">The replication id of the master's snapshot.</param>
+    /// <param name="masterEpoch">The master's epoch.</param>
+    public string? KeepOwnData(ReplicationId masterId, long masterEpoch)
+    {
+        var place = (history.Id, history.Offset);
+        if (!quorum.IsOn || place == _keptAside || !quorum.HasKeys
+            || !FullSyncOverwriteRules.MayLoseWrites(quorum.MemberState, masterEpoch, masterId == history.Id))
+        {
+            return null;
+        }
+
+        var problem = keepAside($"the master of epoch {masterEpoch} replaces them, and may lack writes that this node has (epoch {quorum.MemberState.Epoch}, "
+            + $"offset {history.Offset})");
+        _keptAside = problem is null ? place : null;
+        return problem;
+    }
+}

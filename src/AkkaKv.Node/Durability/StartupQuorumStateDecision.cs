@@ -1,0 +1,116 @@
+namespace AkkaKv.Node.Durability;
+
+/// <summary>Describes the files that a node loaded at its start. The default value means that it found none.</summary>
+/// <param name="History">The replication id in the loaded files; null if they record no replication position.</param>
+/// <param name="Offset">The replication offset in the loaded files.</param>
+/// <param name="IsAppendOnly">Whether the replication position comes from an append-only file, not from an RDB file.</param>
+/// <param name="HasKeys">Whether any key was loaded.</param>
+/// <param name="Age">How long ago the loaded files were last written.</param>
+internal readonly record struct LoadedDataSummary(string? History, long Offset, bool IsAppendOnly, bool HasKeys, TimeSpan Age = default);
+
+/// <summary>The result of checking a starting node's data files against its quorum state file, quorum.json.</summary>
+internal enum StartupDataState
+{
+    /// <summary>The node has neither data nor a quorum.json.</summary>
+    FirstStart,
+
+    /// <summary>The node has every write that it confirmed.</summary>
+    Whole,
+
+    /// <summary>The node has data but no usable quorum.json.</summary>
+    NoRecord,
+
+    /// <summary>The node has its quorum state file (quorum.json) but no data.</summary>
+    NoData,
+
+    /// <summary>The data files are the node's own, but the node did not count towards a majority when it stopped.</summary>
+    NotReadmitted,
+
+    /// <summary>The node confirmed writes that were only in memory, and did not shut down cleanly.</summary>
+    MemoryLost,
+
+    /// <summary>The node confirmed writes before they were fsynced, and the machine has restarted since.</summary>
+    MachineRestarted,
+
+    /// <summary>The node cannot verify that its data files are the ones that it last wrote; they may be an older copy.</summary>
+    OtherFiles,
+
+    /// <summary>The node shut down cleanly with a complete append-only file, and its files were then replaced by others.</summary>
+    Replaced,
+}
+
+/// <summary>
+/// A starting node's state as a quorum member, decided from its quorum.json and its data files. The replication position always comes from the data files,
+/// never from quorum.json.
+/// </summary>
+/// <param name="Kind">The result of comparing quorum.json with the data files.</param>
+/// <param name="MemberState">
+/// The node's state as a quorum member that quorum.json records for the loaded data's replication id and offset; null if it records none.
+/// </param>
+internal sealed record StartupQuorumStateDecision(StartupDataState Kind, MemberStateAtEpoch? MemberState = null)
+{
+    /// <summary>
+    /// Whether the loaded data keep their replication id. If not, the node takes a new id, so that a partial resynchronisation cannot combine its data with
+    /// different data.
+    /// </summary>
+    public bool KeepsHistory => MemberState is not null && Kind is not (StartupDataState.OtherFiles or StartupDataState.Replaced);
+
+    /// <summary>Compares quorum.json with the loaded files.</summary>
+    /// <param name="memory">The content of quorum.json; null if the file is missing.</param>
+    /// <param name="files">Describes the data files loaded at startup.</param>
+    /// <param name="boot">The machine's current boot id; empty if unknown.</param>
+    public static StartupQuorumStateDecision Of(QuorumFileContent? memory, LoadedDataSummary files, string boot)
+    {
+        if (memory is null or { Epoch: 0, IsWhole: false, Members.Count: 0 })
+        {
+            return new(files.HasKeys ? StartupDataState.NoRecord : StartupDataState.FirstStart);
+        }
+
+        if (files is { History: null, HasKeys: false })
+        {
+            return new(StartupDataState.NoData);
+        }
+
+        var standing = files.History is { } history ? memory.Find(history, files.Offset) : null;
+        var kind = standing is null ? StartupDataState.OtherFiles : Compare(memory, files, boot);
+        if (kind == StartupDataState.OtherFiles && files.HasKeys && memory is { EndedAt: not null, IsWhole: true, KeptBy: not DurabilityLevel.Memory })
+        {
+            kind = StartupDataState.Replaced;
+        }
+
+        if (kind == StartupDataState.Whole && !(memory.IsWhole && standing!.IsWhole))
+        {
+            kind = StartupDataState.NotReadmitted;
+        }
+
+        return new(kind, standing);
+    }
+
+    private static StartupDataState Compare(QuorumFileContent memory, LoadedDataSummary files, string boot)
+    {
+        if (files.Offset >= memory.EndedAt)
+        {
+            return StartupDataState.Whole;
+        }
+
+        if (memory.KeptBy == DurabilityLevel.Memory)
+        {
+            return memory.EndedAt is null ? StartupDataState.MemoryLost : StartupDataState.OtherFiles;
+        }
+
+        if (!files.IsAppendOnly)
+        {
+            return StartupDataState.OtherFiles;
+        }
+
+        // After a power loss, the node's append-only file may have lost its tail, unless it was fsynced at shutdown. A shorter file then does not mean that it
+        // was replaced.
+        var hasLostCache = memory.KeptBy == DurabilityLevel.System && (boot.Length == 0 || memory.Boot != boot);
+        if (files.Offset < (memory.KeptUntil ?? memory.EndedAt) && !(hasLostCache && memory.EndedAt is null))
+        {
+            return StartupDataState.OtherFiles;
+        }
+
+        return hasLostCache ? StartupDataState.MachineRestarted : StartupDataState.Whole;
+    }
+}

@@ -1,0 +1,200 @@
+using AkkaKv.Node.Operations;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>Finds the problems of one data node.</summary>
+internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard, ObservedCluster cluster)
+{
+    /// <summary>The share of maxmemory that counts as full. Client buffers fluctuate, so a node that refuses writes can appear just below its limit.</summary>
+    private const double Full = 0.99;
+
+    private const double NearlyFull = 0.9;
+    private const long SilentSecondsMax = 5;
+    private const long Megabyte = 1024 * 1024;
+
+    private ParsedInfoReply Info => node.Info;
+
+    public IEnumerable<HealthFinding> Run() =>
+        from finding in new[]
+        {
+            node.Answers ? FindBadReplication() : DescribeSilence(),
+            FindLoginMismatch(),
+            FindDiskError(),
+            FindFullMemory(),
+            FindClientLimit(),
+            FindStrayKeys(),
+        }
+            .OfType<HealthFinding>().Concat(CredentialCheck.Run(Info))
+        select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{node.Address} ({detail})" : node.Address };
+
+    private HealthFinding DescribeSilence()
+    {
+        if (node.Seen.RefusesLogin)
+        {
+            return new("login_refused", ProblemSeverity.Degraded, "A data node refuses the sentinels' login",
+                "Give the sentinels its password in sentinel.master-defaults.password.");
+        }
+
+        if (shard.IsMember(node) && cluster.Views.Any(view => view.Spares.Any(spare => spare.Address == node.Address)))
+        {
+            return new("node_empty", ProblemSeverity.Degraded, "A data node runs without its shard's data, and waits for a shard assignment",
+                "Leave it running. akkakv cluster plan SENTINEL says when it gets one.");
+        }
+
+        if (!node.IsMaster && !shard.IsMember(node))
+        {
+            return new("node_down", ProblemSeverity.Warning, "A replica outside the quorum is down",
+                "Unless it is just moving to another shard, start it or have the sentinels forget it.")
+            {
+                Commands = [HealthFinding.RedisCli(cluster.SentinelAddress, "sentinel", "forget", shard.Name, node.Address)],
+            };
+        }
+
+        if (node.Seen.IsConnected && !node.CountsAsDown)
+        {
+            return new("node_silent", ProblemSeverity.Degraded, "A data node does not answer INFO",
+                "It may be starting, busy or cut off, or the sentinels' user may lack the right.");
+        }
+
+        var replacement = cluster.Newest is { NodesPerShard: > 0 } ? " Or start a new node, which replaces it while the shard has a majority. "
+            + "If you have scaled down, akkakv cluster drain NODE --shard frees the remaining nodes of a shard." : "";
+        return new(
+            "node_down", ProblemSeverity.Degraded, "A data node is down",
+            $"Start it again with its files (akkakv node FILE), or check the network.{replacement}")
+        {
+            Commands = [HealthFinding.Kubectl(node.Address, "describe pod")],
+        };
+    }
+
+    private HealthFinding? FindBadReplication()
+    {
+        // Report no replication problem if the master is not serving: its replicas cannot replicate it then, and the master's own problem is already reported.
+        if (node.IsMaster || shard.Master.State != ProcessState.Ok || shard.Master.Info["quorum_serving"] == "0")
+        {
+            return null;
+        }
+
+        if (Info["master_link_status"] == "down" && Info["master_sync_in_progress"] != "1" && !node.IsLoading && shard.FindAttached(node) is null)
+        {
+            var advice = shard.Master.Info.Number("acl_access_denied_auth") > 0
+                ? "The master has refused logins: check replication.master-password. The replica's log has the reason."
+                : "If this lasts, check the network, replication.master-password and the certificates. The replica's log has the reason.";
+            return new("link_down", ProblemSeverity.Degraded, "A replica has no link to its master",
+                advice)
+            { Commands = [HealthFinding.Kubectl(node.Address, "logs")] };
+        }
+
+        if (node.CountsAsDown)
+        {
+            return new("node_down", ProblemSeverity.Degraded, "A replica answers PING with an error", "The command shows it.") { Commands = [Cli("ping")] };
+        }
+
+        if (node.State == ProcessState.Syncing)
+        {
+            return new("node_syncing", ProblemSeverity.Degraded, "A replica is catching up",
+                "Wait for it. The command shows its progress.")
+            { Commands = [Cli("info", "replication")] };
+        }
+
+        if (shard.FindAttached(node) is { SilentSeconds: > SilentSecondsMax })
+        {
+            return new("link_down", ProblemSeverity.Degraded, "A replica has stopped confirming its master's writes", "Check the network between them.");
+        }
+
+        return Info["slave_data_may_differ"] == "1"
+            ? new("data_may_differ", ProblemSeverity.Degraded, "A replica could not execute all of its master's writes",
+                "Its log names them. REPLICAOF NO ONE, then REPLICAOF to its master, forces a full resynchronisation.")
+            : null;
+    }
+
+    /// <summary>
+    /// Finds a node whose masterauth is not a password that the node itself accepts. Open links survive a password change, so nothing else reveals the mismatch
+    /// before the next failover.
+    /// </summary>
+    private HealthFinding? FindLoginMismatch() => shard.IsWatched && Info["masterauth_mismatch"] == "1"
+        ? new("login_mismatch", ProblemSeverity.Degraded, "A data node's masterauth is not a password that it accepts itself, so replication may fail after a "
+            + "failover", "Give all nodes the same users and replication.master-password.")
+        : null;
+
+    private HealthFinding? FindDiskError()
+    {
+        if (Info["aof_last_write_status"] == "err")
+        {
+            return Describe("append-only file", stopsWrites: true, retry: null);
+        }
+
+        if (Info["quorum_problem"].Contains("quorum.json", StringComparison.Ordinal))
+        {
+            return Describe("quorum.json", stopsWrites: true, retry: null);
+        }
+
+        // INFO does not show the settings that decide whether a failed save stops writes, so infer it from whether MISCONF errors have occurred.
+        if (Info["rdb_last_bgsave_status"] == "err")
+        {
+            return Describe("RDB file", stopsWrites: Info["errorstat_MISCONF"].Length > 0, Cli("bgsave"));
+        }
+
+        return Info["aof_last_bgrewrite_status"] == "err" ? Describe("rewrite of the append-only file", stopsWrites: false, Cli("bgrewriteaof")) : null;
+
+        HealthFinding Describe(string file, bool stopsWrites, string? retry) =>
+            new("disk_error", stopsWrites && node.IsMaster ? ProblemSeverity.Down : ProblemSeverity.Degraded, "A data node cannot write to its disk",
+                "Free some space or repair the disk. The node's log has the error.")
+            {
+                Subject = file,
+                Commands = [retry],
+            };
+    }
+
+    private HealthFinding? FindFullMemory()
+    {
+        var (used, limit, policy) = (Info.Number("used_memory") - Info.Number("mem_not_counted_for_evict"), Info.Number("maxmemory"), Info["maxmemory_policy"]);
+        var canEvict = policy.StartsWith("volatile", StringComparison.Ordinal) ? ObservedNode.Count(Info, "expires") > 0 : policy != "noeviction";
+        if (limit == 0 || canEvict || used < NearlyFull * limit)
+        {
+            return null;
+        }
+
+        if (!node.IsMaster)
+        {
+            return used >= Full * limit ? FindSmallReplica(limit) : null;
+        }
+
+        var (kind, severity, headline) = used >= Full * limit
+            ? ("memory_full", ProblemSeverity.Down, "Memory is full and nothing can be evicted, so writes are refused")
+            : ("memory_low", ProblemSeverity.Warning, "Memory is nearly full and nothing can be evicted");
+        var raised = (long)Math.Ceiling(1.25 * Math.Max(used, limit) / Megabyte);
+        var smaller = shard.Nodes.Where(one => one.Info.Number("maxmemory") is > 0 and var own && own < raised * Megabyte);
+        return new(kind, severity, headline,
+            "Add a shard, or raise max-memory if the machines or containers have room for twice as much. The command raises it until the next start.")
+        {
+            Commands = [.. smaller.Select(one => HealthFinding.RedisCli(one.Address, "config", "set", "maxmemory", $"{raised}mb"))],
+        };
+    }
+
+    /// <summary>
+    /// Reports a replica that holds more than its memory limit, which it ignores until it is promoted. Nothing is reported unless the master's limit is higher,
+    /// because otherwise the master's own check reports the problem.
+    /// </summary>
+    private HealthFinding? FindSmallReplica(double limit) =>
+        (shard.HasQuorum ? shard.IsMember(node) : node.Seen.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster
+            && (ofMaster == 0 || ofMaster > limit)
+            ? new("memory_full", ProblemSeverity.Degraded, "A replica holds more than its max-memory, and would refuse writes as the master",
+                "Give it as much memory as its master has.")
+            : null;
+
+    private HealthFinding? FindClientLimit() => Info.Integer("maxclients") is > 0 and var limit && Info.Number("connected_clients") >= NearlyFull * limit
+        ? new("client_limit", Info.Number("connected_clients") >= limit ? ProblemSeverity.Degraded : ProblemSeverity.Warning,
+            "A data node is at or near its limit of clients", "Close connections, or raise gateway.max-clients.")
+        {
+            Commands = [Cli("config", "set", "maxclients", $"{2 * limit}")],
+        }
+        : null;
+
+    private HealthFinding? FindStrayKeys() => node.IsMaster && Info.Integer("cluster_stray_keys") is > 0 and var count
+        ? new("stray_keys", ProblemSeverity.Warning, "A master holds keys of slots that it does not own",
+            "They take memory and are not served. See 'Keys of other shards' in docs/recovery.md.")
+        { Subject = $"{count}" }
+        : null;
+
+    private string? Cli(params string[] words) => HealthFinding.RedisCli(node.Address, words);
+}

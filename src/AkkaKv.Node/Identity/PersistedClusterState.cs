@@ -1,0 +1,256 @@
+using System.Diagnostics.CodeAnalysis;
+using AkkaKv.Node.Cluster;
+using AkkaKv.Node.SentinelNode;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.Identity;
+
+/// <summary>
+/// The cluster state that a data node or sentinel persists: the cluster id, which never changes once known, and on a data node the newest slot map. Owned by
+/// the node's actor. The file is written on another thread, so that no request or failover waits for the disk.
+/// </summary>
+internal sealed class PersistedClusterState
+{
+    private readonly MachineServices _machine;
+    private readonly ClusterRecordFile _file;
+    private readonly NodeBootstrapReport? _witness;
+    private readonly ClusterIdSelector? _choice;
+    private readonly bool _hasShards;
+    private readonly IActorWorkScheduler _turns;
+    private readonly ILog _log;
+    private ClusterRecord _durable;
+    private bool _isWriting;
+    private volatile bool _isFileBusy;
+    private bool _isFailing;
+    private long _refusedVersion;
+
+    /// <summary>Reads the process's cluster record from its directory.</summary>
+    /// <exception cref="Composition.NodeStartException">The file cluster.json is damaged or cannot be read.</exception>
+    public PersistedClusterState(NodeSettings settings, IActorWorkScheduler turns, MachineServices machine, ILog log)
+    {
+        (_turns, _machine, _log) = (turns, machine, log);
+        _file = new ClusterRecordFile(machine.Disk, settings.StateDirectory);
+        _durable = Record = _file.Read(settings.Membership);
+        _hasShards = settings.HasShards;
+        if (settings.Has(RoleSet.Data))
+        {
+            _witness = WitnessOf(settings);
+        }
+
+        if (settings.Has(RoleSet.Sentinel))
+        {
+            var cluster = settings.Cluster.Name;
+            _choice = new ClusterIdSelector(
+                SentinelIds.Of(cluster, settings.Name),
+                [.. settings.Sentinel.Voters.Where(name => !SentinelIds.Is(name)).Select(name => SentinelIds.Of(cluster, name))]);
+        }
+    }
+
+    /// <summary>Raised when a write of cluster.json has ended.</summary>
+    public event Action? Saved;
+
+    /// <summary>The current cluster record, which may not be on disk yet.</summary>
+    public ClusterRecord Record { get; private set; }
+
+    /// <summary>
+    /// The message that tells this process's keyspace and sentinel the cluster id, the slot map version on disk, and which nodes belong to other clusters.
+    /// </summary>
+    public ClusterRecordUpdate Update => new(Record.ClusterId, _durable.Map?.Version ?? 0, Foreign);
+
+    /// <summary>The other processes that have announced another cluster's id.</summary>
+    public OtherClusterNodes Foreign { get; private set; } = OtherClusterNodes.None;
+
+    /// <summary>Whether the cluster id has yet to be learned.</summary>
+    public bool IsPending => Record.ClusterId == ClusterIds.Pending;
+
+    /// <summary>Whether a node with these settings keeps a cluster record. A router does not, because it has no directory.</summary>
+    public static bool IsKeptBy([NotNullWhen(true)] NodeSettings? settings) =>
+        settings is not null && (settings.Has(RoleSet.Data) || settings.Has(RoleSet.Sentinel));
+
+    /// <summary>Waits for a running write of cluster.json, because the directory may be moved aside or reopened next.</summary>
+    public void Close() => _machine.Workers.WaitUntil(() => !_isFileBusy, Timeout.InfiniteTimeSpan);
+
+    /// <summary>Adds the recorded cluster id and slot map version to an announcement.</summary>
+    public NodeAnnouncement Describe(NodeAnnouncement self) =>
+        self with { ClusterId = Record.ClusterId, Witness = _witness is null ? null : _witness with { MapVersion = Record.Map?.Version ?? 0 } };
+
+    /// <summary>Handles another process's announcement.</summary>
+    public void OnAnnouncement(NodeAnnouncement other, HostPort address, long now)
+    {
+        if (IsPending)
+        {
+            LearnFrom(other, now);
+        }
+
+        var isForeign = ClusterIds.Conflict(Record.ClusterId, other.ClusterId);
+        if (isForeign == Foreign.Has(address))
+        {
+            return;
+        }
+
+        Foreign = Foreign.With(address, isForeign);
+        if (isForeign)
+        {
+            _log.Error(
+                "Node {0} belongs to cluster {1} and this node to cluster {2}, so they ignore each other. {3}",
+                new HostPort(other.Host, other.Port), other.ClusterId, Record.ClusterId, ClusterIdConnectionFilter.HowToMove);
+        }
+    }
+
+    /// <summary>Stops treating an address as another cluster's, because the process there has left or was replaced.</summary>
+    public void Forget(HostPort address) => Foreign = Foreign.With(address, isForeign: false);
+
+    /// <summary>Learns or creates the cluster id if it is not known yet, and retries a failed write of cluster.json. Called every second.</summary>
+    /// <param name="knowsSlots">
+    /// Whether the sentinels have agreed on a slot map. A sharded cluster gets a new cluster id only after that, because the agreement shows that data nodes of
+    /// all shards have reported.
+    /// </param>
+    /// <param name="now">The current monotonic time in milliseconds.</param>
+    public void Tick(bool knowsSlots, long now)
+    {
+        if (IsPending && _choice is { } choice)
+        {
+            if (choice.Recall(now) is { } recalled)
+            {
+                Adopt(recalled, "the data nodes");
+            }
+            else if (choice.MayCreate(now) && (knowsSlots || !_hasShards))
+            {
+                Create();
+            }
+        }
+
+        Save();
+    }
+
+    /// <summary>Records a slot map from a sentinel. Returns false if this node has seen a newer map, or one from a different history.</summary>
+    public bool Accept(SlotMap map)
+    {
+        if (_witness is null)
+        {
+            return true;
+        }
+
+        if (Record.Map is { } known && !map.Follows(known))
+        {
+            // Do not warn about a sentinel that is just one version behind.
+            if (_refusedVersion != map.Version && (map.Version != known.Version - 1 || !known.Follows(map)))
+            {
+                _log.Warning(
+                    "A sentinel names slot map version {0}, which does not follow from version {1} in {2}. This node refuses it and keeps its keys. "
+                        + "If that lasts, "
+                    + "stop all sentinels and start them with empty directories: they learn the map from the data nodes",
+                    map.Version, known.Version, _file.FilePath);
+            }
+
+            _refusedVersion = map.Version;
+            return false;
+        }
+
+        if (map.Version > (Record.Map?.Version ?? 0))
+        {
+            Record = Record with { Map = map };
+            Save();
+        }
+
+        return true;
+    }
+
+    private static NodeBootstrapReport WitnessOf(NodeSettings settings)
+    {
+        var (name, quorum) = (settings.HasShards ? settings.Replication.MasterName : "", settings.Replication.Quorum);
+        var size = settings.Membership?.Cluster.Shards.FirstOrDefault(shard => shard.Name == name)?.Nodes.Count
+            ?? settings.AutoShards?.NodesPerShard
+            ?? (quorum.IsOn ? quorum.Nodes.Count : settings.Shards.FirstOrDefault(shard => shard.Name == name)?.Nodes.Count ?? 1);
+        return new NodeBootstrapReport(name, size, quorum.IsOn, MapVersion: 0);
+    }
+
+    private void LearnFrom(NodeAnnouncement other, long now)
+    {
+        var isSentinel = other.Roles.Contains(RoleNames.Sentinel);
+        if (isSentinel && ClusterIds.IsId(other.ClusterId))
+        {
+            Adopt(other.ClusterId, "a sentinel");
+            return;
+        }
+
+        if (isSentinel)
+        {
+            _choice?.HearSentinel(other.Id, other.ClusterId, now);
+        }
+
+        if (other.EffectiveWitness is { } witness)
+        {
+            _choice?.HearDataNode(new ShardNode(other.Host, other.Port), other.ClusterId, witness, now);
+        }
+    }
+
+    private void Adopt(string id, string source)
+    {
+        Record = Record with { ClusterId = id };
+        _log.Info("The cluster id is {0}, learned from {1}", id, source);
+        Save();
+    }
+
+    /// <summary>Creates a cluster id. This is the only synchronous write: a sentinel that forgot an id it had announced could create a second one.</summary>
+    private void Create()
+    {
+        var record = Record with { ClusterId = _machine.Random.NextHex(ClusterIds.Length) };
+        if (_isWriting || !Succeeded(_file.Write(record)))
+        {
+            return;
+        }
+
+        _durable = Record = record;
+        _log.Info("The cluster id is {0}, created now because no sentinel and no data node has one", record.ClusterId);
+    }
+
+    private void Save()
+    {
+        if (_isWriting || ReferenceEquals(Record, _durable))
+        {
+            return;
+        }
+
+        var record = Record;
+        _isWriting = _isFileBusy = true;
+        _machine.Workers.Run(() =>
+        {
+            var problem = _file.Write(record);
+            _isFileBusy = false;
+            _turns.Post(() => OnWritten(record, problem));
+        });
+    }
+
+    /// <summary>Handles the end of a write of cluster.json. After a failure the next <see cref="Tick"/> tries again.</summary>
+    private void OnWritten(ClusterRecord record, string? problem)
+    {
+        _isWriting = false;
+        if (Succeeded(problem))
+        {
+            _durable = record;
+            Save();
+        }
+
+        Saved?.Invoke();
+    }
+
+    private bool Succeeded(string? problem)
+    {
+        if (problem is not null && !_isFailing)
+        {
+            _log.Error("Cannot write {0}: {1}. Until it can be written, keys of slots that have moved away stay in memory", _file.FilePath, problem);
+        }
+        else if (problem is null && _isFailing)
+        {
+            _log.Warning("{0} can be written again", _file.FilePath);
+        }
+
+        _isFailing = problem is not null;
+        return !_isFailing;
+    }
+}

@@ -1,0 +1,13 @@
+using AkkaKv.Settings;
+
+namespace AkkaKv.Node.LifeCycle;
+
+/// <summary>
+/// A change of a data node's shard assignment. Once the node has stopped, its host writes the change to the <see cref="ShardAssignmentFile"/> and restarts it.
+/// </summary>
+/// <param name="Shard">The new shard; null if the node is released.</param>
+public sealed record ShardAssignmentChange(DeclaredShard? Shard)
+{
+    /// <summary>Whether an operator requested the change of shard assignment, rather than the sentinels.</summary>
+    public bool IsByOperator { get; init; }
+}

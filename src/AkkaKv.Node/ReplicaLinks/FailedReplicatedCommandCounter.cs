@@ -1,0 +1,47 @@
+using System.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Node.ReplicaLinks;
+
+/// <summary>
+/// Counts the commands of the master's stream that failed here, or are unknown because the master is a newer server. After one of them the data may differ from
+/// the master's until the next full resynchronisation.
+/// </summary>
+internal sealed class FailedReplicatedCommandCounter(ReplicationContext context)
+{
+    /// <summary>The minimum interval between log lines about failed commands, because the master's stream can have many of them.</summary>
+    private const long LineIntervalMs = 10_000;
+
+    private const int NameLengthMax = 64;
+
+    private long _count;
+    private long _unsaid;
+    private long _saidAtMs = long.MinValue / 2;
+
+    /// <summary>Whether a command from the master has failed since the last full resynchronisation.</summary>
+    public bool Any => _count > 0;
+
+    /// <summary>Counts a failed command, and logs it unless one was logged recently.</summary>
+    public void Add(in RequestArguments request, ReplyWriter reply, long nowMs)
+    {
+        _count++;
+        _unsaid++;
+        context.Engine.Statistics.UnexpectedErrorReplies++;
+        if (Math.Abs(nowMs - _saidAtMs) < LineIntervalMs)
+        {
+            return;
+        }
+
+        var name = Encoding.Latin1.GetString(request[0][..Math.Min(request[0].Length, NameLengthMax)]);
+        context.Log.Warning(
+            "The master's command '{0}' {1}; failed commands since the last such line: {2}. The data here may differ from the master's until the next full "
+                + "resynchronisation",
+            name,
+            context.Engine.Table.FindForCall(request) is null ? "is not known here" : $"has failed here ({Encoding.Latin1.GetString(reply.LastErrorCode)})",
+            _unsaid);
+        (_saidAtMs, _unsaid) = (nowMs, 0);
+    }
+
+    /// <summary>Resets the count of failed commands from the master, after a full resynchronisation or this node's promotion.</summary>
+    public void Forget() => _count = 0;
+}

@@ -1,0 +1,27 @@
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>The state of the shard's quorum, as the <see cref="ReplyDurabilityGate"/> needs it.</summary>
+internal interface IWriteQuorumState
+{
+    /// <summary>Whether the shard has a quorum.</summary>
+    bool IsOn { get; }
+
+    /// <summary>
+    /// Whether this node is the quorum's master and has permission to write. The value is fixed while the keyspace actor handles one message.
+    /// </summary>
+    bool ServesByLease { get; }
+
+    /// <summary>
+    /// Whether replies must be delayed, because they could show data that a majority of the quorum does not have yet, or that another master may have changed.
+    /// </summary>
+    bool HoldsReplies { get; }
+
+    /// <summary>The replication offset after the commands executed so far.</summary>
+    long Offset { get; }
+
+    /// <summary>The replication offset up to which clients may be answered.</summary>
+    long AnswerableOffset { get; }
+
+    /// <summary>How long a reply waits for a majority.</summary>
+    TimeSpan ReplyTimeout { get; }
+}

@@ -1,0 +1,229 @@
+using AkkaKv.Platform;
+
+namespace AkkaKv.Node.Saving.Aof;
+
+/// <summary>
+/// Holds replies until the writes that they depend on are safe. The writes must be written to the append-only file, so that a crash of the process loses
+/// nothing, and with <c>always</c> also fsynced. With a quorum, a majority of the data nodes must have them. Replies that wait at the same time share one
+/// write, one fsync and one confirmation, while the keyspace executes other requests. Used only inside the keyspace actor.
+/// </summary>
+/// <param name="clock">The clock that times a reply's wait for a majority.</param>
+/// <param name="quorum">The quorum of the shard; null if the engine has no replication.</param>
+internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quorum)
+{
+    /// <summary>The error for a command that was executed but may not survive a failover. No client library retries a command on this error.</summary>
+    public const string UnknownOutcome = "UNKNOWNOUTCOME The command was executed, and it is not known whether a majority of the data nodes has it";
+
+    private readonly Queue<HeldReply> _held = new();
+
+    /// <summary>
+    /// Replies that need no majority have their own queue, so that they do not wait behind those that do. One of them may be the handshake reply to the very
+    /// replica that is needed for a majority.
+    /// </summary>
+    private readonly Queue<HeldReply> _heldForFile = new();
+
+    /// <summary>The stream of commands that is written to the append-only file; null if there is no such stream or replies do not wait for the file.</summary>
+    public AofStream? Stream { get; private set; }
+
+    /// <summary>The periods in which CHECKPOINT MARK holds back replies for a backup. Call <see cref="ReleaseReady"/> after one of them ends.</summary>
+    public CheckpointReplyDelays Checkpoints { get; } = new();
+
+    /// <summary>The quorum of the shard.</summary>
+    public IWriteQuorumState? Quorum => quorum;
+
+    /// <summary>
+    /// Whether client writes are being refused because the append-only file cannot be written; valid while the keyspace handles its current message. Replies
+    /// then do not wait for changes that are still appended, such as deletions of expired keys, because no client is told about those.
+    /// </summary>
+    public bool AreWritesRefused { get; set; }
+
+    /// <summary>
+    /// The current end offset of the append-only file's command stream. Pass it to <see cref="HasWrittenSince"/> later to learn whether a client has written in
+    /// between.
+    /// </summary>
+    public long WriteOffset => AreWritesRefused ? long.MaxValue : Stream?.EndOffset ?? 0;
+
+    /// <summary>Whether no reply is held.</summary>
+    public bool IsEmpty => _held.Count == 0 && _heldForFile.Count == 0;
+
+    private long Now => clock.MonotonicMs;
+
+    /// <summary>
+    /// Switches the append-only file stream that new replies wait for. Replies that were waiting for the previous stream no longer wait for any file.
+    /// </summary>
+    public void Use(AofStream? stream)
+    {
+        StopWaitingForFile(_held);
+        StopWaitingForFile(_heldForFile);
+        Stream = stream;
+        ReleaseReady();
+    }
+
+    /// <summary>Whether a client has written since the append-only file's stream of commands ended at the given offset.</summary>
+    public bool HasWrittenSince(long position) => Stream is { } stream && stream.EndOffset > position;
+
+    /// <summary>Whether a connection's output must wait until its writes are durable. If so, the commit gate releases the output later.</summary>
+    /// <param name="connection">The client's connection, whose output must not be held already.</param>
+    /// <param name="isAfterWrite">Whether the output belongs to a request that wrote.</param>
+    /// <param name="isAboutData">Whether the output may expose data.</param>
+    public bool Holds(IConnectionAwaitingCommit connection, bool isAfterWrite, bool isAboutData)
+    {
+        // With a quorum, a reply need not wait separately for the master's append-only file, because that file is already part of the wait for a majority.
+        var waitsForFile = Quorum is not { ServesByLease: true } && WaitsForFile(isAfterWrite);
+        var waitsForOthers = isAboutData && Quorum is { HoldsReplies: true };
+        var checkpoint = isAboutData ? Checkpoints.Newest : 0;
+        if (!waitsForFile && !waitsForOthers && checkpoint == 0)
+        {
+            return false;
+        }
+
+        (waitsForOthers ? _held : _heldForFile).Enqueue(new HeldReply(
+            connection,
+            waitsForFile ? Stream!.EndOffset : 0,
+            waitsForOthers ? Quorum!.Offset : 0,
+            waitsForOthers ? Now + (long)Quorum!.ReplyTimeout.TotalMilliseconds : long.MaxValue,
+            checkpoint));
+        return true;
+    }
+
+    /// <summary>
+    /// Queues replies that this node produced as master, but whose writes had not reached a majority when it was replaced. Those writes can no longer be
+    /// confirmed, so the replies fail as soon as they reach the head of the queue.
+    /// </summary>
+    public void HoldInDoubt(IConnectionAwaitingCommit connection) => _held.Enqueue(new HeldReply(connection, 0, 0, long.MaxValue, IsInDoubt: true));
+
+    /// <summary>
+    /// Sends the waiting replies that are ready, and returns whether any are still waiting. It first ends all CHECKPOINT MARK pauses, which delay replies for a
+    /// backup, because a failover does not wait for those.
+    /// </summary>
+    public bool OwesAnswers()
+    {
+        Checkpoints.EndAll();
+        ReleaseReady();
+        return !IsEmpty;
+    }
+
+    /// <summary>Ends all <see cref="Checkpoints"/>, and sends the replies that have waited only for them.</summary>
+    public void EndCheckpoints()
+    {
+        if (Checkpoints.EndAll())
+        {
+            ReleaseReady();
+        }
+    }
+
+    /// <summary>
+    /// Releases or fails the held replies that are due. Call it when the file or the quorum has made progress, the file has failed, or time has passed.
+    /// </summary>
+    public void ReleaseReady()
+    {
+        if (_heldForFile.Count > 0)
+        {
+            Release(_heldForFile, elsewhere: long.MaxValue);
+        }
+
+        if (_held.Count > 0)
+        {
+            Release(_held, Quorum?.AnswerableOffset ?? long.MaxValue);
+        }
+    }
+
+    /// <summary>This node is no longer the master: replies that still wait for a majority fail with an unknown outcome.</summary>
+    public void GiveUpQuorum()
+    {
+        Checkpoints.EndAll();
+
+        // First release the replies whose writes a majority already has.
+        ReleaseReady();
+
+        // Releasing a connection's replies may immediately queue its next replies for the quorum. The loop must fail those too, because once this node is a
+        // replica it would send them as successes.
+        while (_held.TryDequeue(out var held))
+        {
+            held.Connection.FailHeldUnknown(endsAnyway: true);
+            held.Connection.ReleaseHeld();
+        }
+    }
+
+    private static void StopWaitingForFile(Queue<HeldReply> queue)
+    {
+        for (var count = queue.Count; count > 0; count--)
+        {
+            queue.Enqueue(queue.Dequeue() with { InFile = 0 });
+        }
+    }
+
+    private void Release(Queue<HeldReply> queue, long elsewhere)
+    {
+        var error = Stream?.Writer.Error;
+        var inFile = Stream?.AnswerableOffset ?? long.MaxValue;
+        while (queue.TryPeek(out var held))
+        {
+            if (Checkpoints.LastsUpTo(held.Checkpoint))
+            {
+                return;
+            }
+
+            if (held.IsInDoubt)
+            {
+                held.Connection.FailHeldUnknown(endsAnyway: true);
+            }
+            else if (held.InFile > inFile)
+            {
+                if (error is null)
+                {
+                    return;
+                }
+
+                // Writing the append-only file has failed, so the waiting replies become errors: their commands were executed, but are not in the file.
+                held.Connection.FailHeld($"MISCONF The command was executed, but the AOF file does not have it yet: {error}");
+            }
+            else if (held.Elsewhere > elsewhere)
+            {
+                if (Now < held.Until)
+                {
+                    return;
+                }
+
+                held.Connection.FailHeldUnknown(endsAnyway: false);
+            }
+
+            queue.Dequeue();
+            held.Connection.ReleaseHeld();
+        }
+    }
+
+    private bool WaitsForFile(bool isAfterWrite)
+    {
+        if (Stream is not { } stream || !stream.HoldsReplies(isAfterWrite))
+        {
+            return false;
+        }
+
+        stream.Writer.TryWriteHere();
+        if (!stream.HoldsReplies(isAfterWrite))
+        {
+            return false;
+        }
+
+        // The append-only file's writer reports progress only after Await has been called, so check again in case it advanced just before the call.
+        stream.Writer.Await();
+        return stream.HoldsReplies(isAfterWrite);
+    }
+
+    /// <summary>A client's reply that waits until its writes are durable.</summary>
+    /// <param name="Connection">The client's connection.</param>
+    /// <param name="InFile">
+    /// The offset in the append-only file's command stream that must be in the file before the reply is sent; 0 if the reply does not wait for the file.
+    /// </param>
+    /// <param name="Elsewhere">The replication offset that a majority must reach; 0: none.</param>
+    /// <param name="Until">The deadline after which the reply fails with an unknown outcome.</param>
+    /// <param name="Checkpoint">
+    /// The number of the latest CHECKPOINT MARK pause, during which replies are delayed for a backup, that must end before the reply is sent; 0 for none.
+    /// </param>
+    /// <param name="IsInDoubt">
+    /// Whether the reply must become an error because this node was replaced as master before a majority had its writes; see <see cref="HoldInDoubt"/>.
+    /// </param>
+    private readonly record struct HeldReply(
+        IConnectionAwaitingCommit Connection, long InFile, long Elsewhere, long Until, long Checkpoint = 0, bool IsInDoubt = false);
+}

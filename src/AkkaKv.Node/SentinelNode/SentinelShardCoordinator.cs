@@ -1,0 +1,109 @@
+using AkkaKv.Node.Cluster;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Node.SentinelNode;
+
+/// <summary>
+/// Coordinates a sentinel's work in a sharded cluster. It passes incoming messages, in dependency order, to the components that agree on the slot map, add and
+/// rebalance shards, and assign nodes to shards.
+/// </summary>
+internal sealed class SentinelShardCoordinator
+{
+    private readonly SentinelIdentityAndSettings _profile;
+    private readonly ShardAssignerHost? _assignments;
+    private readonly ClusterScaleOutCoordinator _growth;
+    private readonly IActorWorkScheduler _turns;
+    private readonly IClock _clock;
+
+    /// <summary>
+    /// Creates the components of a sentinel that manage shards. The component that assigns nodes to shards is created only if the settings do not declare the
+    /// shards.
+    /// </summary>
+    public SentinelShardCoordinator(
+        NodeSettings settings, SentinelIdentityAndSettings profile, WatchedMasters masters, SentinelSlotMapCoordinator slots, IClusterLinks links,
+        IActorWorkScheduler turns, IClock clock, ILog log)
+    {
+        (_profile, Slots, _turns, _clock) = (profile, slots, turns, clock);
+        if (settings.AutoShards is { } found)
+        {
+            _assignments = new ShardAssignerHost(settings, found, profile, masters, slots, links, log);
+        }
+
+        _growth = new ClusterScaleOutCoordinator(settings, profile, masters, _assignments, log);
+    }
+
+    /// <summary>The sentinel's component that maintains the slot map and its view of the shards.</summary>
+    public SentinelSlotMapCoordinator Slots { get; }
+
+    /// <summary>The data nodes that have no shard.</summary>
+    public IReadOnlyList<NodeWithZone> Spares => _assignments?.GetSpares(Now) ?? [];
+
+    private long Now => _clock.SentinelMs();
+
+    /// <summary>Describes the planned moves and assignments for an operator.</summary>
+    public IReadOnlyList<string> Explain() => [.. _growth.Explain(Slots.View, Now), .. _assignments?.Explain(Slots.View, Now) ?? []];
+
+    /// <summary>Handles another sentinel's message about the slot map, or a timer if the message is null.</summary>
+    public void Step(SlotMessage? message)
+    {
+        Slots.Step(message);
+        ScheduleStep();
+    }
+
+    /// <summary>Handles a data node's request to change the slot map.</summary>
+    public void Hear(SlotChangeRequest asked)
+    {
+        Slots.Change(asked.Change);
+        ScheduleStep();
+    }
+
+    /// <summary>Handles the saved slot map that a data node has sent.</summary>
+    public void Hear(SlotMapResponse recalled)
+    {
+        Slots.Hear(recalled);
+        Step(null);
+    }
+
+    /// <summary>Handles a node's announcement of its roles and shard.</summary>
+    public void Hear(NodeAnnouncement announcement, HostPort node, IMailbox sender)
+    {
+        Slots.Hear(announcement, sender, _profile.ClusterId);
+        foreach (var master in _growth.Hear(announcement, Slots.View))
+        {
+            Slots.Learn(master);
+        }
+
+        _assignments?.Hear(announcement, node, Now);
+        ScheduleStep();
+    }
+
+    /// <summary>Handles a data node's status report.</summary>
+    public void Hear(DataNodeStatus status)
+    {
+        _growth.Hear(status, Slots.View, Now);
+        Slots.Learn(status);
+        _assignments?.Hear(status, Slots.View, Now);
+    }
+
+    /// <summary>Handles a change in a monitor's summary of its master.</summary>
+    public void Hear(MasterSummary summary)
+    {
+        if (_growth.HasShard(summary.Name))
+        {
+            Slots.Learn(summary);
+        }
+    }
+
+    /// <summary>Handles a master's load report. Returns the move to request now, if any.</summary>
+    public RebalanceRequest? Hear(ShardLoadReport told) => _growth.Hear(told.Load, Slots.View, Now);
+
+    /// <summary>Answers a node's request to stop. There is no answer if the shards are declared, or this sentinel cannot decide.</summary>
+    public LeavePermissionResponse? Hear(LeavePermissionRequest asked) =>
+        _assignments?.Hear(asked, Slots.View, Now) is { } verdict ? new LeavePermissionResponse(verdict) : null;
+
+    private void ScheduleStep() => _turns.SetDeadline(nameof(SentinelShardCoordinator), Slots.NextDeadline, Now, () => Step(null));
+}

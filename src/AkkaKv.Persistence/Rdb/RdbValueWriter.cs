@@ -1,0 +1,55 @@
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Snapshots;
+using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Packed;
+using AkkaKv.Keyspace.Values.Types;
+
+namespace AkkaKv.Persistence.Rdb;
+
+/// <summary>Writes the values of keys into an RDB, each in the format of its data type.</summary>
+/// <param name="output">The RDB output that receives the values.</param>
+/// <param name="plainLength">
+/// The length limit that decides which list elements get a node of their own; see <see cref="EncodingLimits.ListPlainLength"/>.
+/// </param>
+internal sealed class RdbValueWriter(RdbOutput output, long plainLength = EncodingLimits.ListPlainLengthDefault) : IRdbValueOutput
+{
+    private readonly ListpackBuffer _buffer = new();
+
+    long IRdbValueOutput.ListPlainLength => plainLength;
+
+    /// <summary>The value type that <see cref="Write(KeyValueEntry)"/> writes for an entry.</summary>
+    public static byte TypeOf(KeyValueEntry entry) => ValueTypeRegistry.Of(entry.Type).RdbTypeOf(entry);
+
+    /// <summary>Returns the RDB value type of a large value that is written in several parts, given its first part.</summary>
+    public static byte TypeOf(in SnapshotPart start) => ValueTypeRegistry.PartsOf(start.Key.Type).RdbTypeOfParts(start);
+
+    /// <summary>Writes the value of an entry, which may come from a snapshot.</summary>
+    public void Write(KeyValueEntry entry) => ValueTypeRegistry.Of(entry.Type).Save(entry, this);
+
+    /// <summary>Writes a part of a large value; parts come in their order.</summary>
+    public void Write(in SnapshotPart part) => ValueTypeRegistry.PartsOf(part.Key.Type).SavePart(part, this);
+
+    void IRdbValueOutput.Bytes(ReadOnlySpan<byte> bytes) => output.Bytes(bytes);
+
+    void IRdbValueOutput.Number(ulong value) => output.Number(value);
+
+    void IRdbValueOutput.Int64(long value) => output.Int64(value);
+
+    void IRdbValueOutput.Double(double value) => output.Double(value);
+
+    void IRdbValueOutput.String(ReadOnlySpan<byte> value) => output.String(value);
+
+    void IRdbValueOutput.String(CollectionElement element)
+    {
+        if (element.IsInteger)
+        {
+            output.String(element.Integer);
+        }
+        else
+        {
+            output.String(element.Text);
+        }
+    }
+
+    void IRdbValueOutput.Listpack(ReadOnlySpan<byte> entries, int count) => output.String(_buffer.Wrap(entries, count));
+}

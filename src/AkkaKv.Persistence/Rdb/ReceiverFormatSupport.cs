@@ -1,0 +1,203 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using System.Text;
+using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Types;
+using AkkaKv.Scripting.Compatibility;
+
+namespace AkkaKv.Persistence.Rdb;
+
+/// <summary>The data types and formats that a receiving server supports.</summary>
+public enum ReceiverFormatSupport
+{
+    /// <summary>This version of AkkaKv, which supports everything.</summary>
+    Current,
+
+    /// <summary>Redis 8.8: all core types and vector sets, but no function library written for Valkey.</summary>
+    Redis88,
+
+    /// <summary>Redis 7.4 and older AkkaKv releases. They support expiring hash fields, but not the idempotent producers and XNACK state of streams.</summary>
+    Redis74,
+
+    /// <summary>
+    /// Redis 7.0 and 7.2, and Valkey before 9. They support neither expiring hash fields nor the idempotent producers and XNACK state of streams.
+    /// </summary>
+    Redis70,
+
+    /// <summary>Valkey 9: like <see cref="Redis74"/>, but with its own format for hashes whose fields expire.</summary>
+    Valkey9,
+
+    /// <summary>AkkaKv releases from before the module types were built in: they support everything else.</summary>
+    CurrentWithoutModules,
+
+    /// <summary><see cref="Redis88"/> with the modules ReJSON and bf.</summary>
+    Redis88WithModules,
+
+    /// <summary>A server with the features of <see cref="Redis74"/> and the modules ReJSON (JSON) and bf (probabilistic types).</summary>
+    Redis74WithModules,
+
+    /// <summary>A server with the features of <see cref="Redis70"/> and the modules ReJSON (JSON) and bf (probabilistic types).</summary>
+    Redis70WithModules,
+
+    /// <summary><see cref="Redis74"/> with vector sets: Redis 8.0 to 8.6.</summary>
+    Redis80,
+
+    /// <summary>A server with the features of <see cref="Redis80"/> and the modules ReJSON (JSON) and bf (probabilistic types).</summary>
+    Redis80WithModules,
+
+    /// <summary>AkkaKv releases that have the module types, but no search indexes yet.</summary>
+    CurrentWithoutSearch,
+}
+
+/// <summary>A feature of a value that Redis 7.0 does not support.</summary>
+public enum PostRedis70ValueFeature
+{
+    /// <summary>The value needs no feature beyond Redis 7.0.</summary>
+    None,
+
+    /// <summary>Hash fields that expire.</summary>
+    FieldExpiry,
+
+    /// <summary>Stream state that Redis 7.0 does not support: idempotent producers, their settings, or entries released by XNACK.</summary>
+    StreamState,
+
+    /// <summary>A function library (not a value) that registers its functions through Valkey's global <c>server</c>.</summary>
+    ValkeyLibrary,
+
+    /// <summary>A data type of the Redis modules ReJSON (JSON) and bf (probabilistic types).</summary>
+    ModuleType,
+
+    /// <summary>A vector set, which Redis 8 has without loading a module.</summary>
+    VectorSet,
+
+    /// <summary>The definition of a search index (not a value). All other servers skip it in our snapshots, even a Redis with search.</summary>
+    SearchIndex,
+}
+
+/// <summary>A key, function library or search index that some kinds of receiving server cannot store.</summary>
+/// <param name="Key">Identifies the incompatible item: a key's name, the first line of a function library, or a search index's name.</param>
+/// <param name="Feature">The feature that not every server supports.</param>
+public sealed record IncompatibleKey(byte[] Key, PostRedis70ValueFeature Feature)
+{
+    private const int ShownLengthMax = 128;
+
+    /// <summary>The command or option that a replica does not support; null if the incompatibility is the key's value.</summary>
+    public string? Form { get; init; }
+
+    /// <summary>Names the incompatible key and says why it is incompatible, in one line of ASCII.</summary>
+    public string Reason => Feature switch
+    {
+        _ when Form is not null => $"another server has written {Quote(Key)} by {Form}, which the replica is not known to understand",
+        PostRedis70ValueFeature.FieldExpiry => $"the hash {Quote(Key)} has fields that expire, which needs Redis 7.4 or Valkey 9",
+        PostRedis70ValueFeature.ValkeyLibrary =>
+            $"the library {Quote(Key)} uses the global server, which needs Valkey 9 or this version of AkkaKv; write redis instead of server",
+        PostRedis70ValueFeature.ModuleType =>
+            $"the key {Quote(Key)} has a type of the modules ReJSON or bf, which needs a Redis with both of them or this version of AkkaKv",
+        PostRedis70ValueFeature.VectorSet => $"the key {Quote(Key)} is a vector set, which needs Redis 8 or this version of AkkaKv",
+        PostRedis70ValueFeature.SearchIndex =>
+            $"the search index {Quote(Key)} needs this version of AkkaKv, because any other server would lose its definition",
+        _ => $"the stream {Quote(Key)} has idempotency state or entries released by XNACK, which needs Redis 8.8 or this version of AkkaKv",
+    };
+
+    /// <summary>The first function library that Redis cannot load or run, or null.</summary>
+    public static IncompatibleKey? OfLibraries(IEnumerable<byte[]> sources) => sources
+        .Where(ValkeyServerGlobalDetector.IsNeededBy)
+        .Select(source => new IncompatibleKey([.. source.TakeWhile(next => next != '\n')], PostRedis70ValueFeature.ValkeyLibrary))
+        .FirstOrDefault();
+
+    /// <summary>The first search index in a list of index definitions, or null if there is none.</summary>
+    public static IncompatibleKey? OfIndexes(IReadOnlyList<byte[][]> definitions) =>
+        definitions is [[_, var name, ..], ..] ? new IncompatibleKey(name, PostRedis70ValueFeature.SearchIndex) : null;
+
+    /// <summary>Returns a key's name in quotes, escaping every byte that could break a log line or an error reply.</summary>
+    public static string Quote(ReadOnlySpan<byte> key)
+    {
+        var text = new StringBuilder("\"");
+        foreach (var next in key[..Math.Min(key.Length, ShownLengthMax)])
+        {
+            if (next is >= 0x20 and < 0x7f and not ((byte)'"' or (byte)'\\'))
+            {
+                text.Append((char)next);
+            }
+            else
+            {
+                text.Append(CultureInfo.InvariantCulture, $"\\x{next:x2}");
+            }
+        }
+
+        return text.Append(key.Length > ShownLengthMax ? "\"..." : "\"").ToString();
+    }
+}
+
+/// <summary>Says which <see cref="PostRedis70ValueFeature"/> each server <see cref="ReceiverFormatSupport"/> supports.</summary>
+public static class DialectCapabilities
+{
+    /// <summary>The number of bytes that identify a DUMP payload's type: the type byte, and for a module type its 64-bit id.</summary>
+    public const int PayloadHeadLength = 10;
+
+    /// <summary>Whether this kind of server can hold a value with the feature.</summary>
+    public static bool Holds(this ReceiverFormatSupport dialect, PostRedis70ValueFeature feature) => feature switch
+    {
+        PostRedis70ValueFeature.SearchIndex => dialect == ReceiverFormatSupport.Current,
+        _ when dialect == ReceiverFormatSupport.CurrentWithoutSearch => true,
+        PostRedis70ValueFeature.ModuleType =>
+            dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.Redis88WithModules or ReceiverFormatSupport.Redis80WithModules
+                or ReceiverFormatSupport.Redis74WithModules or ReceiverFormatSupport.Redis70WithModules,
+        PostRedis70ValueFeature.VectorSet => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.Redis88
+            or ReceiverFormatSupport.Redis88WithModules or ReceiverFormatSupport.Redis80 or ReceiverFormatSupport.Redis80WithModules,
+        _ => CoreHolds(dialect.Core(), feature),
+    };
+
+    /// <summary>Returns the server dialect with the same support for core data types, ignoring modules, vector sets and search.</summary>
+    public static ReceiverFormatSupport Core(this ReceiverFormatSupport dialect) => dialect switch
+    {
+        ReceiverFormatSupport.CurrentWithoutModules or ReceiverFormatSupport.CurrentWithoutSearch => ReceiverFormatSupport.Current,
+        ReceiverFormatSupport.Redis88WithModules => ReceiverFormatSupport.Redis88,
+        ReceiverFormatSupport.Redis80 or ReceiverFormatSupport.Redis80WithModules or ReceiverFormatSupport.Redis74WithModules => ReceiverFormatSupport.Redis74,
+        ReceiverFormatSupport.Redis70WithModules => ReceiverFormatSupport.Redis70,
+        _ => dialect,
+    };
+
+    /// <summary>The feature that a value of this RDB type needs. The type alone does not distinguish a vector set from the values of other modules.</summary>
+    public static PostRedis70ValueFeature FeatureOf(byte rdbType) => rdbType switch
+    {
+        >= RdbValueType.HashMetadataOld and <= RdbValueType.HashListpackExpiry => PostRedis70ValueFeature.FieldExpiry,
+        RdbValueType.StreamListpacks4 or RdbValueType.StreamListpacks5 => PostRedis70ValueFeature.StreamState,
+        RdbValueType.Module => PostRedis70ValueFeature.ModuleType,
+        _ => PostRedis70ValueFeature.None,
+    };
+
+    /// <summary>The feature that a DUMP payload needs, judging by its first <see cref="PayloadHeadLength"/> bytes.</summary>
+    public static PostRedis70ValueFeature FeatureOfPayload(ReadOnlySpan<byte> head) =>
+        head is [RdbValueType.Module, _, .. { Length: sizeof(ulong) } id]
+            && ValueTypeRegistry.FindModule(ModuleId.NameOf(BinaryPrimitives.ReadUInt64BigEndian(id)))?.Type == DataType.VectorSet
+            ? PostRedis70ValueFeature.VectorSet
+            : FeatureOf(head[0]);
+
+    /// <summary>Whether this kind of server can read a DUMP payload with these first <see cref="PayloadHeadLength"/> bytes.</summary>
+    public static bool Reads(this ReceiverFormatSupport dialect, ReadOnlySpan<byte> head) => dialect == ReceiverFormatSupport.Valkey9
+        ? head[0] is <= ExpiringHashWriter.ValkeyType and not RdbValueType.Module
+        : dialect.Holds(FeatureOfPayload(head));
+
+    /// <summary>Whether this kind of server can read a DUMP payload with this RDB version in its footer. Valkey's version numbers jump from 11 to 80.</summary>
+    public static bool ReadsVersion(this ReceiverFormatSupport dialect, int rdbVersion) => dialect.Core() switch
+    {
+        ReceiverFormatSupport.Redis70 => rdbVersion <= 10,
+        ReceiverFormatSupport.Redis74 => rdbVersion <= 12,
+        ReceiverFormatSupport.Redis88 => rdbVersion <= 14,
+        ReceiverFormatSupport.Valkey9 => rdbVersion is <= 11 or 80,
+        _ => true,
+    };
+
+    /// <summary>The feature beyond Redis 7.0, if any, that a key's current value needs.</summary>
+    public static PostRedis70ValueFeature FeatureOf(KeyValueEntry entry) =>
+        entry.Type == DataType.VectorSet ? PostRedis70ValueFeature.VectorSet : FeatureOf(RdbValueWriter.TypeOf(entry));
+
+    private static bool CoreHolds(ReceiverFormatSupport dialect, PostRedis70ValueFeature feature) => feature switch
+    {
+        PostRedis70ValueFeature.FieldExpiry => dialect != ReceiverFormatSupport.Redis70,
+        PostRedis70ValueFeature.StreamState => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.Redis88,
+        PostRedis70ValueFeature.ValkeyLibrary => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.Valkey9,
+        _ => true,
+    };
+}

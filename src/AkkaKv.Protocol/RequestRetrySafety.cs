@@ -1,0 +1,21 @@
+namespace AkkaKv.Protocol;
+
+/// <summary>
+/// What requests do to data, as far as it matters when a client library sends them again after a lost connection. The values of several requests are combined
+/// by OR: reading and overwriting together are <see cref="Unrepeatable"/>, because the second run would read what the first has written.
+/// </summary>
+[Flags]
+public enum RequestRetrySafety
+{
+    /// <summary>The requests do not access data.</summary>
+    None = 0,
+
+    /// <summary>The requests read data.</summary>
+    Reads = 1,
+
+    /// <summary>The requests write, and leave the same data when they run twice.</summary>
+    Overwrites = 2,
+
+    /// <summary>The requests are not safe to resend: a second run would change the data again, or give the client a misleading reply.</summary>
+    Unrepeatable = Reads | Overwrites,
+}

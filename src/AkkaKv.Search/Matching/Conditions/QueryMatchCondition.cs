@@ -1,0 +1,102 @@
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Queries;
+
+namespace AkkaKv.Search.Matching.Conditions;
+
+/// <summary>How costly it is to test a condition or to find its candidates. A conjunction starts with the cheapest.</summary>
+internal enum ConditionCost
+{
+    Lookup,
+    Pattern,
+    Vector,
+}
+
+/// <summary>
+/// An executable part of a search query. It lists candidate documents, and tests whether a document matches by reading the document's indexed data. Methods
+/// called after <see cref="Test"/> apply to the document just tested, and may be called only if it matched.
+/// </summary>
+internal abstract class QueryMatchCondition(MatchContext context, double weight)
+{
+    /// <summary>
+    /// The condition's candidate documents, set by <see cref="Plan"/>; null if all documents must be tested or the candidates exceed the limit.
+    /// </summary>
+    public CandidateDocuments? Candidates { get; protected set; }
+
+    public virtual ConditionCost Effort => ConditionCost.Lookup;
+
+    /// <summary>A short list of search terms such that every matching document contains at least one of them; null if the condition has no such list.</summary>
+    public virtual IReadOnlyList<byte[]>? NeededTerms => null;
+
+    protected MatchContext Context => context;
+
+    protected double Weight => weight;
+
+    public static QueryMatchCondition Of(QueryNode node, MatchContext context) => node switch
+    {
+        MatchAllQueryNode => new MatchAllCondition(context, node.Weight),
+        MatchNothingQueryNode => new OrCondition(context, node.Weight, []),
+        AndQueryNode and => new AndCondition(context, and, [.. and.Children.Select(child => Of(child, context))]),
+        OrQueryNode or => new OrCondition(context, node.Weight, [.. or.Children.Select(child => Of(child, context))]),
+        NotQueryNode not => new NotCondition(context, Of(not.Child, context)),
+        OptionalQueryNode optional => new OptionalCondition(context, node.Weight, Of(optional.Child, context)),
+        WordQueryNode word => OfWord(word, context),
+        TagQueryNode tag => new OrCondition(context, node.Weight, [.. tag.Patterns.Select(pattern => OfTag(tag, pattern, context))]),
+        NumericRangeQueryNode range => new RangeCondition(context, range),
+        GeoRadiusQueryNode circle => new CircleCondition(context, circle),
+        VectorRangeQueryNode range => new VectorRangeCondition(context, range),
+        MissingFieldQueryNode missing => new MissingFieldCondition(context, missing),
+        KeysQueryNode keys => new InKeysCondition(context, keys),
+        _ => throw new ArgumentException($"{node.GetType().Name} cannot be matched.", nameof(node)),
+    };
+
+    public abstract bool Test();
+
+    /// <summary>
+    /// Finds the documents that may match this condition (<see cref="Candidates"/>). It may give up once there are more than <paramref name="limit"/>, because
+    /// the caller then has a cheaper source of candidates.
+    /// </summary>
+    public virtual IEnumerable<WorkYieldPoint> Plan(long limit) => [];
+
+    public virtual double Score() => 0;
+
+    /// <summary>Adds to the list the positions in the document of the words that this condition matched, in any order.</summary>
+    public virtual void AddPositions(List<int> positions)
+    {
+    }
+
+    /// <summary>How far apart the matched words are in the document, which affects its score; see <see cref="WordProximityCalculator.DistanceOf"/>.</summary>
+    public virtual int WordDistance() => 1;
+
+    /// <summary>Records the tested document's vector distance for each VECTOR_RANGE clause that it has matched.</summary>
+    public virtual void AddDistances(string[] names, double[] distances)
+    {
+    }
+
+    /// <summary>Calls <paramref name="visit"/> with the id of each term whose inverse document frequency can affect a score.</summary>
+    public virtual IEnumerable<WorkYieldPoint> VisitScoredTerms(Action<int> visit) => [];
+
+    /// <summary>
+    /// Builds the condition for a query word. With stemming, it matches the word itself, other words with the same stem, and the stem as a word.
+    /// </summary>
+    private static QueryMatchCondition OfWord(WordQueryNode node, MatchContext context)
+    {
+        if (node.Pattern.Kind != PatternKind.Exact)
+        {
+            return new WordPatternCondition(context, node);
+        }
+
+        QueryMatchCondition Form(TermKind kind, byte[] text, UInt128 fields) =>
+            new WordCondition(context, node.Weight, IndexTermEncoding.Of(kind, 0, text), fields);
+
+        QueryMatchCondition word = Form(TermKind.Word, node.Pattern.Text, node.Fields);
+        UInt128 stemmed = node.Fields & context.Index.TextFields.Stemmed;
+        return node.Stem is not { } stem || stemmed == 0 ? word
+            : stem.AsSpan().SequenceEqual(node.Pattern.Text) ? new OrCondition(context, 1, [word, Form(TermKind.Stem, stem, stemmed)])
+            : new OrCondition(context, 1, [word, Form(TermKind.Stem, stem, stemmed), Form(TermKind.Word, stem, stemmed)]);
+    }
+
+    private static QueryMatchCondition OfTag(TagQueryNode node, TermPattern pattern, MatchContext context) => pattern.Kind == PatternKind.Exact
+        ? new TagCondition(context, node.Field, pattern.Text)
+        : new TagPatternCondition(context, node.Field, pattern);
+}

@@ -1,0 +1,165 @@
+using System.Buffers;
+using System.Text;
+using AkkaKv.Protocol;
+using AkkaKv.Search.Documents;
+using AkkaKv.Search.Indexes;
+using AkkaKv.Search.Matching;
+using AkkaKv.Search.Schema;
+
+namespace AkkaKv.Search.Searching;
+
+/// <summary>Loads the sort values and the returned fields of the documents that match an FT.SEARCH.</summary>
+internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index, long nowMs, QueryWorkMeter meter)
+{
+    private readonly DocumentReader _reader = new(index.Database, plan.Definition, nowMs, meter) { PrintsAllMatches = plan.PrintsAllMatches };
+    private readonly byte[]? _scoreField = plan.Definition.ScoreField is { } name ? Encoding.Latin1.GetBytes(name) : null;
+    private readonly List<(byte[] Name, byte[]? Value)> _fields = [];
+    private readonly ArrayBufferWriter<byte> _packed = new();
+
+    /// <summary>
+    /// Reads the values by which a matching document is sorted; they are valid only until the search continues. Distances, numbers and SORTABLE fields come
+    /// from the index, and other fields from the stored hash or JSON value.
+    /// </summary>
+    public ResultSortKey RankOf(ScoredDocumentMatch match)
+    {
+        var rank = new ResultSortKey
+        {
+            Key = index.Documents.KeyOf(match.Document),
+            Score = match.Score,
+            Nearness = plan.Query.Nearest is null ? 0 : match.Distances[0],
+        };
+        if (plan.SortBy is not { } column)
+        {
+            return rank;
+        }
+
+        if (column.Source?.Field is NumericField numeric)
+        {
+            return index.Documents.TryGetNumber(match.Document, numeric, nowMs, out double number)
+                ? rank with { Kind = FieldValueKind.Number, Number = number }
+                : rank;
+        }
+
+        if (column.Source?.Field is { IsSortable: true } sortable and not VectorField)
+        {
+            return index.Documents.TryGetSortText(match.Document, sortable, nowMs, out ReadOnlySpan<byte> text)
+                ? rank with { Kind = FieldValueKind.Text, Text = text }
+                : rank;
+        }
+
+        FieldValue value = column.Source is null || _reader.TryOpen(rank.Key) ? ValueOf(column, match) : default;
+        return value.Kind == FieldValueKind.Null ? rank : rank with { Kind = value.Kind, Number = value.Number, Text = value.Text };
+    }
+
+    /// <summary>Loads the returned fields and the sort key of a search result row. Returns false if the document's Redis key no longer exists.</summary>
+    public bool TryLoad(ResultRow row, ScoredDocumentMatch match)
+    {
+        if (plan.WithContent)
+        {
+            if (!_reader.TryOpen(row.Key.Span))
+            {
+                return false;
+            }
+
+            ReadFields(match);
+            row.Content = PackFields();
+        }
+
+        if (plan.WithSortKeys && row.Kind != FieldValueKind.Missing)
+        {
+            row.SortKey = SortKeyOf(row);
+        }
+
+        return true;
+    }
+
+    private FieldValue ValueOf(ResultColumn column, ScoredDocumentMatch match) =>
+        column.Source is { } source ? _reader.Read(source)
+        : double.IsNaN(match.Distances[column.Distance]) ? default
+        : FieldValue.Of(match.Distances[column.Distance]);
+
+    private void ReadFields(ScoredDocumentMatch match)
+    {
+        _fields.Clear();
+        foreach (ResultColumn column in plan.Columns)
+        {
+            if (ValueOf(column, match) is { Kind: not FieldValueKind.Missing } value)
+            {
+                _fields.Add((column.Name, value.ToBytes()));
+            }
+        }
+
+        if (!plan.ReturnsDocument)
+        {
+            return;
+        }
+
+        int columns = _fields.Count;
+        foreach ((byte[] name, byte[] value) in _reader.ReadAll())
+        {
+            int same = IndexOfField(name, columns);
+            if (same < 0 && !(_scoreField is not null && name.AsSpan().SequenceEqual(_scoreField)))
+            {
+                _fields.Add((name, value));
+            }
+            else if (same >= 0 && plan.SortBy?.Source is { } sorted && name.AsSpan().SequenceEqual(sorted.Identifier))
+            {
+                // When the whole hash is returned, every field keeps its stored text, including a numeric SORTBY field.
+                _fields[same] = (name, value);
+            }
+        }
+    }
+
+    private int IndexOfField(ReadOnlySpan<byte> name, int count)
+    {
+        meter.Add(count);
+        for (int i = 0; i < count; i++)
+        {
+            if (name.SequenceEqual(_fields[i].Name))
+            {
+                return i;
+            }
+        }
+
+        return -1;
+    }
+
+    private byte[] PackFields()
+    {
+        _packed.ResetWrittenCount();
+        _packed.WriteCount(_fields.Count);
+        foreach ((byte[] name, byte[]? value) in _fields)
+        {
+            SearchLimits.CheckResultBytes((long)_packed.WrittenCount + name.Length);
+            _packed.WriteBytes(name);
+            _packed.WriteCount(value is null ? 0 : 1);
+            if (value is not null)
+            {
+                _packed.WriteBytes(value);
+            }
+        }
+
+        meter.AddBytes(_packed.WrittenCount);
+        return _packed.WrittenSpan.ToArray();
+    }
+
+    /// <summary>Formats a row's sort key for WITHSORTKEYS: <c>#</c> and a number with 17 digits, or <c>$</c> and a text.</summary>
+    private byte[] SortKeyOf(ResultRow row)
+    {
+        if (row.Kind == FieldValueKind.Text)
+        {
+            return [(byte)'$', .. row.Text.Span];
+        }
+
+        // Match Redis: for a field that is not SORTABLE, it takes the sort key from the returned fields. When the whole hash is returned, a numeric sort key is
+        // therefore sent as text.
+        if (plan is { WithContent: true, ReturnsDocument: true, Definition.On: DocumentType.Hash, SortBy.Source: { Field.IsSortable: false } source }
+            && IndexOfField(source.Identifier, _fields.Count) is >= 0 and int position && source.Field.Name == source.Field.Identifier)
+        {
+            return [(byte)'$', .. _fields[position].Value ?? []];
+        }
+
+        Span<byte> digits = stackalloc byte[SearchNumberFormat.LengthMax];
+        return [(byte)'#', .. digits[..ReplyWriter.FormatDouble(row.Number, digits)]];
+    }
+}

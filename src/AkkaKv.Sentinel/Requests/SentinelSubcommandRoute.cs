@@ -1,0 +1,15 @@
+namespace AkkaKv.Sentinel;
+
+/// <summary>Says which of the sentinel's per-master monitors must answer a SENTINEL subcommand.</summary>
+/// <param name="Subcommand">The SENTINEL subcommand that is routed to the monitors.</param>
+/// <param name="MasterNames">The masters whose monitors answer; exactly one unless the subcommand concerns every master.</param>
+public sealed record SentinelSubcommandRoute(SentinelSubcommand Subcommand, IReadOnlyList<string> MasterNames)
+{
+    /// <summary>
+    /// Whether the replies of the per-master monitors are combined into one array. The caller writes that array's header, using <see cref="ArrayLength"/>.
+    /// </summary>
+    public bool IsJoined => Subcommand.Target == SentinelCommandTarget.EveryMaster;
+
+    /// <summary>The length of the array that joins the monitors' replies. INFO-CACHE has two elements for each master.</summary>
+    public int ArrayLength => Subcommand.Name == "info-cache" ? 2 * MasterNames.Count : MasterNames.Count;
+}

@@ -1,0 +1,63 @@
+using AkkaKv.Slots;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>How a sentinel without a cluster id gets one from the data nodes, or creates it.</summary>
+/// <remarks>
+/// Only the voter with the smallest id creates a cluster id, and only while every other voter and enough data nodes report that they have none. So a cluster
+/// gets one id however its processes start or are upgraded, and none as long as a voter runs a version without ids. Time is monotonic milliseconds.
+/// </remarks>
+/// <param name="myId">This sentinel's id.</param>
+/// <param name="voters">
+/// The ids of the configured voters, without Redis Sentinels; empty: none are configured, and the sentinels that have announced themselves count instead.
+/// </param>
+public sealed class ClusterIdSelector(string myId, IReadOnlyList<string> voters)
+{
+    /// <summary>How long to wait until all live processes have announced themselves, which each does every second.</summary>
+    private const long SettleMs = 2_000;
+
+    private const long SilenceMaxMs = 3_000;
+
+    private readonly Dictionary<string, (string ClusterId, long At)> _sentinels = new(StringComparer.Ordinal);
+    private readonly Dictionary<ShardNode, string> _recorded = [];
+    private readonly ExistingClusterDetector _witnesses = new();
+    private long? _recordedSince;
+    private long? _blankSince;
+
+    /// <summary>Records that another sentinel has announced itself without a cluster id: it reported <see cref="ClusterIds.Pending"/>, or nothing.</summary>
+    public void HearSentinel(string sentinelId, string clusterId, long now) => _sentinels[sentinelId] = (clusterId, now);
+
+    /// <summary>A data node has announced itself.</summary>
+    public void HearDataNode(ShardNode node, string clusterId, NodeBootstrapReport witness, long now)
+    {
+        _witnesses.Hear(node, witness, now);
+        if (!ClusterIds.IsId(clusterId))
+        {
+            return;
+        }
+
+        _recorded[node] = clusterId;
+        _recordedSince ??= now;
+    }
+
+    /// <summary>
+    /// The cluster id that most data nodes have; null if there is none yet. A single node may have another cluster's disk, so the other nodes get time to
+    /// report.
+    /// </summary>
+    public string? Recall(long now) => now - _recordedSince >= SettleMs
+        ? _recorded.Values.CountBy(id => id).OrderByDescending(id => id.Value).ThenBy(id => id.Key, StringComparer.Ordinal).First().Key
+        : null;
+
+    /// <summary>Whether this sentinel should create the cluster id now. Call it every second.</summary>
+    public bool MayCreate(long now)
+    {
+        _witnesses.Expire(now);
+        var others = (voters.Count > 0 ? voters : [.. _sentinels.Keys.Where(id => now - _sentinels[id].At < SilenceMaxMs)]).Where(id => id != myId);
+        var isBlank = _recorded.Count == 0 && _witnesses.HasWorkingShard && others.All(id => string.CompareOrdinal(myId, id) < 0 && IsPending(id, now));
+        _blankSince = isBlank ? _blankSince ?? now : null;
+        return now - _blankSince >= SettleMs;
+    }
+
+    private bool IsPending(string sentinelId, long now) =>
+        _sentinels.TryGetValue(sentinelId, out var heard) && heard.ClusterId == ClusterIds.Pending && now - heard.At < SilenceMaxMs;
+}

@@ -1,0 +1,66 @@
+using System.CommandLine;
+using System.Net.Sockets;
+using System.Text;
+using AkkaKv.Backup;
+using AkkaKv.Network;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Server.Http;
+using AkkaKv.Server.Metrics;
+
+namespace AkkaKv.Server.Backups;
+
+/// <summary><c>--metrics</c>: an HTTP port with the lag of a job that runs until it is stopped.</summary>
+internal sealed class MetricsPortOption
+{
+    private readonly Option<string?> _address = new("--metrics")
+    {
+        Description = "Serve the lag for Prometheus at /metrics on this address.",
+        HelpName = "host:port",
+    };
+    private readonly string _prefix;
+
+    public MetricsPortOption(Command command, string prefix)
+    {
+        _prefix = prefix;
+        command.Add(_address);
+    }
+
+    /// <summary>Opens the metrics port; null if the option is not given.</summary>
+    public HttpPort? Open(BackupJobContext run)
+    {
+        if (run.Arguments.GetValue(_address) is not { } text)
+        {
+            return null;
+        }
+
+        if (!HostPort.TryParse(text, out var address))
+        {
+            throw new BackupException(BackupFailureKind.Usage, $"--metrics: expected host:port, found '{text}'");
+        }
+
+        var startedAtMs = run.Loop.Machine.Clock.UnixMs();
+        try
+        {
+            return new HttpPort(address.Host, address.Port,
+                path => run.Loop.RunAsync(() => Task.FromResult(path == "/metrics" ? Describe(run, startedAtMs) : HttpResponse.Text(404, "See /metrics"))));
+        }
+        catch (Exception e) when (e is SocketException or PortOpenFailedException or FormatException)
+        {
+            throw new BackupException(BackupFailureKind.Usage, $"--metrics: cannot listen on {address}: {e.Message}");
+        }
+    }
+
+    private HttpResponse Describe(BackupJobContext run, long startedAtMs)
+    {
+        var (metrics, untilMs) = (new PrometheusText(), run.Progress.CompleteUntilMs);
+
+        // Until the backup or copy job has its first restore point, measure the lag from the job's start, so that a job that never gets one raises the same
+        // alert as a job that falls behind.
+        var lagMs = Math.Max(0, run.Loop.Machine.Clock.UnixMs() - (untilMs ?? startedAtMs));
+        metrics.Gauge($"{_prefix}_lag_seconds", "Age of the newest complete point, or of this process before the first one.", lagMs / 1000.0);
+        metrics.Gauge($"{_prefix}_last_point_timestamp_seconds", "Unix time of the newest complete point; 0 before the first one.", (untilMs ?? 0) / 1000.0);
+        TlsMetrics.Write(run.DescribeCertificates(), metrics);
+        return new HttpResponse(200, PrometheusText.ContentType, Encoding.UTF8.GetBytes(metrics.ToString()));
+    }
+}

@@ -1,0 +1,100 @@
+using System.CommandLine;
+using AkkaKv.Backup;
+using AkkaKv.Backup.Servers;
+using AkkaKv.Node;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Server.CommandLine;
+
+namespace AkkaKv.Server.Backups;
+
+/// <summary>The option <c>--from</c> or <c>--to</c>, with the login and TLS options for that server.</summary>
+internal sealed class SourceOrTargetServerOptions
+{
+    private const string PasswordVariable = "REDISCLI_AUTH";
+    private const int PasswordLengthMax = 16 * 1024;
+
+    private readonly Option<string?> _address;
+    private readonly Option<string?> _user;
+    private readonly Option<string?> _password;
+    private readonly Option<string?> _passwordFile;
+    private readonly Option<string?> _masterName;
+    private readonly Option<string?> _sentinelPasswordFile;
+    private readonly TlsOptions _tls;
+
+    public SourceOrTargetServerOptions(Command command, string name)
+    {
+        _address = Add("", "host:port", "Any node, router or sentinel of the cluster.");
+        _user = Add("-user", "name", "The user to log in as.");
+        _password = Add("-password", "text", $"The password, which shows in the list of processes. The default is ${PasswordVariable}.");
+        _passwordFile = Add("-password-file", "file", "A file with the password.");
+        _masterName = Add("-master", "name", "The master's name, at a sentinel that watches several.");
+        _sentinelPasswordFile = Add("-sentinel-password-file", "file", "A file with the sentinels' password, if they have their own.");
+        _tls = new TlsOptions(command, $"{name}-");
+
+        Option<string?> Add(string suffix, string helpName, string description)
+        {
+            var option = new Option<string?>(name + suffix) { Description = description, HelpName = helpName };
+            command.Add(option);
+            return option;
+        }
+    }
+
+    public bool IsGiven(ParseResult parsed) => parsed.GetValue(_address) is not null;
+
+    public ServerConnectionOptions Read(ParseResult parsed)
+    {
+        // The error does not echo the address, because a URL may hold a password.
+        if (parsed.GetValue(_address) is not { } text || text.AsSpan().ContainsAny('@', '/') || !HostPort.TryParse(text, out var address))
+        {
+            throw new BackupException(BackupFailureKind.Usage, $"{_address.Name} needs HOST:PORT, such as 127.0.0.1:6379");
+        }
+
+        if (_tls.Load(parsed, out var tls) is { } problem)
+        {
+            throw new BackupException(BackupFailureKind.Usage, problem);
+        }
+
+        if (tls is null && _tls.HasCertificate(parsed))
+        {
+            throw new BackupException(BackupFailureKind.Usage, $"TLS needs {_address.Name}-ca-file");
+        }
+
+        var fromFile = parsed.GetValue(_password) is null ? ReadSecret(parsed, _passwordFile) : null;
+        var sentinelPassword = ReadSecret(parsed, _sentinelPasswordFile);
+        return new ServerConnectionOptions
+        {
+            Address = address,
+            User = parsed.GetValue(_user) ?? "",
+            Password = parsed.GetValue(_password) ?? fromFile ?? Environment.GetEnvironmentVariable(PasswordVariable) ?? "",
+            Tls = tls,
+            MasterName = parsed.GetValue(_masterName) ?? "",
+            SentinelPassword = sentinelPassword ?? "",
+            ReadPasswords = Follow(parsed.GetValue(_passwordFile), fromFile),
+            ReadSentinelPasswords = Follow(parsed.GetValue(_sentinelPasswordFile), sentinelPassword),
+        };
+    }
+
+    private static Func<CurrentAndPreviousSecret>? Follow(string? path, string? first) =>
+        path is null || first is null ? null : new PasswordFile(MachineServices.Real.Disk, path, first).Read;
+
+    public static string? ReadSecret(ParseResult parsed, Option<string?> option)
+    {
+        if (parsed.GetValue(option) is not { } path)
+        {
+            return null;
+        }
+
+        try
+        {
+            using var file = File.OpenText(path);
+            var text = new char[PasswordLengthMax + 1];
+            var length = file.ReadBlock(text);
+            return length <= PasswordLengthMax ? new string(text, 0, length).TrimEnd('\r', '\n') : throw new IOException($"{path} is too long for a password");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            throw new BackupException(BackupFailureKind.Usage, $"{option.Name}: {e.Message}");
+        }
+    }
+}

@@ -1,0 +1,11 @@
+namespace AkkaKv.Slots;
+
+/// <summary>A zone is a group of nodes that can fail together, such as a host, a rack or a data centre.</summary>
+public static class FailureZoneRules
+{
+    /// <summary>A node's zone: the configured one, or else its announced host.</summary>
+    public static string Of(string? named, string host) => string.IsNullOrEmpty(named) ? host : named;
+
+    /// <summary>How many members a shard can lose: a minority with a quorum, and all but one without.</summary>
+    public static int LossMax(int members, bool hasQuorum) => hasQuorum ? (members - 1) / 2 : members - 1;
+}

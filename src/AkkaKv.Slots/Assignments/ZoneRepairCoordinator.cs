@@ -1,0 +1,159 @@
+namespace AkkaKv.Slots;
+
+/// <summary>Carries out the steps of the <see cref="ZonePlanner"/>, one at a time in the whole cluster.</summary>
+/// <remarks>
+/// Each instruction of a zone repair is derived from the current layout, so any sentinel can continue the repair. While a member is down, no step is taken and
+/// the normal rules refill the shards. Write safety does not depend on this class: a master changes its quorum safely whatever instructions it gets, and a
+/// quorum member refuses to leave.
+/// </remarks>
+internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTimeouts times, IShardAssignerHost effects)
+{
+    /// <summary>How long all shards must have been healthy before a zone repair step begins.</summary>
+    private const long CalmMs = 5_000;
+
+    /// <summary>
+    /// How long the cluster must have been stable before zone repair takes a replica from one shard for another. It is longer than the usual wait, because more
+    /// nodes may be about to start or restart.
+    /// </summary>
+    private const long CalmBeforeLendingMs = 30_000;
+
+    /// <summary>
+    /// The time limit for one step of spreading replicas over zones. A step that exceeds it is suspended for equally long, so that the node it had reserved can
+    /// be assigned elsewhere.
+    /// </summary>
+    private const long StepMaxMs = 30 * 60_000;
+
+    /// <summary>
+    /// The maximum number of times that the delay before resending a zone repair instruction doubles. The delay grows because another sentinel, which sees the
+    /// cluster differently, may keep undoing the instruction.
+    /// </summary>
+    private const int DoublingsMax = 10;
+
+    private readonly ZoneLayoutReader _survey = new(roster, times, effects);
+    private readonly ZonePlanner _planner = new(roster.NodesPerShard);
+    private readonly Dictionary<(ZoneRepairStep, ZoneRepairStage), int> _attempts = [];
+    private (ZoneLayout? Layout, ZoneRepairStep? Step) _plan;
+    private (ZoneRepairStep Step, long Since)? _begun;
+    private ((ZoneRepairStep, ZoneRepairStage) Order, long Since)? _ready;
+    private (string ShardName, long SeenAt)? _refilled;
+    private ZoneRepairStep? _active;
+    private long? _activeAt;
+
+    private enum ZoneRepairStage
+    {
+        /// <summary>The first stage of moving a node for zone repair: the node leaves its old shard, which does not need it.</summary>
+        Release,
+
+        /// <summary>The stage of a zone repair in which the node being moved becomes a replica in its new shard.</summary>
+        Join,
+
+        /// <summary>The node being moved to repair zone placement has copied its new shard's data, and is being added to that shard's quorum.</summary>
+        Switch,
+    }
+
+    /// <summary>Whether zone repair steps may begin. A step that is already running when repair is turned off is finished.</summary>
+    public bool IsOn { get; set; } = true;
+
+    /// <summary>If zone repair is currently adding this unassigned node to a shard, returns that shard's name; otherwise null.</summary>
+    public string? DestinationOf(ShardNode node) => _active?.Incoming?.Node == node ? _active.ShardName : null;
+
+    /// <summary>Whether a shard that lacks a member is about to get one.</summary>
+    public bool IsRefilling(string shardName, long now) =>
+        _refilled is { } refilled && refilled.ShardName == shardName && now - refilled.SeenAt < ShardAssignmentTimeouts.RestartMs;
+
+    /// <summary>Describes the next zone repair step for an operator; null if there is none.</summary>
+    public string? Explain() => _plan.Step is not { } step ? null
+        : $"to spread the shards over the zones, "
+            + $"{step}{(_active is not null ? "" : IsOn ? "; this has taken too long, and is tried again later" : " when the balance is resumed")}";
+
+    /// <summary>Finds the current zone repair step, and sends its next instruction to the nodes if that is due.</summary>
+    public void Tick(ClusterView view, long now)
+    {
+        var layout = _survey.Read(view, now);
+        if (layout != _plan.Layout)
+        {
+            _plan = (layout, layout is null ? null : _planner.Next(layout));
+        }
+
+        _active = null;
+        if (layout is null || _plan.Step is not { } step)
+        {
+            _ready = null;
+            if (layout is null)
+            {
+                return;
+            }
+
+            (_begun, _refilled) = (null, null);
+            _attempts.Clear();
+            return;
+        }
+
+        var origin = step.Incoming is { } incoming ? roster.Nodes[incoming.Node].ShardName : step.ShardName;
+        var lacking = _planner.FindShort(layout);
+        var isUnderWay = lacking is not null || (step.Incoming is not null && origin == step.ShardName);
+        var mayAct = IsOn || (isUnderWay && now - _activeAt < ShardAssignmentTimeouts.RestartMs);
+        _begun = !mayAct ? null : _begun?.Step == step ? _begun : (step, now);
+        if (_begun is not { } begun || (now - begun.Since) / StepMaxMs % 2 == 1)
+        {
+            _ready = null;
+            return;
+        }
+
+        (_active, _activeAt) = (step, now);
+        _refilled = lacking is null ? null : (lacking.Name, now);
+        Advance(step, origin, isUnderWay, layout, view, now);
+    }
+
+    private void Advance(ZoneRepairStep step, string origin, bool isUnderWay, ZoneLayout layout, ClusterView view, long now)
+    {
+        var shard = layout.Shards.First(one => one.Name == step.ShardName);
+        var stage = origin == shard.Name ? ZoneRepairStage.Switch : origin.Length == 0 ? ZoneRepairStage.Join : ZoneRepairStage.Release;
+        var concerned = layout.Shards.Where(one => one == shard || one.Name == origin).ToList();
+        var isReady = (isUnderWay ? concerned : layout.Shards).All(one => one.Members.All(member => _survey.IsInStep(member.Node, view.Find(one.Name)!, now)))
+            && (stage != ZoneRepairStage.Switch || step.Incoming is null || _survey.IsInStep(step.Incoming.Node, view.Find(shard.Name)!, now))
+            && (isUnderWay || (view.Map!.Moves.Count == 0 && view.HasOrAwaitsSlots(shard.Name)));
+        var order = (step, stage);
+        _ready = !isReady ? null : _ready?.Order == order ? _ready : (order, now);
+
+        var attempts = _attempts.GetValueOrDefault(order);
+        var isLending = step.Incoming is null && shard.Members.Count == roster.NodesPerShard;
+        var waitMs = (isLending ? CalmBeforeLendingMs : isUnderWay ? ShardAssignmentTimeouts.GatherMs : CalmMs) << Math.Min(attempts, DoublingsMax);
+        var nodes = concerned.SelectMany(one => one.Members).Append(step.Incoming).OfType<NodeWithZone>();
+        if (!(now - _ready?.Since >= waitMs + times.StaggerMs) || !nodes.All(node => roster.Nodes[node.Node].IsFresh(now)))
+        {
+            return;
+        }
+
+        (_attempts[order], _ready) = (attempts + 1, null);
+        Order(step, stage, shard, now);
+    }
+
+    private void Order(ZoneRepairStep step, ZoneRepairStage stage, ShardWithZones shard, long now)
+    {
+        List<ShardNode> members = [.. shard.With(step.Incoming, step.Outgoing).Members.Select(member => member.Node)];
+        switch (stage)
+        {
+            case ZoneRepairStage.Release:
+                effects.Assign(step.Incoming!.Node, "", []);
+                break;
+            case ZoneRepairStage.Join:
+                effects.Log($"To spread the shards over the zones, {step.Incoming} becomes a replica in {shard.Name}");
+                effects.Assign(step.Incoming!.Node, shard.Name, members);
+                roster.NoteAssigned(step.Incoming.Node, now);
+                break;
+            case ZoneRepairStage.Switch:
+                effects.Log($"To spread the shards over the zones, {step}");
+                if (shard.HasQuorum)
+                {
+                    effects.SetMembers(members[0], shard.Name, [.. members.Select(member => member.ToString())]);
+                }
+                else
+                {
+                    effects.Assign(step.Outgoing!.Node, "", members);
+                }
+
+                break;
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using Akka.Actor;
+using Akka.Configuration;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Protocol;
+using AkkaKv.Sentinel;
+
+namespace AkkaKv.Proof.Fuzz.Targets;
+
+/// <summary>
+/// Fuzzing support: the serializer and manifest of every message type that another process may send, and an actor system with all serializers registered.
+/// </summary>
+internal static class InterNodeMessageCatalog
+{
+    /// <summary>The Akka serializer id of Hyperion, which serializes the administrative messages.</summary>
+    public const int Hyperion = -5;
+
+    private const string Settings =
+        """
+        akka {
+          loglevel = OFF
+          stdout-loglevel = OFF
+          log-dead-letters = off
+          actor.provider = cluster
+          remote.secure-cookie = "not to be guessed"
+          remote.dot-netty.tcp {
+            transport-class = "AkkaKv.Actors.Remoting.NodeTransport, AkkaKv.Actors"
+            hostname = "127.0.0.1"
+            port = 0
+          }
+          cluster.seed-nodes = []
+          coordinated-shutdown.run-by-clr-shutdown-hook = off
+        }
+        """;
+
+    /// <summary>The Akka serializer id and manifest of each message format to fuzz. The first byte of a fuzz input selects the format.</summary>
+    public static readonly IReadOnlyList<(int Serializer, string Manifest)> Layouts =
+    [
+        (7001, "node-announcement/1"), (7001, "data-node-status/1"), (7001, "master-changed/1"),
+        (7001, "sentinel-view-asked/1"), (7001, "sentinel-view/1"), (7001, "master-leaves/1"), (7001, "membership-asked/1"), (7001, "other-cluster/1"),
+        (7001, "node-announcement/2"), (7001, "shards-told/1"), (7001, "message-published/1"),
+        (7004, "slot-ballot-joined/1"), (7004, "slot-map-chosen/1"),
+        (7001, "members-reached/1"), (7001, "slot-map-asked/1"), (7001, "slot-map-recalled/1"), (7001, "settings-told/1"), (Hyperion, ""),
+    ];
+
+    /// <summary>Starts an actor system that listens on a free loopback port and joins no cluster.</summary>
+    public static ActorSystem Start() => ActorSystem.Create("fuzz", ConfigurationFactory.ParseString(Settings).WithFallback(ActorSystemConfiguration.Defaults));
+
+    /// <summary>Random examples of the messages that AkkaKv nodes send each other, with their manifests.</summary>
+    public static IEnumerable<(object Message, string Manifest)> Examples(Random random)
+    {
+        string text = new((char)random.Next(32, 500), random.Next(0, 50));
+        var address = new HostPort(random.Next(2) == 0 ? "127.0.0.1" : text, random.Next(65536));
+        yield return (new SentinelHello(
+            "mymaster", text, address, random.NextInt64(), address, random.NextInt64(), random.Next(2) == 0, text, random.Next(), FailoverPhase.Leading,
+            random.Next())
+        {
+            Replicas = new AddressSet([address, new HostPort(text, random.Next())]),
+        }, "sentinel-hello/3");
+        yield return (new CandidacyNotice("mymaster", text), "candidacy-notice/1");
+        yield return (new VoteRequest("mymaster", text, random.NextInt64(), random.Next()), "vote-request/2");
+        yield return (new VoteReply("mymaster", text, random.Next(), text, random.NextInt64()), "vote-reply/1");
+        yield return (new ReplicaForgotten("mymaster", text, address), "replica-forgotten/1");
+        yield return (new LeaseRequest("mymaster", text, random.Next(), random.NextInt64(), address, random.Next(2) == 0), "lease-request/1");
+        yield return (new LeaseReturned("mymaster", text, random.Next()), "lease-returned/1");
+        yield return (new LeaseGrant("mymaster", text, random.Next(), random.NextInt64(), text, random.Next(), random.Next()), "lease-grant/1");
+    }
+}

@@ -1,0 +1,191 @@
+using System.Collections;
+using Akka.Event;
+using AkkaKv.Actors.Composition;
+using AkkaKv.Configuration;
+using AkkaKv.Node;
+using AkkaKv.Settings;
+using AkkaKv.Simulation.Actors;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Machines;
+using Microsoft.Extensions.Logging;
+
+namespace AkkaKv.Simulation.Clusters;
+
+/// <summary>One run of <c>akkakv node</c> on a host: the product's <see cref="NodeProcess"/> on a simulated machine.</summary>
+internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
+{
+    /// <summary>A bound on the work that a killed process may do to free its memory.</summary>
+    private const int CleanUpStepsMax = 20_000;
+
+    private readonly ClusterSimulation _world;
+    private readonly SimulatedHost _host;
+    private readonly MachineServices _machine;
+    private readonly SimulatedWorkers _workers;
+    private readonly ProcessNetwork _network;
+    private readonly ActorThreads _threads;
+    private readonly SimulatedActorSystemFactory _systems;
+
+    public SimulatedNodeProcess(ClusterSimulation world, SimulatedHost host)
+    {
+        (_world, _host) = (world, host);
+        var random = world.Random.Fork();
+        Life = new ProcessLifetime(world.Queue);
+        var clock = new SimulatedClock(Life, host.Hardware);
+        _workers = new SimulatedWorkers(Life, host.Hardware, clock, random.Fork());
+        _network = new ProcessNetwork(world.Fabric, host.Address, Life, _workers);
+        _threads = new ActorThreads(Life, clock, random.Fork());
+        _systems = new SimulatedActorSystemFactory(world.Membership, _threads, () => random.Between(1, int.MaxValue), OnActorLog);
+        _machine = new MachineServices
+        {
+            Beacons = new SimulatedLivenessBeacons(world.Beacons, host.Hardware, Life),
+            Clock = clock,
+            Disk = host.Disk.Mount(),
+            Network = _network,
+            Process = new SimulatedProcessFacts(Kill),
+            Random = new SeededRandomSource(random.Fork()),
+            Workers = _workers,
+        };
+        Node = new NodeProcess(_machine, this);
+    }
+
+    public ProcessNetwork Network => _network;
+
+    public ProcessLifetime Life { get; }
+
+    public NodeProcess Node { get; }
+
+    /// <summary>Whether the process has loaded its data and opened its ports.</summary>
+    public bool IsServing { get; private set; }
+
+    public ActorThreads Threads => _threads;
+
+    /// <summary>Whether the process has received SIGTERM.</summary>
+    public bool WasSignalled { get; private set; }
+
+    /// <summary>Sends SIGTERM to the simulated process.</summary>
+    public void Terminate()
+    {
+        WasSignalled = true;
+        _world.OnSignalled(_host);
+        Node.Signal(isInterrupt: false);
+    }
+
+    public void OnSyncing()
+    {
+        if (_threads.IsInMailbox)
+        {
+            Life.Spend(_host.Hardware.BlockingSyncMs * 1_000_000);
+        }
+    }
+
+    /// <summary>
+    /// Ends the simulated process, so that nothing it does has any further effect. It may be in the middle of an event, so it is cleaned up later.
+    /// </summary>
+    public void End(bool isPowerCut)
+    {
+        Life.End();
+        _network.End(isPowerCut);
+        _host.Disk.Unmount();
+        _world.Queue.After(0, CleanUp);
+    }
+
+    /// <summary>Frees the native memory of a process that has ended.</summary>
+    public void CleanUp()
+    {
+        _systems.Abandon();
+        for (var steps = 0; steps < CleanUpStepsMax && (_threads.RunNext() || RunBackgroundWork()); steps++)
+        {
+        }
+    }
+
+    public LoadedConfiguration? LoadConfiguration()
+    {
+        IsServing = false;
+        var configuration = ConfigurationLoader.Load(_machine.Disk, [], _world.Topology.SettingsOf(_host), new Hashtable());
+        foreach (var problem in configuration.Problems)
+        {
+            ReportError(problem);
+        }
+
+        return configuration.Settings is null ? null : configuration;
+    }
+
+    /// <summary>A process that cannot record its shard exits with the disk's error, as the manual says.</summary>
+    public ILoggerFactory OpenLog(NodeSettings settings) => new ProcessLog((text, cause) => Log(text, cause is IOException ? null : cause));
+
+    public IActorSystemFactory CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers) => _systems;
+
+    public IDisposable? OpenOperationsPort(NodeSettings settings, RunningNode node) => null;
+
+    public void OnServing() => IsServing = true;
+
+    public void OnStopRefused() => Log("refuses to stop", null);
+
+    public void ReportError(string message)
+    {
+        if (!Life.IsOver)
+        {
+            _host.StartError = message;
+        }
+
+        Log($"cannot start: {message}", null);
+    }
+
+    public void OnExited(NodeExitKind exit)
+    {
+        if (Life.IsOver)
+        {
+            return;
+        }
+
+        // Fail the simulation if a process stops without being told to. The service manager's restart would hide that bug, and a node without persistence would
+        // come back empty.
+        if (exit is NodeExitKind.Stopped or NodeExitKind.DataLost && !WasSignalled)
+        {
+            _world.Fail("exit", $"{_host.Name} has stopped, though nobody told it to");
+        }
+
+        _host.OnExited(exit);
+    }
+
+    private void Kill()
+    {
+        if (!Life.IsOver)
+        {
+            _host.Kill();
+        }
+    }
+
+    private bool RunBackgroundWork()
+    {
+        try
+        {
+            return _workers.RunNext();
+        }
+        catch (IOException)
+        {
+            // The ended process can no longer reach its disk.
+            return true;
+        }
+    }
+
+    private void OnActorLog(LogEvent logged) => Log(logged.Message?.ToString() ?? "", logged.Cause);
+
+    /// <summary>
+    /// Records a log line of the simulated node. A logged exception fails the simulation unless it was injected, because the server logs exceptions only for
+    /// its own bugs.
+    /// </summary>
+    private void Log(string text, Exception? defect)
+    {
+        if (Life.IsOver)
+        {
+            return;
+        }
+
+        _world.OnLog(_host, text);
+        if (defect is not (null or InjectedDefect))
+        {
+            _world.Fail("defect", $"{_host.Name}: {text}: {defect}");
+        }
+    }
+}

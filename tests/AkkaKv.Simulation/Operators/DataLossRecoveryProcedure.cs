@@ -1,0 +1,154 @@
+using AkkaKv.Sentinel;
+using AkkaKv.Simulation.Checks;
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Disks;
+using AkkaKv.Simulation.Failures;
+
+namespace AkkaKv.Simulation.Operators;
+
+/// <summary>Follows the manual's steps for a shard whose majority has lost data.</summary>
+internal sealed class DataLossRecoveryProcedure(ClusterSimulation world, ConvergenceChecker convergence)
+{
+    private const long AttemptMs = 15_000;
+
+    private bool _hasRemovedShard;
+
+    /// <summary>Runs the recovery. Returns the remaining problem after the timeout, or null.</summary>
+    public string? Run(long timeoutMs)
+    {
+        world.Count("accept-data-loss");
+        world.Workload.AllowLoss();
+        var accepted = new DataLossPromotionChecker(world);
+        accepted.Prepare();
+        string? missing;
+        var endMs = world.Queue.NowMs + timeoutMs;
+        do
+        {
+            // A node with damaged files exits at every start until it learns that another quorum member has all the data. Repair its files if possible, and
+            // otherwise wipe the node.
+            foreach (var node in world.DataHosts.Where(node => node is { IsServing: false, FailedStarts: > 2 }))
+            {
+                if (!AofIncrementRepair.TryTruncate(world, node))
+                {
+                    Empty(node);
+                }
+            }
+            StartNewNodes();
+            ReplaceMissingMembers();
+            AcceptLosses();
+            missing = convergence.Await(AttemptMs);
+        }
+        while (missing is not null && world.Queue.NowMs < endMs);
+
+        world.Workload.EndLoss();
+        if (missing is null)
+        {
+            accepted.Check();
+        }
+
+        return missing;
+    }
+
+    /// <summary>
+    /// Empties a data node's directory. A sentinel in the same process keeps its state file, because if a majority of sentinels forgot their votes, they could
+    /// elect two leaders in one epoch.
+    /// </summary>
+    private void Empty(SimulatedHost node)
+    {
+        node.Kill();
+        if (!node.HasSentinel)
+        {
+            node.Wipe();
+            return;
+        }
+
+        world.Trace.Note(node.Name, "has its data files moved away");
+        node.Disk.Restore(new DiskSnapshot([], []), path => FileFaults.IsDataFile(path) || path == $"{node.Directory}/quorum.json");
+        node.NoteRepair();
+    }
+
+    private void AcceptLosses()
+    {
+        var sentinel = world.Random.Pick([.. world.SentinelHosts]);
+        world.Cli.Ask(sentinel, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "MASTERS"], masters =>
+        {
+            foreach (var master in masters?.Items ?? [])
+            {
+                if (!world.Hosts.Any(host => host.Address == master[3].Text && world.Monitoring.InfoOf(host) is { IsMaster: true, IsAtWork: true }))
+                {
+                    world.Cli.Order(sentinel, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "ACCEPT-DATA-LOSS", master[1].Text]);
+                }
+
+                if (world.Options.Layout == DataNodeLayout.FoundShards && HasNoShard(master[3].Text))
+                {
+                    RemoveIfEmpty(sentinel, master[1].Text);
+                }
+            }
+        });
+    }
+
+    /// <summary>
+    /// Restarts the removed data nodes with empty disks if a removed shard lacks the spare nodes to be recreated. Its former nodes may have been stopped
+    /// permanently.
+    /// </summary>
+    private void StartNewNodes()
+    {
+        if (!_hasRemovedShard || !world.Monitoring.UnservedShards.Any() || world.DataHosts.Count(world.Monitoring.IsSpare) >= world.Options.NodesPerShard)
+        {
+            return;
+        }
+
+        world.Hosts.Where(IsRemoved).ToList().ForEach(StartEmpty);
+    }
+
+    /// <summary>
+    /// If a shard has no majority because members were stopped permanently, starts empty nodes at their addresses. All running data nodes are checked, because
+    /// the shard's last node may be one that is waiting to leave it.
+    /// </summary>
+    private void ReplaceMissingMembers()
+    {
+        foreach (var quorum in world.Hosts.Where(host => host is { HasData: true, Process: not null }).Select(node => world.Monitoring.InfoOf(node)?.Quorum)
+            .OfType<QuorumReport>().ToList())
+        {
+            var removed = world.Hosts.Where(host => IsRemoved(host) && quorum.Members.Contains(host.Plan.DataAddress)).ToList();
+            if (world.Options.Layout == DataNodeLayout.FoundShards && quorum.Members.Count - removed.Count < quorum.Majority
+                && !world.Monitoring.Masters.Any(master => ServesWith(master, quorum.Name)))
+            {
+                removed.ForEach(StartEmpty);
+            }
+        }
+    }
+
+    private bool ServesWith(SimulatedHost master, string member) =>
+        world.Monitoring.InfoOf(master) is { IsAtWork: true, Quorum: { } quorum } && quorum.Members.Contains(member);
+
+    private static bool IsRemoved(SimulatedHost host) => host is { HasData: true, IsWanted: false, Process: null };
+
+    private static void StartEmpty(SimulatedHost node)
+    {
+        node.Wipe();
+        node.IsWanted = true;
+        node.Start();
+    }
+
+    private bool HasNoShard(string address) =>
+        world.Hosts.Any(host => host.Address == address && (host is { IsWanted: false, Process: null } || world.Monitoring.IsSpare(host)));
+
+    /// <summary>
+    /// If no node of a shard still has its files, empty nodes can take over its hash slots only after the shard has been removed at every sentinel.
+    /// </summary>
+    private void RemoveIfEmpty(SimulatedHost sentinel, string shard) =>
+        world.Cli.Ask(sentinel, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "REPLICAS", shard], replicas =>
+    {
+        if (replicas is not { IsError: false } || !replicas.Items.All(replica => HasNoShard(replica[3].Text)))
+        {
+            return;
+        }
+
+        _hasRemovedShard = true;
+        foreach (var each in world.SentinelHosts)
+        {
+            world.Cli.Order(each, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "REMOVE", shard]);
+        }
+    });
+}

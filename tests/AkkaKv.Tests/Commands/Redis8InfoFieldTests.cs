@@ -1,0 +1,42 @@
+using AkkaKv.Commands;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Tests.Commands.Harness;
+
+namespace AkkaKv.Tests.Commands;
+
+/// <summary>The fields that INFO and MEMORY STATS have in Redis 8 and Valkey.</summary>
+public sealed class Redis8InfoFieldTests
+{
+    [Fact]
+    public void Clients_are_counted_by_the_kind_of_their_wait()
+    {
+        using TestNode node = new();
+        node.Connect().Line("WATCH a b");
+        node.Connect().Line("WATCH b c");
+        node.Connect().DoMany("SUBSCRIBE", "news");
+        node.Connect().DoMany("BLPOP", "x", "y", "0");
+        node.Line("XGROUP CREATE s g $ MKSTREAM");
+        node.Connect().DoMany("XREADGROUP", "GROUP", "g", "c", "BLOCK", "0", "STREAMS", "s", ">");
+        node.Line("CONFIG SET availability-zone north");
+        node.Line("AUTH nobody x");
+        node.Line("CLIENT PAUSE 300 WRITE");
+        string[] expected =
+        [
+            "watching_clients:2", "total_watched_keys:3", "pubsub_clients:1", "total_blocking_keys:3", "total_blocking_keys_on_nokey:1",
+            "availability_zone:north", "acl_access_denied_auth:1",
+            "paused_reason:client_pause", "paused_actions:write", "paused_timeout_milliseconds:300",
+        ];
+        Assert.Empty(expected.Except(node.Do("INFO").Text.Split("\r\n")));
+    }
+
+    [Theory]
+    [InlineData(RedisVersion.Redis70, "", 6)]
+    [InlineData(RedisVersion.Redis88, ",subexpiry=0", 4)]
+    public void The_figures_of_a_database_have_the_form_of_the_version(RedisVersion version, string more, int items)
+    {
+        using TestNode node = new(new ServerSettings { RedisVersion = version });
+        node.Line("SET a 1");
+        Assert.Contains($"db0:keys=1,expires=0,avg_ttl=0{more}\r\n", node.Do("INFO", "keyspace").Text);
+        Assert.Equal(items, node.Do("MEMORY", "STATS").Items.Chunk(2).Single(pair => pair[0].Text == "db.0")[1].Items.Count);
+    }
+}

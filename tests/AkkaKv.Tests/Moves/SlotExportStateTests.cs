@@ -1,0 +1,63 @@
+using AkkaKv.Node.Moves;
+using static AkkaKv.Node.Moves.SlotExportStage;
+
+namespace AkkaKv.Tests.Moves;
+
+public sealed class SlotExportStateTests
+{
+    private static readonly SlotExportStage[] ShortestPath = [Announcing, Connecting, Clearing, Checking, Copying, Following, HandingOver, Deciding];
+
+    [Fact]
+    public void A_move_succeeds_only_after_the_sentinels_were_asked_to_complete_it()
+    {
+        Assert.Throws<InvalidOperationException>(() => At(HandingOver).End(new MoveOutcome.MoveSucceeded(), now: 0));
+
+        var state = At(Deciding);
+        state.End(new MoveOutcome.MoveSucceeded(), now: 0);
+        Assert.Equal("success", state.Name);
+    }
+
+    [Fact]
+    public void The_sentinels_are_not_asked_before_the_target_has_confirmed_everything() =>
+        Assert.Throws<InvalidOperationException>(() => At(Following).Enter(Deciding, now: 0));
+
+    [Fact]
+    public void No_attempt_begins_while_the_sentinels_decide() => Assert.Throws<InvalidOperationException>(() => At(Deciding).Enter(Connecting, now: 0));
+
+    [Fact]
+    public void A_move_that_is_not_in_the_slot_map_is_over_when_it_is_given_up()
+    {
+        var state = At(Announcing);
+        state.GiveUp(new MoveOutcome.MoveCancelled(), now: 0);
+        Assert.Equal((Over, "cancelled"), (state.Stage, state.Name));
+    }
+
+    [Fact]
+    public void A_move_that_was_given_up_too_late_still_succeeds()
+    {
+        var state = At(Deciding);
+        state.GiveUp(new MoveOutcome.MoveFailed("the lease has ended"), now: 0);
+        Assert.Equal("cancelling", state.Name);
+        state.End(new MoveOutcome.MoveSucceeded(), now: 0);
+        Assert.Equal("success", state.Name);
+    }
+
+    [Fact]
+    public void A_failure_is_no_cancellation_whatever_its_reason_says()
+    {
+        var state = At(Copying);
+        state.End(new MoveOutcome.MoveFailed(new MoveOutcome.MoveCancelled().Reason), now: 0);
+        Assert.Equal("failed", state.Name);
+    }
+
+    private static SlotExportStateMachine At(SlotExportStage stage)
+    {
+        var state = new SlotExportStateMachine(startedAt: 0);
+        foreach (var next in ShortestPath.TakeWhile(next => next <= stage))
+        {
+            state.Enter(next, now: 0);
+        }
+
+        return state;
+    }
+}

@@ -1,0 +1,60 @@
+using AkkaKv.Node;
+using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Tests.Commands.Harness;
+using AkkaKv.Tests.LifeCycle;
+
+namespace AkkaKv.Tests.Node;
+
+/// <summary>
+/// Tests the liveness probe of the keyspace actor. An idle keyspace is probed every 100 ms instead of every 50 ms, and a stall is still detected after 150 ms.
+/// </summary>
+public sealed class KeyspaceLivenessProbeTests : IMailbox, IDisposable
+{
+    private readonly TestNode _node = new();
+    private readonly KeyspaceWorkContext _turn;
+    private readonly KeyspaceQueueDelayMeter _probe;
+
+    public KeyspaceLivenessProbeTests()
+    {
+        _turn = new KeyspaceWorkContext(_node.Engine, new ReplyDurabilityGate(MachineServices.Real.Clock, quorum: null), fence: null, MachineServices.Real);
+        _probe = new KeyspaceQueueDelayMeter(this, new ManualWorkers());
+        _turn.Begin();
+        ((IKeyspaceWorkItem)_probe).Execute(_turn);
+        _turn.End();
+        _probe.Check(1_000, lateMs: 0);
+    }
+
+    public void Dispose() => _node.Dispose();
+
+    void IMailbox.Post(object message)
+    {
+        // The keyspace never processes the probe.
+    }
+
+    [Fact]
+    public void A_keyspace_whose_turns_end_is_idle()
+    {
+        _turn.Begin();
+        _turn.End();
+        Assert.Equal(0, _probe.Check(1_100, lateMs: 50));
+        Assert.True(_probe.IsIdle);
+    }
+
+    [Fact]
+    public void A_long_turn_counts_from_the_skipped_probe()
+    {
+        _turn.Begin();
+        _probe.Check(1_100, lateMs: 50);
+        Assert.False(_probe.IsIdle);
+        Assert.Equal(100, _probe.Check(1_150, lateMs: 0));
+    }
+
+    [Fact]
+    public void A_keyspace_that_gets_no_turn_counts_as_waiting_since_its_last()
+    {
+        _probe.Check(1_100, lateMs: 50);
+        Assert.False(_probe.IsIdle);
+        Assert.Equal(150, _probe.Check(1_150, lateMs: 0));
+    }
+}

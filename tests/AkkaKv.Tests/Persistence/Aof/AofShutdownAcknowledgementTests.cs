@@ -1,0 +1,82 @@
+using AkkaKv.Commands;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Keyspace;
+using AkkaKv.Node;
+using AkkaKv.Node.Saving;
+using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Persistence.Rdb;
+
+namespace AkkaKv.Tests.Persistence.Aof;
+
+public sealed class AofShutdownAcknowledgementTests
+{
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_node_that_ends_acknowledges_a_waiting_write_only_if_it_is_fsynced(bool isFsynced)
+    {
+        var machine = new ManualClockAndWorkers();
+        var host = new AofReplayEngineHost(machine);
+        using var store = new KeyValueStore(databaseCount: 1, hashSeed: 1);
+        using var engine = new CommandEngine(store, new ServerSettings(), host, host, host, randomSeed: 1);
+        var node = new StubSavingHost(engine);
+        var commits = new ReplyDurabilityGate(machine, quorum: null);
+        var feed = new AofCommitCoordinator(
+            new SaveAndLoadServices(node, machine.Machine, node, node), FsyncPolicy.Always, hasTimestamps: false, commits, () => { });
+        feed.Open(new FailingFile());
+        commits.Use(feed.Stream);
+        feed.Stream!.Append("set"u8, 0);
+        feed.Stream.EndOfCommand();
+        var client = new FakeConnectionAwaitingCommit();
+        Assert.True(commits.Holds(client, isAfterWrite: true, isAboutData: true));
+        feed.EndTurn(replicationOffset: 0, isComplete: true);
+        if (isFsynced)
+        {
+            machine.Drain("aof-writer");
+        }
+
+        feed.Abandon();
+
+        Assert.Equal(isFsynced, client.IsReleased);
+    }
+
+    private sealed class FakeConnectionAwaitingCommit : IConnectionAwaitingCommit
+    {
+        public bool IsReleased { get; private set; }
+
+        public void FailHeld(string error) => Assert.Fail(error);
+
+        public void FailHeldUnknown(bool endsAnyway) => Assert.Fail("there is no quorum");
+
+        public void ReleaseHeld() => IsReleased = true;
+    }
+
+    /// <summary>A node without replication that handles no more messages and has nothing to log.</summary>
+    private sealed class StubSavingHost(CommandEngine engine) : ISaveAndLoadHost, IMailbox, ILog
+    {
+        public CommandEngine Engine => engine;
+
+        public bool AwaitsFsync => false;
+
+        public bool HasQuorum => false;
+
+        public AofPosition? GetAofPosition() => null;
+
+        public RdbReplicationPosition? GetHistory() => null;
+
+        public void Post(object message)
+        {
+        }
+
+        public void Debug(string format, params object?[] arguments) => Assert.Fail(format);
+
+        public void Info(string format, params object?[] arguments) => Assert.Fail(format);
+
+        public void Warning(string format, params object?[] arguments) => Assert.Fail(format);
+
+        public void Error(string format, params object?[] arguments) => Assert.Fail(format);
+
+        public void Error(Exception cause, string format, params object?[] arguments) => Assert.Fail(format);
+    }
+}
