@@ -194,7 +194,7 @@ public sealed class ClusterBootstrap
         }
 
         var masters = Masters().ToList();
-        var isWhole = masters.TrueForAll(master => master.Slots.Count > 0) && masters.Sum(master => master.Slots.Sum(range => range.Count)) == KeySlot.Count
+        var isWhole = masters.TrueForAll(master => master.Slots.Count > 0) && HasEachSlotOneMaster(masters)
             && _nodes.Values.All(node => node.MasterId.Length == 0 || masters.Exists(master => master.Node.Id == node.MasterId));
         return isWhole ? BootstrappedCluster.Of([.. masters.Select(master => (master, Replicas(master)))], secret) : null;
     }
@@ -238,6 +238,10 @@ public sealed class ClusterBootstrap
     }
 
     private bool IsIn(BootstrappedShard shard) => shard.Nodes.Any(node => node.Id == Own.Node.Id);
+
+    /// <summary>Counting the slots is not enough, because two nodes may have been given the same slots before they met.</summary>
+    private static bool HasEachSlotOneMaster(List<BootstrapNode> masters) =>
+        masters.SelectMany(Slots).Order().SequenceEqual(Enumerable.Range(0, KeySlot.Count));
 
     private static IReadOnlyList<SlotSpan> Spans(IEnumerable<int> slots) => [.. Join(slots).Select(range => new SlotSpan(range, 1))];
 

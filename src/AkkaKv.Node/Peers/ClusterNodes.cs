@@ -43,7 +43,12 @@ internal sealed class ClusterNodes
     /// <summary>Removes a member. Returns false if it was not known, or a new process already has its address.</summary>
     public bool Remove(HostPort node, long uid)
     {
+        if (_nodes.TryGetValue(node, out var known) && known.Uid != uid)
+        {
+            return false;
+        }
+
         _shards.Remove(node);
-        return _nodes.TryGetValue(node, out var known) && known.Uid == uid && _nodes.Remove(node);
+        return _nodes.Remove(node);
     }
 }

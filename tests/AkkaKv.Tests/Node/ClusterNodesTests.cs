@@ -18,7 +18,9 @@ public sealed class ClusterNodesTests
     {
         Assert.True(_nodes.Add(Place, Before, ["data"]));
         Assert.True(_nodes.Add(Place, Now, ["data", "sentinel"]));
+        _nodes.SetShard(Place, "shard1");
         Assert.False(_nodes.Remove(Place, Before));
+        Assert.Equal("shard1", _nodes.ShardOf(Place));
         Assert.Equal([Place], _nodes.With("sentinel"));
         Assert.True(_nodes.Remove(Place, Now));
         Assert.Empty(_nodes.With("sentinel"));

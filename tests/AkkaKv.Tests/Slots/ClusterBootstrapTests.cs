@@ -59,6 +59,22 @@ public sealed class ClusterBootstrapTests
     }
 
     [Fact]
+    public void The_bootstrap_waits_while_two_masters_have_the_same_slots()
+    {
+        var (one, other) = (NodeAt(1), NodeAt(2));
+        int[] lowerHalf = [.. Enumerable.Range(0, KeySlot.Count / 2)];
+        Assert.True(one.TryClaim(lowerHalf, _now, out _));
+        Assert.True(other.TryClaim(lowerHalf, _now, out _));
+        one.MergeGossip(other.ToGossip(), null, _now);
+        Assert.Null(one.TryCreateCluster("secret", _now + 10_000));
+
+        Assert.True(other.TryRelease(lowerHalf, _now, out _));
+        Assert.True(other.TryClaim([.. Enumerable.Range(KeySlot.Count / 2, KeySlot.Count / 2)], _now, out _));
+        one.MergeGossip(other.ToGossip(), null, _now);
+        Assert.NotNull(one.TryCreateCluster("secret", _now + 10_000));
+    }
+
+    [Fact]
     public void A_slot_has_one_master_and_the_first_conflict_is_named()
     {
         var (one, other) = (NodeAt(1), NodeAt(2));
