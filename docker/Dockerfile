@@ -3,12 +3,12 @@
 #   docker run -p 6379:6379 -e AKKAKV_GATEWAY_PASSWORD=secret akkakv
 #   docker run -p 6379:6379 akkakv redis-server --requirepass secret --appendonly yes
 # It can replace the images of Redis and Valkey: the same commands, files and volume, and redis-cli or valkey-cli for health checks.
-# The base images are arguments, so that it can be built where no registry is reachable; docker/try-topology does so.
+# The base images are build arguments, so that the image can be built without a registry, as docker/try-topology does.
 ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
 ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/runtime:10.0
 
 FROM ${SDK_IMAGE} AS build
-# A directory of the context that holds an already published akkakv; empty: it is compiled here.
+# A directory in the build context that holds an already published akkakv. Empty: akkakv is compiled in this build.
 ARG PUBLISHED=
 WORKDIR /source
 COPY . .
@@ -23,14 +23,15 @@ COPY hocon /etc/akkakv
 COPY docker/entrypoint /usr/local/bin/akkakv-entrypoint
 COPY docker/program /usr/local/bin/akkakv
 RUN cd /usr/local/bin && for name in redis-server redis-sentinel valkey-server valkey-sentinel; do ln -s akkakv $name; done && ln -s "$(command -v redis-cli)" valkey-cli
-# Set-user-ID to Redis's user; docker/program explains why.
+# as-redis is a set-user-ID copy of setpriv, owned by the user of Redis's image (999); docker/program explains why.
 RUN cd /usr/local/bin && cp "$(command -v setpriv)" as-redis && chown 999 as-redis && chmod 4755 as-redis
 # Only the node's data and state are written, so the root file system can be read-only.
 RUN mkdir /data && chown 1654:1654 /data
 VOLUME /data
-# The diagnostics port of .NET would need a writable /tmp. The last variable makes errors name the fix for a compose file; Microsoft's images set it, too.
+# .NET's diagnostics port is off because it needs a writable /tmp. With DOTNET_RUNNING_IN_CONTAINER, which Microsoft's images also set, error messages say what
+# to change in a compose file.
 ENV AKKAKV_DATA_DIR=/data DOTNET_EnableDiagnostics=0 DOTNET_RUNNING_IN_CONTAINER=true
-# Keep the JIT thread alive: .NET ends a process that cannot restart it at its limit of processes or open files.
+# Keep the background JIT thread alive. If it had to be started again while the process is at its limit of processes or open files, .NET would end the process.
 ENV DOTNET_TC_BackgroundWorkerTimeoutMs=FFFFFFFF
 USER 1654:1654
 EXPOSE 6379 6380 26379 7100 8080

@@ -5,7 +5,7 @@
 #   docker compose -f docker/docker-compose.scale.yml up -d --scale data=3         # and gives them back before it stops
 # http://127.0.0.1:7040/ is the status page. Works with docker-compose 1.29 as well. The shared settings are in hocon/scale.conf.
 
-# Export CLUSTER_SECRET before you start anything but a trial.
+# For anything but a trial, export CLUSTER_SECRET before you start the containers.
 x-secret: &secret
   CLUSTER_SECRET: ${CLUSTER_SECRET:-only-for-trying-out}
 
@@ -40,9 +40,9 @@ services:
     environment:
       <<: *secret
       AKKAKV_ROLES: data
-    # Six, if you want to begin with two masters.
+    # Use 6 to start with two shards.
     scale: 3
-    # Every container has its own directory there, named after its address.
+    # Each container has its own directory in this volume, named after its address.
     volumes: ["data:/data"]
     networks: [akkakv]
     # Time for a node to move its slots to other shards before it is killed.

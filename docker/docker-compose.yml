@@ -4,10 +4,10 @@
 #   docker compose -f docker/docker-compose.yml stop data-1      # the master; writing through port 7000 goes on
 #   http://127.0.0.1:7040/ is the status page; /metrics there and at port 8080 of every container is for Prometheus
 #
-# The shared settings are in hocon/compose.conf; each container's environment sets its role. Addresses are fixed, because sentinels give clients
-# addresses, which must be the same for all of them.
+# The shared settings are in hocon/compose.conf; each container's environment sets its role. IP addresses are fixed, because the sentinels report the nodes'
+# addresses to clients, and all sentinels must report the same ones.
 
-# Export CLUSTER_SECRET before you start anything but a trial.
+# For anything but a trial, export CLUSTER_SECRET before you start the containers.
 x-secret: &secret
   CLUSTER_SECRET: ${CLUSTER_SECRET:-only-for-trying-out}
 

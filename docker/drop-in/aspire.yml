@@ -1,4 +1,4 @@
-# As Aspire's AddRedis starts it.
+# The container as Aspire's AddRedis starts it.
 services:
   redis:
     image: ${AKKAKV_IMAGE}

@@ -1,4 +1,4 @@
-# The volume has the append-only file of a container of Redis, which belongs to that image's user.
+# The volume already holds an append-only file that a Redis container wrote. The user of Redis's image owns it.
 services:
   redis:
     image: ${AKKAKV_IMAGE}

@@ -1,4 +1,4 @@
-# A user of its own, nothing writable but the data.
+# Runs as a custom user, and only the data volume is writable.
 services:
   redis:
     image: ${AKKAKV_IMAGE}

@@ -1,4 +1,4 @@
-# No command at all, and a volume; other containers reach it by its name.
+# The image's default command, with a volume. Other containers reach the server by its service name.
 services:
   redis:
     image: ${AKKAKV_IMAGE}

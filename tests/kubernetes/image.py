@@ -82,7 +82,7 @@ def main(root, published, path, *tags):
     with tarfile.open(path, "w") as archive:
         files = add_blob(archive, subprocess.check_output(["tar", "-C", root, "-c", "."]))
         images = [add_image(archive, f"akkakv:{tag}", config, [files, add_blob(archive, tag_layer(tag))]) for tag in tags]
-        # Each pod has a container that only holds its namespaces.
+        # The pause image: each pod has a container that only keeps its namespaces alive.
         images.append(add_image(archive, "pause:1", {"Entrypoint": ["/usr/bin/sleep", "infinity"], "User": "65535"}, [files]))
         add_file(archive, "manifest.json", json.dumps(images).encode())
 

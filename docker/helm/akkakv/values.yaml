@@ -1,6 +1,6 @@
 # docs/kubernetes.md is the manual of this chart.
 
-# cluster: data nodes with a quorum, sentinels and routers. single: one pod without failover, for development. Fixed at the installation.
+# cluster: data nodes with a quorum, sentinels and routers. single: one pod without failover, for development. Cannot be changed after installation.
 mode: cluster
 
 # No image is published. Build it with: docker build -f docker/Dockerfile -t localhost/akkakv:0.1.0 .
@@ -9,21 +9,21 @@ image:
   # Empty: the chart's appVersion.
   tag: ""
   pullPolicy: IfNotPresent
-  # Names of Secrets.
+  # Names of image pull Secrets.
   pullSecrets: []
 
-# The prefix of all names. Empty: RELEASE-akkakv. Nodes know each other by DNS names, so both values are fixed at the installation.
+# The prefix of all names. Empty: RELEASE-akkakv. Nodes know each other by DNS names, so this and clusterDomain cannot be changed after installation.
 fullnameOverride: ""
 clusterDomain: cluster.local
 
 redisVersion: "8.8"
-# More settings for all roles, as HOCON; see hocon/reference.conf. Each role has such a value, too. A change restarts the pods that it concerns.
+# More settings for all roles, as HOCON; see hocon/reference.conf. Each role also has its own "config". A change restarts the affected pods.
 config: ""
 
 auth:
-  # The default user's password. Empty: the present one, or a generated one. After a change the old one works until you retire it.
+  # The default user's password. Empty: keep the current one, or generate one. After a change the old one works until you retire it.
   password: ""
-  # Or a Secret with the key "password".
+  # Instead of password: a Secret with the key "password".
   existingSecret: ""
   # A Secret with the keys "password" and "cluster-secret", with which the pods log in to each other. Empty: generated.
   existingInternalSecret: ""
@@ -38,23 +38,24 @@ tls:
   authClients: false
 
 data:
-  # Empty: as many as there are now, so that `kubectl scale` lasts; at first nodesPerShard. Nodes that fill no shard are spares.
+  # The number of data pods. Empty: nodesPerShard at installation, then the current number, so that an upgrade does not undo `kubectl scale`. Nodes that are too
+  # few for another shard are spares.
   replicas:
-  # 3 or 5. Fixed at the installation.
+  # 3 or 5. Cannot be changed after installation.
   nodesPerShard: 3
   # A share of the memory limit, or a size. The rest is for the runtime, snapshots and buffers; read "Memory" in the manual before you raise it.
   maxMemory: 40%
   evictionPolicy: noeviction
-  # With "always", a shard comes back by itself after a loss of power at most of its nodes.
+  # With "always", a shard recovers automatically after a majority of its nodes lose power.
   appendfsync: everysec
-  # How long a stopping node may take to give its slots away, and then to save. The grace period is their sum.
+  # How long a stopping node may take to move its slots to other shards, and then to save its data. The pod's grace period is the sum of both.
   leaveTimeoutSeconds: 300
   saveTimeoutSeconds: 60
   persistence:
     # Persistence can be turned off only in single mode.
     enabled: true
     size: 8Gi
-    # Empty: the default class.
+    # Empty: the default StorageClass.
     storageClass: ""
   resources:
     requests: {cpu: 100m, memory: 1Gi}
@@ -64,9 +65,9 @@ data:
   pod: {}
 
 sentinel:
-  # 3 or 5. Fixed at the installation.
+  # 3 or 5. Cannot be changed after installation.
   replicas: 3
-  # Silence after which a master is replaced. Keep it below 5s, which is how long routers let requests wait.
+  # A master that does not answer for this long is failed over. Keep it below 5s, which is how long routers let requests wait.
   downAfter: 2s
   persistence:
     size: 1Gi
@@ -79,7 +80,7 @@ sentinel:
 
 router:
   replicas: 2
-  # Requests and replies that a router may hold. Keep it at about a quarter of the memory limit.
+  # The memory limit for the requests and replies that a router holds. Keep it at about a quarter of the container's memory limit.
   maxBytes: 256mb
   # How long a stopping router goes on accepting clients, while it is taken out of the Service.
   preStopSeconds: 5
@@ -97,14 +98,14 @@ service:
   clusterIP: ""
   annotations: {}
 
-# From Kubernetes 1.35 on, pods learn their zone by themselves. Before that, a pod's zone is its node's name, unless one of these is set.
+# From Kubernetes 1.35 on, pods learn their zone automatically. In older versions a pod's zone is its node's name, unless lookup or nodes is set.
 zones:
   # Helm reads the nodes' labels at each installation and upgrade. You need the right to list nodes.
   lookup: false
   # Zones by node name.
   nodes: {}
 
-# How each role's pods are kept apart. preferred: where possible. required: a pod stays pending otherwise.
+# How each role's pods are spread over zones and hosts. preferred: where possible. required: a pod stays pending if it cannot be spread.
 spread:
   zones: preferred
   hosts: preferred
@@ -121,9 +122,9 @@ backup:
   s3:
     endpoint: ""
     region: ""
-    # A Secret whose keys become variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY. For a role, set pod.serviceAccountName instead.
+    # A Secret whose keys become environment variables: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY. For an IAM role, set pod.serviceAccountName instead.
     existingSecret: ""
-  # In UTC.
+  # The cron schedule, in UTC.
   schedule: "0 3 * * *"
   # A scheduled backup that takes longer fails, so that the next one can start.
   timeoutSeconds: 21600
@@ -134,11 +135,11 @@ backup:
     limits: {memory: 1Gi}
   pod: {}
 
-# Fills a new release before it serves clients. It has no effect on volumes that have served.
+# Restores a backup into a new release before it serves clients. It has no effect on volumes that have already served clients.
 restore:
   # s3://bucket/prefix, or a path in the volume of existingClaim: an archive, an RDB file or a directory of them. Empty: no restore.
   archive: ""
-  # A time such as "2026-03-01T14:05:09Z". Empty: the newest.
+  # The time to restore to, such as "2026-03-01T14:05:09Z". Empty: the newest restore point.
   at: ""
   existingClaim: ""
   s3:
@@ -158,7 +159,7 @@ metrics:
   # The rules of files/alerts.yaml. They need the ServiceMonitor.
   alerts:
     enabled: false
-  # The labels by which your Prometheus selects both.
+  # The labels by which your Prometheus selects the ServiceMonitor and the alert rules.
   labels: {}
 
 # For all pods. A key in a role's "pod" replaces the same key here.
@@ -168,7 +169,7 @@ pod:
   env: []
   nodeSelector: {}
   tolerations: []
-  # Its podAntiAffinity replaces that of spread.hosts.
+  # A podAntiAffinity given here replaces the one that spread.hosts generates.
   affinity: {}
   priorityClassName: ""
   serviceAccountName: ""

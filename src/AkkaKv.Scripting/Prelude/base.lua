@@ -109,7 +109,7 @@ end
 
 box.select = select
 
--- The step of a numeric loop. 5.4 refuses 0. In 5.1 it acts as a downward step that never advances, and so does a tiny negative number.
+-- The step of a numeric for loop. 5.4 refuses 0, while 5.1 treats it as a downward step that never advances. A tiny negative step has the same effect.
 function box.step(value)
     return value == 0 and -5e-324 or value
 end
@@ -158,8 +158,8 @@ local function script_frame(level)
     end
 end
 
--- Called from a message handler, where an error is raised. If the prelude called a C library function, the error gets the script's line,
--- as if the script had called that function directly.
+-- Called from a message handler at the point where an error is raised. If the prelude called a C library function, the error gets the script's line, as if the
+-- script had called that function directly.
 local function at_raise_below(message)
     local rest = type(message) == "string" and match(message, "^%[redis%]:%d+: (.*)$")
     if not rest then

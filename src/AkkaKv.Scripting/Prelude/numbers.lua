@@ -79,7 +79,7 @@ library.random = function(...)
     error("wrong number of arguments", 2)
 end
 
--- The 32 bits of a number, a fraction rounded as the floating-point unit does.
+-- Converts a number to 32 bits. A fraction is rounded as the floating-point unit rounds it.
 local function bits(given, position, name)
     local value = given
     local integer = tointeger(value)

@@ -114,7 +114,7 @@ local function quoted(s)
     return '"' .. gsub(s, '["\\\n\r\0]', escapes) .. '"'
 end
 
--- C's printf stops at a zero byte. 5.1 passes it every string, except long ones without a precision.
+-- Cuts a string at a zero byte, as C's printf does. 5.1 formats strings with printf, unless they have 100 bytes or more and the format has no precision.
 local function printed(s, specification)
     if (#s < 100 or find(specification, ".", 1, true)) and find(s, "\0", 1, true) then
         return match(s, "^[^\0]*")
@@ -187,7 +187,7 @@ library.format = function(pattern, ...)
     return format(pattern, unpack(arguments, 1, count))
 end
 
--- Arithmetic with strings that read as numbers.
+-- Arithmetic on strings that can be converted to numbers.
 local arithmetic = {
     __add = function(a, b) return a + b end,
     __sub = function(a, b) return a - b end,

@@ -67,7 +67,7 @@ int rename(const char *from, const char *to)
     return path_fails("rename", to) ? fail(EIO) : REAL(rename)(from, to);
 }
 
-// As on a disk that fills up, a part of the bytes arrives before the error.
+// As on a disk that fills up, some of the bytes are written before the error.
 ssize_t write(int file, const void *bytes, size_t count)
 {
     int fails = file_fails("write", file);

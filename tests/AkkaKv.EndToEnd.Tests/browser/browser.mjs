@@ -1,5 +1,5 @@
-// Starts the Chromium that the first argument names. The second is the address of a node's page.
-// With PAGE_SCREENSHOTS=DIRECTORY the tests leave pictures there.
+// Starts Chromium. The first argument is its path, and the second is the URL of a node's status page.
+// With PAGE_SCREENSHOTS=DIRECTORY the tests save screenshots there.
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';
 

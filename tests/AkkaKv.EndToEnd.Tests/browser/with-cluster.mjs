@@ -1,4 +1,4 @@
-// Watches a real cluster. After each line that this prints, the test causes the next failure.
+// Watches the status page of a real cluster. After each line that this script prints, the C# test causes the next failure.
 import assert from 'node:assert/strict';
 import { browser, newTab, pageUrl, screenshot } from './browser.mjs';
 

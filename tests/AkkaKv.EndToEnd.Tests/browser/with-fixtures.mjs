@@ -18,7 +18,7 @@ const text = selector => page.locator(selector).innerText();
 const count = selector => page.locator(selector).count();
 const tick = () => page.clock.runFor(1000);
 
-/** Has the page ask for a status, and waits until it shows it. */
+/** Makes the page request a status, and waits until the page shows it. */
 async function show(status, ask = tick) {
   const version = `1.0.${++answers}`;
   answer = route => route.fulfill({ json: { ...status, version } });

@@ -1,5 +1,6 @@
 <?php
-// phpredis at work while the master changes; what it reads and says is that of node-clients/at-work.mjs. As PHP programs do, it connects anew when a connection has ended.
+// Runs a job queue on phpredis while the master changes. Input and output are as in node-clients/at-work.mjs. Like typical PHP programs, it reconnects when a
+// connection has ended.
 // Usage: php at_work.php router PORT | sentinel PORT...
 [$way, $ports] = [$argv[1], array_slice($argv, 2)];
 $prefix = "work-phpredis-$way";
@@ -56,7 +57,7 @@ while (true) {
     }
     if ($asked !== null && max(array_merge([0], array_keys($done))) > $asked[2]) {
         if ($asked[1] == 'planned') {
-            // What was added since then may still wait for its turn.
+            // Jobs that were added after the input line may still be queued, so they do not count as missing.
             $missing = count(array_filter(array_keys($added), fn($one) => $one > $from && $one <= $asked[2] && !isset($done[$one])));
             $twice = count(array_filter($done, fn($times, $one) => $one > $from && $times > 1, ARRAY_FILTER_USE_BOTH));
             echo "$asked[0]: missing $missing, twice $twice\n";

@@ -1,4 +1,4 @@
-"""A library at work while the master changes; what it reads and says is that of node-clients/at-work.mjs.
+"""Runs a job queue on a Python library while the master changes. Input and output are as in node-clients/at-work.mjs.
 
 Usage: at_work.py redis-py|rq|celery router PORT | ... sentinel PORT...
 """
@@ -28,7 +28,7 @@ def say(text):
 
 
 def finish(number):
-    """What a worker does, in whatever process: one list of all that was done."""
+    """The job itself: appends its number to the list of finished jobs, which all worker processes share."""
     while True:
         try:
             connect().rpush(f'{prefix}:done', number)
@@ -38,7 +38,7 @@ def finish(number):
 
 
 class RedisPy:
-    """Lists, as any simple queue."""
+    """A simple job queue on Redis lists."""
 
     def __init__(self):
         self.client = connect()
@@ -60,7 +60,7 @@ class RedisPy:
 
 
 class Rq:
-    """RQ with a worker process of its own. A worker whose connection ends in the middle of a job ends, too, and whoever watches over it starts the next one."""
+    """RQ with a separate worker process. A worker exits if it loses its connection during a job, and a supervisor thread starts a new one."""
 
     def __init__(self):
         import rq
@@ -78,7 +78,7 @@ class Rq:
 
 
 class Celery:
-    """Celery with a worker process of its own."""
+    """Celery with a separate worker process."""
 
     def __init__(self):
         self.worker = start('celery-worker')
@@ -94,9 +94,9 @@ def celery_app(made=[]):
             broker, options = f'redis://127.0.0.1:{ports[0]}/0', {}
         else:
             broker, options = ';'.join(f'sentinel://127.0.0.1:{port}' for port in ports), {'master_name': 'mymaster'}
-        # What a worker had fetched and not begun when its connection ended comes back after this time.
+        # Jobs that a worker had fetched but not started when it lost its connection are delivered again after this many seconds.
         options['visibility_timeout'] = 8
-        # All keys of one slot: a router of several shards refuses transactions with others.
+        # Put all keys in one slot, because the router of a sharded cluster refuses transactions across slots.
         options['global_keyprefix'] = '{celery}:'
         app = celery.Celery('work', broker=broker)
         app.conf.update(
@@ -108,7 +108,7 @@ def celery_app(made=[]):
 
 
 def start(role):
-    """The worker ends with this process, which the test may kill."""
+    """Starts a worker process. It exits together with this process, even if the test kills this one."""
     environment = {**os.environ, 'PYTHONPATH': os.path.dirname(os.path.abspath(__file__)), 'AT_WORK_ROLE': role}
     return subprocess.Popen([sys.executable, os.path.abspath(__file__), *sys.argv[1:]], env=environment, stdin=subprocess.PIPE, stdout=sys.stdout, stderr=sys.stdout)
 
@@ -124,7 +124,7 @@ def run_worker(role):
         take = rq.Queue.dequeue_any.__func__
 
         def take_or_end(cls, *arguments, **options):
-            """RQ forgets a job that it has taken from the queue when it cannot read its record then, and goes on. Here the worker ends, which counts."""
+            """If RQ has dequeued a job but cannot read its record, it silently drops the job. Exit the worker instead, so that the loss is counted."""
             try:
                 return take(cls, *arguments, **options)
             except redis.RedisError as error:
@@ -142,12 +142,12 @@ def run_worker(role):
 def main():
     adder = {'redis-py': RedisPy, 'rq': Rq, 'celery': Celery}[library]()
     state = {'last': 0, 'paused': False}
-    # A job of RQ takes a dozen commands, and a machine that runs all libraries at once does few of them in a second.
+    # An RQ job takes a dozen commands, so a machine that runs all libraries at once finishes only a few per second.
     pace, waiting_max = (0.2, 3) if library == 'rq' else (0.02, 30)
     added, reader, counter = set(), connect(), connect()
 
     def let_workers_follow():
-        """Else what is new would wait behind ever more old jobs. Jobs that a crash has taken never come, so this does not last."""
+        """Waits for the workers to catch up, so that the queue does not keep growing. Jobs lost in a crash never finish, so it waits at most 1 s."""
         until = time.monotonic() + 1
         while time.monotonic() < until and not state['paused']:
             try:
@@ -192,7 +192,7 @@ def main():
             for _ in range(1000):
                 done = [one for one in finished() if one > since_round]
                 missing = {one for one in added if one > since_round} - set(done)
-                # Each worker of RQ that ended took the job with it on which it was.
+                # Each RQ worker that exited lost the job that it was running, so that job does not count as missing.
                 lost = max(0, len(missing) - (getattr(adder, 'ended', 0) - ended))
                 if not lost:
                     break

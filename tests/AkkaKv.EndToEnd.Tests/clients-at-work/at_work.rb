@@ -1,4 +1,4 @@
-# Sidekiq at work while the master changes; what it reads and says is that of node-clients/at-work.mjs.
+# Runs Sidekiq jobs while the master changes. Input and output are as in node-clients/at-work.mjs.
 # Usage: ruby at_work.rb router PORT | sentinel PORT...
 require 'sidekiq'
 
@@ -14,7 +14,7 @@ Sidekiq.configure_client { |config| config.redis = ADDRESS }
 Sidekiq.configure_server { |config| config.redis = ADDRESS }
 Sidekiq.logger.level = Logger::ERROR
 
-# Notes in one list what was done.
+# A job that appends its number to the list of finished jobs.
 class Job
   include Sidekiq::Worker
   sidekiq_options queue: PREFIX

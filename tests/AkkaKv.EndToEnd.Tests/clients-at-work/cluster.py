@@ -1,4 +1,4 @@
-"""redis-py in cluster mode counts on keys of all shards while their masters change; what it reads and says is that of node-clients/cluster.mjs.
+"""redis-py in cluster mode increments keys on all shards while their masters change. Input and output are as in node-clients/cluster.mjs.
 
 Usage: cluster.py PORT...
 """

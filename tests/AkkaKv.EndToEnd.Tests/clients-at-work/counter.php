@@ -1,5 +1,6 @@
 <?php
-// A client of Redis Cluster increments each key that it reads, and says the reply or the error. Usage: counter.php phpredis|predis PORT...
+// A Redis Cluster client increments each key named on standard input, and prints the reply or the error.
+// Usage: counter.php phpredis|predis PORT...
 error_reporting(E_ERROR);
 $seeds = array_map(fn ($port) => "127.0.0.1:$port", array_slice($argv, 2));
 if ($argv[1] === 'predis') {

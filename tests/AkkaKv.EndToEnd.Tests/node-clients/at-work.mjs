@@ -1,7 +1,7 @@
-// A library at work while the master changes: adds jobs without end, and works on them.
+// Runs a job queue on a client library while the master changes: it keeps adding jobs and processing them.
 // Usage: node at-work.mjs ioredis|node-redis|bullmq router PORT | … sentinel PORT…
-// For each line "N planned" or "N crash" on standard input it says "N: working" once a job is done that was added after that line. After a planned change it waits for all jobs before and says
-// "N: missing X, twice Y" first; after a crash what was added before does not count, for replication is asynchronous.
+// For each line "N planned" or "N crash" on standard input, it prints "N: working" once a job that was added after that line is done. After a planned failover
+// it first waits for all earlier jobs, and prints "N: missing X, twice Y". After a crash, earlier jobs are not checked, because replication is asynchronous.
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
@@ -48,7 +48,7 @@ for await (const line of createInterface({ input: process.stdin })) {
 console.log('done');
 process.exit(0);
 
-// Lists, as any simple queue: one connection waits, another adds.
+// A simple job queue on Redis lists: one connection waits for jobs, and another adds them.
 async function ioredis() {
   const connect = () => {
     const client = way === 'router' ? new Redis(addresses[0]) : new Redis({ sentinels: addresses, name: 'mymaster' });

@@ -1,6 +1,6 @@
-// BullMQ through failovers: adds jobs and works on them, and says so after each failover.
+// BullMQ adds and processes jobs across failovers, and reports after each failover that it works.
 // Usage: node bullmq-failover.mjs FAILOVERS router PORT | FAILOVERS sentinel PORT…
-// Says "0: working" at first; for each line on standard input it says "N: working" once a job that was added after that line is done. "done" at the end.
+// Prints "0: working" at first, and "done" at the end. For each line on standard input it prints "N: working" once a job added after that line is done.
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Queue, Worker } from 'bullmq';
@@ -21,7 +21,7 @@ for (const one of [queue, worker]) one.on('error', () => { }); // a connection t
 const rounds = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 for (let round = 0; round <= Number(failovers); round++) {
   if (round > 0) await rounds.next();
-  // What was acknowledged just before a failover may be lost, as replication is asynchronous: more is added until one is done.
+  // Replication is asynchronous, so a job acknowledged just before a failover may be lost. Keep adding jobs until one is done.
   while (!finished.has(round)) {
     await queue.add('job', { round }).catch(() => { });
     await delay(20);

@@ -15,7 +15,7 @@ const eventsOf = async name => {
   return events;
 };
 
-// A result comes back, and listeners hear of every step.
+// A job returns its result, and listeners get an event for every step.
 const mail = queueOf('mail');
 await mail.obliterate({ force: true });
 const mailEvents = await eventsOf('mail');
@@ -39,19 +39,19 @@ const hopeless = await mail.add('hopeless', { to: 'nobody' }, { attempts: 2 });
 await assert.rejects(hopeless.waitUntilFinished(mailEvents), /no such address/);
 assert.equal(await hopeless.getState(), 'failed');
 
-// A delayed job is not begun before its time.
+// A delayed job does not start early.
 const delayed = await mail.add('send', { to: 'eve' }, { delay: 200 });
 assert.equal(await delayed.getState(), 'delayed');
 assert.equal(await delayed.waitUntilFinished(mailEvents), 'EVE');
 const ended = await mail.getJob(delayed.id);
 assert.ok(ended.processedOn >= ended.timestamp + 200, 'begun too early');
 
-// A thousand at once.
+// A thousand jobs in one bulk call.
 const many = await mail.addBulk(Array.from({ length: 1000 }, (_, index) => ({ name: 'send', data: { to: `user-${index}` } })));
 await Promise.all(many.map(job => job.waitUntilFinished(mailEvents)));
 assert.deepEqual(await mail.getJobCounts('waiting', 'active', 'delayed', 'completed', 'failed'), { waiting: 0, active: 0, delayed: 0, completed: 1003, failed: 1 });
 
-// Priorities: the smallest first, equal ones in their order.
+// The lowest priority number runs first; jobs of equal priority run in the order in which they were added.
 const ranked = queueOf('ranked');
 await ranked.obliterate({ force: true });
 const rankedEvents = await eventsOf('ranked');
@@ -62,7 +62,7 @@ workerOf('ranked', async job => { order.push(job.name); });
 await Promise.all(jobs.map(job => job.waitUntilFinished(rankedEvents)));
 assert.deepEqual(order, ['1-1', '1-3', '3-2', '7-0']);
 
-// Repetition.
+// A repeating job.
 const ticks = queueOf('ticks');
 await ticks.obliterate({ force: true });
 const ticked = new Promise(resolve => {
@@ -84,7 +84,7 @@ workerOf('sums', async job => Object.values(await job.getChildrenValues()).reduc
 const flow = await flows.add({ name: 'sum', queueName: 'sums', children: [1, 2, 39].map(value => ({ name: 'part', queueName: 'parts', data: { value } })) });
 assert.equal(await flow.job.waitUntilFinished(sumsEvents), 42);
 
-// A rate limit: two in each fifth of a second.
+// A rate limit of two jobs per 200 ms.
 const slow = queueOf('slow');
 await slow.obliterate({ force: true });
 const slowEvents = await eventsOf('slow');

@@ -1,5 +1,5 @@
-// A client of Redis Cluster counts on keys of all shards while their masters change.
-// Usage: node cluster.mjs ioredis|node-redis PORT…   Says "N: counting" at first and after each line of input; "done" when the input ends.
+// A Redis Cluster client increments keys on all shards while their masters change.
+// Usage: node cluster.mjs ioredis|node-redis PORT…   Prints "N: counting" at first and after each line of input; "done" when the input ends.
 import assert from 'node:assert/strict';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -38,7 +38,7 @@ const workers = keys.map(async key => {
   }
 });
 
-/** Every key has gone on counting since. */
+/** Waits until every key has been incremented three more times. */
 async function progress() {
   const before = new Map(counted);
   while (keys.some(key => counted.get(key) < before.get(key) + 3)) await delay(10);

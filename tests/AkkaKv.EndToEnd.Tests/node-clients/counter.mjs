@@ -1,4 +1,4 @@
-// A client of Redis Cluster increments each key that it reads, and says the reply or the error.
+// A Redis Cluster client increments each key named on standard input, and prints the reply or the error.
 // Usage: node counter.mjs ioredis|iovalkey|node-redis|valkey-glide PORT…
 import { createInterface } from 'node:readline';
 
@@ -11,7 +11,7 @@ const connect = {
   'valkey-glide': async () => {
     const { GlideClusterClient, Logger } = await import('@valkey/valkey-glide');
     Logger.init('off');
-    // It waits a quarter of a second as it comes, and this machine is busy.
+    // GLIDE's default timeout of 250 ms is too short on a busy test machine.
     return GlideClusterClient.createClient({ addresses, requestTimeout: 10_000, advancedConfiguration: { connectionTimeout: 10_000 } });
   },
 };

@@ -8,7 +8,7 @@ import { Redis } from 'ioredis';
 const [port, prefix] = process.argv.slice(2);
 const client = new Redis({ host: '127.0.0.1', port: Number(port), maxRetriesPerRequest: 1, retryStrategy: null });
 
-// The comment makes it a script that no server knows yet.
+// The Lua comment makes the script unique, so no server has it cached yet.
 const define = name => client.defineCommand(name, { numberOfKeys: 1, lua: `return redis.call('INCRBY', KEYS[1], ARGV[1]) -- ${randomUUID()}` });
 
 // Enough keys for every shard to have some.

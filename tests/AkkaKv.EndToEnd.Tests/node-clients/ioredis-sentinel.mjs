@@ -1,5 +1,5 @@
-// ioredis in sentinel mode: writes until it has followed that many failovers.
-// Usage: node ioredis-sentinel.mjs FAILOVERS SENTINEL-PORT…   Says "N: writing to PORT" after the Nth failover (0 at first), "done" at the end.
+// ioredis in sentinel mode: writes until it has followed the given number of failovers.
+// Usage: node ioredis-sentinel.mjs FAILOVERS SENTINEL-PORT…   Prints "N: writing to PORT" after the Nth failover (0 at first), "done" at the end.
 import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';

@@ -20,13 +20,13 @@ const documents = [
 ];
 const years = found => found.map(document => document.metadata.year);
 
-// A batch is a transaction, so behind a router of shards its keys must share a slot.
+// A batch is a transaction, so behind the router of a sharded cluster its keys must share a slot.
 async function batchInOneSlot() {
   const store = await RedisVectorStore.fromDocuments(documents, embeddings, { redisClient, indexName: 'lc-batch', keyPrefix: '{lc-batch}:' });
   const nearest = await store.similaritySearchWithScore('cat', 3);
   assert.deepEqual(nearest.map(([{ pageContent, metadata }]) => ({ pageContent, metadata })), documents.slice(0, 3));
   assert.deepEqual(nearest.map(([, distance]) => distance.toFixed(4)), ['0.0000', '0.1056', '0.2929']);
-  // The store escapes the quotes of the metadata, which makes them a part of a value's first and last word.
+  // The store escapes the quotes in the metadata, so they become part of a value's first and last word.
   assert.deepEqual(years(await store.similaritySearch('cat', 5, ['running', 'loud'])), [2021, 2023, 2024]);
   assert.deepEqual(years(await store.asRetriever(1).invoke('where is the dog?')), [2024]);
 
@@ -37,7 +37,7 @@ async function batchInOneSlot() {
   assert.deepEqual(await redisClient.keys('{lc-batch}:*'), []);
 }
 
-// The store numbers its keys by the count in FT.INFO, so a count that is late or of one shard would overwrite documents.
+// The store numbers its keys by the document count in FT.INFO, so a count that is stale or covers only one shard would overwrite documents.
 async function oneByOneInAllSlots() {
   const store = new RedisVectorStore(embeddings, { redisClient, indexName: 'lc-spread', indexOptions: { ALGORITHM: 'FLAT', DISTANCE_METRIC: 'L2' }, ttl: 600 });
   for (const document of documents)

@@ -9,7 +9,7 @@ import { dimensions, FakeEmbeddings } from './fake-embeddings.mjs';
 
 const url = `redis://127.0.0.1:${process.argv[2]}`;
 
-// The library only logs an index that it could not create.
+// If the library cannot create an index, it only logs an error. Make that fail the test.
 console.error = (...words) => assert.fail(words.join(' '));
 
 async function checkpoints() {
@@ -26,7 +26,7 @@ async function checkpoints() {
   await compile(first).invoke({ said: ['hi'] }, bob);
   await first.end();
 
-  // This one finds the indexes there, as an application does after a restart.
+  // This saver finds the indexes already created, as an application does after a restart.
   const saver = await RedisSaver.fromUrl(url);
   const graph = compile(saver);
   assert.deepEqual(await graph.invoke({ said: ['again'] }, ann), { said: ['hello', 'heard hello', 'again', 'heard again'] });

@@ -1,4 +1,4 @@
-// node-redis uses every command for JSON documents, filters and sketches, with RESP 2 or 3. Those that it has no method for go by sendCommand.
+// node-redis runs every command for JSON documents, filters and sketches, with RESP 2 or 3. Commands without a method are sent with sendCommand.
 // Usage: node node-redis-modules.mjs PORT PREFIX RESP
 import assert from 'node:assert/strict';
 import { createClient, RESP_TYPES } from 'redis';
@@ -13,7 +13,7 @@ const binary = client.withTypeMapping({ [RESP_TYPES.BLOB_STRING]: Buffer });
 // The keys of one family share a slot, because some commands take several.
 const keys = (family, ...names) => names.map(name => `{${prefix}:${family}}${name}`);
 
-// Objects that stand for maps have no prototype.
+// node-redis returns maps as objects without a prototype. Convert them to plain objects for comparison.
 const plain = value => JSON.parse(JSON.stringify(value));
 
 function assertFields(reply, expected) {

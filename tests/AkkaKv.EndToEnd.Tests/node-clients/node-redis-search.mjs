@@ -10,7 +10,7 @@ const client = await createClient({ url: `redis://127.0.0.1:${port}`, RESP: Numb
 const { ft } = client;
 const [index, alias, prefix] = ['index', 'alias', ''].map(name => `node-search-${resp}:${name}`);
 
-// Objects that stand for maps have no prototype.
+// node-redis returns maps as objects without a prototype. Convert them to plain objects for comparison.
 const plain = value => JSON.parse(JSON.stringify(value));
 const names = reply => reply.documents.map(document => document.id.slice(prefix.length));
 const bytes = (...vector) => Buffer.from(new Float32Array(vector).buffer);

@@ -1,5 +1,5 @@
-// node-redis in sentinel mode: writes until it has followed that many failovers.
-// Usage: node node-redis-sentinel.mjs FAILOVERS SENTINEL-PORT…   Says "N: writing to PORT" after the Nth failover (0 at first), "done" at the end.
+// node-redis in sentinel mode: writes until it has followed the given number of failovers.
+// Usage: node node-redis-sentinel.mjs FAILOVERS SENTINEL-PORT…   Prints "N: writing to PORT" after the Nth failover (0 at first), "done" at the end.
 import { setTimeout as delay } from 'node:timers/promises';
 import { createSentinel } from 'redis';
 

@@ -31,7 +31,7 @@ const ids = entities => entities.map(entity => entity[EntityId]).join('');
 async function use(dataStructure) {
   const name = `om-${dataStructure}`;
   const repository = new Repository(new Schema(name, fields, { dataStructure }), client);
-  // Each of them drops the index first, and knows a missing one by the error's text.
+  // Each of these calls may drop the index, and recognises a missing index by the error's text.
   await repository.dropIndex();
   await repository.createIndex();
   await repository.createIndex();
@@ -63,7 +63,7 @@ async function use(dataStructure) {
   await repository.remove('b', 'c');
   assert.equal(await found(repository.search()), 'dea');
 
-  // A changed schema replaces the index, which then has the entities that were there.
+  // A changed schema replaces the index, and the new index contains the existing entities.
   const changed = new Repository(new Schema(name, { ...fields, artist: { type: 'text' } }, { dataStructure, useStopWords: 'OFF' }), client);
   await changed.createIndex();
   assert.equal(await found(changed.search().where('artist').matches('the')), 'a');

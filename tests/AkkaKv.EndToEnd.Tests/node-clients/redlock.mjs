@@ -18,7 +18,7 @@ assert.ok(isMajority(await Promise.all(clients.map(async client => await client.
 await extended.release();
 assert.ok(isMajority(await Promise.all(clients.map(async client => await client.exists('redlock:a', 'redlock:b') === 0))));
 
-// One at a time, however many want it.
+// Only one client holds the lock at a time, however many compete for it.
 let inside = 0;
 let entries = 0;
 await Promise.all(Array.from({ length: 3 }, () => patient.using(['redlock:a'], 5000, async () => {

@@ -29,7 +29,7 @@ async function startServerWithOneSocket() {
   socket.on('question', answer => answer(socket.id));
   await once(socket, 'connect');
 
-  // The adapter does not wait for its subscriptions; they are confirmed before this is answered.
+  // The adapter does not wait for its subscriptions. The server confirms them before it answers this PING.
   await subscriber.ping();
   return { publisher, subscriber, server, socket, heard };
 }
@@ -46,7 +46,7 @@ for (const node of nodes) {
 for (const room of rooms) nodes[0].server.to(room).emit('news', room);
 for (const node of nodes) await untilEqual(() => node.heard.toSorted(), rooms.toSorted(), 'the rooms that a socket heard from');
 
-// The others wait for as many answers as the channel has subscribers, so a server that has left must not be counted.
+// A socket.io server waits for one answer per subscriber of the channel, so a server that has left must not be counted.
 const [left, ...staying] = nodes;
 await left.server.close();
 await left.subscriber.ping();
@@ -59,5 +59,5 @@ for (const node of nodes) {
   node.subscriber.destroy();
 }
 
-// The adapter keeps the timers of answered questions running.
+// Exit explicitly, because the adapter keeps the timers of answered requests running.
 process.stdout.write('done\n', () => process.exit());

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 
 const patienceMs = 20_000;
 
-// Reads until the result is as expected, and fails with the difference if it does not become so.
+// Repeats the read until it returns the expected result. After the deadline it fails with the difference.
 export async function untilEqual(read, expected, what) {
   const deadline = Date.now() + patienceMs;
   let actual;

@@ -1,4 +1,4 @@
-# redis-py uses every command for JSON documents, filters and sketches, with RESP 2 or 3. Those that it has no method for go by execute_command.
+# redis-py runs every command for JSON documents, filters and sketches, with RESP 2 or 3. Commands without a method are sent with execute_command.
 # Usage: python redis_py_modules.py PORT PREFIX RESP
 import math
 import sys
@@ -24,7 +24,7 @@ def keys(family, *names):
 
 
 def assert_fields(reply, *fields):
-    """A field is its attribute in RESP2, its name in RESP3's map, and its value."""
+    """Each field is a tuple: the reply's attribute with RESP2, its map key with RESP3, and the expected value."""
     for attribute, name, value in fields:
         equal(reply[name if is_resp3 else attribute], value, name)
 
@@ -79,7 +79,7 @@ def documents():
     equal(json.clear(lamp, "$.stock.*"), 2)
     equal(json.delete(lamp, "$..van"), 1)
 
-    # The method forget sends JSON.DEL.
+    # redis-py's forget() sends JSON.DEL, so send JSON.FORGET directly.
     equal(client.execute_command("JSON.FORGET", desk), 1)
     with refused("line 1 column 9"):
         client.execute_command("JSON.SET", lamp, "$", '{"name":}')

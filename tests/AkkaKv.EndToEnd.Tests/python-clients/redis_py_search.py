@@ -1,4 +1,4 @@
-# redis-py creates, changes and searches indexes, with RESP 2 or 3. It makes objects of RESP2's replies, and hands RESP3's maps over as they are.
+# redis-py creates, changes and searches indexes, with RESP 2 or 3. It parses RESP2 replies into objects, and returns RESP3 maps unchanged.
 # Usage: python redis_py_search.py PORT RESP
 import struct
 import sys

@@ -117,7 +117,7 @@ def semantic_cache():
         return SemanticCache("vl-cache", distance_threshold=0.2, ttl=600, vectorizer=vectorizer, filterable_fields=[{"name": "user", "type": "tag"}], redis_url=url)
 
     connect().store("what does a cat eat?", "mice", metadata={"model": "fake"}, filters={"user": "ann"})
-    # The second one compares its schema with what FT.INFO says.
+    # The second SemanticCache finds the existing index, and compares its schema with FT.INFO.
     cache = connect()
     key = cache.store("what does a dog eat?", "bones", filters={"user": "bob"})
     equal([(hit["response"], hit["metadata"]) for hit in cache.check("food for my cat")], [("mice", {"model": "fake"})])

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What other clusters run from a registry's images: the DNS of Services and pods, and a volume for each claim."""
+"""Replaces add-ons that other clusters pull from a registry: DNS for Services and pods, and a volume provisioner."""
 import http.client
 import json
 import socket
@@ -32,7 +32,7 @@ class Api:
 
 
 class Dns:
-    """As in CoreDNS, a pod has a name only while its endpoint is ready, which publishNotReadyAddresses makes it from the start."""
+    """As in CoreDNS, a pod has a DNS name only while its endpoint is ready. With publishNotReadyAddresses it is ready from the start."""
 
     def __init__(self):
         self.addresses = {}

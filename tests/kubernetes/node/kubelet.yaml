@@ -12,7 +12,7 @@ oomScoreAdj: 0
 makeIPTablesUtilChains: false
 volumePluginDir: /var/lib/volume-plugins
 
-# The machine's swap and a well-filled disk are no reason to refuse, to evict pods, or to delete images that cannot be pulled again.
+# Swap or a nearly full disk on the machine must not make the kubelet refuse to start, evict pods, or delete images that cannot be pulled again.
 failSwapOn: false
 evictionHard: {memory.available: 100Mi}
 imageGCHighThresholdPercent: 100

@@ -1,4 +1,4 @@
-"""A private certificate authority, in the place of cert-manager."""
+"""A private certificate authority, used instead of cert-manager."""
 import ssl
 import tempfile
 from pathlib import Path
@@ -8,7 +8,7 @@ from checks import run
 
 class Authority:
     def __init__(self):
-        # The node's /run ends with the cluster.
+        # The node's /run is deleted with the cluster, so this directory needs no cleanup.
         self._directory = Path(tempfile.mkdtemp(dir="/run"))
         self._make("ca", "-addext", "keyUsage=critical,keyCertSign")
         self.client_context = ssl.create_default_context(cafile=self._directory / "ca.crt")

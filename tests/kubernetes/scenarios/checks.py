@@ -2,7 +2,7 @@
 import subprocess
 import time
 
-# For any one condition. It is many times what an idle machine needs, so that a busy one does not fail.
+# The deadline for each awaited condition. It is many times what an idle machine needs, so that the tests also pass on a busy one.
 DEADLINE_SECONDS = 420
 
 
@@ -16,7 +16,7 @@ def expect(holds, otherwise):
 
 
 def eventually(attempt):
-    """Repeats the attempt until it raises nothing, and returns its result. After the deadline its last failure stands."""
+    """Repeats the attempt until it raises nothing, and returns its result. After the deadline it fails with the last error."""
     deadline = time.monotonic() + DEADLINE_SECONDS
     while True:
         try:

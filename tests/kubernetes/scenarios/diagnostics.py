@@ -1,4 +1,4 @@
-"""What is needed to understand a failure after the cluster has gone."""
+"""Saves the logs and state that are needed to understand a failure after the cluster is removed."""
 import os
 import threading
 import time
@@ -11,7 +11,7 @@ KEPT = Path("/var/log", NAMESPACE)
 
 
 def keep_logs():
-    """The kubelet deletes a pod's log with the pod. A second link keeps it."""
+    """The kubelet deletes a pod's log with the pod. A hard link preserves it."""
     def link():
         while True:
             with suppress(FileNotFoundError):

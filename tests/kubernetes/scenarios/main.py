@@ -13,13 +13,13 @@ from writer import Ledger, Writer
 
 
 def say(text):
-    """With the time of day of the pods' logs."""
+    """Prints a line with the UTC time, so that it can be matched with the pods' logs."""
     print(time.strftime("%T", time.gmtime()), "", text)
 
 
 @contextmanager
 def under_load(title, release, ledger):
-    """Errors and pauses depend on the machine's load, and are only reported. Wrong data, a refused password and a crash fail."""
+    """Errors and pauses depend on the machine's load, and are only reported. Wrong data, a refused password or a crash fails the test."""
     say(title)
     with Writer(release, ledger) as writer:
         yield
@@ -77,7 +77,7 @@ def restore(archive, ledger):
     release = Release("restored", Authority())
     steps.issue_certificate(release, "first-certificate")
     release.install({"restore.existingClaim": "backups", "restore.archive": archive, "tls.existingSecret": "first-certificate"})
-    # Before it has settled: the first client that gets in must find everything.
+    # Verify before the release has settled: the first client that can log in must find all the data.
     ledger.verify(release)
     release.settle()
     say(f"  all {len(ledger.acknowledged)} writes from before the backup are there")

@@ -1,4 +1,4 @@
-"""What an operator does to a release that serves, each with the proof that it has taken effect."""
+"""An operator's actions on a running release. Each checks that it has taken effect."""
 import secrets
 import ssl
 
@@ -23,7 +23,7 @@ def delete_master(release):
 
 
 def kill_master(release):
-    """Even a forced deletion sends SIGTERM first, so the container runtime has to do it."""
+    """Kills a master through the container runtime, because even a forced pod deletion sends SIGTERM first."""
     name = release.masters()[0]
     master = next(pod for pod in release.pods("data") if pod.name == name)
     container = master.containers[0]["containerID"].removeprefix("containerd://")
@@ -79,7 +79,7 @@ def back_up(release):
 
 
 def switch_password(release, password):
-    """The order of docs/kubernetes.md: both work, the client changes over, the old one is retired."""
+    """Follows docs/kubernetes.md: both passwords work, the client switches to the new one, and the old one is retired."""
     previous = release.password
     await_login(release, password, "OK")
     release.password = password
@@ -95,7 +95,7 @@ def deliver_secrets(release):
 
 
 def await_login(release, password, expected):
-    """Waits until the Service and each data node answer AUTH like that."""
+    """Waits until the Service and each data node answer AUTH with the expected reply."""
     def attempt(host):
         with release.connect(host) as connection:
             try:

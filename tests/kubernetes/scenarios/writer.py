@@ -1,4 +1,4 @@
-"""The client that writes through the Service during a step, and the record of what it was told."""
+"""The client that writes through the Service during a step, and the record of the replies that it got."""
 import itertools
 import threading
 import time
@@ -9,7 +9,7 @@ from resp import ErrorReply
 
 
 class Ledger:
-    """Each write appends a new key's name to that key, so one that is lost or executed twice leaves another value."""
+    """Each write appends a new key's name to that key, so a lost or repeated write leaves a wrong value."""
 
     def __init__(self):
         self.new_keys = (f"write:{number}" for number in itertools.count())
@@ -32,7 +32,7 @@ class Ledger:
 
 
 class Writer:
-    """Writes up to fifty times a second while it is entered. It has a write acknowledged both before and after the block."""
+    """A context manager that writes up to fifty times a second. It waits for an acknowledged write both before and after the block."""
 
     def __init__(self, release, ledger):
         self.release, self.ledger = release, ledger

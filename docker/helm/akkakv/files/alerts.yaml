@@ -22,7 +22,7 @@ groups:
           description: The cluster is down, or Prometheus cannot reach its HTTP ports.
 
       - alert: AkkaKvShardDown
-        # The median of the sentinels, because one that is cut off sees every shard down.
+        # Use the median over the sentinels, because a sentinel that is cut off sees every shard as down.
         expr: quantile by (namespace, job, shard) (0.5, akkakv_shard_health{job=~".*akkakv.*"}) > 1
         for: 1m
         labels: { severity: critical }
@@ -55,7 +55,7 @@ groups:
           description: Look in its log for a refused login or a resynchronisation that keeps starting over.
 
       - alert: AkkaKvRouterErrors
-        # The other kinds of error are caused by clients. The errors of one failover leave the window before the alert fires.
+        # Other kinds of router error are caused by clients. The errors of a single failover drop out of the rate window before the alert fires.
         expr: rate(akkakv_router_errors_total{job=~".*akkakv.*", kind=~"no_master|unknown_outcome|state_lost|memory_limit"}[5m]) > 0
         for: 10m
         labels: { severity: warning }

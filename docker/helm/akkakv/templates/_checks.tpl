@@ -4,7 +4,7 @@ name={{ include "akkakv.name" . }} mode={{ .Values.mode }}
 {{- if eq .Values.mode "cluster" }} clusterDomain={{ .Values.clusterDomain }} sentinel.replicas={{ .Values.sentinel.replicas }} data.nodesPerShard={{ .Values.data.nodesPerShard }}{{ end }}
 {{- end }}
 
-{{/* Combinations of values that the schema could not explain. */}}
+{{/* Rejects invalid combinations of values, for which the schema could not give a clear message. */}}
 {{- define "akkakv.checkValues" -}}
 {{- $data := .Values.data -}}
 {{- if and .Values.auth.password .Values.auth.existingSecret -}}
@@ -43,7 +43,7 @@ name={{ include "akkakv.name" . }} mode={{ .Values.mode }}
 {{- end -}}
 {{- end }}
 
-{{/* Changes that would cut the release off from its data. `helm template` sees no cluster, and finds none. */}}
+{{/* Rejects changes that would cut the release off from its data. `helm template` cannot query the cluster, so it detects none. */}}
 {{- define "akkakv.checkCluster" -}}
 {{- $name := include "akkakv.name" . -}}
 {{- $layout := include "akkakv.layout" . -}}

@@ -1,4 +1,4 @@
-{{/* At most 40 characters, because StatefulSets and CronJobs may have only 52. A Service's name starts with a letter and has no dots. */}}
+{{/* At most 40 characters, because the names of StatefulSets and CronJobs may have only 52. A Service's name must start with a letter and have no dots. */}}
 {{- define "akkakv.name" -}}
 {{- $name := .Values.fullnameOverride | default (ternary .Release.Name (printf "%s-akkakv" .Release.Name) (contains "akkakv" .Release.Name)) -}}
 {{- if regexMatch "^[a-z][-a-z0-9]{0,39}$" $name -}}
@@ -12,7 +12,7 @@
 {{ include "akkakv.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
-{{/* The domain in which the pods of the StatefulSets have their names. */}}
+{{/* The DNS domain of the StatefulSets' pods. */}}
 {{- define "akkakv.domain" -}}
 {{ include "akkakv.name" . }}-nodes.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
@@ -50,7 +50,7 @@ namespace: {{ $.Release.Namespace | quote }}
 labels: {{- include "akkakv.labels" . | nindent 2 }}
 {{- end }}
 
-{{/* Without a value, an upgrade must not undo `kubectl scale`. */}}
+{{/* If data.replicas is empty, keep the current count, so that an upgrade does not undo `kubectl scale`. */}}
 {{- define "akkakv.dataReplicas" -}}
 {{- $live := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-data" (include "akkakv.name" .)) -}}
 {{ .Values.data.replicas | default (dig "spec" "replicas" .Values.data.nodesPerShard $live) | int }}

@@ -7,7 +7,7 @@
 {{ toJson $pod }}
 {{- end }}
 
-{{/* A pod template up to its containers. Secrets are no part of the checksum, because the processes reload them. */}}
+{{/* The part of a pod template before its containers. Secrets are not in the checksum, because the processes reload them without a restart. */}}
 {{- define "akkakv.pod" -}}
 {{- $ := first . -}}
 {{- $component := last . -}}
@@ -21,7 +21,7 @@ metadata:
   labels: {{- merge $labels ($pod.labels | default dict) | toYaml | nindent 4 }}
   annotations: {{- merge $annotations ($pod.annotations | default dict) | toYaml | nindent 4 }}
 spec:
-  # The variables of a Service named akkakv-… would be taken for settings.
+  # The environment variables that Kubernetes adds for a Service named akkakv-… would be mistaken for settings.
   enableServiceLinks: false
   automountServiceAccountToken: false
   {{- with $.Values.image.pullSecrets }}
@@ -47,7 +47,8 @@ spec:
   {{- end }}
 {{- end }}
 
-{{/* No second spread constraint: the scheduler ignores all of them on nodes without a zone label. A new router must fit beside the one that it replaces. */}}
+{{/* Uses anti-affinity instead of a second spread constraint, because the scheduler ignores all spread constraints on nodes without a zone label. For routers
+     it is never required: a new router must be able to run beside the one that it replaces. */}}
 {{- define "akkakv.hostSpread" -}}
 {{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (include "akkakv.selector" . | fromYaml)) -}}
 podAntiAffinity:
@@ -102,7 +103,7 @@ volumeMounts:
   {{- end }}
 {{- end }}
 
-{{/* Secrets by their directories. Each is mounted whole, so that changed and new keys reach a running pod. */}}
+{{/* Maps mount directories to Secrets. Each Secret is mounted whole, so that changed and new keys reach a running pod. */}}
 {{- define "akkakv.secrets" -}}
 {{- $ := first . -}}
 internal: {{ include "akkakv.internalSecret" $ | quote }}
@@ -117,7 +118,7 @@ clients/{{ $name }}: {{ quote $user.existingSecret }}
 {{- end }}
 {{- end }}
 
-{{/* A user's name need not be valid as a volume's. */}}
+{{/* User names are hashed, because not every user name is a valid volume name. */}}
 {{- define "akkakv.secretVolume" -}}
 {{ ternary (printf "user-%s" (sha256sum . | trunc 8)) . (contains "/" .) }}
 {{- end }}
@@ -154,7 +155,8 @@ volumeClaimTemplates:
 {{- end -}}
 {{- end }}
 
-{{/* The container of a server, up to the thresholds of its readiness probe. /health/live answers while data are loaded, so no startup probe is needed. */}}
+{{/* A server's container, without the thresholds of its readiness probe, which the caller appends. /health/live answers while data are loading, so no startup
+     probe is needed. */}}
 {{- define "akkakv.server" -}}
 name: akkakv
 command: [/chart/start, {{ last . }}]

@@ -28,7 +28,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {{- include "akkakv.metadata" $backup | nindent 2 }}
 spec:
-  # An archive has one follower.
+  # Only one follower may write to an archive.
   replicas: 1
   strategy: {type: Recreate}
   {{- if .Values.restore.archive }}

@@ -13,7 +13,7 @@ data:
   {{- range ternary (list "data" "sentinel" "router") (list "data") (eq .Values.mode "cluster") }}
   {{ . }}.conf: | {{- include "akkakv.config" (list $ .) | trim | nindent 4 }}
   {{- end }}
-  # These two are outside of the pods' checksums, so that a change restarts nothing.
+  # restore.conf and zones are not in the pods' checksums, so changing them restarts no pod.
   restore.conf: |
     {{- if .Values.restore.archive }}
     akkakv.sentinel.awaits-restore = on

@@ -7,7 +7,7 @@ metadata: {{- include "akkakv.metadata" $data | nindent 2 }}
 spec:
   serviceName: {{ include "akkakv.name" . }}-nodes
   replicas: {{ include "akkakv.dataReplicas" . }}
-  # No node is ready without a majority of its shard, and nodes that are scaled away must be told to stop together.
+  # Pods start and stop in parallel: a node is ready only with a majority of its shard, and a scale-down must signal all leaving nodes together.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- include "akkakv.selector" $data | nindent 6 }}

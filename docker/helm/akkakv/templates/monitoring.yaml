@@ -10,7 +10,7 @@ spec:
   endpoints:
     - port: http
       interval: {{ .Values.metrics.serviceMonitor.interval }}
-      # A pod keeps its name, but not its address.
+      # Identify instances by pod name, because a pod's address changes when it is recreated.
       relabelings:
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
 {{- end }}

@@ -22,7 +22,7 @@ spec:
           {{- include "akkakv.container" $router | nindent 10 }}
       containers:
         - {{ include "akkakv.server" $router | indent 10 | trim }}
-            # Longer than a failover, during which all routers of a single shard are unready and let requests wait.
+            # Tolerate more than a failover's duration. In a cluster of one shard, all routers are unready during a failover and hold the requests.
             failureThreshold: 10
           lifecycle:
             preStop:

@@ -1,4 +1,4 @@
-{{- /* Both outlive the release, as its volumes do. Keys that were added by hand, such as *.previous, are kept. */}}
+{{- /* Both Secrets outlive the release, as its volumes do. Keys that were added by hand, such as *.previous, are kept. */}}
 {{- if not .Values.auth.existingSecret }}
 {{- $name := include "akkakv.authSecret" . }}
 {{- $data := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict }}

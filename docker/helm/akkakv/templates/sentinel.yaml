@@ -13,7 +13,7 @@ spec:
       terminationGracePeriodSeconds: 30
       containers:
         - {{ include "akkakv.server" $sentinel | indent 10 | trim }}
-            # The masters must get their leases from this sentinel before the next one stops.
+            # Delay readiness, so that the masters get their leases from this sentinel before a rolling update stops the next one.
             successThreshold: 5
             failureThreshold: 2
       volumes: {{- include "akkakv.volumes" $sentinel | nindent 8 }}

@@ -29,7 +29,7 @@ spec:
     - {name: http, port: 8080}
 {{- if eq .Values.mode "cluster" }}
 ---
-# The first address for libraries that speak Redis Cluster.
+# The seed address for Redis Cluster clients.
 apiVersion: v1
 kind: Service
 metadata: {{- include "akkakv.metadata" (list . "data") | nindent 2 }}

@@ -8,7 +8,7 @@ metadata: {{- include "akkakv.metadata" (list . "single") | nindent 2 }}
 spec:
   serviceName: {{ include "akkakv.name" . }}-nodes
   replicas: 1
-  # Otherwise an upgrade would not replace a pod that cannot start.
+  # With the default policy, an upgrade would not replace a pod that cannot start.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- include "akkakv.selector" $data | nindent 6 }}
