@@ -72,11 +72,15 @@ internal sealed class ElectionCampaign(MasterMonitorState monitor, VoterState vo
         }
         else if (IsLost(won) || monitor.Now - failover.StateSince >= schedule.Pacing.TimeoutMs)
         {
-            schedule.Pacing.Lost(monitor.Now - failover.StateSince, wasContested: _votesForOthers.Count > 0);
+            var durationMs = monitor.Now - failover.StateSince;
             failover.Abort("-failover-abort-not-elected");
             if (HasAnotherWon())
             {
                 schedule.LostTo(failover.Epoch);
+            }
+            else
+            {
+                schedule.Pacing.Lost(durationMs, wasContested: _votesForOthers.Count > 0);
             }
         }
         else if (monitor.Now - _askedAt >= monitor.Timings.VoteRequestPeriodMs)

@@ -22,7 +22,7 @@ internal sealed class ElectionPacing(MasterMonitorState monitor)
     /// <summary>The delay between the candidacies of consecutive sentinels.</summary>
     public long StaggerMs => Math.Max(monitor.Timings.ElectionStaggerMs, _staggerMs);
 
-    /// <summary>Records an election that this sentinel lost. Its duration is a lower bound of the time that votes take.</summary>
+    /// <summary>Records an election that this sentinel lost and that no other is known to have won. Its duration is a lower bound of the time that votes take.</summary>
     /// <param name="durationMs">The time from the candidacy to the loss.</param>
     /// <param name="wasContested">Whether another candidate got votes in the same epoch.</param>
     public void Lost(long durationMs, bool wasContested)
