@@ -1,6 +1,7 @@
 using System.CommandLine;
 using AkkaKv.Configuration;
 using AkkaKv.Network.Tls;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Server.CommandLine;
 
@@ -18,15 +19,18 @@ internal static class CheckCommand
             LoadedConfiguration loaded = CheckCertificates(options.Load(parsed));
             if (ConfigurationOptions.Report(loaded, Console.Error))
             {
+                Console.Error.WriteLine($"The configuration is not valid: {Plural.Of(loaded.Problems.Count, "error")}.");
                 return ExitCodes.WrongConfiguration;
             }
 
             EffectiveConfiguration.Write(loaded.Effective, Console.Out);
-            foreach (string doubt in StartupWarnings.ListWarnings(loaded))
+            var warnings = StartupWarnings.ListWarnings(loaded);
+            foreach (string doubt in warnings)
             {
                 Console.Error.WriteLine($"warning: {doubt}");
             }
 
+            Console.Error.WriteLine($"The configuration is valid{(warnings.Count > 0 ? $", with {Plural.Of(warnings.Count, "warning")}" : "")}.");
             return ExitCodes.Ok;
         });
         return command;

@@ -35,6 +35,7 @@ public sealed class CommandLineTests : IDisposable
         using TestProcess process = TestProcess.AkkaKv("check", file);
         Assert.Equal(0, await process.EndAsync());
         Assert.Contains($"port = 7001  # {file}:1", process.Output);
+        Assert.Contains("The configuration is valid.", process.Output);
     }
 
     [Fact]
@@ -43,7 +44,8 @@ public sealed class CommandLineTests : IDisposable
         string file = _directory.Write("node.conf", "akkakv {\n  gateway.port = abc\n}");
         using TestProcess process = TestProcess.AkkaKv("check", file);
         Assert.Equal(2, await process.EndAsync());
-        Assert.Equal($"{file}:2: akkakv.gateway.port: expected a port from 0 to 65535, found 'abc'", process.Output);
+        Assert.Equal(
+            $"{file}:2: akkakv.gateway.port: expected a port from 0 to 65535, found 'abc'\nThe configuration is not valid: 1 error.", process.Output);
     }
 
     [Fact]

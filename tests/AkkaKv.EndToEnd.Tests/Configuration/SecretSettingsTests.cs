@@ -150,6 +150,7 @@ public sealed class SecretSettingsTests : IDisposable
 
     [Theory]
     [InlineData("gateway.password = hunter#2", 0, "warning: ")]
+    [InlineData("gateway.password = hunter#2", 0, "The configuration is valid, with ")]
     [InlineData("tls.ca-file = nowhere", 2, "node.conf:1: akkakv.tls.ca-file: nowhere cannot be read")]
     public async Task Check_prints_warnings_and_reads_certificates(string setting, int exitCode, string expected)
     {
