@@ -14,6 +14,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
 
     private readonly ClusterFinder _finder = new(loop, access);
     private readonly int[] _owners = new int[KeySlot.Count];
+    private bool _hasConnected;
 
     /// <summary>The connected shards. Each reconnection creates a new list; empty while there is no connection.</summary>
     public IReadOnlyList<TargetShard> Shards { get; private set; } = [];
@@ -30,7 +31,9 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
     public async Task RetryAsync(Func<Task> step, CancellationToken stop)
     {
         long? firstFailureMs = null;
-        var warningAfterMs = FirstWarningMs;
+
+        // A job that cannot even begin says why at once. Later, short interruptions such as slot moves are normal and not worth a line.
+        var warningAfterMs = _hasConnected ? FirstWarningMs : 0;
         for (var delayMs = 5L; ; delayMs = Math.Min(2 * delayMs, RetryDelayMaxMs))
         {
             stop.ThrowIfCancellationRequested();
@@ -39,6 +42,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
                 if (Shards.Count == 0)
                 {
                     await ConnectAsync(stop);
+                    _hasConnected = true;
                 }
 
                 await step();
@@ -134,7 +138,8 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
         if (shards.Any(shard => shard.Slots.IsEmpty) || shards.Sum(shard => shard.Slots.Count) != KeySlot.Count
             || !new SlotSet(shards.SelectMany(shard => shard.Slots.Ranges)).IsAll)
         {
-            throw new BackupException(BackupFailureKind.Unreachable, "Not every slot of the target has exactly one master.");
+            throw new BackupException(BackupFailureKind.Unreachable,
+                "Not every slot of the target has exactly one master: a shard is down or missing, or slots are moving. akkakv status shows which.");
         }
 
         for (var index = 0; index < shards.Count; index++)

@@ -8,6 +8,17 @@ namespace AkkaKv.Simulation.Backups;
 public sealed class ClusterTargetTests(ITestOutputHelper output) : RestoreTargetTestBase(output)
 {
     [Fact]
+    public void A_job_that_cannot_begin_says_at_once_why_it_waits()
+    {
+        Start(SingleServer);
+        Kill(Entry);
+
+        Assert.Throws<BackupException>(() => Open(patienceMs: 1_000));
+
+        Assert.Single(Tool.Log, line => line.Contains("Waiting for the target: Cannot connect to", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void A_target_is_marked_and_expires_nothing_until_it_is_finished()
     {
         Start(SingleServer);
