@@ -18,8 +18,8 @@ internal static partial class NodeLog
     public static partial void Failed(ILogger log, string name, Exception error);
 
     /// <summary>A stop was refused, because it would lose data.</summary>
-    [LoggerMessage(6, LogLevel.Error, "{Name} goes on serving, because {Reason}. A second signal stops it and loses the unsaved data")]
-    public static partial void GoesOn(ILogger log, string name, string reason);
+    [LoggerMessage(6, LogLevel.Error, "{Name} does not stop, because {Reason}. It keeps serving. A second signal stops it and loses the unsaved data")]
+    public static partial void StopRefused(ILogger log, string name, string reason);
 
     /// <summary>Data files were found directly in the data directory, where Redis would keep them, and are loaded.</summary>
     [LoggerMessage(7, LogLevel.Information, "{Names} in {DataDir} is loaded. From now on this node's files are in {Directory}")]
@@ -31,7 +31,8 @@ internal static partial class NodeLog
 
     /// <summary>Warns that this node's directory has no data files, while other nodes' directories under the same data directory do.</summary>
     [LoggerMessage(9, LogLevel.Warning,
-        "There are no data in {Directory}. {DataDir} has data of other nodes: {Others}. To load one of them, set akkakv.name to the name of its directory")]
+        "There are no data files in {Directory}. {DataDir} has data of other nodes: {Others}. "
+            + "To load one of them, set akkakv.name to the name of its directory")]
     public static partial void DataOfOthers(ILogger log, string directory, string dataDir, string others);
 
     /// <summary>An append-only file exists, but is disabled in the settings.</summary>
@@ -58,10 +59,16 @@ internal static partial class NodeLog
     public static partial void DirectoryShared(ILogger log, string directory, string fileName);
 
     /// <summary>A data node has a new shard assignment.</summary>
-    [LoggerMessage(13, LogLevel.Information, "{Name} belongs to {Shard} from now on")]
-    public static partial void HasPlace(ILogger log, string name, string shard);
+    [LoggerMessage(13, LogLevel.Information, "{Name} belongs to {Shard} from now on. It restarts within this process to apply that")]
+    public static partial void ShardAssigned(ILogger log, string name, string shard);
+
+    /// <summary>A data node starts without a shard assignment.</summary>
+    [LoggerMessage(16, LogLevel.Information,
+        "{Name} is a spare: it has no shard and holds no keys. It waits until the sentinels assign it to a new shard or to one that lacks a node. "
+            + "akkakv cluster plan SENTINEL shows what they plan")]
+    public static partial void IsSpare(ILogger log, string name);
 
     /// <summary>Scripting is unavailable. EVAL, FCALL and similar commands are answered with this reason.</summary>
-    [LoggerMessage(6, LogLevel.Warning, "{Reason}")]
+    [LoggerMessage(15, LogLevel.Warning, "{Reason}")]
     public static partial void NoScripts(ILogger log, string reason);
 }

@@ -44,7 +44,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     void INodeLifeCycleListener.OnStopRefused(string reason) => Post(life =>
     {
         _shell.OnStopRefused();
-        NodeLog.GoesOn(life.Log, life.Settings.Name, reason);
+        NodeLog.StopRefused(life.Log, life.Settings.Name, reason);
     });
 
     void INodeLifeCycleListener.OnStopped(NodeStopResult outcome) => Post(life => OnStopped(life, outcome));
@@ -106,6 +106,11 @@ internal sealed class NodeProcess : INodeLifeCycleListener
             return false;
         }
 
+        if (settings.IsSpare)
+        {
+            NodeLog.IsSpare(life.Log, settings.Name);
+        }
+
         ConfigRewriteLayer.Drop(_machine.Disk, settings.StateDirectory, configuration.Overruled, life.Log);
         MisplacedDataFiles.AdoptOrReport(_machine.Disk, settings, life.Log);
         life.Node = new RunningNode(settings, _machine, _shell.CreateActorSystems(configuration, life.Loggers), this);
@@ -122,7 +127,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
         }
         else if (ShardReassignment.Record(_machine.Disk, outcome, life.Settings) is var (node, shard) && !_wasAskedToStop)
         {
-            NodeLog.HasPlace(life.Log, node, shard);
+            NodeLog.ShardAssigned(life.Log, node, shard);
             EndRun();
             BeginRun();
         }

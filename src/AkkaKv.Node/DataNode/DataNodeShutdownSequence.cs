@@ -133,7 +133,7 @@ internal sealed class DataNodeShutdownSequence(
         string? unsaved = null;
         if (aof.FlushAtEnd() is { } fileError)
         {
-            unsaved = $"the append-only file does not have everything: {fileError}";
+            unsaved = $"the append-only file lacks the latest writes: {fileError}";
         }
 
         if ((unsaved is null || isForGood) && persistence.SaveAtEnd(savesSnapshot) is { } error)

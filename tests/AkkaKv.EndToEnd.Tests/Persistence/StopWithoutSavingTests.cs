@@ -14,7 +14,7 @@ public sealed class StopWithoutSavingTests
         Assert.Equal("OK", (await node.CallAsync("SET", "key", "value")).Text);
         ReplaceWithFile(node.Folder);
         node.Process.Signal(signal);
-        await node.Process.LineAsync("goes on serving, because the data cannot be saved");
+        await node.Process.LineAsync("does not stop, because the data cannot be saved");
         Assert.Equal("value", (await node.CallAsync("GET", "key")).Text);
         Assert.Equal("OK", (await node.CallAsync("SET", "key", "other")).Text);
 
@@ -29,7 +29,7 @@ public sealed class StopWithoutSavingTests
         await node.CallAsync("SET", "key", "value");
         ReplaceWithFile(node.Folder);
         node.Process.Signal("TERM");
-        await node.Process.LineAsync("goes on serving");
+        await node.Process.LineAsync("does not stop");
         File.Delete(node.Folder);
         node.Process.Signal("TERM");
         Assert.Equal(0, await node.Process.EndAsync());
@@ -44,7 +44,7 @@ public sealed class StopWithoutSavingTests
         using var node = await DataNode.StartAsync($"akkakv.data-dir={disk.Path}", "akkakv.persistence.appendonly=on", "akkakv.persistence.save=");
         await Eventually.TrueAsync("a full disk", async () => (await node.CallAsync("SETRANGE", "key", "0", new string('x', 100_000))).IsError);
         node.Process.Signal("TERM");
-        await node.Process.LineAsync("goes on serving, because the append-only file does not have everything: No space left on device");
+        await node.Process.LineAsync("does not stop, because the append-only file lacks the latest writes: No space left on device");
         Assert.Equal(100_000, (await node.CallAsync("STRLEN", "key")).Integer);
         node.Process.Signal("TERM");
         Assert.Equal(1, await node.Process.EndAsync());

@@ -36,7 +36,7 @@ internal sealed class NodeRemoval
 
         _isNeeded |= line.StartsWith("This node stops", StringComparison.Ordinal);
         _hasStopped |= line == $"{host.Name} has stopped";
-        if (line.StartsWith($"{host.Name} goes on serving", StringComparison.Ordinal))
+        if (line.StartsWith($"{host.Name} does not stop, because", StringComparison.Ordinal))
         {
             End(isWanted: true);
         }

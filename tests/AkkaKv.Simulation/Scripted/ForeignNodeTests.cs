@@ -44,6 +44,7 @@ public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTestBas
         Restart(node);
 
         Add(last);
+        AwaitLog(last, "is a spare: it has no shard");
         AwaitLog(last, "belongs to shard2");
         World.Run(2_000);
 
