@@ -164,12 +164,14 @@ public sealed class NodeActor : HandlerActor, IWithTimers
             // A leaving node gets a removal event for every peer; do not log those.
             if (_members.Remove(node, member.Uid) && !_announcer.IsLeaving)
             {
-                _log.Info("Node {0} has left the cluster", member.Address);
+                _log.Info(
+                    "Node {0} has left the cluster: it has stopped, is restarting or cannot be reached{1}", member.Address,
+                    member.Roles.Contains(RoleNames.Data) ? ". A data node also leaves and joins again when it is assigned to a shard" : "");
             }
         }
         else if (member.Status is not (ClusterMemberStatus.Down or ClusterMemberStatus.Exiting) && _members.Add(node, member.Uid, member.Roles))
         {
-            _log.Info("Node {0} with roles {1} is in the cluster", member.Address, string.Join(", ", member.Roles));
+            _log.Info("Node {0} with roles {1} is in the cluster", member.Address, string.Join(", ", member.Roles.Select(RoleNames.ForDisplay)));
             if (member.Roles.Contains(RoleNames.Sentinel))
             {
                 _announcer.Greet(node);

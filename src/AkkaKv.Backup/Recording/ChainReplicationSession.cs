@@ -55,7 +55,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
         if (now - _storingSince > StoreStallMaxMs || (IsStreaming && now - _advancedAt > StreamStallMaxMs))
         {
             Drop(_storingSince is not null || run.Writer.IsFull
-                ? "the store takes no data, so the link is closed to spare the master"
+                ? "the archive accepts no writes, so the link is closed to protect the master"
                 : $"{master} sends no data");
         }
     }

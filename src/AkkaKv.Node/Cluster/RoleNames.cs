@@ -11,4 +11,7 @@ public static class RoleNames
 
     /// <summary>The role of a node that routes client requests to the master.</summary>
     public const string Gateway = "gateway";
+
+    /// <summary>The name of a role in logs. Nodes still announce the router role to each other by its older name.</summary>
+    public static string ForDisplay(string role) => role == Gateway ? "router" : role;
 }

@@ -392,7 +392,7 @@ internal sealed class AttachedReplicas
         var decision = Decide(feed.Name, feed.Session.Handshake, feed.Dialect, asked, offset);
         _history.MarkIdShared();
         Count(decision, asked);
-        Log(feed.Name, decision);
+        Log(feed, decision);
         if (decision.IsContinue)
         {
             BeginFeed(replica, new ReplicaInput.PsyncDecided(decision, _history.Id, _history.Offset), decision.Offset);
@@ -418,12 +418,17 @@ internal sealed class AttachedReplicas
         }
     }
 
-    private void Log(string replica, PsyncDecision decision)
+    private void Log(SharedReplicaLinkState feed, PsyncDecision decision)
     {
+        var replica = feed.Session.Handshake.IsObserver ? feed.LogName : feed.Name;
         if (decision.IsContinue)
         {
             _context.Log.Info("Partial resynchronization request from {0} accepted. Sending {1} bytes of backlog starting from offset {2}.", replica,
                 _history.Offset - decision.Offset, decision.Offset + 1);
+        }
+        else if (feed.Session.Handshake.IsObserver)
+        {
+            _context.Log.Info("Snapshot requested by {0} ({1})", replica, decision.Reason);
         }
         else
         {

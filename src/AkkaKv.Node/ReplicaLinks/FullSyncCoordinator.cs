@@ -112,7 +112,7 @@ internal sealed class FullSyncCoordinator(
                 WritePiece(write.Replicas);
                 break;
             case FullSyncEffect.DisconnectReplica drop when replicas.Find(drop.Replica)?.Feed is { } feed:
-                context.Log.Warning("Connection with replica {0} closed: {1}", feed.Connection.PeerName, drop.Reason);
+                context.Log.Warning("Connection with {0} closed: {1}", feed.LogName, drop.Reason);
                 feed.Connection.Close();
                 break;
             case FullSyncEffect.AbandonSnapshot when _snapshot is { } unwanted:
@@ -155,7 +155,7 @@ internal sealed class FullSyncCoordinator(
         };
         var format = RdbFormat.Stream with { Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000), IsForValkey = isForValkey };
         _snapshot = new ChunkedRdbSnapshotWriter(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
-        context.Log.Info("A snapshot begins for {0} replicas", numbers.Count);
+        context.Log.Info("Taking a snapshot to send to {0}", Plural.Of(numbers.Count, this == replicas.ObserverSyncs ? "backup or copy job" : "replica"));
         var decided = new ReplicaInput.PsyncDecided(PsyncDecision.Full(FullSyncReason.NothingInCommon), history.Id, history.Offset);
         foreach (var number in numbers)
         {

@@ -349,7 +349,7 @@ internal sealed class ReplicationStreamSender
         // Do not log the disconnect of a refused replica: it reconnects every second, and the keyspace has already logged why it was refused.
         if (!_isRefused)
         {
-            _actor.Log.Info("Connection with replica {0} closed: {1}", _feed.Connection.PeerName, close.Reason);
+            _actor.Log.Info("Connection with {0} closed: {1}", _feed.LogName, close.Reason);
         }
 
         _streams = false;

@@ -31,6 +31,9 @@ internal sealed class SharedReplicaLinkState(long number, IReplicaConnection con
     /// <summary>The address and port under which the replica is known.</summary>
     public required string Name { get; init; }
 
+    /// <summary>How log lines name the other end of the connection. Backups and copies use the replication protocol, but are not replicas.</summary>
+    public string LogName => $"{(Session.Handshake.IsObserver ? "a backup or copy at" : "replica")} {Connection.PeerName}";
+
     /// <summary>
     /// The set of commands and data types that the replica understands. The keyspace sets it before <see cref="ReplicaMessage.BeginReplicaSync"/>.
     /// </summary>

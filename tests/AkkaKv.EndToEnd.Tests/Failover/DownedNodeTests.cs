@@ -17,12 +17,16 @@ public sealed class DownedNodeTests
         string before = (await RespConnection.InfoAsync(replica, "server", "run_id"))!;
         int process = await LocalCluster.ProcessIdAsync(replica);
 
+        await Eventually.TrueAsync("the router in a sentinel's log", () => Task.FromResult(
+            File.ReadAllText(Path.Combine(cluster.Directory, $"sentinel-{cluster.SentinelPorts[0]}.log")).Contains("with roles router is in the cluster")));
+
         TestProcess.Signal(process, "STOP");
         try
         {
             await Eventually.TrueAsync("the cluster's word that the node has left", () => Task.FromResult(
                 cluster.SentinelPorts.All(
-                    port => File.ReadAllText(Path.Combine(cluster.Directory, $"sentinel-{port}.log")).Contains($":{replica + 20} has left the cluster"))));
+                    port => File.ReadAllText(Path.Combine(cluster.Directory, $"sentinel-{port}.log"))
+                        .Contains($":{replica + 20} has left the cluster: it has"))));
         }
         finally
         {

@@ -44,6 +44,8 @@ public sealed class RecordedChainTests(ITestOutputHelper output) : BackupRecorde
         AwaitPoint();
         Stop(first);
 
+        AwaitLog(Node(1), "Snapshot requested by a backup or copy at ");
+        AwaitLog(Node(1), "snapshot to send to 1 backup or copy job");
         Ask(client, "FLUSHDB");
         Follow();
 
@@ -82,7 +84,7 @@ public sealed class RecordedChainTests(ITestOutputHelper output) : BackupRecorde
 
         Archive.IsFull = true;
         Ask(Node(1), "INCR", "counter");
-        AwaitToolLog("spare the master");
+        AwaitToolLog("protect the master");
         Await("the end of the link", () => follower.Connections.Count == 1);
         Archive.IsFull = false;
 
@@ -97,7 +99,7 @@ public sealed class RecordedChainTests(ITestOutputHelper output) : BackupRecorde
         Archive.IsStalled = true;
         StartFollowing();
 
-        AwaitToolLog("spare the master");
+        AwaitToolLog("protect the master");
         World.Run(5_000);
 
         Assert.Single(Archive.Chains);
