@@ -7,7 +7,7 @@ namespace AkkaKv.Backup;
 /// </summary>
 internal sealed class JobEventLoop(MachineServices machine, ILog log) : SynchronizationContext
 {
-    private readonly SerialQueue _steps = new(machine.Workers, defect => log.Error(defect, "A step has failed"));
+    private readonly SerialQueue _steps = new(machine.Workers, defect => log.Error(defect, "An internal error occurred. Please report this as a bug"));
 
     public MachineServices Machine => machine;
 

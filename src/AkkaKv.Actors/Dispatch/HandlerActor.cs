@@ -36,7 +36,8 @@ public abstract class HandlerActor : UntypedActor
         }
         catch (Exception defect) when (SurvivesExceptions)
         {
-            Context.GetActorLog().AsLog().Error(defect, "A defect inside the server, at {0}; the node goes on", message.GetType().Name);
+            Context.GetActorLog().AsLog()
+                .Error(defect, "An internal error occurred while handling {0}. The node continues. Please report this as a bug", message.GetType().Name);
             Recover();
         }
     }

@@ -115,7 +115,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     /// </summary>
     protected override SupervisorStrategy SupervisorStrategy() => new OneForOneStrategy(problem =>
     {
-        _log.Error(problem, "The monitor of a master failed and is replaced");
+        _log.Error(problem, "The monitor of a master failed and is replaced. Please report this internal error as a bug");
         return Directive.Stop;
     });
 

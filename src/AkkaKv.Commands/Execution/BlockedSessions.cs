@@ -348,7 +348,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         catch (Exception e)
         {
             engine.Server.Log(3, $"A request that was held back failed inside the server; its client is disconnected: {e}");
-            engine.Closing.Abort(session, "a defect inside the server");
+            engine.Closing.Abort(session, "an internal error occurred");
             return ExecutionResult.Blocked;
         }
     }

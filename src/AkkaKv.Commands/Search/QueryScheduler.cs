@@ -173,7 +173,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         {
             // Catch every exception: a bug in one query must not affect the unrelated client whose requests the engine is currently processing.
             engine.Server.Log(3, $"A query failed inside the server; its client is disconnected: {e}");
-            engine.Closing.Abort(session, "a defect inside the server");
+            engine.Closing.Abort(session, "an internal error occurred");
             engine.Waiting.Remove(session);
             return;
         }

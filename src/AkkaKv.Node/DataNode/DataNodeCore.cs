@@ -208,12 +208,14 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     {
         if (message is ClientConnection client)
         {
-            _context.Log.Error(defect, "A request failed inside the server; its client is disconnected");
+            _context.Log.Error(defect, "An internal error occurred while handling a request. Its client is disconnected. Please report this as a bug");
             client.Close();
         }
         else
         {
-            _context.Log.Error(defect, "A defect inside the server, at {0}; the node keeps its data and goes on", message.GetType().Name);
+            _context.Log.Error(
+                defect, "An internal error occurred while handling {0}. The node keeps its data and continues. Please report this as a bug",
+                message.GetType().Name);
         }
     }
 

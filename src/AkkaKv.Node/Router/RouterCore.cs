@@ -206,7 +206,7 @@ internal sealed class RouterCore
         }
         catch (Exception defect) when (defect is not (SocketException or ObjectDisposedException))
         {
-            _log.Error(defect, "A defect inside the server, at a new client; the router goes on");
+            _log.Error(defect, "An internal error occurred while handling a new client. The router continues. Please report this as a bug");
             socket.Dispose();
         }
     }

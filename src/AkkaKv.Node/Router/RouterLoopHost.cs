@@ -113,7 +113,8 @@ internal sealed class RouterLoopHost : IRouterHost
     }
 
     /// <summary>Logs an exception that the router loop has thrown.</summary>
-    public void OnDefect(Exception defect) => _context.Log.Error(defect, "A defect inside the server, in the router; it goes on");
+    public void OnDefect(Exception defect) =>
+        _context.Log.Error(defect, "An internal error occurred while handling a connection. The router continues. Please report this as a bug");
 
     void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside)
     {

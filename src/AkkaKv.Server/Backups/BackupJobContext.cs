@@ -85,7 +85,7 @@ internal sealed record BackupJobContext(ParseResult Arguments, JobEventLoop Loop
         }
         catch (Exception defect)
         {
-            output.Error(defect, "Unexpected failure");
+            output.Error(defect, "An internal error has ended this command. Please report this as a bug");
             return BackupJobReport.Failed(ExitCodes.Failed, defect.Message);
         }
     }

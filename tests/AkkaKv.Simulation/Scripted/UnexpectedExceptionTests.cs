@@ -7,7 +7,7 @@ namespace AkkaKv.Simulation.Scripted;
 /// <summary>An unexpected exception on one connection closes only that connection.</summary>
 public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
-    private const string Defect = "A defect inside the server";
+    private const string Defect = "An internal error occurred while handling";
 
     [Fact]
     public void A_replica_connects_again_after_a_defect_at_its_link()
