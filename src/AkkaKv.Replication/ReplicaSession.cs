@@ -71,7 +71,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
                 Close("its request was refused", true, outbox);
                 break;
             case ReplicaInput.UnsupportedCommand:
-                Close("it would not understand the next command", true, outbox);
+                Close("it does not support the next command in the replication stream", true, outbox);
                 break;
             case ReplicaInput.SnapshotReady ready when _hasStarted && State == ReplicaState.WaitsForSnapshot:
                 SendSnapshot(now, ready, outbox);

@@ -272,7 +272,11 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         else
         {
             // -NOMASTERLINK and -LOADING are temporary, and any other error may be too, so retry.
-            Fail(now, $"Unexpected reply to PSYNC from master: {line}", outbox, isEarly: line.AsSpan(1).SequenceEqual(QuorumLeadership.NotReadyError));
+            var isEarly = line.AsSpan(1).SequenceEqual(QuorumLeadership.NotReadyError);
+            var reason = isEarly
+                ? "The master cannot serve this replica until it has verified that it has every acknowledged write. Trying again"
+                : $"Unexpected reply to PSYNC from master: {line}";
+            Fail(now, reason, outbox, isEarly);
         }
     }
 

@@ -306,7 +306,8 @@ public sealed class MasterMonitor
                 State.MasterEpoch = AcceptDataLossPlan.Accept(State);
                 State.Outbox.Add(
                     new WriteLog(
-                        SentinelEventSeverity.Warning, $"A user accepts that '{Name}' may lose acknowledged writes: the next master need not have them all"));
+                        SentinelEventSeverity.Warning,
+                        $"An operator has accepted that '{Name}' may lose acknowledged writes: the next master need not have them all"));
                 State.Persist();
                 break;
             case SettingsChanged changed:

@@ -73,7 +73,7 @@ public sealed record ClusterSettings
         // The cluster's name is part of every actor address, where Akka allows only letters, digits and dashes.
         if (!settings.Name.All(character => char.IsAsciiLetterOrDigit(character) || character == '-') || settings.Name.StartsWith('-'))
         {
-            reader.Report($"{At}.name", $"expected letters, digits and hyphens, the first one no hyphen, found '{settings.Name}'");
+            reader.Report($"{At}.name", $"expected letters, digits and hyphens, not starting with a hyphen, found '{settings.Name}'");
         }
 
         if (settings is { Enabled: true, Secret.Current.Length: < SecretLengthMin, ConfigFile: "" } && reader.Text($"{At}.secret-file").Length == 0)

@@ -71,7 +71,7 @@ public sealed record QuorumSettings
             reader.Report(
                 $"{At}.nodes",
                 string.Create(CultureInfo.InvariantCulture, $"expected at least {NodesMin} data nodes, found {Nodes.Count}: "
-                    + $"with two, everything stops while one is away. {At}.min-nodes = {Nodes.Count} allows that"));
+                    + $"with two, the shard stops while either is down. {At}.min-nodes = {Nodes.Count} allows that"));
         }
     }
 }

@@ -46,7 +46,7 @@ internal static class RenamedCommands
     {
         if (!System.Text.Ascii.IsValid(name))
         {
-            return "has other characters than those of ASCII";
+            return "has non-ASCII characters";
         }
 
         var taken = commands.Find(System.Text.Encoding.ASCII.GetBytes(name));

@@ -75,7 +75,7 @@ public sealed record ReplicationSettings
 
         if (source.Length > 0 && !IPAddress.TryParse(source, out _))
         {
-            yield return $"akkakv.replication.source-address (bind-source-addr) is '{source}', which is no address: the system chooses one";
+            yield return $"akkakv.replication.source-address (bind-source-addr) is '{source}', which is not an address: the system chooses one";
         }
 
         if (values.Get(Setting.MasterUser).Length > 0 && values.Get(Setting.MasterPassword).Length == 0)

@@ -196,7 +196,7 @@ internal sealed class SplitClusterDetectorActor : HandlerActor, IWithTimers
         }
         else if (answers == AnswersBeforeError)
         {
-            _log.Error("There are two clusters: node {0} is in one of {1}, this node in one of {2}. Restart the nodes of the smaller one", node,
+            _log.Error("There are two clusters: node {0} is in one of size {1}, this node in one of size {2}. Restart the nodes of the smaller one", node,
                 other.MemberCount, own.MemberCount);
         }
     }

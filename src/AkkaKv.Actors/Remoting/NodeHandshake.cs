@@ -73,7 +73,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         {
             objection ??= new NodeRefusedException(
                 ConnectionRefusalReason.OtherAddress, byThisSide: true,
-                $"it was called as {called}, and is {self} (akkakv.cluster.name, announce-host, announce-port)");
+                $"it was addressed as {called}, but is {self} (akkakv.cluster.name, announce-host, announce-port)");
         }
         if (objection is null)
         {

@@ -142,7 +142,7 @@ public sealed class NodeTransport : Transport
     private string Explain(Exception e) => e switch
     {
         NodeRefusedException or InvalidDataException => e.Message,
-        AuthenticationException => $"it is no process of this cluster: {e.Message}",
+        AuthenticationException => $"it is not a node of this cluster: {e.Message}",
         OperationCanceledException => $"no answer within {_handshakeTimeout.TotalSeconds:0.###} s",
         EndOfStreamException or ObjectDisposedException => "the other side closed the connection during the handshake",
         _ => e.GetBaseException().Message,
@@ -250,7 +250,7 @@ public sealed class NodeTransport : Transport
                 if (refusal is not null)
                 {
                     objection = new NodeRefusedException(
-                        ConnectionRefusalReason.OtherAuthority, byThisSide: true, $"it is no process of this cluster: {refusal}");
+                        ConnectionRefusalReason.OtherAuthority, byThisSide: true, $"it is not a node of this cluster: {refusal}");
                 }
             }
             var (current, previous) = _secret.Value;

@@ -202,7 +202,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         }
         catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)
         {
-            _files.Loop.Log.Warning("{0} The shard {1} gets a new base.", e.Message, chain.Shard);
+            _files.Loop.Log.Warning("{0} The shard {1} gets a new base snapshot.", e.Message, chain.Shard);
             EndChain(chain.Id);
             return null;
         }

@@ -39,13 +39,13 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
         if (state is { Mark: null, Keys: 0 } && !acceptsIncomplete)
         {
             throw new BackupException(BackupFailureKind.InUse,
-                $"{to.Address} has no keys and no marks of a copy. It has lost its data, or is no standby. Add --force to use it as it is.");
+                $"{to.Address} has no keys and no marker keys of a copy. It has lost its data, or is not a standby. Add --force to use it as it is.");
         }
 
         var mark = state.Mark;
         if (mark is null)
         {
-            loop.Log.Warning("{0} has no marks of a copy. It was promoted before, has lost its data, or never was a standby.", to.Address);
+            loop.Log.Warning("{0} has no marker keys of a copy. It was promoted before, has lost its data, or never was a standby.", to.Address);
         }
         else if (mark is not { Job: LiveCopyTargetCluster.Job, IsComplete: true })
         {
@@ -131,7 +131,7 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
         catch (Exception e) when (e is BackupException or OperationCanceledException)
         {
             beginGrace();
-            await WarnOfFailureAsync(standby.SuspendAsync(abort), "The position was not saved, so the next run will copy everything again");
+            await WarnOfFailureAsync(standby.SuspendAsync(abort), "The position was not saved, so the next run will copy all keys again");
             throw;
         }
     }
@@ -161,7 +161,7 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
                 // After damage to the copy's local staging archive, start over only once. If the archive is damaged again before a restore point has been
                 // applied, the cause is taken to be permanent.
                 mayRetryDamage = e.IsTransient;
-                loop.Log.Warning("Copying everything again. {0}", e.Message);
+                loop.Log.Warning("Copying all keys again. {0}", e.Message);
             }
 
             await loop.DelayAsync(RetryDelayMs, stop);

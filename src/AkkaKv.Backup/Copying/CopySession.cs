@@ -1,5 +1,6 @@
 using AkkaKv.Backup.Archives;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Copying;
@@ -146,7 +147,7 @@ internal sealed class CopySession(
         {
             throw new BackupException(
                 BackupFailureKind.Different,
-                $"The data were equal, but the source's pause ended while the target was released, so the source may have newer writes. "
+                $"The data was equal, but the source's pause ended while the target was released, so the source may have newer writes. "
                     + $"Copy again with --replace. {(pause.Problem ?? e).Message}");
         }
 
@@ -158,7 +159,7 @@ internal sealed class CopySession(
     {
         var what = slots.IsEmpty
             ? "their functions or search indexes"
-            : $"{slots.Count} slots ({string.Join(',', slots.Ranges.Take(NamedRangesMax))}{(slots.Ranges.Count > NamedRangesMax ? ",..." : "")})";
+            : $"{Plural.Of(slots.Count, "slot")} ({string.Join(',', slots.Ranges.Take(NamedRangesMax))}{(slots.Ranges.Count > NamedRangesMax ? ",..." : "")})";
         if (_hasRepaired)
         {
             var advice = slots.IsEmpty

@@ -78,7 +78,8 @@ internal sealed class CutoverWritePause(JobEventLoop loop, LiveCopyClusterReader
             return;
         }
 
-        loop.Log.Info("Staying until the pause ends, so that the source's sentinels do not fail over. Stop this process once the clients have moved.");
+        loop.Log.Info(
+            "This process keeps running until the pause ends, so that the source's sentinels do not fail over. Stop this process once the clients have moved.");
         try
         {
             while (loop.NowMs < _endMs)

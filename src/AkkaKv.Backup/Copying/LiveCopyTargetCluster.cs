@@ -1,6 +1,7 @@
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
 
@@ -71,7 +72,7 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
 
         if (!options.Replaces && _state.Keys > 0)
         {
-            throw new BackupException(BackupFailureKind.InUse, $"The target has {_state.Keys} keys. Add --replace to remove them.");
+            throw new BackupException(BackupFailureKind.InUse, $"The target has {Plural.Of(_state.Keys, "key")}. Add --replace to remove the target's data.");
         }
 
         return null;

@@ -2,6 +2,7 @@ using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
 
@@ -43,7 +44,8 @@ internal sealed class SourceDataLossDetector(
             {
                 throw new BackupException(
                     BackupFailureKind.InUse,
-                    $"The source seems to have lost its data: it has {offered.KeysIn(slots)} keys in slots where the target has {held.KeysIn(slots)}. "
+                    $"The source seems to have lost its data: it has {Plural.Of(offered.KeysIn(slots), "key")} in slots where the target has "
+                        + $"{held.KeysIn(slots)}. "
                         + $"The target is unchanged. "
                     + "Run 'akkakv copy --promote' to use the target, or add --replace --force to copy the source as it is.");
             }

@@ -90,7 +90,8 @@ internal static class BackupJob
         else
         {
             loop.Log.Warning(
-                "The store has not taken the last restore points within {0} s. The next run continues from the last stored one", LastFlushMaxMs / 1000);
+                "The last restore points could not be written to the archive within {0} s. The next run continues from the last stored one",
+                LastFlushMaxMs / 1000);
         }
     }
 }

@@ -77,7 +77,7 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
 
         if (run.Writer.IsFull)
         {
-            return "the store does not keep up";
+            return "writing to the archive is too slow";
         }
 
         return owners.Find(shard => !shard.Feed.IsStreaming) is { } waiting ? $"the base or stream of {waiting.Name} is not being stored" : null;

@@ -81,7 +81,7 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
         {
             ['$', 'E', 'O', 'F', ':', .. { Length: SnapshotEndDetector.MarkLength } mark] => SnapshotEndDetector.UntilMark(Encoding.Latin1.GetBytes(mark)),
             ['$', .. var text] when TryParse(text, out var length) => SnapshotEndDetector.OfLength(length),
-            var line => throw new BackupException(BackupFailureKind.Unreachable, $"{connection.Address} has given up its snapshot: {line}"),
+            var line => throw new BackupException(BackupFailureKind.Unreachable, $"{connection.Address} has aborted its snapshot: {line}"),
         };
         while (!payload.IsComplete)
         {

@@ -1,6 +1,7 @@
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Search;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;
 
@@ -97,7 +98,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
             }
 
             (slots, _sentLibraries, _sentIndexes) = (lost, null, null);
-            loop.Log.Warning("The target may have lost writes. {0} slots are written again", slots.Count);
+            loop.Log.Warning("The target may have lost writes. Writing {0} again", Plural.Of(slots.Count, "slot"));
             await target.ClearAsync(slots, null, stop);
         }
 

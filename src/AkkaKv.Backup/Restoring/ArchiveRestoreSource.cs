@@ -33,7 +33,8 @@ internal sealed class ArchiveRestoreSource(
         if (!point.IsOrdered)
         {
             warnings.Add(
-                "The shards end at slightly different moments. A write from after the restored time may be there without an earlier write to another shard.");
+                "The shards end at slightly different moments. A write from after the restored time may be restored without an earlier write to "
+                    + "another shard.");
         }
 
         progress.Begin("verifying", bytes);

@@ -262,7 +262,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
 
         var reasons = views.Where(node => !IsOurs(node)).Select(node => $"{node.Address} is not known to belong to this cluster")
             .Concat(failures.Select(failure => failure.Message))
-            .DefaultIfEmpty("no node serves as one at present");
+            .DefaultIfEmpty("no node serves as a master at present");
         return new BackupException(BackupFailureKind.Unreachable, $"No master was found through {access.Address}: {string.Join("; ", reasons.Take(3))}");
     }
 

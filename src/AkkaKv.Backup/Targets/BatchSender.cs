@@ -133,7 +133,8 @@ internal sealed class BatchSender(TargetMasters masters, RestoreTargetLock claim
         if (batch[index].Database >= shard.Facts.Databases)
         {
             throw shard.Refusal(
-                batch.Describe(index), $"it has only {shard.Facts.Databases} databases. Raise the target's akkakv.keyspace.databases and run this again.");
+                batch.Describe(index),
+                $"it has only {Plural.Of(shard.Facts.Databases, "database")}. Raise the target's akkakv.keyspace.databases and run this again.");
         }
 
         var length = batch.BytesOf(index).Length;

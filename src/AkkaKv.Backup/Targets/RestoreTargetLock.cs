@@ -1,4 +1,5 @@
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Targets;
 
@@ -56,8 +57,8 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     /// </summary>
     public static BackupException MarksAreGone(string job) => new(
         BackupFailureKind.InUse,
-        $"The target's marks are gone, as after a promotion. This {job} has stopped, because clients may be using it. If nobody promoted it, it has lost data: "
-            + $"start again with --replace.");
+        $"The target's marker keys are gone, as after a promotion. This {job} has stopped, because clients may be using the target. "
+            + "If it was not promoted, it has lost data: start again with --replace.");
 
     /// <summary>
     /// Runs an operation on the target with retries, like <see cref="TargetMasters.RetryAsync"/>. Before each attempt, it determines whether every earlier
@@ -234,7 +235,7 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
         // been written yet.
         if (_known is not null || Inherited is not null)
         {
-            Lose(mark.Slots, masters.OwnerOf(mark.Key), value is null ? "its mark is gone" : "its mark has an older value");
+            Lose(mark.Slots, masters.OwnerOf(mark.Key), value is null ? "its marker key is gone" : "its marker key has an older value");
         }
 
         mark.Confirmed = null;
@@ -298,7 +299,8 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     {
         if (!slots.Except(Lost).IsEmpty)
         {
-            loop.Log.Warning("The target {0} may have lost data: {1}. {2} slots must be written again.", shard.Connection.Address, reason, slots.Count);
+            loop.Log.Warning(
+                "The target {0} may have lost data: {1}. {2} must be written again.", shard.Connection.Address, reason, Plural.Of(slots.Count, "slot"));
         }
 
         (Lost, IsComplete) = (Lost.Union(slots), false);

@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Keyspace;
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
@@ -172,7 +173,8 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
         {
             engine.Server.Log(
                 3,
-                $"This node holds {count} keys of slots that its shard does not own. They are kept and take memory, but are not served or counted. "
+                $"This node holds {Plural.Of(count, "key")} of slots that its shard does not own. Such keys are kept and take memory, "
+                    + $"but are not served or counted. "
                     + $"If they come from a backup, load that file "
                 + "into a standalone node and copy the keys through a router. If the other shards have them, as after a restart during a slot move, "
                 + "remove them with CLUSTER DELSTRAYKEYS");

@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Channels;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
@@ -195,10 +196,11 @@ public sealed class SlotOwnership
         {
             if (_engine.Server.KeepFilesAside() is { } problem)
             {
-                return $"MISCONF This node has {unproven} stray keys in these slots, and cannot keep its files aside before it removes them: {problem}";
+                return $"MISCONF This node has {Plural.Of(unproven, "stray key")} in these slots, and cannot keep its files aside before it removes them: "
+                    + $"{problem}";
             }
 
-            _engine.Server.Log(3, $"Removing {unproven} stray keys of slots that this shard does not own. "
+            _engine.Server.Log(3, $"Removing {Plural.Of(unproven, "stray key")} of slots that this shard does not own. "
                 + $"If they are still needed, take them from the data files that were kept aside");
         }
 

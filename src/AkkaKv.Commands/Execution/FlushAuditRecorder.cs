@@ -22,7 +22,8 @@ internal static class FlushAuditRecorder
         string client = context.IsFromMaster ? "the master" : Describe(by) + (context.IsInScript ? " in a script" : "");
         DateTimeOffset time = DateTimeOffset.FromUnixTimeMilliseconds(context.NowMs);
         engine.Server.Log(
-            2, string.Create(CultureInfo.InvariantCulture, $"{command} at {time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'} removes {keys} keys; sent by {client}"));
+            2, string.Create(
+                CultureInfo.InvariantCulture, $"{command} at {time:yyyy-MM-dd'T'HH:mm:ss.fff'Z'} removes {Plural.Of(keys, "key")}; sent by {client}"));
         if (keys > 0)
         {
             engine.Server.KeepSnapshotBeforeFlush();

@@ -202,7 +202,7 @@ internal static class ConnectionCommandDefinitions
                 {
                     Categories = AclCategories.Connection,
                     Routing = RoutingRules.ChangeAll,
-                    Summary = "Lets commands that were held back go on.",
+                    Summary = "Resumes the commands that were paused.",
                     Complexity = "O(N)",
                 },
             ],

@@ -25,7 +25,7 @@ internal static class JsonCommandDefinitions
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
             Routing = RoutingRules.ByKeys,
-            Summary = "Finds the first place of a value in the arrays at a path.",
+            Summary = "Finds the first index of a value in the arrays at a path.",
             Syntax = "key.key path value [range{start.int [stop.int]}]",
             Complexity = "O(N)",
         },

@@ -28,7 +28,7 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
     private readonly Dictionary<long, CheckpointInProgress> _marks = [];
 
     private string? Refusal => replication.IsReplica ? "READONLY This node is a replica; checkpoints are taken at its master"
-        : !replication.MayServe ? "TRYAGAIN This master may not serve at present"
+        : !replication.MayServe ? "TRYAGAIN This master is not allowed to serve at present"
         : engine.Cluster is { IsKnown: false } ? "CLUSTERDOWN This node has not heard yet which shard has which slots"
         : null;
 

@@ -80,7 +80,8 @@ internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationCont
                 break;
             case RoleDecision.Follow:
                 context.Log.Info(
-                    "The sentinels name {0} as the master, epoch {1}: this node follows it", new HostPort(change.Host, change.Port), change.ConfigEpoch);
+                    "The sentinels name {0} as the master, epoch {1}: this node becomes its replica", new HostPort(change.Host, change.Port),
+                    change.ConfigEpoch);
                 replication.ReplicaOf(change.Host, change.Port);
                 break;
         }

@@ -44,7 +44,7 @@ internal sealed class LeadershipMonitor
         if (isUnproven && !_isUnprovenLogged)
         {
             log.Warning(
-                "The data nodes have a history that the sentinels do not remember. This master waits for a majority that has all its files, "
+                "The data nodes have data from epochs that the sentinels have no record of. This master waits for a majority that has lost no writes, "
                     + "or for all data nodes. "
                 + "Start the missing nodes; if they are gone for good, see SENTINEL ACCEPT-DATA-LOSS <master-name> DRYRUN");
         }

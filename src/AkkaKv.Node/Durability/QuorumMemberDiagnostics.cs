@@ -63,17 +63,18 @@ internal sealed class QuorumMemberDiagnostics
             return null;
         }
 
-        var count = string.Create(CultureInfo.InvariantCulture, $"serves nothing: {connected.Count} of {members.Count} data nodes are connected");
+        var verb = connected.Count == 1 ? "is" : "are";
+        var count = string.Create(CultureInfo.InvariantCulture, $"serves nothing: {connected.Count} of {members.Count} data nodes {verb} connected");
         if (inDoubt.Count == 0)
         {
             return string.Create(CultureInfo.InvariantCulture, $"{count}, and {majority} are needed. Start the others");
         }
 
-        var advice = connected.Count < members.Count ? "Start the others; if their data are gone, send" : "Send";
+        var advice = connected.Count < members.Count ? "Start the others; if their data is gone, send" : "Send";
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{count}, but {string.Join(" and ", inDoubt)} may have lost writes, and {majority} nodes that lost none are needed. "
-                + $"{advice} a sentinel {acceptLoss} to continue with the data that are left");
+                + $"{advice} a sentinel {acceptLoss} to continue with the data that is left");
     }
 
     private bool IsConnected(string name, long nowMs) =>

@@ -25,7 +25,7 @@ internal sealed class QuorumStateLogMessages(string shardName, string path)
         StartupDataState.Whole =>
             string.Create(CultureInfo.InvariantCulture, $"This node has every write that it ever confirmed (epoch {epoch}, offset {offset})."),
         StartupDataState.NoRecord => "This node has data but no usable quorum.json, so it cannot tell whether it has every write that it ever confirmed. "
-            + "Its data begin a new replication history, and it counts in the quorum once a master has admitted it. "
+            + "Its data begins a new replication history, and it counts in the quorum once a master has admitted it. "
             + $"If the other data nodes have the shard's data, a resynchronisation replaces this node's copy. If a backup was restored on all of them, "
             + $"send a sentinel {AcceptLoss}.",
         StartupDataState.NoData => Doubt("it starts without its data"),
@@ -44,7 +44,7 @@ internal sealed class QuorumStateLogMessages(string shardName, string path)
         CultureInfo.InvariantCulture,
         $"The data files were last written {age.TotalMinutes:0} minutes ago. If this directory was restored from a snapshot or a copy, "
             + $"stop the node now and delete {path}: "
-        + $"otherwise the node vouches for writes that it no longer has, and acknowledged writes can be lost.");
+        + $"otherwise the node claims writes that it no longer has, and acknowledged writes can be lost.");
 
     /// <summary>The warning for a quorum member whose offset is lower than one that it confirmed earlier, although it claims to have lost no writes.</summary>
     public static string Regressed(string member, long confirmed, long offset) => string.Create(

@@ -159,7 +159,7 @@ internal sealed class WriteLeaseRenewer(
         }
         else if (right == MasterWritePermission.Refused)
         {
-            log.Warning("No majority of the sentinels grants this master a lease: writes are refused. Check the sentinels and the network to them");
+            log.Warning("This master gets no lease from a majority of the sentinels: writes are refused. Check the sentinels and the network to them");
         }
         else if (_right == MasterWritePermission.Refused && right == MasterWritePermission.Granted)
         {

@@ -20,7 +20,7 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
         if (own.Silent != Settings.RoleSet.None)
         {
             yield return new(
-                "node_silent", cluster.Newest is null ? ProblemSeverity.Down : ProblemSeverity.Degraded, "This process is starting, or a script holds it up",
+                "node_silent", cluster.Newest is null ? ProblemSeverity.Down : ProblemSeverity.Degraded, "This process is starting, or is blocked by a script",
                 "Ask again.")
             { Subject = facts.Name };
         }
@@ -78,7 +78,7 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
             yield return new("no_shard", ProblemSeverity.Down, "The cluster has no shard yet",
                 "Start all sentinels and enough data nodes, with the same cluster.seeds and cluster.secret.")
             {
-                Subject = $"{view.Spares.Length} of {view.NodesPerShard} data nodes are there",
+                Subject = $"{view.Spares.Length} of {view.NodesPerShard} data nodes running",
             };
         }
         else if (view is { HasShards: true, MapVersion: 0 })
@@ -126,7 +126,7 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
 
             if (!shard.IsDetailed)
             {
-                yield return new("unknown", ProblemSeverity.Degraded, "The sentinels run an earlier release, which reports too little",
+                yield return new("unknown", ProblemSeverity.Degraded, "The sentinels run an earlier release, which does not report enough for a full status",
                     "Upgrade them.")
                 { Shard = shard.Name };
             }
@@ -179,14 +179,14 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
 
         if (view.IsInTilt)
         {
-            yield return new("sentinel_tilt", ProblemSeverity.Degraded, "A sentinel was held up, and starts no failover for now (TILT)",
+            yield return new("sentinel_tilt", ProblemSeverity.Degraded, "A sentinel was stalled, and starts no failover for now (TILT)",
                 "This ends by itself. If it recurs, give the sentinel more processor time.");
         }
 
         if (view.IsBalancePaused)
         {
             yield return new(
-                "balance_paused", ProblemSeverity.Warning, "The balance is paused, so new shards get no slots", "Resume it, unless you move slots by hand.")
+                "balance_paused", ProblemSeverity.Warning, "Balancing is paused, so new shards get no slots", "Resume it, unless you move slots by hand.")
             {
                 Commands = [$"akkakv cluster resume {HealthFinding.Quote(cluster.SentinelAddress ?? view.Self.Address)}"],
             };

@@ -52,7 +52,7 @@ internal static class ClusterStatusBuilder
 
     private static string Summarize(HealthProblem[] problems, ShardStatus[] shards, int zones)
     {
-        var serving = shards.Length == 1 ? "The master serves" : $"All {shards.Length} shards serve";
+        var serving = shards.Length switch { 1 => "The master serves", 2 => "Both shards serve", var count => $"All {count} shards serve" };
         if (problems is not [{ Severity: not ProblemSeverity.Warning } worst, ..])
         {
             return $"{serving}, and would survive the loss of any one {(zones > 1 ? "process or zone" : "process")}.";

@@ -5,7 +5,7 @@ namespace AkkaKv.Node.Health;
 /// <summary>Whether the certificates or secret files of a process need attention.</summary>
 internal static class CredentialCheck
 {
-    private const string Renew = "Replace the files with renewed ones; the process reloads them by itself.";
+    private const string Renew = "Replace the files with renewed ones; the process reloads them automatically.";
 
     private static readonly string[] Kinds = ["server", "client", "ca"];
 

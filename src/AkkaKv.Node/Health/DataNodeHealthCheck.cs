@@ -53,7 +53,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
         if (node.Seen.IsConnected && !node.CountsAsDown)
         {
             return new("node_silent", ProblemSeverity.Degraded, "A data node does not answer INFO",
-                "It may be starting, busy or cut off, or the sentinels' user may lack the right.");
+                "It may be starting, busy or cut off, or the sentinels' user may lack the permission.");
         }
 
         var replacement = cluster.Newest is { NodesPerShard: > 0 } ? " Or start a new node, which replaces it while the shard has a majority. "
@@ -86,7 +86,10 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
 
         if (node.CountsAsDown)
         {
-            return new("node_down", ProblemSeverity.Degraded, "A replica answers PING with an error", "The command shows it.") { Commands = [Cli("ping")] };
+            return new("node_down", ProblemSeverity.Degraded, "A replica answers PING with an error", "The command shows the error.")
+            {
+                Commands = [Cli("ping")],
+            };
         }
 
         if (node.State == ProcessState.Syncing)

@@ -3,7 +3,7 @@ namespace AkkaKv.Node.Health;
 /// <summary>Whether a shard serves, and whether it would survive the loss of its master.</summary>
 internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
 {
-    private const string LossAdvice = "Only if their data are gone for good, start empty nodes at their addresses and accept the loss. "
+    private const string LossAdvice = "Only if their data is gone for good, start empty nodes at their addresses and accept the loss. "
         + "The command, which a sentinel's status shows, prints the plan; without dryrun it LOSES the acknowledged writes that the remaining nodes lack. "
         + EmptyShardAdvice;
 
@@ -72,7 +72,8 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
         var running = shard.Nodes.Where(node => node.Answers && shard.IsMember(node)).ToList();
         if (running.Count < shard.Majority)
         {
-            return new("no_majority", ProblemSeverity.Down, "No majority of the data nodes runs", $"Start the missing nodes with their files. {LossAdvice}")
+            return new("no_majority", ProblemSeverity.Down, "Fewer than a majority of the data nodes are running",
+                $"Start the missing nodes with their files. {LossAdvice}")
             {
                 Subject = $"{running.Count} of {shard.Members.Count}",
                 Commands = [LossPlan],

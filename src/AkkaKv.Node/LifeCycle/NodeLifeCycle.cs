@@ -124,7 +124,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
             return;
         }
 
-        _outcome = _outcome with { Failure = _outcome.Failure ?? new InvalidOperationException("The node's actor system has ended by itself.") };
+        _outcome = _outcome with { Failure = _outcome.Failure ?? new InvalidOperationException("The node's actor system has stopped unexpectedly.") };
         Terminate();
     }
 

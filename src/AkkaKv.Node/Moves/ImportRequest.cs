@@ -69,7 +69,7 @@ internal sealed class ImportRequest
         }
         else if (_host.Engine.Replication.IsReplica)
         {
-            End(SlotMigrationTask.Failed, "this node is no longer the master of its shard; the move may go on with the next one, see CLUSTER SHARDS");
+            End(SlotMigrationTask.Failed, "this node is no longer the master of its shard; the move may continue with the new master, see CLUSTER SHARDS");
         }
         else if (_verdict is var (state, error) && !IsMoving)
         {

@@ -8,7 +8,7 @@ internal static class MoveTargetErrorClassifier
     private static readonly (string Prefix, string Advice)[] Permanent =
     [
         ("OOM", "give the target more memory, or move fewer slots"),
-        ("NOPERM", "masteruser needs the rights to import slots at the target"),
+        ("NOPERM", "masteruser needs the permission to import slots at the target"),
         ("NOAUTH", LoginAdvice),
         ("WRONGPASS", LoginAdvice),
         ("ERR AUTH", LoginAdvice),

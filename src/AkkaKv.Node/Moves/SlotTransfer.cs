@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Host;
 using AkkaKv.Network;
 using AkkaKv.Node.DataNode;
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 using static AkkaKv.Node.Moves.SlotExportStage;
 
@@ -315,7 +316,7 @@ internal sealed class SlotTransfer
         CloseAttempt();
         if (outcome is MoveOutcome.MoveSucceeded)
         {
-            _host.Log.Info("Slots {0} have moved, {1} keys; requests for them had to wait {2} ms at the end", Move, _history.KeysSent, _pauseMs);
+            _host.Log.Info("Slots {0} have moved, {1}; requests for them had to wait {2} ms at the end", Move, Plural.Of(_history.KeysSent, "key"), _pauseMs);
         }
         else
         {

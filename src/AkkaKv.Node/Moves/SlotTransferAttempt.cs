@@ -81,13 +81,13 @@ internal sealed class SlotTransferAttempt
             Measuring => Measure(),
             Copying or Following when _feed.IsOverrun =>
                 new TransferAttemptResult.PermanentTransferFailure(
-                    "more was written to the slots than can be kept while they are copied: move fewer at a time"),
+                    "the writes to the slots during the copy exceed the buffer: move fewer at a time"),
             Copying => Copy(),
             Following => Follow(),
             AwaitingReplica when isAnswered => OnReplicaCount(),
             HandingOver when isAnswered => new TransferAttemptResult.KeysDelivered(),
             AwaitingReplica or HandingOver when Now - _history.HeldSince >= HoldMaxMs =>
-                new TransferAttemptResult.RetryableTransferFailure("the target has not confirmed everything in time"),
+                new TransferAttemptResult.RetryableTransferFailure("the target has not confirmed all keys and writes in time"),
             _ => null,
         };
     }

@@ -13,7 +13,7 @@ public static class NodeHealth
     {
         if (report.Silent != RoleSet.None)
         {
-            return "does not answer: it is starting, or a script holds it up";
+            return "does not answer: it is starting, or is blocked by a script";
         }
 
         if (report.Router is { } router && RouterProblem(router, report.IsStopping) is { } reason)
@@ -23,7 +23,7 @@ public static class NodeHealth
 
         if (report is { Data: null, Router: null, Sentinel: { Process.HasShards: true, Masters: [_, ..] masters } } && masters.All(LacksSentinels))
         {
-            return "hears too few of the other sentinels";
+            return "reaches too few of the other sentinels";
         }
 
         if (report.Data is not { } data)

@@ -106,7 +106,7 @@ internal sealed class LeavePermissionRequester(
         {
             log.Warning(step == ShutdownPermissionNextAction.StopAlone
                 ? "This node stops and keeps its shard assignment and its files: no sentinel answers, and no other shard keeps running"
-                : "This node stops before other nodes have taken over its shard's data: akkakv.leave-timeout is over. "
+                : "This node stops before other nodes have taken over its shard's data: akkakv.leave-timeout has expired. "
                     + "Start it again, or another one with its files");
             End(NodeStopDecision.Go);
             return;
@@ -114,7 +114,7 @@ internal sealed class LeavePermissionRequester(
 
         if (step == ShutdownPermissionNextAction.WarnAndAskAll && !_hasWarned)
         {
-            log.Warning("No sentinel answers, so this node's slots cannot move. It waits until akkakv.leave-timeout is over: "
+            log.Warning("No sentinel answers, so this node's slots cannot move. It waits until akkakv.leave-timeout has expired: "
                 + "start the sentinels, or send a second signal to end it now");
             _hasWarned = true;
         }

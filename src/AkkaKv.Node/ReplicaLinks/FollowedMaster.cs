@@ -246,7 +246,7 @@ internal sealed class FollowedMaster
         if (_overwrite.KeepOwnData(load.Id, load.MasterEpoch) is { } problem)
         {
             load.Dispose();
-            GiveUp($"The master's data are not loaded, because this node's own cannot be kept aside first: {problem}");
+            GiveUp($"The master's data is not loaded, because this node cannot first move its own data files aside: {problem}");
             return;
         }
 
@@ -262,7 +262,7 @@ internal sealed class FollowedMaster
         _context.Engine.Definitions.ReplaceIndexes(load.Indexes);
         foreach (var module in load.SkippedModules.Distinct())
         {
-            _context.Log.Warning("The master's snapshot holds data of the module {0}, which are not loaded", module);
+            _context.Log.Warning("The master's snapshot holds data of the module {0}, which is not loaded", module);
         }
 
         Change(WithIdentity);

@@ -121,7 +121,7 @@ internal sealed class ReplicationRole(
             // This node failed to execute some commands of its former master, but other replicas did execute them. Force a full resynchronisation, because
             // after a partial one their data would differ from this new master's.
             context.Log.Warning(
-                "This node could not execute all commands of its former master. Its data are now authoritative, and its replicas get a full resynchronisation");
+                "This node could not execute all commands of its former master. Its data is now authoritative, and its replicas get a full resynchronisation");
             master.Session.Failed.Forget();
             history.Reset(context.NewId());
         }

@@ -43,7 +43,8 @@ internal sealed class DamagedFileHandler(
         {
             if (!isCopyComplete)
             {
-                done($"{damage}. The files are unchanged, because no master serves and no majority of the data nodes answers that it has lost nothing. "
+                done($"{damage}. The files are unchanged, because no master serves, "
+                    + "and fewer than a majority of the data nodes report that they have lost no writes. "
                     + $"Start the other data nodes, then this one again. "
                     + $"If they have lost their data, too: {Repair} Delete quorum.json in either case.");
                 return;

@@ -190,7 +190,7 @@ internal sealed class StartupDataLoader(
         context.Engine.Definitions.ReplaceIndexes(load.Indexes);
         foreach (var module in load.SkippedModules)
         {
-            _log.Warning("The file holds data of the module {0}, which are not loaded", module);
+            _log.Warning("The file holds data of the module {0}, which is not loaded", module);
         }
 
         if (load is AofStartupLoader file)

@@ -48,9 +48,9 @@ internal sealed class SentinelEvents(IClock clock, ILog log)
     /// <summary>Logs how long the steps of a failover took.</summary>
     public void Log(FailoverTimeline timeline)
     {
-        var to = timeline.To is { } address ? address.ToString() : "nobody";
+        var to = timeline.To is { } address ? $" to {address}" : " (no new master)";
         Log(SentinelEventSeverity.Notice,
-            $"Failover of {timeline.MasterName} in epoch {timeline.Epoch} from {timeline.From} to {to}: {timeline.Outcome}; ms: {timeline.Describe()}");
+            $"Failover of {timeline.MasterName} in epoch {timeline.Epoch} from {timeline.From}{to}: {timeline.Outcome}; ms: {timeline.Describe()}");
     }
 
     /// <summary>Writes a line to the sentinel's log at the given level.</summary>

@@ -14,7 +14,7 @@ internal static class AcceptDataLossPlan
     /// master.
     /// </summary>
     public static string Advice(MasterMonitorState monitor) =>
-        $"If the missing data are gone for good, SENTINEL ACCEPT-DATA-LOSS {monitor.Settings.Name} DRYRUN shows which node would lead and what may be lost, "
+        $"If the missing data is gone for good, SENTINEL ACCEPT-DATA-LOSS {monitor.Settings.Name} DRYRUN shows which node would lead and what may be lost, "
         + $"and SENTINEL ACCEPT-DATA-LOSS {monitor.Settings.Name} lets it lead";
 
     /// <summary>
@@ -71,7 +71,7 @@ internal static class AcceptDataLossPlan
             : "";
         lines.Add($"Will lead: {best.Quorum!.Name}{condition}.");
         lines.Add(Reachable(monitor, members).Count(instance => instance.Quorum!.IsWhole) >= majority
-            ? "May be lost: nothing, as long as these nodes stay up. A majority has everything it confirmed, so there is no loss to accept."
+            ? "May be lost: nothing, as long as these nodes stay up. A majority of the data nodes has lost no writes, so there is no loss to accept."
             : $"May be lost: every acknowledged write after epoch {epoch}, offset {offset}. Nodes whose keys are overwritten keep their old files in the "
                 + $"directory 'kept'.");
         return lines;
@@ -89,7 +89,7 @@ internal static class AcceptDataLossPlan
         var state = report switch
         {
             { IsLoading: true } => "still loading its files",
-            { IsWhole: true } => "has everything it confirmed",
+            { IsWhole: true } => "has lost no writes",
             { HasUnmarkedKeys: true } => "has keys of unknown age",
             { Epoch: 0 } => "has no data of this shard",
             _ => "may have lost writes that it confirmed",

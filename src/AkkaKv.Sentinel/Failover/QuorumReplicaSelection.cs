@@ -1,3 +1,5 @@
+using AkkaKv.Protocol;
+
 namespace AkkaKv.Sentinel;
 
 /// <summary>
@@ -58,7 +60,7 @@ internal static class QuorumReplicaSelection
         {
             problem = newest is null
                 ? "no data node has reported its quorum state"
-                : $"{heard.Count} of {members.Count} data nodes say that they have everything they ever confirmed, and {needed} are needed to find a node with "
+                : $"data nodes that answer and have lost no writes: {heard.Count} of {members.Count}; it takes {needed} to find a node with "
                     + $"every acknowledged write. {AcceptDataLossPlan.Advice(monitor)}";
             return null;
         }
@@ -103,7 +105,7 @@ internal static class QuorumReplicaSelection
 
         var whole = reports.Where(report => report.IsWhole && newest.Members.Contains(report.Name)).DistinctBy(report => report.Name).Count();
         return whole >= newest.Majority ? null
-            : $"{whole} replicas of {newest.Members.Count} data nodes say that they have everything they ever confirmed, and {newest.Majority} are needed. "
+            : $"replicas that are up and have lost no writes: {whole}; a shard of {Plural.Of(newest.Members.Count, "data node")} needs {newest.Majority}. "
                 + $"{AcceptDataLossPlan.Advice(monitor)}";
     }
 

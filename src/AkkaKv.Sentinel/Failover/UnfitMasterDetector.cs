@@ -83,13 +83,13 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
             // The server at the master's address reports no quorum. It may be a node that restarted with an empty disk and is waiting for a shard assignment.
             var followed = monitor.Replicas.Select(replica => replica.Quorum).FirstOrDefault(report => report is { IsWhole: true, Epoch: > 0 });
             return master.RefreshedAt is not null && followed is not null && HasMajority(master, followed, needsClusterPort: false)
-                ? "it belongs to no quorum, while a majority of the shard's data nodes runs and has all its data"
+                ? "it belongs to no quorum, while a majority of the shard's data nodes runs and has lost no writes"
                 : null;
         }
 
         if (quorum.IsCutOff && HasMajority(master, quorum, needsClusterPort: false))
         {
-            return "it does not hear from a majority of its data nodes, which run and have all their data. Check the network between the data nodes";
+            return "it does not hear from a majority of its data nodes, which run and have lost no writes. Check the network between the data nodes";
         }
 
         if (master is { HasLostLease: true, PushesStatus: false } && HasMajority(master, quorum, needsClusterPort: true))

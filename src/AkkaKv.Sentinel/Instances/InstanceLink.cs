@@ -179,7 +179,7 @@ internal sealed class InstanceLink
             PingPendingSince ??= _monitor.Now;
             _monitor.Outbox.Add(new WriteLog(
                 SentinelEventSeverity.Warning,
-                $"The node at {Address} has the cluster id '{clusterId}' and this sentinel '{own}': it counts as down and gets no orders. "
+                $"The node at {Address} has the cluster id '{clusterId}' and this sentinel '{own}': it counts as down and is not reconfigured. "
                 + (clusterId == ClusterIds.Pending
                     ? "It is new, has lost its files or is changing its shard. If this lasts, check its cluster.seeds and cluster.secret"
                     : "To move a node to this cluster on purpose, stop it and remove cluster.json from its directory; "

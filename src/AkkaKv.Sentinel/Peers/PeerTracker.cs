@@ -273,7 +273,7 @@ internal sealed class PeerTracker(
         _disputeLoggedAt = monitor.Now;
         monitor.Outbox.Add(new WriteLog(
             SentinelEventSeverity.Warning,
-            $"Sentinel {peer.Id} takes {hello.MasterAddress} for the master of '{monitor.Settings.Name}', this one "
+            $"Sentinel {peer.Id} names {hello.MasterAddress} as the master of '{monitor.Settings.Name}', but this one names "
             + $"{monitor.CurrentAddress}, both in config epoch {hello.ConfigEpoch}: compare the declared addresses."));
     }
 

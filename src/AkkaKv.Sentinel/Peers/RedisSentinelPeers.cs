@@ -293,8 +293,8 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
 
         monitor.Outbox.Add(new WriteLog(
             SentinelEventSeverity.Warning,
-            $"Sentinel {greeting.SenderId} at {greeting.SenderAddress} watches '{greeting.MasterName}' too and is no declared voter: "
-                + $"it can fail over by itself."));
+            $"Sentinel {greeting.SenderId} at {greeting.SenderAddress} watches '{greeting.MasterName}' too, but is not in akkakv.sentinel.voters. "
+                + "It could run a failover without the voters, and leave two masters. Stop it, or add it to the voters."));
     }
 
     /// <summary>Warns of another sentinel with this id, from a copied data directory or configuration. The two would never discover each other.</summary>

@@ -68,7 +68,7 @@ internal sealed class MasterAddressSwitcher(MasterMonitorState monitor)
 
         monitor.Outbox.Add(new WriteLog(
             SentinelEventSeverity.Warning,
-            $"No other sentinel knew the former master of '{monitor.Settings.Name}': it is left alone. Correct the declared address."));
+            $"No other sentinel knew the former master of '{monitor.Settings.Name}': it is not reconfigured as a replica. Correct the declared address."));
     }
 
     private void Add(WatchedReplica replica)

@@ -42,7 +42,7 @@ internal sealed class NodeDrain(AdminSession session)
         }
         else
         {
-            session.Say($"{node.Address} is a replica, and its shard goes on without it. It can be stopped.");
+            session.Say($"{node.Address} is a replica, and its shard keeps serving without it. It can be stopped.");
         }
     }
 
@@ -64,7 +64,7 @@ internal sealed class NodeDrain(AdminSession session)
     {
         HostPort successor = await ChooseAsync(replicas).ConfigureAwait(false)
             ?? throw new AdminException($"All replicas of {master.Address} have priority 0. With --shard its slots go to other shards.");
-        session.Say($"{master.Address} gives its role to {successor}. No slots move.");
+        session.Say($"{master.Address} hands the master role over to {successor}. No slots move.");
         if (!session.MayChange())
         {
             return;
@@ -105,7 +105,8 @@ internal sealed class NodeDrain(AdminSession session)
         }
 
         string size = (await InfoAsync(master, "memory").ConfigureAwait(false))["used_memory_human"];
-        session.Say($"The shard of {master.Address} gives its {master.SlotCount} slots ({size}) to the shards that have fewest and are not pinned.");
+        session.Say(
+            $"The shard of {master.Address} gives its {Plural.Of(master.SlotCount, "slot")} ({size}) to the shards that have fewest and are not pinned.");
         if (!session.MayChange())
         {
             return;
@@ -139,9 +140,10 @@ internal sealed class NodeDrain(AdminSession session)
         if (Array.Find(moves, move => move.Field("state") == "failed") is { } failed)
         {
             await session.CallAsync(master, "CLUSTER", "LEAVE", "OFF").ConfigureAwait(false);
-            throw new AdminException($"The shard keeps {node.SlotCount} slots, because a move has failed: {failed.Field("message")}");
+            throw new AdminException($"The shard keeps {Plural.Of(node.SlotCount, "slot")}, because a move has failed: {failed.Field("message")}");
         }
-        return $"{node.SlotCount} slots left{(moves is [var newest, ..] && newest.Field("state") != "success" ? $"; {ManualSlotMove.Progress(newest)}" : "")}";
+        var running = moves is [var newest, ..] && newest.Field("state") != "success" ? $"; {ManualSlotMove.Progress(newest)}" : "";
+        return $"{Plural.Of(node.SlotCount, "slot")} left{running}";
     }
 
     private Task<RespValue> MovesAsync(HostPort master) => session.CallAsync(master, "CLUSTER", "GETSLOTMIGRATIONS");

@@ -18,7 +18,7 @@ internal sealed class SlotBalanceControl(AdminSession session, HostPort sentinel
     public async Task ShowPlanAsync()
     {
         RespValue options = await OptionsAsync().ConfigureAwait(false);
-        session.Say($"The balance is {(options.Field(Balance) == "yes" ? "on" : "paused")}. Pinned: {Listed(options.Field(Pinned))}.");
+        session.Say($"Balancing is {(options.Field(Balance) == "yes" ? "on" : "paused")}. Pinned: {Listed(options.Field(Pinned))}.");
         RespValue plan = await session.CallAsync(sentinel, "SENTINEL", "PLAN").ConfigureAwait(false);
         foreach (string line in plan.Items.Select(item => item.Text).DefaultIfEmpty("Nothing is about to move."))
         {
@@ -30,7 +30,7 @@ internal sealed class SlotBalanceControl(AdminSession session, HostPort sentinel
     public async Task SwitchAsync(bool isOn)
     {
         await ShowPlanAsync().ConfigureAwait(false);
-        session.Say(isOn ? "From now on slots move by themselves." : "From now on no move begins by itself, except from shards that leave.");
+        session.Say(isOn ? "From now on slots move automatically." : "From now on no slots move automatically, except from shards that are leaving.");
         await SetAsync(Balance, isOn ? "yes" : "no").ConfigureAwait(false);
     }
 

@@ -11,7 +11,7 @@ namespace AkkaKv.Server.Backups;
 /// <summary>Formats the final report of a backup, restore or copy job, as text and as JSON. Users' scripts depend on the JSON field names.</summary>
 internal static class BackupJobReportFormatter
 {
-    private const string Unordered = "The shards were read one after the other, so a write may be there without an earlier one on another shard.";
+    private const string Unordered = "The shards were read one after the other, so the backup may have a write but lack an earlier one to another shard.";
 
     public static BackupJobReport Of(BackupReport report) => new(
         [
@@ -29,7 +29,7 @@ internal static class BackupJobReportFormatter
         });
 
     public static BackupJobReport OfStoppedFollower(long untilMs) =>
-        new([$"Stopped. The archive reaches until {Time(untilMs)}."], () => new() { ["time"] = Time(untilMs) });
+        new([$"Stopped. The archive has the writes up to {Time(untilMs)}."], () => new() { ["time"] = Time(untilMs) });
 
     public static BackupJobReport Of(ArchiveListing listing)
     {
@@ -148,7 +148,7 @@ internal static class BackupJobReportFormatter
             [
                 $"Stopped without a cutover. "
                     + $"The target {(report.CompleteUntilMs is null ? "is incomplete" : $"has the writes until {Time(report.CompleteUntilMs)}")}.",
-                "Run the same command to go on, or 'akkakv copy --promote' to use the target without its source.",
+                "Run the same command to continue, or 'akkakv copy --promote' to use the target without its source.",
             ],
             () => new() { ["is_cut_over"] = false, ["time"] = Time(report.CompleteUntilMs) });
 

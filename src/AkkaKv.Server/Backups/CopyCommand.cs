@@ -47,7 +47,7 @@ internal sealed class CopyCommand
         };
         _metrics = new MetricsPortOption(_command, "akkakv_copy");
         (_from, _to) = (new SourceOrTargetServerOptions(_command, "--from"), new SourceOrTargetServerOptions(_command, "--to"));
-        BackupJobContext.Attach(_command, "Interrupted without a cutover. Run the same command to go on.",
+        BackupJobContext.Attach(_command, "Interrupted without a cutover. Run the same command to continue.",
             run => run.Arguments.GetValue(_promote) ? PromoteAsync(run) : CopyAsync(run));
     }
 

@@ -46,7 +46,7 @@ internal static class LocalCommand
             int basePortMax = LocalClusterOptions.BasePortMaxOf(options.Shards);
             if (options.BasePort > basePortMax)
             {
-                await Console.Error.WriteLineAsync($"--base-port: expected at most {basePortMax} with {options.Shards} shards, found {options.BasePort}")
+                await Console.Error.WriteLineAsync($"--base-port: expected at most {basePortMax} with --shards {options.Shards}, found {options.BasePort}")
                     .ConfigureAwait(false);
                 return ExitCodes.WrongConfiguration;
             }

@@ -96,7 +96,7 @@ internal sealed class HttpPort : IDisposable
                 filled += received;
             }
             await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-            HttpResponse response = status == HttpReadStatus.Refused ? HttpResponse.Text(400, "not a request that is understood here")
+            HttpResponse response = status == HttpReadStatus.Refused ? HttpResponse.Text(400, "not a valid HTTP request")
                 : request.Method is not ("GET" or "HEAD") ? HttpResponse.Text(405, "only GET and HEAD")
                 : await _answer(request.Path).ConfigureAwait(false);
             ReadOnlyMemory<byte> bytes = response.ToBytes(withBody: request.Method != "HEAD", request.KeepsAlive);

@@ -41,7 +41,8 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         _cluster.Note(directive);
         if (Problem(directive) is { } problem)
         {
-            settings.Refuse(directive, problem + (directive.Words.Any(word => word.StartsWith('#')) ? "\nA comment is a line of its own in this file" : ""));
+            settings.Refuse(
+                directive, problem + (directive.Words.Any(word => word.StartsWith('#')) ? "\nIn this file a comment must be on a line of its own" : ""));
         }
     }
 
@@ -198,7 +199,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
         if (BuiltInModule.OfFile(directive.Words[0]) is not { } module)
         {
             string builtIn = string.Join(", ", BuiltInModule.All.SelectMany(one => one.FileNames));
-            settings.ReportUnsupported(directive, $"No module can be loaded here, so what this one does is missing. Built in are {builtIn}");
+            settings.ReportUnsupported(directive, $"AkkaKv loads no modules, so the commands of this one are missing. Built in are {builtIn}");
             return null;
         }
 

@@ -36,7 +36,7 @@ internal sealed class TranslatedSettings
     /// <summary>Warnings for the operator, one per line.</summary>
     public IEnumerable<string> Notes => _meaningless.Count == 0
         ? _notes
-        : [.. _notes, $"left out, because they mean nothing here: {string.Join(", ", _meaningless.Distinct())}"];
+        : [.. _notes, $"left out, because they have no effect in AkkaKv: {string.Join(", ", _meaningless.Distinct())}"];
 
     /// <summary>Adds a setting.</summary>
     public void Set(string path, string text, RedisDirective from)

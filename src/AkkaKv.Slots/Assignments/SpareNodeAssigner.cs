@@ -28,7 +28,7 @@ internal sealed class SpareNodeAssigner(
             return;
         }
 
-        effects.Log($"{string.Join(", ", placement.Newcomers)} are assigned to {placement.ShardName}");
+        effects.Log($"{string.Join(", ", placement.Newcomers)} {(placement.Newcomers.Count == 1 ? "is" : "are")} assigned to {placement.ShardName}");
         Reserve(placement.ShardName);
         _incompleteSince.Remove(placement.ShardName);
         foreach (var newcomer in placement.Newcomers)

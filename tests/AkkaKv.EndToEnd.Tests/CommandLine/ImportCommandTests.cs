@@ -37,7 +37,7 @@ public sealed class ImportCommandTests : IDisposable
         ];
         Assert.All(expected, setting => Assert.Contains(setting + "  # ", text));
         Assert.Contains("rename-commands = [", text);
-        Assert.EndsWith("mean nothing here: daemonize\n", notes.ReplaceLineEndings("\n"));
+        Assert.EndsWith("have no effect in AkkaKv: daemonize\n", notes.ReplaceLineEndings("\n"));
     }
 
     [Fact]
@@ -65,14 +65,14 @@ public sealed class ImportCommandTests : IDisposable
     [InlineData("prot 1", "redis.conf:1: Bad directive or wrong number of arguments")]
     [InlineData("timeout", "redis.conf:1: wrong number of arguments")]
     [InlineData("maxmemory 100 mb", "redis.conf:1: wrong number of arguments")]
-    [InlineData("requirepass abc # pw", "A comment is a line of its own in this file")]
+    [InlineData("requirepass abc # pw", "In this file a comment must be on a line of its own")]
     [InlineData("include missing.conf", "missing.conf")]
     [InlineData("loadmodule redisbloom.so INITIAL_SIZE 0", "redis.conf:1: Invalid argument 'INITIAL_SIZE': argument must be between 1 and")]
     [InlineData("loadmodule redisbloom.so ERROR_RATE", "redis.conf:1: Invalid argument 'ERROR_RATE': it needs a value")]
     public void An_error_is_reported_with_its_line(string line, string expected) => Assert.Contains(expected, Import(line).Notes);
 
     [Theory]
-    [InlineData("loadmodule /a.so", "No module can be loaded here")]
+    [InlineData("loadmodule /a.so", "AkkaKv loads no modules")]
     [InlineData("loadmodule /lib/redisbloom.so NONSENSE 1", "does not take the argument 'NONSENSE'")]
     [InlineData("sentinel monitor mymaster 127.0.0.1 6380 1\naclfile /users.acl", "A sentinel has its users in its own file")]
     public void Unsupported_directives_are_reported_and_the_rest_is_translated(string lines, string expected)

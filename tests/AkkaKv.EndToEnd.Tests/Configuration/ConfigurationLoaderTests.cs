@@ -163,9 +163,11 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [InlineData("akkkv.gateway.port = 7", "FILE:1: akkkv: is not a known section; a file holds akkakv, akka and define")]
     [InlineData("akkakv.name = \"a/b\"", "FILE:1: akkakv.name: expected letters, digits, . - and _, found 'a/b'")]
     [InlineData("akkakv {\n  gateway {\n", "FILE:2:")]
-    [InlineData("akkakv.cluster.name = \"_mine\"", "FILE:1: akkakv.cluster.name: expected letters, digits and hyphens, the first one no hyphen, found '_mine'")]
     [InlineData(
-        "akkakv.cluster.name = my_cluster", "FILE:1: akkakv.cluster.name: expected letters, digits and hyphens, the first one no hyphen, found 'my_cluster'")]
+        "akkakv.cluster.name = \"_mine\"", "FILE:1: akkakv.cluster.name: expected letters, digits and hyphens, not starting with a hyphen, found '_mine'")]
+    [InlineData(
+        "akkakv.cluster.name = my_cluster",
+        "FILE:1: akkakv.cluster.name: expected letters, digits and hyphens, not starting with a hyphen, found 'my_cluster'")]
     [InlineData("akkakv.cluster.port = 7021", "akkakv.cluster.secret: expected at least 8 characters, because akkakv.cluster.port is set")]
     [InlineData("akkakv.sentinel.id = mine", "FILE:1: akkakv.sentinel.id: expected 40 hexadecimal digits, or nothing, found 'mine'")]
     [InlineData("akkakv.sentinel.masters.m { host = db1, known-sentinels = [\"db1 26379\"] }",
@@ -178,7 +180,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [InlineData("akkakv { cluster { port = 7021, secret = 12345678 }, replication.quorum.nodes = [\"a:1\", \"b:1\", \"c:1\"] }",
         "FILE:1: akkakv.replication.quorum.nodes: expected a list that has this data node in it, ")]
     [InlineData("akkakv { cluster { port = 7021, secret = 12345678 }, gateway.announce-host = a, replication.quorum.nodes = [\"a:6379\", \"b:1\"] }",
-        "FILE:1: akkakv.replication.quorum.nodes: expected at least 3 data nodes, found 2: with two, everything stops while one is away")]
+        "FILE:1: akkakv.replication.quorum.nodes: expected at least 3 data nodes, found 2: with two, the shard stops while either is down")]
     [InlineData("akkakv.roles = [gateway]", "akkakv.router.sentinels: expected at least one host:port, because this process has the role router")]
     [InlineData("akkakv { roles = [data, gateway], router { port = 6379, sentinels = [\"a:1\"] } }",
         "FILE:1: akkakv.router.port: expected another port than akkakv.gateway.port, found 6379 in both")]

@@ -59,7 +59,7 @@ public sealed class Redis8ParameterTests : IDisposable
             "loglevel nothing\nlog-format json\nprimaryuser ann\nmaxmemory-policy allkeys-lrm\nset-max-listpack-entries 5\nshutdown-on-sigterm failover safe\n"
             + "lookahead 4\nlookahead 8\nrepl-diskless-load flush-before-load\nserver-cpulist 0-1");
         Assert.Empty(translated.Errors);
-        Assert.Equal("left out, because they mean nothing here: lookahead, repl-diskless-load, server-cpulist", Assert.Single(translated.Notes));
+        Assert.Equal("left out, because they have no effect in AkkaKv: lookahead, repl-diskless-load, server-cpulist", Assert.Single(translated.Notes));
         NodeSettings settings = Load(translated).Settings!;
         Assert.Equal((LogThreshold.Nothing, LogFormat.Json), (settings.Log.Level, settings.Log.Format));
         Assert.Equal(("ann", "allkeys-lrm"), (settings.Get(Setting.MasterUser), settings.Get(Setting.MaxMemoryPolicy).Name));

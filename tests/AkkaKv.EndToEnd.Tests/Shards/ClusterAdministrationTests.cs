@@ -17,16 +17,16 @@ public sealed class ClusterAdministrationTests
         await SaysAsync(0, "Nothing was changed", "pin", sentinel, "shard1", "--dry-run");
         await SaysAsync(1, "There is no shard 'shard9'", "pin", sentinel, "shard9");
         await SaysAsync(0, "Pinned from now on: shard2.", "pin", sentinel, "shard2");
-        await SaysAsync(0, "no move begins by itself", "pause", sentinel);
-        await SaysAsync(0, "The balance is paused. Pinned: shard2.", "plan", At(cluster.SentinelPorts[2]));
+        await SaysAsync(0, "no slots move automatically", "pause", sentinel);
+        await SaysAsync(0, "Balancing is paused. Pinned: shard2.", "plan", At(cluster.SentinelPorts[2]));
         await SaysAsync(0, "Pinned from now on: none.", "unpin", sentinel, "shard2");
 
         await SaysAsync(
             0, $"The slots 800-950 8000-8191 move from {At(first)} to {At(second)}.", "move", At(second + 1), "800-900,850-950", "8000-9000", "--dry-run");
         await SaysAsync(0, "gives its 8192 slots", "drain", At(first), "--shard", "--dry-run");
-        await SaysAsync(0, $"gives its role to {At(first + 1)}", "drain", At(first), "--dry-run");
+        await SaysAsync(0, $"hands the master role over to {At(first + 1)}", "drain", At(first), "--dry-run");
         Assert.Equal("1", (await RespConnection.OnceAsync(first, "GET", "hello")).Text);
-        await SaysAsync(0, "success, 1 keys sent", "move", At(second), "866");
+        await SaysAsync(0, "success, keys sent: 1", "move", At(second), "866");
         Assert.Equal("1", (await RespConnection.OnceAsync(second, "GET", "hello")).Text);
 
         await SaysAsync(0, "is a replica now", "drain", At(first));

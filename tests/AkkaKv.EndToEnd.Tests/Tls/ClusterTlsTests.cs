@@ -18,7 +18,7 @@ public sealed class ClusterTlsTests
         using TestProcess stranger = Node(directory, "stranger", port + 2, seed: port + 1, theirs);
         using TestProcess second = Node(directory, "second", port + 4, seed: port + 1, ours);
 
-        await stranger.LineAsync("is no process of this cluster: the certificate is not trusted");
+        await stranger.LineAsync("is not a node of this cluster: the certificate is not trusted");
         await first.LineAsync($"127.0.0.1:{port + 5} with roles data is in the cluster");
         Assert.DoesNotContain($"127.0.0.1:{port + 3} with roles", first.Output);
         Assert.Equal("PONG", (await RespConnection.OnceAsync(port, "PING")).Text);

@@ -59,7 +59,7 @@ public sealed class ReplicationObserverTests(ITestOutputHelper output) : BackupT
             Ask(client, command.Split(' '));
         }
 
-        AwaitLog(Master, $"removes 1 keys; sent by {who} in a script");
+        AwaitLog(Master, $"removes 1 key; sent by {who} in a script");
         Await("the stream", () => _stream.Contains("last", StringComparison.Ordinal));
         var words = string.Join(' ', _stream.Split("\r\n").Where(line => line is not ['*' or '$', ..]));
         Assert.Matches(

@@ -89,7 +89,7 @@ public sealed class StandbyClusterCopyTests(ITestOutputHelper output) : ClusterC
 
         CutOver(Follow());
 
-        AwaitToolLog("Copying everything again");
+        AwaitToolLog("Copying all keys again");
 
         static void Damage(IDisk disk, string directory)
         {

@@ -45,7 +45,7 @@ internal sealed partial class DataLossAdviceChecker
         {
             _haveLoggedPlan.Add(host);
         }
-        else if (line.StartsWith("A user accepts that", StringComparison.Ordinal) && !_haveLoggedPlan.Remove(host))
+        else if (line.StartsWith("An operator has accepted that", StringComparison.Ordinal) && !_haveLoggedPlan.Remove(host))
         {
             _world.Fail("advice", $"{host} has accepted a loss without logging which node will lead");
         }
@@ -64,7 +64,7 @@ internal sealed partial class DataLossAdviceChecker
         }
     }
 
-    [GeneratedRegex(@"(?<connected>\d+) of \d+ data nodes are connected, but (?<named>.+) may have lost writes")]
+    [GeneratedRegex(@"(?<connected>\d+) of \d+ data nodes (?:is|are) connected, but (?<named>.+) may have lost writes")]
     private static partial Regex Account();
 
     private bool WaitsForOperator(SimulatedHost node)

@@ -36,7 +36,8 @@ internal static partial class StrayKeyChecker
                 "stray keys", $"the backup has {stray.Count} keys of other shards' slots, such as {stray[0]}, but no node that loaded it has logged that");
         }
 
-        void OnLogged(SimulatedHost host, string line) => isLogged |= shard.Contains(host) && line.Contains("keys of slots that", StringComparison.Ordinal);
+        void OnLogged(SimulatedHost host, string line) =>
+            isLogged |= shard.Contains(host) && line.Contains("of slots that its shard does not own", StringComparison.Ordinal);
     }
 
     /// <summary>The keys whose slots the shard's master does not list as its own; none if there is no master.</summary>

@@ -14,10 +14,13 @@ public sealed class AcceptedLossCheckerTests(ITestOutputHelper output) : Scripte
         Start(InMemory);
         Assert.Equal("OK", Ask(Router, "SET", "key", "value"));
         SimulatedHost[] forgetful = [Master, Replicas[0]];
+        var hasFailoverFailed = false;
+        World.Logged += (_, line) => hasFailoverFailed |= line.Contains(" (no new master): ", StringComparison.Ordinal);
         Kill(forgetful);
         Restart(forgetful);
 
-        AwaitReply("everything they ever confirmed", Sentinel, "SENTINEL", "CKQUORUM", "mymaster");
+        AwaitReply("have lost no writes", Sentinel, "SENTINEL", "CKQUORUM", "mymaster");
+        Await("a failover without a new master in a log", () => hasFailoverFailed);
         Assert.True(Call(Router, "GET", "key").IsError);
         Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "ACCEPT-DATA-LOSS", "mymaster"));
         AwaitReply("OK", Router, "SET", "key", "anew");

@@ -112,7 +112,7 @@ public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTestBase(
         // The sentinels assign the spare to replace the dead replica, but the master cannot change its quorum's members while it is not serving.
         spare.IsWanted = true;
         spare.Start();
-        AwaitLog(Sentinel, $"{spare.Plan.DataAddress} are assigned to shard1");
+        AwaitLog(Sentinel, $"{spare.Plan.DataAddress} is assigned to shard1");
         World.Run(5_000);
         Kill(early, spare);
         Restart(late);

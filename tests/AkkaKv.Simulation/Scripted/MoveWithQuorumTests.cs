@@ -48,7 +48,7 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
             Assert.Equal("OK", Ask(source, "SET", "hello", value));
         }
 
-        Assert.Contains("more was written", Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "message"));
+        Assert.Contains("exceed the buffer", Field(Call(source, "CLUSTER", "GETSLOTMIGRATIONS")[0], "message"));
     }
 
     [Fact]

@@ -181,7 +181,7 @@ public sealed class RenamedCommandTests : IDisposable
     [InlineData("the new name of 'get' is the name of another command", "GET=Set")]
     [InlineData("the new name of 'set' is the name of another command", "GET=hidden", "SET=HIDDEN")]
     [InlineData("the new name of 'get' is reserved, because other nodes still call another command by it", "PSYNC=hidden", "GET=psync")]
-    [InlineData("the new name of 'get' has other characters than those of ASCII", "GET=hiddén")]
+    [InlineData("the new name of 'get' has non-ASCII characters", "GET=hiddén")]
     [InlineData("expected a list of COMMAND=NAME, or COMMAND= to take the command away; item 1 is neither", "hidden")]
     [InlineData("expected a list of COMMAND=NAME, or COMMAND= to take the command away; item 1 is neither", "=hidden")]
     public void An_invalid_rename_is_refused_without_revealing_the_new_name(string problem, params string[] items)

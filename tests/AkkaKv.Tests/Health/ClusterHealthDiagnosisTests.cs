@@ -153,6 +153,17 @@ public sealed class ClusterHealthDiagnosisTests
         Assert.Contains(advice, Assert.Single(cluster.Diagnose().Problems).Advice, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(2, "Both shards serve")]
+    [InlineData(3, "All 3 shards serve")]
+    public void The_summary_counts_the_shards(int shards, string start)
+    {
+        var cluster = new ClusterFactsBuilder().Views(
+            view => view with { Masters = [.. Enumerable.Range(1, shards).Select(i => view.Masters[0] with { Name = $"shard{i}" })] });
+
+        Assert.StartsWith(start, cluster.Diagnose().Summary, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Names_in_commands_are_quoted() => Assert.Equal(@"redis-cli -h a -p 1 'it'\''s $x'", HealthFinding.RedisCli("a:1", "it's $x"));
 

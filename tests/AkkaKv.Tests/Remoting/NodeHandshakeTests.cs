@@ -43,7 +43,7 @@ public sealed class NodeHandshakeTests
         var (call, answer) = await ShakeHandsAsync("a secret", "a secret", meant: "tcp://nodes@10.0.0.3:3");
 
         Assert.Equal(ConnectionRefusalReason.OtherAddress, Assert.IsType<NodeRefusedException>(call).Reason);
-        Assert.Contains("it was called as tcp://nodes@10.0.0.3:3, and is tcp://nodes@10.0.0.2:2", Assert.IsType<NodeRefusedException>(answer).Message);
+        Assert.Contains("it was addressed as tcp://nodes@10.0.0.3:3, but is tcp://nodes@10.0.0.2:2", Assert.IsType<NodeRefusedException>(answer).Message);
     }
 
     [Fact]

@@ -138,6 +138,15 @@ public sealed class UpstreamLinkTests
         Assert.Equal(UpstreamState.Waiting, link.State);
     }
 
+    [Fact]
+    public void A_master_that_has_not_verified_its_data_yet_is_logged_in_plain_words()
+    {
+        // Masters of all releases send exactly this text.
+        var (link, _) = UntilSync(new(ReplicationId.None, 0));
+        var effects = Receive(link, "-NOMASTERLINK Can't SYNC before this master knows that it has everything\r\n");
+        Assert.Contains("until it has verified that it has every acknowledged write", effects[1], StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("$EOF:short\r\n")]
     [InlineData("$-5\r\n")]

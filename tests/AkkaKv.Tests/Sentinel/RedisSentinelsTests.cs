@@ -54,7 +54,7 @@ public class RedisSentinelsTests
         Assert.Contains(world.Effects.OfType<OpenLink>(), open => open.Address.Port == 26002);
         world.Feed(new RedisHelloArrived(Greeting.Replace(Foreign, new string('e', 40), StringComparison.Ordinal)));
         Assert.DoesNotContain(world.Effects.OfType<OpenLink>(), open => open.Address.Port != 26002 && open.Address.Port != 7001);
-        Assert.Contains(world.Effects.OfType<WriteLog>(), line => line.Line.Contains("is no declared voter", StringComparison.Ordinal));
+        Assert.Contains(world.Effects.OfType<WriteLog>(), line => line.Line.Contains("is not in akkakv.sentinel.voters", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -104,7 +104,7 @@ public class UnfitMasterDetectorTests
             [
                 "127.0.0.1:7001: epoch 0, offset 0, has no data of this shard",
                 "127.0.0.1:7002: epoch 0, offset 0, has no data of this shard",
-                "127.0.0.1:7003: epoch 2, offset 100, has everything it confirmed",
+                "127.0.0.1:7003: epoch 2, offset 100, has lost no writes",
                 "Will lead: 127.0.0.1:7003.",
                 "May be lost: every acknowledged write after epoch 2, offset 100. Nodes whose keys are overwritten keep their old files in the "
                     + "directory 'kept'.",

@@ -170,7 +170,7 @@ public sealed class ShardAssignerReplacementTests : IShardAssignerHost
 
     void IShardAssignerHost.Forget(ShardNode node) => Assert.Fail("No node is gone.");
 
-    void IShardAssignerHost.Log(string text) => Assert.Contains("are assigned to", text);
+    void IShardAssignerHost.Log(string text) => Assert.Matches("(is|are) assigned to", text);
 
     private static ClusterView ViewOf(ShardNode[] nodes) => new(Map, [new Shard(Name, 1, nodes[0], nodes[1..])]);
 

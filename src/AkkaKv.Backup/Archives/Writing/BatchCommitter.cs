@@ -109,7 +109,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Ma
         catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)
         {
             _nextPruneMs = files.Loop.NowMs + PruneIntervalMaxMs;
-            files.Loop.Log.Warning("Expired data stay in the archive, because {0}", e.Message);
+            files.Loop.Log.Warning("Expired data stays in the archive, because {0}", e.Message);
             return false;
         }
     }

@@ -7,6 +7,7 @@ using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Node.Saving.Aof;
@@ -130,7 +131,7 @@ internal sealed class AofStartupLoader(
                 (_functions, Indexes) = (replay.FunctionLibraries, replay.Indexes);
                 if (replay.FailedCount > 0)
                 {
-                    log.Warning("{0} commands of the append-only file returned errors and changed nothing", replay.FailedCount);
+                    log.Warning("{0} of the append-only file returned errors and changed nothing", Plural.Of(replay.FailedCount, "command"));
                 }
             }
 

@@ -62,7 +62,7 @@ internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
 
         if ((flags & HasSynonyms) != 0 && SkipSynonyms())
         {
-            Losses.Add($"The synonyms of the search index {QuotedName} are left out, because they are not served");
+            Losses.Add($"The synonyms of the search index {QuotedName} are left out, because AkkaKv does not support them");
         }
 
         var timeoutMs = fields.TakeNumber();

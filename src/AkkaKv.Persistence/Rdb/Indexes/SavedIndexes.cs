@@ -55,7 +55,7 @@ public sealed class SavedIndexes
             var count = fields.IsEmpty ? 0 : fields.TakeNumber();
             if (count > 0 && type == DictionariesType)
             {
-                _losses.Add($"The spelling dictionaries of FT.DICTADD ({count} in all) are left out, because they are not served");
+                _losses.Add($"The spelling dictionaries of FT.DICTADD ({count} in all) are left out, because AkkaKv does not support them");
             }
             else if (count > 0)
             {
@@ -64,7 +64,7 @@ public sealed class SavedIndexes
         }
         catch (InvalidDataException)
         {
-            _losses.Add($"The data of the search module's type {type} are left out, because version {fields.Version} of them cannot be read");
+            _losses.Add($"The data of the search module's type {type} is left out, because its version {fields.Version} cannot be read");
         }
     }
 
@@ -72,7 +72,7 @@ public sealed class SavedIndexes
     {
         if (++_suggestionKeys <= NamedKeysMax)
         {
-            _losses.Add($"The key {IncompatibleKey.Quote(key)} is left out, because the suggestions of FT.SUGADD are not served");
+            _losses.Add($"The key {IncompatibleKey.Quote(key)} is left out, because AkkaKv does not support the suggestions of FT.SUGADD");
         }
     }
 

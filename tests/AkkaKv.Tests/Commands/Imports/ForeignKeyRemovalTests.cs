@@ -104,7 +104,7 @@ public sealed class ForeignKeyRemovalTests
         Assert.Equal("[\"0\", []]", node.Line("SCAN 0 COUNT 100"));
         Assert.DoesNotContain("db0", node.Line("INFO keyspace"), StringComparison.Ordinal);
         Assert.Contains("cluster_stray_keys:1", node.Line("INFO cluster"), StringComparison.Ordinal);
-        Assert.Contains("holds 1 keys of slots", Assert.Single(node.Server.Warnings), StringComparison.Ordinal);
+        Assert.Contains("holds 1 key of slots", Assert.Single(node.Server.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]

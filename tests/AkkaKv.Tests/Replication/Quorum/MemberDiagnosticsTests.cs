@@ -25,7 +25,7 @@ public sealed class MemberDiagnosticsTests
     public void Accepting_a_loss_is_not_advised_when_members_are_only_absent()
     {
         _self.Restore(3, QuorumJournalFixture.Members, isWhole: true);
-        Assert.Equal("serves nothing: 1 of 3 data nodes are connected, and 2 are needed. Start the others", Explain(0));
+        Assert.Equal("serves nothing: 1 of 3 data nodes is connected, and 2 are needed. Start the others", Explain(0));
         _roll.RecordRequest(Statement("b:1", 100, isWhole: true), 0);
         Assert.Null(Explain(0));
     }
