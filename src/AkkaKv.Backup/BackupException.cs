@@ -9,7 +9,7 @@ internal enum BackupFailureKind
     /// <summary>The command-line arguments are invalid.</summary>
     Usage = 2,
 
-    /// <summary>A server or the store does not answer. Trying again may help.</summary>
+    /// <summary>A server or the backup archive's storage does not answer. Retrying may help.</summary>
     Unreachable = 3,
 
     /// <summary>A login, a permission or a certificate was refused.</summary>

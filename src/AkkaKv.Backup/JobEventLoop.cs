@@ -16,7 +16,7 @@ internal sealed class JobEventLoop(MachineServices machine, ILog log) : Synchron
     /// <summary>The current time of the monotonic clock, in milliseconds.</summary>
     public long NowMs => machine.Clock.MonotonicMs;
 
-    /// <summary>Starts a job on the loop. Safe from any thread.</summary>
+    /// <summary>Starts an asynchronous operation on the event loop of the backup, restore or copy. May be called from any thread.</summary>
     public Task<T> RunAsync<T>(Func<Task<T>> job)
     {
         var outcome = new TaskCompletionSource<T>();

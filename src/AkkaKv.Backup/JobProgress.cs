@@ -15,7 +15,10 @@ internal sealed class JobProgress
     /// <summary>The total bytes of the job's current phase, possibly an estimate; 0: unknown.</summary>
     public long TotalBytes { get; set; }
 
-    /// <summary>The archive or target has every write that was acknowledged before this Unix time; null: it is not complete yet.</summary>
+    /// <summary>
+    /// The Unix time in milliseconds up to which the backup archive or the target cluster has every acknowledged write; null while it has no complete copy of
+    /// the data.
+    /// </summary>
     public long? CompleteUntilMs { get; set; }
 
     public void Begin(string phase, long totalBytes = 0) => (Phase, DoneBytes, TotalBytes) = (phase, 0, totalBytes);

@@ -24,7 +24,7 @@ internal sealed class SlotSet : IEquatable<SlotSet>
 
     public bool IsAll => Ranges is [{ Count: KeySlot.Count }];
 
-    /// <summary>Reads the text of <see cref="ToString"/>, such as "0-99,200".</summary>
+    /// <summary>Parses a set of hash slots in the format of <see cref="ToString"/>, such as "0-99,200".</summary>
     public static bool TryParse(string text, [NotNullWhen(true)] out SlotSet? slots)
     {
         slots = null;

@@ -79,7 +79,8 @@ public sealed class CommandContext
     internal bool IsReplicated => IsFromMaster || Session.Import is not null || (Session.ReplaysStream && IsFromImportTool);
 
     /// <summary>
-    /// Whether another server decides which keys have expired. Also true for a tool in <c>import-mode</c>, which is otherwise an ordinary client.
+    /// Whether this command ignores key expiry because another server decides it. This holds for replicated writes, and for commands of a data import tool in
+    /// <c>import-mode</c>, which is otherwise treated as an ordinary client.
     /// </summary>
     internal bool IgnoresExpiry => IsReplicated || IsFromImportTool;
 

@@ -142,7 +142,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Which commands are paused by CLIENT PAUSE, a failover or a missing lease.</summary>
     public CommandPauseState Pause { get; } = new();
 
-    /// <summary>Whether clients may read and write, if this node is the master of a shard that uses a quorum.</summary>
+    /// <summary>Whether the shard's quorum currently lets clients read and write. Applies only if this node is the master of a shard with a quorum.</summary>
     public QuorumAccessState Shard { get; } = new();
 
     /// <summary>The status of the node's cluster, for INFO; null: there is none.</summary>
@@ -200,7 +200,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Closes client connections.</summary>
     public ClientSessionCloser Closing { get; }
 
-    /// <summary>The changes to client sessions that routers must be told about when they reconnect.</summary>
+    /// <summary>Recent client disconnects and user changes, from which a reconnecting router learns whether its clients may continue.</summary>
     public RouterReconnectHistory Routers { get; }
 
     /// <summary>The engine's periodic and background work between requests.</summary>
@@ -215,7 +215,7 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Runs long search queries in short time slices between other requests.</summary>
     internal QueryScheduler Queries { get; }
 
-    /// <summary>Receives the host's events about replication, the disk and other servers.</summary>
+    /// <summary>Handles events that the hosting server reports to the engine about replication, the disk and other servers.</summary>
     public EngineHostEventHandler Events { get; }
 
     /// <summary>Exports and imports users, functions, scripts and settings, for files and other nodes.</summary>
@@ -301,7 +301,7 @@ public sealed class CommandEngine : IDisposable
     /// </summary>
     /// <param name="session">The session that sent the requests.</param>
     /// <param name="batch">The connection's pending requests.</param>
-    /// <param name="first">The index of the next request.</param>
+    /// <param name="first">The index in the batch of the next request to be executed.</param>
     /// <returns>The index of the request at which the caller should prefetch again, before executing it.</returns>
     public int LookAhead(ClientSession session, RequestBatch batch, int first) => _lookAhead.At(Store[session.DatabaseIndex], session.Commands, batch, first);
 
@@ -352,8 +352,8 @@ public sealed class CommandEngine : IDisposable
             traffic.ReplyBytes += Math.Max(0, session.Output.Length - replied);
             if (AwaitedKeys.HasReady)
             {
-                // Add the command's run time to the clock, which is frozen during a transaction or script. A key that expired meanwhile must not be used to
-                // serve a blocked client.
+                // Serve blocked clients at the command's start time plus its run time, because the clock is frozen during a transaction or script. Otherwise a
+                // key that expired in the meantime could be served.
                 ServeAwaitedKeys(nowMs + _runner.ElapsedMs);
             }
 
@@ -434,13 +434,14 @@ public sealed class CommandEngine : IDisposable
     internal bool MaySendToReplicas => !Replication.IsReplica && !Replication.IsFailingOver && !Replication.IsFenced && !Pause.IsForFailover;
 
     /// <summary>
-    /// Whether this server removes expired keys itself. Masters do, unless they are fenced, paused or loading. Loading includes the time until the node knows
-    /// its role: a removal then would be written into another node's replication history.
+    /// Whether this server removes expired keys itself. Masters do, unless they are fenced, paused or loading. A node counts as loading until it knows its
+    /// role, because an earlier removal would be written into another node's replication history.
     /// </summary>
     internal bool ExpiresKeys(long nowMs) => !Replication.IsReplica && !Replication.IsFenced && !Pause.IsActive(nowMs) && Server.Loading is null;
 
     /// <summary>
-    /// Whether a key belongs to this node's shard. Only such keys expire or are evicted here; in a slot that is being imported, the source decides.
+    /// Whether a key belongs to this node's shard. This node expires and evicts only its shard's keys; while a slot is being imported, the source shard does so
+    /// for that slot.
     /// </summary>
     internal bool Owns(ReadOnlySpan<byte> key) => Cluster is not { } cluster || cluster.Owns(KeySlot.Of(key));
 

@@ -16,7 +16,7 @@ internal static class AutoAnnounceAddress
     private static readonly string[] Paths =
         ["akkakv.gateway.announce-host", "akkakv.sentinel.announce-host", "akkakv.cluster.announce-host", "akkakv.replication.announce-host"];
 
-    /// <summary>Replaces each <c>auto</c> with this machine's address.</summary>
+    /// <summary>Replaces the value <c>auto</c> in each <c>announce-host</c> setting with this machine's address.</summary>
     public static void Fill(SettingsLayer effective)
     {
         string? address = null;
@@ -58,7 +58,10 @@ internal static class AutoAnnounceAddress
         }
     }
 
-    /// <summary>The local address that leads to a seed. Connecting a UDP socket sends nothing; the system only chooses the route.</summary>
+    /// <summary>
+    /// Returns the local IP address from which this machine reaches a seed node. It connects a UDP socket, which sends nothing but makes the operating system
+    /// choose a route.
+    /// </summary>
     private static string? Towards(HostPort seed)
     {
         foreach (IPAddress address in AddressesOf(seed.Host))

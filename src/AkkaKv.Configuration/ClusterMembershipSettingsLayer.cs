@@ -17,8 +17,8 @@ internal static class ClusterMembershipSettingsLayer
     private const int ToSentinelPort = 20_000;
 
     /// <summary>
-    /// Overrides the given settings with those derived from the cluster config file. Returns the node's cluster membership, or a pending membership if it has
-    /// not joined a cluster yet; both are null if no such file is configured.
+    /// Overrides the given settings with those derived from the cluster config file. Returns two values: the node's membership if it has joined a cluster, and
+    /// a pending membership if it has not. Both are null if no cluster config file is configured.
     /// </summary>
     public static (ClusterMembership? Member, PendingClusterMembership? Awaited) Apply(IDisk disk, SettingsLayer effective, List<string> problems)
     {

@@ -163,7 +163,7 @@ internal static partial class ConfigurationLoader
         }
     }
 
-    /// <summary>Returns the errors of a configuration that has only these settings.</summary>
+    /// <summary>Validates the given settings on top of the defaults in reference.conf, with no other configuration source, and returns the errors.</summary>
     public static IReadOnlyList<string> Check(IDisk disk, SettingsLayer given)
     {
         var problems = new List<string>();

@@ -8,7 +8,7 @@ namespace AkkaKv.Configuration;
 /// </summary>
 internal static class EffectiveConfiguration
 {
-    /// <summary>Writes the section <c>akkakv</c>.</summary>
+    /// <summary>Writes the <c>akkakv</c> section of the merged configuration as HOCON.</summary>
     /// <param name="effective">The merged settings to write.</param>
     /// <param name="output">Receives the HOCON text.</param>
     /// <param name="masksSecrets">Whether secrets are masked; false only if the text is to be used as a configuration.</param>

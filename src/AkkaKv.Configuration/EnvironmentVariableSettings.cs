@@ -15,9 +15,9 @@ internal static partial class EnvironmentVariableSettings
     private const string Masters = "akkakv.sentinel.masters";
     private const string MasterDefaults = "akkakv.sentinel.master-defaults";
 
-    /// <summary>Reads the variables that start with AKKAKV_; one that names no setting is a problem.</summary>
+    /// <summary>Reads settings from the environment variables that start with AKKAKV_. A variable that matches no setting is reported as an error.</summary>
     /// <param name="environment">The environment variables, as returned by <see cref="Environment.GetEnvironmentVariables()"/>.</param>
-    /// <param name="known">The settings of reference.conf and of the files.</param>
+    /// <param name="known">The settings defined by reference.conf and the configuration files.</param>
     /// <param name="problems">Receives the errors in the environment variables.</param>
     public static SettingsLayer Read(IDictionary environment, SettingsLayer known, List<string> problems)
     {
@@ -124,8 +124,8 @@ internal static partial class EnvironmentVariableSettings
     }
 
     /// <summary>
-    /// Container platforms set variables for a service called "akkakv…" in every process, such as AKKAKV_PORT=tcp://10.0.0.1:6379. A service "akkakv-gateway"
-    /// yields AKKAKV_GATEWAY_PORT, which differs from our setting only by its value.
+    /// Whether an environment variable is a service address set by a container platform, such as AKKAKV_PORT=tcp://10.0.0.1:6379. Only the value can tell: a
+    /// service named "akkakv-gateway" yields AKKAKV_GATEWAY_PORT, which is also the name of one of our settings.
     /// </summary>
     private static bool IsServiceAddress(string name, string value) =>
         name.EndsWith("_PORT", StringComparison.Ordinal) && value.Contains("://", StringComparison.Ordinal);

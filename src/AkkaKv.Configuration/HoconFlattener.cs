@@ -7,7 +7,8 @@ namespace AkkaKv.Configuration;
 internal static class HoconFlattener
 {
     /// <summary>
-    /// The settings below the top-level key <paramref name="root"/>, in the order of the text. A value that is <c>null</c> is left out: not set.
+    /// Lists the settings under the top-level HOCON key <paramref name="root"/>, in the order in which they are written. A setting whose value is <c>null</c>
+    /// counts as not set and is left out.
     /// </summary>
     public static IEnumerable<(string Path, SettingEntry Entry)> Flatten(HoconObject document, string root) =>
         document.GetKey(root) is { } value ? Flatten(value, root) : [];

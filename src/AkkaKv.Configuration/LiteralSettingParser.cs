@@ -2,7 +2,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>Parses values from a variable or the command line. They are taken literally, without HOCON's quotes or escapes.</summary>
+/// <summary>Parses setting values from environment variables or the command line. The values are taken literally, without HOCON's quoting or escapes.</summary>
 internal static class LiteralSettingParser
 {
     /// <summary>

@@ -9,7 +9,7 @@ internal static partial class NodeLog
     [LoggerMessage(1, LogLevel.Information, "{Name} was asked to stop")]
     public static partial void Stopping(ILogger log, string name);
 
-    /// <summary>The last line that a node logs.</summary>
+    /// <summary>Logs that the node has stopped. It is the node's last log line.</summary>
     [LoggerMessage(2, LogLevel.Information, "{Name} has stopped")]
     public static partial void Stopped(ILogger log, string name);
 
@@ -48,7 +48,8 @@ internal static partial class NodeLog
     public static partial void RewriteOverruled(ILogger log, string path);
 
     /// <summary>
-    /// Logs that settings which the operator has since changed in the configuration could not be removed from the file that CONFIG REWRITE saved.
+    /// Warns that outdated settings could not be removed from the file written by CONFIG REWRITE. A saved setting is outdated once the operator changes it in
+    /// the configuration.
     /// </summary>
     [LoggerMessage(14, LogLevel.Warning, "Cannot remove outdated settings from {File}: {Reason}. Send CONFIG REWRITE when the disk works again")]
     public static partial void RewriteNotDropped(ILogger log, string file, string reason);

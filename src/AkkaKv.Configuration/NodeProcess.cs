@@ -9,8 +9,8 @@ using Microsoft.Extensions.Logging;
 namespace AkkaKv.Configuration;
 
 /// <summary>
-/// The process of <c>akkakv node</c>: runs a node, and starts it again with new settings whenever it gets another shard or is put into a cluster.
-/// The methods return at once and are safe from any thread.
+/// The process of <c>akkakv node</c>. It runs a node, and restarts it with new settings whenever the node is assigned to another shard or joins a cluster. Its
+/// methods are thread-safe and do not block.
 /// </summary>
 internal sealed class NodeProcess : INodeLifeCycleListener
 {
@@ -30,7 +30,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
         _queue = new SerialQueue(machine.Workers, Fail);
     }
 
-    /// <summary>Loads the configuration and starts the node. It must be the first call.</summary>
+    /// <summary>Loads the configuration and starts the node. Must be called before any other method.</summary>
     public void Start() => _queue.Post(BeginRun);
 
     /// <inheritdoc cref="RunningNode.Signal"/>

@@ -2,7 +2,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Configuration;
 
-/// <summary>Where the settings of a HOCON file and of its included files are given, as <c>file:line</c>.</summary>
+/// <summary>Records the <c>file:line</c> at which each setting is defined in a HOCON file or in the files that it includes.</summary>
 internal sealed class SettingLocations(IDisk disk)
 {
     /// <summary>The location of each setting and section, by path.</summary>

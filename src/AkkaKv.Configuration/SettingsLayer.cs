@@ -19,7 +19,7 @@ internal sealed class SettingsLayer
     /// <summary>Removes a setting.</summary>
     public void Remove(string path) => _settings.Remove(path);
 
-    /// <summary>Overrides this layer's settings with those of another.</summary>
+    /// <summary>Applies the settings from another configuration source on top of the ones already collected, replacing any existing values.</summary>
     /// <remarks>
     /// A secret can be given directly or as a file name. Either form in the overriding layer replaces the other form in this layer. An empty value replaces
     /// nothing, so an unset variable cannot remove a password file.

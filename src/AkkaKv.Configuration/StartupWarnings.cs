@@ -7,7 +7,7 @@ namespace AkkaKv.Configuration;
 /// <summary>The log lines about the configuration before a node starts: settings that are valid but may be unintended.</summary>
 internal static class StartupWarnings
 {
-    /// <summary>The warnings that <c>akkakv check</c> prints too.</summary>
+    /// <summary>Lists the configuration warnings that are both logged at startup and printed by <c>akkakv check</c>.</summary>
     public static IReadOnlyList<string> ListWarnings(LoadedConfiguration loaded)
     {
         NodeSettings settings = loaded.Settings!;

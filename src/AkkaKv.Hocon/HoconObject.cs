@@ -29,7 +29,7 @@ public class HoconObject : IHoconElement, IMightBeAHoconObject
     /// <summary>The value of a key, or null.</summary>
     public HoconValue? GetKey(string key) => Items.GetValueOrDefault(key);
 
-    /// <summary>The value of a key; an empty value is added if there is none.</summary>
+    /// <summary>Returns the value of a key in this HOCON object, first adding the key with an empty value if it is missing.</summary>
     public HoconValue GetOrCreateKey(string key)
     {
         if (!Items.TryGetValue(key, out var value))

@@ -123,7 +123,7 @@ public sealed class HoconParser
         var value = new HoconValue();
         if (_in.TryTake("+="))
         {
-            // a += v means a = ${?a} [v].
+            // HOCON's a += v appends to an array: it is shorthand for a = ${?a} [v].
             if (fieldPath is null)
             {
                 _in.Fail("'+=' is not possible in an object that is an element of an array");
@@ -232,7 +232,7 @@ public sealed class HoconParser
                 value.AppendValue(new HoconLiteral { Value = blanks, IsSeparator = true });
             }
         }
-        // "null" on its own is the null value; as one of several words it is a word.
+        // In HOCON, an unquoted null is the null value only if it stands alone; in a concatenation it is the text "null".
         if (value.Values is [HoconLiteral { Value: null } word])
         {
             word.Value = "null";

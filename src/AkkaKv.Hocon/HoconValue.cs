@@ -24,7 +24,7 @@ public class HoconValue : IMightBeAHoconObject
     /// </summary>
     internal HoconValue? Prior { get; set; }
 
-    /// <summary>True if an element is a substitution.</summary>
+    /// <summary>Whether any element of this HOCON value is a substitution (<c>${path}</c>).</summary>
     internal bool HasSubstitution => Values.Exists(v => v is HoconSubstitution);
 
     /// <summary>
@@ -63,7 +63,7 @@ public class HoconValue : IMightBeAHoconObject
 
     internal static HoconValue OfText(string? value) => new([new HoconLiteral { Value = value }]);
 
-    /// <summary>Adds an element to the concatenation.</summary>
+    /// <summary>Appends an element to the elements that are concatenated to form this HOCON value.</summary>
     public void AppendValue(IHoconElement value) => Values.Add(value);
 
     /// <summary>Removes all elements of the HOCON value.</summary>
@@ -76,13 +76,13 @@ public class HoconValue : IMightBeAHoconObject
         Values.Add(value);
     }
 
-    /// <summary>True if all elements are texts.</summary>
+    /// <summary>Whether this HOCON value is a text, or a concatenation of texts.</summary>
     public bool IsString() => Kind == HoconKind.Text;
 
-    /// <summary>True if all elements are arrays.</summary>
+    /// <summary>Whether this HOCON value is an array, or a concatenation of arrays.</summary>
     public bool IsArray() => Kind == HoconKind.Array;
 
-    /// <summary>True if all elements are objects.</summary>
+    /// <summary>Whether this HOCON value is an object, or a concatenation of objects.</summary>
     public bool IsObject() => Kind == HoconKind.Object;
 
     /// <summary>Returns the value as a HOCON object, or null if the value is not an object.</summary>

@@ -6,7 +6,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace AkkaKv.Hosting;
 
-/// <summary>A node inside of this process: a Redis-compatible server on a port of its own. There may be several, each with data of its own.</summary>
+/// <summary>
+/// An AkkaKv node embedded in the current process: a Redis-compatible server with its own port. A process can run several, each with its own data.
+/// </summary>
 public sealed class AkkaKvServer : IAsyncDisposable, IDisposable
 {
     private readonly AkkaKvOptions _options;

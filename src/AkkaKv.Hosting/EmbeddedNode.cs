@@ -40,7 +40,7 @@ internal sealed class EmbeddedNode
     /// <exception cref="AkkaKvException">The node cannot run with the given options.</exception>
     /// <exception cref="OperationCanceledException">The start was cancelled, and all resources are released.</exception>
     public static Task<EmbeddedNode> StartAsync(AkkaKvOptions options, ILoggerFactory loggers, CancellationToken cancellationToken) =>
-        // With a TLS port, port 0 means that there is no plain port.
+        // Port 0 normally selects a free port. If a TLS port is configured, it instead means that the node has no plaintext port.
         options.Port == 0 && !options.Settings.ContainsKey("akkakv.gateway.tls-port")
             ? FreePort.StartAsync(port => StartAsync(options, port, loggers, cancellationToken))
             : StartAsync(options, options.Port, loggers, cancellationToken);
@@ -54,7 +54,7 @@ internal sealed class EmbeddedNode
             files = EmbeddedNodeDirectory.Open(options, port, log);
             var host = new NodeHost(files.Configuration.Settings!, loggers, files.Configuration.Akka);
             Task start = host.StartAsync();
-            // Allow cancellation, because loading the data may take a long time.
+            // Stop the node if its start is cancelled, because loading the data may take a long time.
             await using (cancellationToken.Register(() => _ = host.StopAsync()).ConfigureAwait(false))
             {
                 await start.ConfigureAwait(false);

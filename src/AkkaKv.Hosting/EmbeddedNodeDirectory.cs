@@ -23,7 +23,7 @@ internal sealed class EmbeddedNodeDirectory : IDisposable
     /// <summary>The validated configuration.</summary>
     public LoadedConfiguration Configuration { get; }
 
-    /// <summary>Loads the options and locks the directory.</summary>
+    /// <summary>Builds the embedded node's configuration from its options, and locks its data directory.</summary>
     /// <param name="options">The embedded node's options.</param>
     /// <param name="port">The port to listen on if the options specify port 0.</param>
     /// <param name="log">Receives warnings about the configuration.</param>

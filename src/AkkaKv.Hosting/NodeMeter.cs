@@ -38,7 +38,10 @@ internal sealed class NodeMeter : IDisposable
     /// <summary>Reads one INFO field as a metric measurement. Returns an empty array if the node does not answer.</summary>
     private Measurement<long>[] Read(string field) => ReadInfo() is { } info ? [new Measurement<long>((long)info.Number(field), _tags)] : [];
 
-    /// <summary>Blocks for the node's INFO. Metric collectors have a thread of their own, and need the value synchronously.</summary>
+    /// <summary>
+    /// Fetches the node's INFO and blocks until it arrives. Blocking is acceptable because metric collectors run on their own thread and need the value
+    /// synchronously.
+    /// </summary>
     private ParsedInfoReply? ReadInfo()
     {
         lock (_gate)

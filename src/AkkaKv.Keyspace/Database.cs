@@ -92,7 +92,7 @@ public sealed class Database
     /// </summary>
     public event KeyReplacedHandler? KeyReplaced;
 
-    /// <summary>Suppresses <see cref="KeyAdded"/> while set, for keys that are hidden from clients.</summary>
+    /// <summary>While true, adding a key does not raise <see cref="KeyAdded"/>. Used for keys that are hidden from clients.</summary>
     public bool AddsSilently { get; set; }
 
     internal DatabaseContents Contents { get; set; }
@@ -171,9 +171,8 @@ public sealed class Database
     }
 
     /// <summary>
-    /// Overwrites the string of a key that was just looked up, keeping its expiry and avoiding the second lookup of <see cref="SetString"/>. Returns false and
-    /// changes nothing unless the old string is stored inside the key's memory block and the new one has a suitable size for that block. Entries returned
-    /// earlier stay valid.
+    /// Overwrites a key's string value in place, keeping its expiry and saving the second lookup that <see cref="SetString"/> would do. Returns false and
+    /// changes nothing unless the old value is stored inline with the key and the new one suits that allocation's size. Entries returned earlier stay valid.
     /// </summary>
     public bool TryOverwriteString(KeyValueEntry entry, ReadOnlySpan<byte> value)
     {
@@ -391,8 +390,8 @@ public sealed class Database
     public void DeferFieldExpiry(ReadOnlySpan<byte> key) => Contents.ExpiringHashes.Defer(key);
 
     /// <summary>
-    /// Puts keys whose expiry was deferred back into the expiry order, examining at most <paramref name="positions"/> keys. Returns false if no deferred key
-    /// was left.
+    /// Makes keys whose expiry was postponed eligible for active expiry again, examining at most <paramref name="positions"/> keys. Returns false if there were
+    /// none left.
     /// </summary>
     public bool ResumeExpiry(int positions)
     {
@@ -469,7 +468,7 @@ public sealed class Database
         var old = Contents;
         Contents = contents;
 
-        // From here on the database's old keys and values no longer belong to the store, and another thread may free them.
+        // Detach the database's old keys and values from the store's shared heap state, so that another thread may free them.
         old.Heap.Context = new SharedHeapState(old.Heap.Context.Source);
         return old;
     }

@@ -10,8 +10,8 @@ using AkkaKv.Keyspace.Values.Streams;
 namespace AkkaKv.Keyspace;
 
 /// <summary>
-/// All data of a database as one unit, so that it can be swapped, handed over and freed without visiting its keys. It is freed when its owner and all its
-/// snapshots have disposed it.
+/// Holds all data of one database, so that it can be swapped, transferred or freed as a whole without visiting its keys. The memory is freed once the owner and
+/// all snapshots have disposed this object.
 /// </summary>
 internal sealed unsafe class DatabaseContents : IDisposable
 {

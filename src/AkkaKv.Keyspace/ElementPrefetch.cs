@@ -10,7 +10,9 @@ namespace AkkaKv.Keyspace;
 /// </summary>
 public sealed unsafe class ElementPrefetch
 {
-    /// <summary>The most elements that are worth prefetching together.</summary>
+    /// <summary>
+    /// The maximum number of collection elements in one prefetch batch. It is small enough that their cache lines are still in L1 when they are used.
+    /// </summary>
     public const int ElementsMax = KeyPrefetch.KeysMax;
 
     // A value with fewer elements than this is not prefetched, because it is in the CPU caches anyway.

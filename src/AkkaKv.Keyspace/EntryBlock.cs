@@ -6,19 +6,19 @@ using AkkaKv.Keyspace.Values;
 namespace AkkaKv.Keyspace;
 
 /// <summary>
-/// The layout of one key in native memory: header, key, value, in one block.
+/// The layout of one key in native memory: a header, the key and the value share one block. By byte offset:
 /// <code>
 ///  0  type (low 4 bits), form or encoding (high 4 bits)
 ///  1  the flags ExpirySpace and Wide; above them the block's size, or with Wide the flags LongKey and Outlined
 ///  2  value length, or with Wide the block's size class
-///  3  marks of snapshots
+///  3  bits by which running snapshots track whether they have saved the key
 ///  4  access clock, 24 bits; then the key's length, 8 bits
 ///  8  with ExpirySpace: expiry time, 64 bits, and position in the expiry index, 32 bits
 ///  .  with Wide: value length, 32 bits
 ///  .  with LongKey: the key's length, 32 bits
 ///  .  key, value; with Outlined instead of the value the address of a large block that holds it
 /// </code>
-/// A block of up to 256 bytes that holds its own value is narrow: every length that fits it fits a byte, so the header never changes its form.
+/// A block of up to 256 bytes that holds its own value has no Wide flag: each of its lengths fits in one byte, so its header never has to grow.
 /// Little-endian only, like all common .NET platforms. Values that do not fit a slab block are stored out of line, so that renaming a key,
 /// giving it an expiry or moving it costs the same for a value of any size.
 /// </summary>
@@ -36,8 +36,8 @@ internal readonly unsafe struct EntryBlock
     private const byte ExpirySpaceFlag = 1;
     private const byte WideFlag = 2;
 
-    // An entry's header has a short and a wide form. The masks for the LongKey and Outlined flags include the Wide flag, because in the short form their bits
-    // hold the size of the entry's memory block.
+    // A keyspace entry's header has a narrow and a wide form. The LongKey and Outlined flags exist only in the wide form, so their masks include the Wide flag.
+    // In the narrow form, the same bits hold the size of the entry's memory block.
     private const byte LongKeyFlags = WideFlag | 4;
     private const byte OutlinedFlags = WideFlag | 8;
     private const byte NarrowSizeMask = 0xFC;
@@ -152,7 +152,7 @@ internal readonly unsafe struct EntryBlock
         get => IsWide ? WideValueAddress : Tail + _block[7];
     }
 
-    /// <summary>The longest value that fits without reallocation.</summary>
+    /// <summary>The maximum length in bytes that the entry's value can have without a reallocation.</summary>
     public long ValueCapacity
     {
         [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -234,8 +234,9 @@ internal readonly unsafe struct EntryBlock
     }
 
     /// <summary>
-    /// Allocates a replacement entry in <paramref name="heap"/> with this entry's type, encoding, access clock and value, but with another key or with room for
-    /// an expiry. An inline value is copied and an out-of-line value is handed over, so free this block with <see cref="FreeHead"/> afterwards.
+    /// Allocates a copy of this keyspace entry in <paramref name="heap"/>, with a different key or with room for an expiry. The copy keeps the type, encoding,
+    /// access clock and value. An inline value is copied, but a separately allocated value is transferred to the copy, so free the old entry with
+    /// <see cref="FreeHead"/> afterwards.
     /// </summary>
     /// <param name="owner">The heap that this entry is in.</param>
     /// <param name="heap">The heap in which to allocate the replacement entry.</param>
@@ -323,7 +324,7 @@ internal readonly unsafe struct EntryBlock
         heap.FreeLarge(shared);
     }
 
-    /// <summary>Updates the address of the out-of-line value.</summary>
+    /// <summary>Updates the entry's pointer to its value, which is stored in a separate memory block.</summary>
     public void SetOutlinedAddress(byte* value)
     {
         Debug.Assert(IsOutlined);

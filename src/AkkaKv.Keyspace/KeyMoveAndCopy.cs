@@ -160,7 +160,9 @@ public static class KeyMoveAndCopy
         }
     }
 
-    /// <summary>Makes the allocations that <see cref="Database.PutEntry"/> may need, before anything changes.</summary>
+    /// <summary>
+    /// Allocates in advance the memory that <see cref="Database.PutEntry"/> may need, so that running out of memory leaves the data unchanged.
+    /// </summary>
     private static void PrepareToPut(DatabaseContents contents, ReadOnlySpan<byte> key, long expireAtMs)
     {
         var overwritten = contents.Table.Find(key, contents.Table.Hash(key));

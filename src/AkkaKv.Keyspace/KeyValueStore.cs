@@ -21,7 +21,7 @@ public sealed class KeyValueStore : IDisposable
     /// <summary>Creates a store of empty databases. The hash seed is the only source of randomness in the iteration order of its keys.</summary>
     /// <param name="databaseCount">The number of databases, at least 1; Redis has 16.</param>
     /// <param name="hashSeed">Seeds the hash function. A client that knows it can choose keys that collide.</param>
-    /// <param name="freesElsewhere">Disposes freed memory on another thread; if null, memory is returned at once.</param>
+    /// <param name="freesElsewhere">A callback that releases freed memory on another thread. If null, memory is released at once on the calling thread.</param>
     public KeyValueStore(int databaseCount, ulong hashSeed, Action<MemoryPendingFree>? freesElsewhere = null)
         : this(databaseCount, hashSeed, guarded: false, source: null, freesElsewhere)
     {
@@ -31,7 +31,7 @@ public sealed class KeyValueStore : IDisposable
     /// <param name="hashSeed">Seeds the hash function.</param>
     /// <param name="guarded">Whether the store poisons freed memory and throws when it is misused. For tests only, because it is slow.</param>
     /// <param name="source">The source of the store's memory; null for the operating system.</param>
-    /// <param name="freesElsewhere">Disposes freed memory on another thread; if null, memory is returned at once.</param>
+    /// <param name="freesElsewhere">A callback that releases freed memory on another thread. If null, memory is released at once on the calling thread.</param>
     internal KeyValueStore(int databaseCount, ulong hashSeed, bool guarded, NativeMemorySource? source = null, Action<MemoryPendingFree>? freesElsewhere = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(databaseCount, 1);
@@ -53,7 +53,10 @@ public sealed class KeyValueStore : IDisposable
     /// </summary>
     public ulong HashSeed { get; private set; }
 
-    /// <summary>How keys are grouped for counting; null for no grouping. Setting it on a non-empty store counts all keys synchronously.</summary>
+    /// <summary>
+    /// Maps keys to hash slots, so that the store can count the keys in each slot; null if it does not count them. Setting it on a non-empty store counts all
+    /// keys synchronously.
+    /// </summary>
     public KeySlotGrouping? Grouping
     {
         get;
@@ -177,7 +180,7 @@ public sealed class KeyValueStore : IDisposable
         set => _heaps.Offered = value;
     }
 
-    /// <summary>How the store's memory is laid out, for reports.</summary>
+    /// <summary>Returns the store's used, active, resident and reserved bytes, for memory reports.</summary>
     public StoreMemoryUsage DescribeMemory()
     {
         var (active, resident, reserved, large) = (0L, 0L, 0L, 0L);
@@ -368,7 +371,7 @@ public sealed class KeyValueStore : IDisposable
         return !done;
     }
 
-    /// <summary>Frees all memory; snapshots that are not finished end.</summary>
+    /// <summary>Frees all of the store's memory, and aborts any unfinished snapshots.</summary>
     public void Dispose()
     {
         foreach (var snapshot in _snapshots)

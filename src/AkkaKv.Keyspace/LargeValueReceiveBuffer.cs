@@ -20,7 +20,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
 
     private const int LineEndLength = 2;
 
-    /// <summary>The most bytes that a caller writes into the buffer after one call to <see cref="Pin"/>.</summary>
+    /// <summary>How many bytes of a newly allocated buffer <see cref="Pin"/> pre-faults: the most that a caller writes after one call.</summary>
     private const int PopulatedAtOnce = 256 * 1024;
 
     private readonly NativeMemorySource _source;
@@ -36,7 +36,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
         Length = length;
     }
 
-    /// <summary>How many bytes the value has.</summary>
+    /// <summary>The length in bytes of the value being received.</summary>
     public int Length { get; }
 
     /// <summary>Whether the key store has taken over this buffer's memory as a stored value.</summary>
@@ -59,7 +59,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
         return false;
     }
 
-    /// <summary>Releases one reference to the buffer.</summary>
+    /// <summary>Releases one reference to the receive buffer; releasing the last one frees it, unless a key store has taken over its memory.</summary>
     public void Release()
     {
         if (Interlocked.Decrement(ref _users) == 0)
@@ -72,8 +72,8 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     public override Span<byte> GetSpan() => new(LargeBlock.Content(_block), Length + LineEndLength);
 
     /// <summary>
-    /// Adds a reference to the buffer so that it is not freed; its memory never moves, so no real pinning is needed. The caller is about to write to it,
-    /// starting at <paramref name="elementIndex"/>.
+    /// Adds a reference to the receive buffer so that it is not freed while the caller writes to it, starting at <paramref name="elementIndex"/>. The memory
+    /// never moves, so no real pinning is needed.
     /// </summary>
     /// <exception cref="ObjectDisposedException">The last reference was already released.</exception>
     public override MemoryHandle Pin(int elementIndex = 0)
@@ -98,7 +98,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     internal bool Holds(ReadOnlySpan<byte> bytes) =>
         _block != null && bytes.Length == Length && Unsafe.AreSame(ref MemoryMarshal.GetReference(bytes), ref *LargeBlock.Content(_block));
 
-    /// <summary>Transfers ownership of the memory to the caller. The bytes do not move.</summary>
+    /// <summary>Transfers ownership of the receive buffer's memory to the caller, without copying it.</summary>
     internal LargeBlock* Take()
     {
         var block = _block;

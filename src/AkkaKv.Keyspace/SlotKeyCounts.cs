@@ -22,6 +22,6 @@ internal sealed class SlotKeyCounts(KeySlotGrouping grouping)
         _counts[grouping.GroupOf(key)]++;
     }
 
-    /// <summary>Counts a removed key.</summary>
+    /// <summary>Decrements the key count of the hash slot that a removed key belongs to.</summary>
     public void Remove(ReadOnlySpan<byte> key) => _counts[grouping.GroupOf(key)]--;
 }

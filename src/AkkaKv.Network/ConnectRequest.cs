@@ -18,8 +18,8 @@ public sealed record ConnectRequest(string Host, int Port, TlsContext? Tls = nul
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>
-    /// Requests that this outgoing socket be served by the same I/O threads as incoming connections. That is faster, but blocks a thread while connecting. It
-    /// applies only to an IP address, without TLS or other options.
+    /// Asks for this outgoing socket to be served by the same I/O threads as incoming connections. That is faster, but blocks a thread while connecting. The
+    /// option applies only when connecting to an IP address, without TLS or other options.
     /// </summary>
     public bool SharesAcceptedThreads { get; init; }
 

@@ -46,7 +46,10 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>Enables TCP keepalive probes after this many seconds of silence from the peer; 0: never.</summary>
     public abstract void SetKeepalive(int seconds);
 
-    /// <summary>Sends a short reply without waiting, and closes. With TLS it only closes, because there was no handshake yet.</summary>
+    /// <summary>
+    /// Refuses a connection: sends a short reply without blocking, and closes the socket. A TLS socket is closed without the reply, because its handshake has
+    /// not happened yet.
+    /// </summary>
     public abstract void Refuse(ReadOnlySpan<byte> reply);
 
     /// <inheritdoc/>

@@ -1,8 +1,8 @@
 namespace AkkaKv.Network;
 
 /// <summary>
-/// The buffer memory of one connection, reported to the node's counters so that their sum is always exact, even just after a close. Output that the network
-/// takes at once is never reported, and costs nothing. Use it under the connection's lock.
+/// Tracks one connection's buffer memory and reports it to the node's counters, so that the node's total is exact even just after the connection closes. Output
+/// that the socket accepts immediately is never reported, and so adds no overhead. Use it under the connection's lock.
 /// </summary>
 internal struct ConnectionBufferUsage(TrafficCounters counters)
 {

@@ -13,7 +13,7 @@ public static class HostComparison
     /// <param name="a">The first host name or address.</param>
     /// <param name="b">The second host name or address.</param>
     /// <param name="patience">
-    /// How long to retry a name that does not resolve, after which the result is false. Name servers fail briefly, especially while containers start.
+    /// How long to keep retrying a host name that does not resolve before returning false. Name servers can fail briefly, especially while containers start.
     /// </param>
     public static Task<bool> AreSameHost(string a, string b, TimeSpan patience) =>
         AreSameHost(a, b, patience, SystemDnsResolver.AskAsync);

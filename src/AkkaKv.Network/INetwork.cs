@@ -17,10 +17,13 @@ public interface INetwork
     /// <summary>How many threads serve accepted sockets.</summary>
     int SocketThreads => 1;
 
-    /// <summary>Whether the calling thread has fetched events of other sockets that it has yet to deliver.</summary>
+    /// <summary>Whether the calling socket thread still has polled events to deliver to other sockets.</summary>
     bool HasEventsLeft => false;
 
-    /// <summary>Connects, and reports the result exactly once. The receiver owns the socket, so it must dispose one that it no longer wants.</summary>
+    /// <summary>
+    /// Opens an outgoing connection and calls the callback exactly once with the result. The callback then owns the socket, and must dispose of it if it is no
+    /// longer wanted.
+    /// </summary>
     void Connect(ConnectRequest request, Action<ConnectResult> done);
 
     /// <summary>Opens a server's listening ports: the non-TLS port, the TLS port, or both.</summary>
@@ -45,7 +48,7 @@ public interface INetwork
     /// <summary>Finds out whether two names or addresses have an address in common.</summary>
     /// <param name="a">The first host name or address.</param>
     /// <param name="b">The second host name or address.</param>
-    /// <param name="retryFor">How long a failed lookup is repeated before the answer is no.</param>
+    /// <param name="retryFor">How long to retry a failed DNS lookup before reporting that the hosts are different.</param>
     /// <param name="done">Receives whether the two hosts have an address in common.</param>
     void AreSameHost(string a, string b, TimeSpan retryFor, Action<bool> done);
 
@@ -59,8 +62,8 @@ public interface INetwork
     bool TryAtEndOfRound(Action action);
 
     /// <summary>
-    /// Resolves hosts in the background, so that <see cref="Connect"/> reaches them even while the name server is silent. Does nothing on a network without a
-    /// name server.
+    /// Resolves host names in the background, so that <see cref="Connect"/> can reach those hosts even if DNS later stops responding. Does nothing on a network
+    /// without DNS.
     /// </summary>
     void PrefetchAddresses(IReadOnlyList<string> hosts)
     {

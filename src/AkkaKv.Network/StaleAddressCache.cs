@@ -8,7 +8,7 @@ namespace AkkaKv.Network;
 /// Keeps the last DNS answer for each name, for use while the name server is silent or failing (as in RFC 8767). A fresh answer always takes precedence.
 /// </summary>
 /// <param name="lookups">Resolves host names through the name server.</param>
-/// <param name="patience">How long to wait for a fresh answer when an earlier one is known.</param>
+/// <param name="patience">How long to wait for a fresh DNS answer before using the cached one.</param>
 internal sealed class StaleAddressCache(CachingDnsResolver lookups, TimeSpan patience)
 {
     /// <summary>

@@ -99,7 +99,7 @@ public sealed class SystemNetwork : INetwork
                 socket.Connect(endPoint);
             }
 
-            // Check the timeout again: its callback may have closed the socket just after the connect succeeded.
+            // Check for a timeout even though the connect succeeded, because the timeout's callback may have closed the socket just afterwards.
             return deadline.IsCancellationRequested ? throw new SocketException((int)SocketError.TimedOut) : SystemSocket.Unwatched(socket);
         }
         catch

@@ -83,7 +83,7 @@ public sealed class SystemSocket : ConnectedSocket
     /// <inheritdoc/>
     internal override IBackgroundWorkRunner Workers => SystemWorkers.Instance;
 
-    /// <summary>Takes over an accepted socket. With certificates, the handshake follows when the client begins it.</summary>
+    /// <summary>Takes ownership of an accepted socket. If <paramref name="tls"/> is given, the TLS handshake runs later, when the client starts it.</summary>
     public static SystemSocket Accepted(Socket socket, TlsContext? tls) => new(socket, null, tls, isWatched: false);
 
     /// <summary>Takes over a socket that has connected asynchronously, and its TLS session if it has one.</summary>
@@ -94,7 +94,10 @@ public sealed class SystemSocket : ConnectedSocket
     /// </summary>
     internal static SystemSocket Unwatched(Socket socket) => new(socket, null, null, isWatched: false);
 
-    /// <summary>An outgoing connection as a stream, for callers that use no <see cref="TcpConnection"/>. This object still owns the socket.</summary>
+    /// <summary>
+    /// Returns a stream over this outgoing connection, for callers that do not use <see cref="TcpConnection"/>. The stream does not take ownership of the
+    /// socket.
+    /// </summary>
     public Stream OpenStream() => _clientTls?.Stream ?? (Stream)new NetworkStream(_socket, ownsSocket: false);
 
     /// <summary>
@@ -178,7 +181,7 @@ public sealed class SystemSocket : ConnectedSocket
         }
     }
 
-    /// <summary>Three fields of Linux's <c>struct tcp_info</c>.</summary>
+    /// <summary>The fields of Linux's <c>struct tcp_info</c> that give a connection's state and its unacknowledged and unsent data.</summary>
     [StructLayout(LayoutKind.Explicit)]
     private readonly struct LinuxTcpInfo
     {

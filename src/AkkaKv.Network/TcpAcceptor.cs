@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Network;
 
-/// <summary>Listens on a port and hands each accepted socket on. The handler runs on the accepting thread and must be quick.</summary>
+/// <summary>Listens on a port and passes each accepted socket to a handler. The handler runs on the accepting thread and must be quick.</summary>
 public sealed class TcpAcceptor : IDisposable
 {
     private readonly Socket _listener;

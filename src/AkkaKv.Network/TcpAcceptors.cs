@@ -20,7 +20,7 @@ public static class TcpAcceptors
     /// <param name="addresses">The addresses to listen on, at least one.</param>
     /// <param name="port">The port; with 0 the system chooses one, the same for all addresses.</param>
     /// <param name="backlog">How many connections may wait to be accepted.</param>
-    /// <param name="accepted">Gets each accepted socket.</param>
+    /// <param name="accepted">Called with each accepted socket.</param>
     /// <exception cref="ListenException">
     /// A name cannot be resolved, an address is in use or not this machine's, or the machine has none of the addresses. All ports then stay closed.
     /// </exception>

@@ -16,7 +16,10 @@ namespace AkkaKv.Network;
 /// </remarks>
 public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
 {
-    /// <summary>An incomplete request of up to this many bytes is moved to a small array while the rest is awaited.</summary>
+    /// <summary>
+    /// While a connection waits for the rest of an incomplete request, up to this many bytes of it are kept in a small array, so that the receive buffer can
+    /// return to the pool.
+    /// </summary>
     private const int KeptInputMax = 4 * 1024;
 
     /// <summary>After this many consecutive receives that complete at once, the connection yields its thread to other sockets.</summary>
@@ -32,8 +35,8 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     private const int RoomWantedMax = 256 * 1024;
 
     /// <summary>
-    /// The maximum bytes of one receive directly into memory that a subclass supplies. Such a receive uses up a quarter of the consecutive receives allowed
-    /// before the connection yields its thread.
+    /// The most bytes that one receive may read directly into memory supplied by the subclass. A connection yields its thread after a number of consecutive
+    /// receives, and one receive of this kind uses up a quarter of that allowance.
     /// </summary>
     private const int ElsewhereAtOnceMax = 256 * 1024;
 
@@ -169,7 +172,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Goes on receiving after <see cref="OnInput"/> had returned false.</summary>
     protected void ContinueReceiving() => ReceiveLoop();
 
-    /// <summary>As <see cref="ContinueReceiving"/>, but on a worker: for a caller that holds a lock.</summary>
+    /// <summary>Like <see cref="ContinueReceiving"/>, but resumes receiving on a worker thread. Use it when the caller holds a lock.</summary>
     protected void ContinueReceivingLater() => _socket.Workers.Run(this);
 
     void IThreadPoolWorkItem.Execute() => ReceiveLoop();
@@ -320,8 +323,8 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     }
 
     /// <summary>
-    /// Stops counting, in this connection's buffer memory, the bytes that were received directly into memory supplied by the subclass. Call it only while no
-    /// receive is running.
+    /// Excludes from this connection's buffer memory statistics the bytes that were received directly into memory supplied by the subclass. Call it only while
+    /// no receive is running.
     /// </summary>
     protected void ForgetElsewhere()
     {
@@ -329,7 +332,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         HoldInput(InputEnd - InputStart);
     }
 
-    /// <summary>The number of bytes received into the subclass's own memory that still count as this connection's buffer memory.</summary>
+    /// <summary>
+    /// The number of bytes that were received directly into memory supplied by the subclass, and are still counted in this connection's buffer memory.
+    /// </summary>
     protected int ElsewhereBytes => _elsewhereBytes;
 
     /// <summary>Returns the receive buffer to the pool. Call it when all input has been read and receiving will pause for a long time.</summary>

@@ -9,10 +9,10 @@ namespace AkkaKv.Network;
 /// <summary>Opens outgoing TCP connections. The name lookup, the connect and the TLS handshake each have a timeout.</summary>
 public static class TcpConnector
 {
-    /// <summary>The longest that one address may take to answer: a host that drops packets must not hold anything up.</summary>
+    /// <summary>The timeout for connecting to one IP address, so that a host that drops packets does not stall the caller.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>The longest a handshake of TLS may take: both sides compute, maybe on a busy machine.</summary>
+    /// <summary>The timeout for a TLS handshake. It allows for the cryptographic work on both sides, possibly on a busy machine.</summary>
     public static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The delay after which a name's next address is tried in parallel, as in RFC 8305.</summary>
@@ -216,7 +216,10 @@ public static class TcpConnector
         _ = attempt.Task.Exception;
     }
 
-    /// <summary>Connects by a blocking call, after which .NET does not watch the socket, so our own threads can. Disposing the socket ends the call.</summary>
+    /// <summary>
+    /// Connects with a blocking call on a separate thread. Unlike an async connect, this leaves the socket unregistered with .NET's event loop, so that
+    /// AkkaKv's own threads can poll it. Disposing the socket aborts the call.
+    /// </summary>
     private static Task ConnectOnThreadAsync(Socket socket, IPEndPoint endPoint)
     {
         var done = new TaskCompletionSource();

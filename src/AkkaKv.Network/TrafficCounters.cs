@@ -19,7 +19,7 @@ public sealed class TrafficCounters(TrafficCounters? whole = null)
     /// <summary>The number of receives that returned data.</summary>
     public long Receives => Volatile.Read(ref _receives);
 
-    /// <summary>The number of sends.</summary>
+    /// <summary>The number of socket send operations so far.</summary>
     public long Sends => Volatile.Read(ref _sends);
 
     /// <summary>

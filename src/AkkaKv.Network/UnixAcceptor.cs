@@ -37,7 +37,7 @@ internal sealed class UnixAcceptor : IListener
             RemoveLeftOver(path, endPoint);
             _listener.Bind(endPoint);
 
-            // Set group and permissions before any client can connect.
+            // Set the socket file's group and permissions before listening, so that they apply before any client can connect.
             if (group.Length > 0)
             {
                 UnixFileGroup.Set(path, group);
@@ -68,7 +68,7 @@ internal sealed class UnixAcceptor : IListener
     /// <inheritdoc/>
     public void Start() => _ = AcceptLoop.RunAsync(_listener, _accepted);
 
-    /// <summary>Ends listening, and removes the file.</summary>
+    /// <summary>Stops listening on the Unix socket, and removes the socket file.</summary>
     public void Dispose() => _listener.Dispose();
 
     private static UnixDomainSocketEndPoint EndPointOf(string path)

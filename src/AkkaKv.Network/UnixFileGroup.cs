@@ -11,7 +11,9 @@ internal static partial class UnixFileGroup
     /// <summary>Serializes group lookups, because getgrnam returns static memory and a process may host several nodes.</summary>
     private static readonly Lock Lookup = new();
 
-    /// <summary>Sets a file's group by name or number, as chgrp does: a container often has no name for a group of its host.</summary>
+    /// <summary>
+    /// Sets a file's group by name or number, as chgrp does. Numbers are accepted because a container often has no name for a group of its host.
+    /// </summary>
     /// <exception cref="IOException">The group does not exist, or this user may not assign files to the group.</exception>
     public static void Set(string path, string group)
     {

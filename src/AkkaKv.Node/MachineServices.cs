@@ -36,6 +36,6 @@ public sealed record MachineServices
     /// <summary>The machine's file system.</summary>
     public required IDisk Disk { get; init; }
 
-    /// <summary>Detects that another process on this machine has ended; null if that is not available.</summary>
+    /// <summary>Detects the exit of other processes on this machine; null if such detection is not available.</summary>
     public IProcessLivenessBeacons? Beacons { get; init; }
 }

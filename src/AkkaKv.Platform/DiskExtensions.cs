@@ -2,7 +2,7 @@ using System.Text;
 
 namespace AkkaKv.Platform;
 
-/// <summary>Common sequences of <see cref="IDisk"/> calls. None of them syncs.</summary>
+/// <summary>Helper methods for common sequences of <see cref="IDisk"/> calls. None of them fsyncs.</summary>
 public static class DiskExtensions
 {
     private const int ChunkLength = 4096;

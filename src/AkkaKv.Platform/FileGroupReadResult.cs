@@ -40,7 +40,9 @@ public sealed class FileGroupReadResult
         return reader.ReadToEnd();
     }
 
-    /// <summary>Whether another reading of the files gave the same result: the same paths, each with the same bytes or the same error.</summary>
+    /// <summary>
+    /// Whether these files had the same contents when they were read another time: the same paths, each with the same bytes or the same read error.
+    /// </summary>
     public bool IsSameAs(FileGroupReadResult? other) => other?._files.Count == _files.Count && _files.All(file =>
         other._files.TryGetValue(file.Key, out var theirs) && theirs.Problem == file.Value.Problem && theirs.Bytes.AsSpan().SequenceEqual(file.Value.Bytes));
 

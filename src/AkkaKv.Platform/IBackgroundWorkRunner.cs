@@ -2,8 +2,8 @@ namespace AkkaKv.Platform;
 
 /// <summary>Runs work in the background. Safe from any thread.</summary>
 /// <remarks>
-/// The simulator runs each piece of work whole, on its only thread, at a time of its choosing. So work must never wait for other work, except through
-/// <see cref="WaitUntil"/>.
+/// The simulator runs each background work item to completion on its only thread, at a time that it chooses. A work item must therefore never wait for another,
+/// except through <see cref="WaitUntil"/>.
 /// </remarks>
 public interface IBackgroundWorkRunner
 {
@@ -17,8 +17,8 @@ public interface IBackgroundWorkRunner
     void RunLong(string name, Action work);
 
     /// <summary>
-    /// Starts a thread for a job that may block on the disk and must react quickly. Its first step runs when it is woken. Steps run one at a time, each as a
-    /// piece of work of its own, and a message that a step posts is never handled inside that step.
+    /// Starts a thread for a job that may block on the disk and must react quickly. The thread first calls <paramref name="step"/> when it is woken. The calls
+    /// run one at a time, each as a separate work item, and a message posted during a call is never handled inside that call.
     /// </summary>
     /// <param name="name">The thread's name.</param>
     /// <param name="step">A callback that does the next part of the worker's job. Its return value says when to call it again.</param>

@@ -19,7 +19,9 @@ public enum ProcessLiveness
 /// </summary>
 public interface IProcessLivenessBeacons
 {
-    /// <summary>The name that the kernel holds to show that this process is alive; empty if the process can have no such beacon.</summary>
+    /// <summary>
+    /// This process's liveness beacon: a random name that the kernel holds until the process ends. Empty if the process cannot have a beacon.
+    /// </summary>
     string Own { get; }
 
     /// <summary>Asks the local kernel whether the process with the given beacon name still exists. The call never blocks, and no packet is sent.</summary>

@@ -10,7 +10,7 @@ internal static class ProcessMemory
 {
     private static readonly SafeFileHandle? Pages = Open();
 
-    /// <summary>Opens the /proc file with the process's memory usage, while a descriptor is still free.</summary>
+    /// <summary>Opens the /proc file that reports the process's memory usage in advance, before the process can run out of file descriptors.</summary>
     public static void Prepare() => _ = Pages;
 
     /// <summary>Resident memory in bytes. Safe from any thread.</summary>

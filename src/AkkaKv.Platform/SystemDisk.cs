@@ -2,7 +2,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace AkkaKv.Platform;
 
-/// <summary>The operating system's files.</summary>
+/// <summary>Implements the disk interface on the operating system's real file system.</summary>
 public sealed class SystemDisk : IDisk
 {
     private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
@@ -15,7 +15,7 @@ public sealed class SystemDisk : IDisk
     public static SystemDisk Instance { get; } = new();
 
     /// <inheritdoc/>
-    /// <remarks>Only Linux has a boot id.</remarks>
+    /// <remarks>The boot id is available only on Linux; on other systems it is empty.</remarks>
     public string BootId
     {
         get

@@ -4,8 +4,8 @@ using System.Text;
 namespace AkkaKv.Platform;
 
 /// <summary>
-/// Shows that a process is alive by a beacon, a name that the kernel holds until the process ends. On Linux it is a datagram socket with an abstract Unix
-/// address, visible within one network namespace; other systems have no beacons.
+/// Lets other processes check whether a process is alive through a beacon: a name that the kernel keeps until that process ends. On Linux the beacon is a
+/// datagram socket with an abstract Unix address, visible within one network namespace. Other systems have no beacons.
 /// </summary>
 /// <remarks>
 /// A liveness beacon's abstract socket address is not a file, so nobody can delete it, and firewalls do not affect it. A process id would not work instead: ids
@@ -27,7 +27,7 @@ public sealed partial class SystemLivenessBeacons : IProcessLivenessBeacons
     {
     }
 
-    /// <summary>The shared instance of the operating system's process beacons.</summary>
+    /// <summary>The singleton that checks whether a process is alive through a socket name, which the kernel keeps until that process ends.</summary>
     public static SystemLivenessBeacons Instance { get; } = new();
 
     /// <inheritdoc/>
@@ -64,14 +64,14 @@ public sealed partial class SystemLivenessBeacons : IProcessLivenessBeacons
             return "";
         }
 
-        // Nothing reads from the beacon's socket, so make it accept no data.
+        // Nothing reads from this socket, which only shows that the process is alive, so shut down its receiving side.
         _ = Shutdown(socket, Receiving);
         return name;
     }
 
     private static bool TryOpen(out int socket) => (socket = OperatingSystem.IsLinux() ? Open(UnixFamily, Datagram | CloseOnExec, 0) : -1) >= 0;
 
-    /// <summary>A struct sockaddr_un. The leading zero of the path makes it abstract.</summary>
+    /// <summary>Builds a struct sockaddr_un. The path starts with a zero byte, which makes it an abstract socket address instead of a file name.</summary>
     private static byte[] AddressOf(string name) => [.. BitConverter.GetBytes(UnixFamily), .. Encoding.ASCII.GetBytes("\0akkakv-" + name)];
 
     [LibraryImport("libc", EntryPoint = "socket")]

@@ -8,7 +8,7 @@ namespace AkkaKv.Platform;
 /// </summary>
 public static partial class UnixFiles
 {
-    /// <summary>A separate library name, so that the import resolver does not affect this assembly's other libc calls.</summary>
+    /// <summary>An alias for libc that only this class uses, so that its DllImport resolver does not affect the assembly's other libc calls.</summary>
     private const string Library = "libc-files";
 
     private const int NotPermitted = 1;
@@ -18,8 +18,8 @@ public static partial class UnixFiles
     private const int IsDirectory = 21;
     private const int InvalidArgument = 22;
 
-    // Resolves the symbols as a C program does, so that a preloaded library that replaces fsync (fault injection, a user-space file system) also sees these
-    // calls.
+    // Resolves libc symbols as a C program does, so that a preloaded library that replaces fsync (for fault injection or a user-space file system) also
+    // intercepts this class's calls.
     static UnixFiles() => NativeLibrary.SetDllImportResolver(
         typeof(UnixFiles).Assembly,
         static (name, assembly, search) => name != Library ? 0 : OperatingSystem.IsLinux()
@@ -88,7 +88,7 @@ public static partial class UnixFiles
     /// <summary>Fsyncs a file descriptor. Returns errno, or 0 on success.</summary>
     private static int SyncDescriptor(int descriptor)
     {
-        // On macOS, fsync leaves the data in the drive's cache. Some file systems there support nothing better.
+        // macOS's plain fsync leaves the data in the drive's cache, so use F_FULLFSYNC there. Fall back to fsync on file systems that do not support it.
         const int FullFsync = 51;
         const int NotATerminal = 25;
         const int NotSupportedOnMac = 45;

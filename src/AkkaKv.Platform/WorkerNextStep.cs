@@ -5,10 +5,10 @@ namespace AkkaKv.Platform;
 /// <param name="HasEnded">Whether the worker's job is over.</param>
 public readonly record struct WorkerNextStep(int WaitMs, bool HasEnded = false)
 {
-    /// <summary>The worker runs its next step without waiting.</summary>
+    /// <summary>Tells the background thread to continue its job without waiting.</summary>
     public static WorkerNextStep Now => new(0);
 
-    /// <summary>The worker runs its next step when it is woken.</summary>
+    /// <summary>Tells the background thread to continue its job when it is woken.</summary>
     public static WorkerNextStep WhenWoken => new(Timeout.Infinite);
 
     /// <summary>The worker's job is over, and its thread ends.</summary>

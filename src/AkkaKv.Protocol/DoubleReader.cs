@@ -14,8 +14,8 @@ public static class DoubleReader
     private const int ExponentMax = 100_000;
 
     /// <summary>
-    /// Reads the whole <paramref name="text"/>; false when Redis would say "value is not a valid float": blanks, anything left over, not a number, a value that
-    /// overflows or vanishes to zero.
+    /// Parses all of <paramref name="text"/> as a double. Returns false where Redis replies "value is not a valid float": for blanks, trailing characters, NaN
+    /// or non-numeric text, overflow, and underflow to zero.
     /// </summary>
     public static bool TryParse(ReadOnlySpan<byte> text, out double value)
     {
@@ -26,7 +26,8 @@ public static class DoubleReader
     }
 
     /// <summary>
-    /// Parses a bound of a score range, more leniently: leading blanks are skipped, an empty text is 0, a zero byte ends the text, and overflow gives infinity.
+    /// Parses the minimum or maximum of a sorted set score range. Parsing is lenient: leading blanks are skipped, an empty text is 0, a zero byte ends the
+    /// text, and overflow gives infinity.
     /// </summary>
     public static bool TryParseLimit(ReadOnlySpan<byte> text, out double value)
     {
@@ -35,7 +36,10 @@ public static class DoubleReader
         return Read(text, out value, out _) == text.Length && !double.IsNaN(value);
     }
 
-    /// <summary>Parses a SORT weight: like a range bound, but overflow and underflow are refused.</summary>
+    /// <summary>
+    /// Parses the numeric value by which SORT orders an element. It is as lenient as the parsing of a score range's bounds, except that overflow and underflow
+    /// are refused.
+    /// </summary>
     public static bool TryParseWeight(ReadOnlySpan<byte> text, out double value)
     {
         int end = text.IndexOf((byte)0);
@@ -188,7 +192,7 @@ public static class DoubleReader
         return at + exponentLength;
     }
 
-    /// <summary>The length of a number's exponent such as "e-12", or 0 if no digit follows the letter.</summary>
+    /// <summary>Returns the length of the exponent, such as "e-12", at the start of the text; 0 if there is none or it has no digits.</summary>
     private static int CountExponent(ReadOnlySpan<byte> text, byte letter)
     {
         if (text.Length < 2 || (text[0] | 0x20) != letter)

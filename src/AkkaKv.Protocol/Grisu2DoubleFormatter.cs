@@ -30,15 +30,17 @@ internal static class Grisu2DoubleFormatter
     private static readonly (ulong Significand, int Exponent)[] Powers =
         [.. Enumerable.Range(0, PowerCount).Select(i => PowerOfTen(FirstPower + (i * PowerStep)))];
 
-    /// <summary>The digits of a positive, finite value. Multiplied by ten to the power of <paramref name="exponent"/> they read back as that value.</summary>
+    /// <summary>
+    /// Converts a positive, finite double to decimal digits. The result times ten to the power of <paramref name="exponent"/> parses back to the same double.
+    /// </summary>
     public static ulong ToDecimal(double value, out int exponent)
     {
         ulong bits = BitConverter.DoubleToUInt64Bits(value);
         int biased = (int)(bits >> FractionBits);
         ulong significand = (bits & (HiddenBit - 1)) | (biased == 0 ? 0 : HiddenBit);
 
-        // Any number between the midpoints to the two neighbouring doubles parses back to this double. If it is a power of two, its lower neighbour is half as
-        // far away as its upper one.
+        // Every number between the midpoints to this double's two neighbours parses back to this double. For a power of two, the lower neighbour is only half
+        // as far away as the upper neighbour.
         int shift = BitOperations.LeadingZeroCount(significand);
         int binaryExponent = Math.Max(biased, 1) - ExponentBias - shift;
         ulong exact = significand << shift;

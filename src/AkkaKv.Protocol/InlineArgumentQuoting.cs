@@ -9,7 +9,9 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public static class InlineArgumentQuoting
 {
-    /// <summary>The words of <paramref name="line"/> without their quotes, a character for each byte; null where the quotes do not balance.</summary>
+    /// <summary>
+    /// Splits <paramref name="line"/> into words and removes their quotes. Each byte becomes one character. Returns null if the quotes are unbalanced.
+    /// </summary>
     public static string[]? Split(ReadOnlySpan<byte> line)
     {
         byte[] copy = line.ToArray();
@@ -30,7 +32,7 @@ public static class InlineArgumentQuoting
         return words;
     }
 
-    /// <summary>Adds a word in quotes as Redis writes it (sdscatrepr): what is not printable ASCII becomes an escape.</summary>
+    /// <summary>Appends a word in double quotes, with escapes for bytes that are not printable ASCII, as Redis's sdscatrepr does.</summary>
     public static void Append(StringBuilder target, ReadOnlySpan<byte> bytes)
     {
         target.Append('"');

@@ -7,8 +7,8 @@ namespace AkkaKv.Protocol;
 internal static class InlineCommandSplitter
 {
     /// <summary>
-    /// Adds the arguments of <paramref name="line"/> as ranges from its start. They are unquoted in place: unquoting never makes an argument
-    /// longer. False when the quotes do not balance.
+    /// Splits <paramref name="line"/> into arguments, and adds each to the batch as an offset and a length within the line. Quotes and escapes are removed in
+    /// place, which never makes an argument longer. Returns false if the quotes are unbalanced.
     /// </summary>
     public static bool Split(Span<byte> line, RequestBatch batch)
     {

@@ -41,7 +41,7 @@ public static class LargeArrayPool
         }
     }
 
-    /// <summary>Takes an array of exactly this length. Pools of smaller arrays call this when they are empty.</summary>
+    /// <summary>Takes an array of exactly the given length from this pool, or allocates one. Pools of small buffers call this when they are empty.</summary>
     internal static byte[] TakeExactly(int length)
     {
         lock (Gate)
@@ -135,7 +135,7 @@ public static class LargeArrayPool
         public readonly Stack<byte[]> Arrays = new();
 
         /// <summary>
-        /// The fewest arrays that this bucket of the pool has held since the last cleanup, which is how many stayed unused; 0 for a new bucket.
+        /// The lowest number of pooled arrays of this length since the last cleanup, which is how many went unused in that time; 0 for a newly pooled length.
         /// </summary>
         public int Least;
     }

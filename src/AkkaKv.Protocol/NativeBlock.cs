@@ -17,7 +17,7 @@ public sealed unsafe class NativeBlock : MemoryManager<byte>
     /// <summary>The size of a native memory block, in bytes.</summary>
     public const int Size = 64 * 1024;
 
-    /// <summary>The most blocks that are pooled: 32 MB.</summary>
+    /// <summary>The maximum number of free memory blocks kept in the pool, 32 MB in total.</summary>
     private const int KeptMax = 512;
 
     private static readonly Lock Gate = new();

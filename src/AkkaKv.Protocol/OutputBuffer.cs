@@ -239,7 +239,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         {
             if (segment.Length > 0)
             {
-                // The socket's scatter-send API needs arrays, so other memory is copied.
+                // The socket's scatter-gather send accepts only arrays, so a segment that is not backed by an array is copied into one.
                 list.Add(MemoryMarshal.TryGetArray(segment.Content, out ArraySegment<byte> array) ? array : segment.Content.ToArray());
                 segmentsMax--;
             }
@@ -263,7 +263,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         return copy;
     }
 
-    /// <summary>The last segment if it has <paramref name="room"/> free bytes; else null.</summary>
+    /// <summary>Returns the output buffer's last segment if it has at least <paramref name="room"/> free bytes; otherwise null.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal OutputSegment? TailWith(int room) => _tail is { } tail && tail.Free >= room ? tail : null;
 

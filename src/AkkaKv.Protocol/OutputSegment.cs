@@ -48,8 +48,8 @@ internal sealed class OutputSegment(byte[] bytes, IMemoryOwner<byte>? lent = nul
 }
 
 /// <summary>
-/// The process-wide pool of segments. It is used once per 16 KB, so a briefly held lock is cheaper than a lock-free design, and preemption cannot make it hand
-/// out a segment twice.
+/// The process-wide pool of 16 KB output buffer segments. It is accessed only once per segment, so a briefly held lock is cheaper than a lock-free design, and
+/// a preempted thread cannot cause a segment to be handed out twice.
 /// </summary>
 internal static class OutputSegmentPool
 {

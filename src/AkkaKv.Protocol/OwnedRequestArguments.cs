@@ -36,7 +36,9 @@ public sealed class OwnedRequestArguments
         }
     }
 
-    /// <summary>A request made of <paramref name="arguments"/>, the command name first, without a raw form.</summary>
+    /// <summary>
+    /// Builds a request from <paramref name="arguments"/>, starting with the command name. Unlike a parsed request, it has no raw RESP bytes.
+    /// </summary>
     public OwnedRequestArguments(params ReadOnlySpan<byte[]> arguments)
     {
         _ranges = new ArgumentRange[arguments.Length];

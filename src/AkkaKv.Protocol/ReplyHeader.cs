@@ -23,8 +23,8 @@ internal readonly record struct ReplyHeader(byte Type, long Number, int TextStar
     };
 
     /// <summary>
-    /// Reads the line at <paramref name="position"/> and advances past it. An attribute (<c>|</c>) is reported like a map; it is not a reply by itself but
-    /// precedes one.
+    /// Reads the RESP header line at <paramref name="position"/> and advances past it. A RESP3 attribute (<c>|</c>) is parsed like a map, although it only
+    /// precedes a reply and is not one itself.
     /// </summary>
     public static ParseStatus Read(ReadOnlySpan<byte> bytes, ref int position, out ReplyHeader header)
     {

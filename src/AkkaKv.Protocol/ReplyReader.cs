@@ -7,7 +7,9 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public sealed class ReplyReader
 {
-    /// <summary>The deepest nesting that is accepted. It is above that of any reply of a node: a script's has up to 2,000 levels, and EXEC adds one.</summary>
+    /// <summary>
+    /// The maximum nesting depth accepted in a RESP reply. It exceeds anything a node can send: a script's reply has up to 2,000 levels, and EXEC adds one.
+    /// </summary>
     public const int DepthMax = 2048;
 
     private readonly Stack<PartiallyReadAggregateReply> _open = new();

@@ -12,7 +12,8 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public sealed class ReplyWriter(OutputBuffer output)
 {
-    // The longest fixed-size item: a double's 24 characters with its bulk header, or a 64-bit integer.
+    // The buffer space in bytes that suffices for any RESP item of bounded size, such as a 64-bit integer, or a double (24 characters) with its bulk string
+    // header.
     private const int ItemMax = 64;
 
     // Redis searches only this many bytes for the end of an error code.
@@ -24,7 +25,7 @@ public sealed class ReplyWriter(OutputBuffer output)
     private byte[] _lastErrorCode = [];
     private int _lastErrorCodeLength;
 
-    /// <summary>The buffer that receives the replies. The host may exchange it between two replies.</summary>
+    /// <summary>The buffer that receives the replies. The caller may replace it with another buffer between two replies.</summary>
     public OutputBuffer Output { get; set; } = output;
 
     /// <summary>The RESP version that the client chose with HELLO: 2 or 3.</summary>
@@ -121,7 +122,9 @@ public sealed class ReplyWriter(OutputBuffer output)
         Output.Advance(tail, ShortBulkWriter.Write(tail.Bytes.AsSpan(tail.End, ShortBulkWriter.Room), value));
     }
 
-    /// <summary>Writes a bulk string without copying it. The output buffer disposes of it.</summary>
+    /// <summary>
+    /// Writes a bulk string reply without copying the value. Takes ownership of the value's memory, which the output buffer disposes of later.
+    /// </summary>
     public void Bulk(IMemoryOwner<byte> value)
     {
         if (Muted)
@@ -174,16 +177,16 @@ public sealed class ReplyWriter(OutputBuffer output)
     /// <summary>Begins a set of <paramref name="count"/> replies.</summary>
     public void Set(long count) => AggregateHeader((byte)'~', count, itemsPerEntry: 1);
 
-    /// <summary>Begins an out-of-band message of <paramref name="count"/> replies.</summary>
+    /// <summary>Begins a RESP push message of <paramref name="count"/> items.</summary>
     public void Push(long count) => AggregateHeader((byte)'>', count, itemsPerEntry: 1);
 
     /// <summary>
-    /// Begins an array whose length is only known after its items: write them, then call <see cref="EndArray"/>. It costs up to a segment of memory,
-    /// so count beforehand where that is cheap.
+    /// Begins an array reply whose length is not known yet: write the items, then call <see cref="EndArray"/>. This can waste up to one segment of the output
+    /// buffer, so count the items first where that is cheap.
     /// </summary>
     public UnfinishedAggregateReply BeginArray() => new(Muted ? null : Output.OpenGap());
 
-    /// <summary>Completes <paramref name="open"/> as an array of <paramref name="count"/> items.</summary>
+    /// <summary>Completes the unfinished reply <paramref name="open"/> as a RESP array of <paramref name="count"/> items.</summary>
     public void EndArray(in UnfinishedAggregateReply open, long count) => End(open, (byte)'*', count);
 
     /// <summary>Completes the unfinished reply <paramref name="open"/> as a RESP map of <paramref name="count"/> pairs.</summary>
@@ -194,8 +197,8 @@ public sealed class ReplyWriter(OutputBuffer output)
     public void EndSet(in UnfinishedAggregateReply open, long count) => End(open, RespVersion == 2 ? (byte)'*' : (byte)'~', count);
 
     /// <summary>
-    /// A double: in RESP2 a bulk string. 17 significant digits as %.17g of C writes them, unless <see cref="ShortestDoubles"/> is set; infinities are
-    /// <c>inf</c> and <c>-inf</c>.
+    /// Writes a double reply; in RESP2 a bulk string. It has 17 significant digits, like C's <c>%.17g</c>, unless <see cref="ShortestDoubles"/> is set.
+    /// Infinities are written as <c>inf</c> and <c>-inf</c>.
     /// </summary>
     public void Double(double value)
     {
@@ -224,7 +227,7 @@ public sealed class ReplyWriter(OutputBuffer output)
         }
     }
 
-    /// <summary>An integer of any size given by its decimal digits; in RESP2 a bulk string.</summary>
+    /// <summary>Writes a RESP3 big number reply, given the integer's decimal digits; in RESP2 a bulk string.</summary>
     public void BigNumber(ReadOnlySpan<byte> digits)
     {
         if (RespVersion == 2)

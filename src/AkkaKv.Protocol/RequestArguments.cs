@@ -16,7 +16,7 @@ internal readonly record struct ArgumentRange(int Offset, int Length)
     /// </summary>
     public static ArgumentRange OfAddress(nint address) => new((int)address, (int)((long)address >> 32));
 
-    /// <summary>The address that was passed to <see cref="OfAddress"/>.</summary>
+    /// <summary>The memory address of a request argument, as stored in this range by <see cref="OfAddress"/>.</summary>
     public nint Address => (nint)(((long)Length << 32) | (uint)Offset);
 }
 

@@ -8,8 +8,8 @@ namespace AkkaKv.Protocol;
 /// </summary>
 public sealed class RequestBatch
 {
-    // Index arrays with more entries than this are dropped when the batch is cleared, so that one huge request does not hold memory for the life of the
-    // connection.
+    // When the request batch is cleared, its arrays of argument and request positions are discarded if they have more entries than this. Otherwise one huge
+    // request would hold memory for the life of the connection.
     private const int RangesKept = 4096;
 
     private byte[] _buffer = [];

@@ -1,8 +1,8 @@
 namespace AkkaKv.Protocol;
 
 /// <summary>
-/// Parses RESP requests in a receive buffer. It is resumable: a request may arrive in any number of pieces, and no complete argument is parsed twice. It never
-/// allocates for an announced length, and in steady state not at all.
+/// Parses RESP requests in a receive buffer. A request may arrive in any number of fragments, and no complete argument is parsed twice. The parser never
+/// allocates memory just because a client declared a length, and allocates nothing in steady state.
 /// </summary>
 /// <remarks>
 /// Errors and limits are those of processMultibulkBuffer and processInlineBuffer in Redis 7.0's networking.c.
@@ -63,9 +63,9 @@ public sealed class RequestParser
     public bool MayReceiveElsewhere => AwaitedLength > 0 && _elsewhere == 0;
 
     /// <summary>
-    /// Tells the parser that the caller has received the incomplete argument and its line end outside the receive buffer, at the given address. They must stay
-    /// there until the batch has been executed. Later input goes into the receive buffer at <see cref="AwaitedOffset"/>. If that was the request's last
-    /// argument, the next <see cref="Parse"/> returns the request.
+    /// Tells the parser that the caller has received the incomplete argument and its CRLF at the given address, outside the receive buffer. That memory must
+    /// stay valid until the batch has been executed. Further input goes into the receive buffer at <see cref="AwaitedOffset"/>. If the argument completes the
+    /// request, the next <see cref="Parse"/> returns the request.
     /// </summary>
     public void ReceivedElsewhere(nint address)
     {

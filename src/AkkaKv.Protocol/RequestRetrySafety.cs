@@ -1,8 +1,8 @@
 namespace AkkaKv.Protocol;
 
 /// <summary>
-/// What requests do to data, as far as it matters when a client library sends them again after a lost connection. The values of several requests are combined
-/// by OR: reading and overwriting together are <see cref="Unrepeatable"/>, because the second run would read what the first has written.
+/// Classifies requests by whether a client library can safely resend them after a lost connection. The flags of several requests are combined by OR. A read
+/// plus an overwrite is <see cref="Unrepeatable"/>, because the second run would read what the first one wrote.
 /// </summary>
 [Flags]
 public enum RequestRetrySafety

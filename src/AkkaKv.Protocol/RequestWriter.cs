@@ -6,7 +6,7 @@ namespace AkkaKv.Protocol;
 /// <summary>Encodes requests as RESP arrays of bulk strings: what a client sends, and the form in which writes are propagated.</summary>
 public static class RequestWriter
 {
-    /// <summary>An argument up to this length is written in one piece with its header and line end.</summary>
+    /// <summary>A request argument up to this many bytes is written together with its RESP length header and CRLF in a single buffer write.</summary>
     private const int ShortArgumentMax = 256;
 
     /// <summary>Begins a request of <paramref name="count"/> arguments, the command name included.</summary>

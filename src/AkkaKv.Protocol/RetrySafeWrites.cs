@@ -3,13 +3,13 @@ using System.Text;
 
 namespace AkkaKv.Protocol;
 
-/// <summary>The options with which a write can safely run twice in a row.</summary>
+/// <summary>A rule that says with which options a write command can safely run twice in a row.</summary>
 public enum WriteRetrySafetyRule
 {
     /// <summary>The write is never safe to run twice.</summary>
     Never,
 
-    /// <summary>The write is repeatable with any options.</summary>
+    /// <summary>The write can safely run twice, whatever its options.</summary>
     Always,
 
     /// <summary>SET is repeatable with an expiry, but not with a condition or GET.</summary>
@@ -28,8 +28,8 @@ public enum WriteRetrySafetyRule
 }
 
 /// <summary>
-/// Writes that leave the same data when they run twice in a row, and whose reply the client does not depend on. A repeated <c>SET lock id NX</c> also leaves
-/// the same data, but tells the holder that it did not get the lock. Data nodes and routers both need this list.
+/// Lists the write commands that can safely run twice in a row: the data ends up the same, and the client does not depend on the reply. <c>SET lock id NX</c>
+/// is not safe, because a repeat would tell the lock's holder that it did not get the lock. Both data nodes and routers use this list.
 /// </summary>
 public static class RetrySafeWrites
 {

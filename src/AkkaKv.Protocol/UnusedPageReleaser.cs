@@ -18,7 +18,7 @@ internal static class UnusedPageReleaser
         long firstPage = (start + page - 1) / page * page;
         long wholeLength = ((start + length) / page * page) - firstPage;
 
-        // If madvise fails, as it does for locked memory, the pages stay resident.
+        // Ignore a failure of madvise, as for locked memory: the pages then simply stay resident.
         if (wholeLength > 0 && OperatingSystem.IsLinux())
         {
             _ = Advise((nint)firstPage, (nuint)wholeLength, DontNeed);

@@ -5,9 +5,9 @@ namespace AkkaKv.Replication;
 /// look at. `now` is monotonic milliseconds.
 /// </summary>
 /// <remarks>
-/// A replica whose host lost power reconnects while its old connection still looks alive, so it is listed twice until the old one times out. It may have lost
-/// writes that it confirmed earlier, so only the newer entry counts. Two replicas that appear at one address (behind NAT, with nothing announced) both count
-/// again once the older one has kept confirming for <see cref="TwinAfterMs"/>.
+/// After a power loss, a replica may reconnect while its old connection still looks alive, so it is listed twice until that connection times out. Only the new
+/// connection's confirmations count, because the replica may have lost writes that it confirmed earlier. If the old connection keeps confirming for
+/// <see cref="TwinAfterMs"/>, they are two replicas with one address (behind NAT, with no announced address), and both count.
 /// </remarks>
 public sealed class AttachedReplicaList
 {
@@ -22,7 +22,7 @@ public sealed class AttachedReplicaList
     public int Count => _members.Count;
 
     /// <summary>Adds a replica that has sent PSYNC or SYNC.</summary>
-    /// <param name="number">A number, chosen by the caller, that identifies the replica in the roster.</param>
+    /// <param name="number">A number, chosen by the caller, that identifies the replica in the master's list of attached replicas.</param>
     /// <param name="address">The address that the replica announced, or else the address it connects from.</param>
     /// <param name="port">The port on which the replica serves its own clients.</param>
     /// <param name="now">The current time in monotonic milliseconds.</param>
@@ -163,8 +163,8 @@ public sealed class AttachedReplicaList
         public ReplicaState State { get; set; } = ReplicaState.WaitsForSnapshot;
 
         /// <summary>
-        /// The highest replication offset that the replica has confirmed; -1 before its first confirmation. The initial value is not 0, because confirming
-        /// offset 0 means having all writes made before the backlog existed, which a replica that is still receiving its snapshot does not.
+        /// The highest replication offset that the replica has confirmed; -1 before its first confirmation. Starting at 0 would wrongly claim that a replica
+        /// that is still receiving its snapshot has all writes made before the backlog existed.
         /// </summary>
         public long Offset { get; set; } = -1;
 
@@ -192,7 +192,7 @@ public sealed class AttachedReplicaList
 }
 
 /// <summary>A replica as INFO's slave lines and ROLE show it.</summary>
-/// <param name="Number">The number that identifies the replica in the roster.</param>
+/// <param name="Number">The number that identifies the replica in the master's list of attached replicas.</param>
 /// <param name="Address">The replica's address.</param>
 /// <param name="Port">The port on which the replica serves its own clients.</param>
 /// <param name="State">The state of the replica's link.</param>

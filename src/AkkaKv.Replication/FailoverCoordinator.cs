@@ -4,13 +4,16 @@ namespace AkkaKv.Replication;
 /// Implements FAILOVER, in which a master hands its role to a replica without losing a write. The master pauses writes, and waits until a replica has caught up
 /// and all pending replies are sent. It then becomes a replica of that node and asks it to take over. States, error texts and rules are those of Redis 7.0.
 /// <code>
-///            Request                     a replica has everything, or time is over with FORCE            accepted
+///            Request                     a replica has caught up, or timeout with FORCE                  accepted
 ///   None ──────────────► WaitsForSync ───────────────────────────────────────────────────► InProgress ──────────► None, a replica
 ///     ▲                       │                                                                 │
-///     └── Abort, time is over ┘          None, a master again ◄── Abort, the target refuses ────┘
+///     └──── Abort, timeout ───┘          None, a master again ◄── Abort, the target refuses ────┘
 /// </code>
 /// </summary>
-/// <remarks>The failover coordinator's `now` arguments are monotonic milliseconds. The errors that it returns are texts to send to the client.</remarks>
+/// <remarks>
+/// The failover coordinator's <c>now</c> arguments are times of the monotonic clock in milliseconds. The error texts that it returns are meant to be sent to
+/// the client.
+/// </remarks>
 public sealed class FailoverCoordinator
 {
     private string? _host;

@@ -21,7 +21,7 @@ public abstract record FailoverEffect
         public static readonly ResumeWrites Instance = new();
     }
 
-    /// <summary>Become a replica of the target and ask it to take over (PSYNC … FAILOVER).</summary>
+    /// <summary>Become a replica of the node chosen for the planned failover, and ask that node to take over as master (PSYNC … FAILOVER).</summary>
     public sealed record ReplicateFromFailoverTarget(string Host, int Port, TakeoverRequest Takeover) : FailoverEffect;
 
     /// <summary>Become a master again, because the replica chosen for the planned failover did not take over.</summary>

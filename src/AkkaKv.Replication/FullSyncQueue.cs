@@ -5,7 +5,7 @@ namespace AkkaKv.Replication;
 /// cost two scans of the data instead of one each. A snapshot proceeds at the speed of its slowest replica. A replica that
 /// reads nothing while others wait is dropped, and reconnects later.
 /// <code>
-///   asked ──► waiting ──Begin──► taking (ready ◄──► busy with a piece) ──last piece──► gone from here
+///   PSYNC ──► waiting ──Begin──► receiving (ready ◄──► busy with a chunk) ──last chunk──► removed from the queue
 /// </code>
 /// </summary>
 /// <remarks>
@@ -16,7 +16,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     private const long RetryMs = 500;
 
     /// <summary>
-    /// A replica that stalls during a full resynchronisation gets at least this long before it is dropped, however much memory its snapshot retains.
+    /// The minimum time that a replica may stall during a full resynchronisation before it is disconnected because its snapshot retains too much memory.
     /// </summary>
     private const long KeptGraceMs = 1_000;
 
@@ -92,7 +92,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
 
     /// <summary>Starts snapshots that are due and drops stalled replicas. Call it several times a second.</summary>
     /// <param name="now">The current time in monotonic milliseconds.</param>
-    /// <param name="keptBytes">The memory retained for old values that the snapshot has not written yet.</param>
+    /// <param name="keptBytes">The bytes of memory that hold old versions of changed values until the running snapshot has written them.</param>
     /// <param name="outbox">Receives the snapshot actions that the caller must perform.</param>
     public void Tick(long now, long keptBytes, List<FullSyncEffect> outbox)
     {

@@ -11,7 +11,7 @@ public static class HashSeedFingerprint
 {
     private const int Length = 8;
 
-    /// <summary>The fingerprint of a seed, from which the seed cannot be recovered.</summary>
+    /// <summary>Returns a one-way fingerprint of a hash table seed.</summary>
     public static string Of(ulong seed)
     {
         Span<byte> bytes = stackalloc byte[sizeof(ulong)];

@@ -2,7 +2,9 @@ using System.Text;
 
 namespace AkkaKv.Replication;
 
-/// <summary>Collects a line from bytes that arrive in pieces. Lines of the handshake are short; a longer one is an error.</summary>
+/// <summary>
+/// Assembles a line of the replication handshake from bytes that arrive in fragments. These lines are short, so an overlong line is an error.
+/// </summary>
 internal sealed class LineReader
 {
     private const int LineLengthMax = 1024;

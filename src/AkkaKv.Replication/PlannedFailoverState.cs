@@ -9,7 +9,7 @@ public enum PlannedFailoverState
     /// <summary>Writes are paused until a replica has caught up.</summary>
     WaitsForSync,
 
-    /// <summary>The failover target was chosen; this node replicates from the target and asks it to take over.</summary>
+    /// <summary>The replica to promote has been chosen. This node, the old master, now replicates from it and asks it to take over.</summary>
     InProgress,
 }
 

@@ -6,7 +6,7 @@ public enum FullSyncReason
     /// <summary>The replica asked for a full resynchronisation (PSYNC ? -1, SYNC).</summary>
     NothingInCommon,
 
-    /// <summary>The replica has another replication id.</summary>
+    /// <summary>The replica's replication id does not match the master's.</summary>
     OtherHistory,
 
     /// <summary>The replica has the previous master's replication id, but its offset is beyond the offset at which this node was promoted.</summary>

@@ -6,7 +6,7 @@ namespace AkkaKv.Replication;
 /// </summary>
 internal sealed class ReconnectBackoff(long firstMs)
 {
-    /// <summary>A full resynchronisation counts as successful if the stream after it ran for at least this time.</summary>
+    /// <summary>For the reconnect backoff, a full resynchronisation counts as successful if replication then ran for at least this long.</summary>
     private const long SteadyMs = 10_000;
 
     private const long LongestMs = 10_000;
@@ -47,7 +47,10 @@ internal sealed class ReconnectBackoff(long firstMs)
         }
     }
 
-    /// <summary>The short reconnect delay after a new master refused the replica because it had not yet proved that it has every acknowledged write.</summary>
+    /// <summary>
+    /// Returns the short delay before a replica reconnects to a new master that refused it. A new master refuses replicas until it has proved that it has every
+    /// acknowledged write.
+    /// </summary>
     public long NextSoon(UpstreamSettings settings) =>
         _early < EarlyMax ? EarlyFirstMs << _early++ : Next(settings);
 

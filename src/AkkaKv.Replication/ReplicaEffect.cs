@@ -1,6 +1,8 @@
 namespace AkkaKv.Replication;
 
-/// <summary>An action that a <see cref="ReplicaSession"/> asks its host to perform, in order.</summary>
+/// <summary>
+/// An action that a <see cref="ReplicaSession"/> asks the data node to perform on its connection to a replica. Actions must be performed in the order given.
+/// </summary>
 public abstract record ReplicaEffect
 {
     private ReplicaEffect()

@@ -15,7 +15,7 @@ public sealed class ReplicaHandshake
     /// </summary>
     internal const string LosslessFailover = "lossless-failover";
 
-    /// <summary>The prefix of the capability that carries an AkkaKv replica's <see cref="HashSeedFingerprint"/>.</summary>
+    /// <summary>The prefix of the REPLCONF capability in which an AkkaKv replica sends its <see cref="HashSeedFingerprint"/>.</summary>
     internal const string HashSeed = "hash-seed-";
 
     /// <summary>The prefix of the capability that carries an AkkaKv replica's shard name.</summary>
@@ -70,7 +70,10 @@ public sealed class ReplicaHandshake
     /// </summary>
     public int ValkeyMajorVersion { get; private set; }
 
-    /// <summary>Whether the sender hands over its master role only if this node has its whole stream ("capa lossless-failover", AkkaKv's own).</summary>
+    /// <summary>
+    /// Whether the master that is handing over its role allows this node to take over only if it has the whole replication stream ("capa lossless-failover",
+    /// AkkaKv's own).
+    /// </summary>
     public bool RequiresLosslessFailover { get; private set; }
 
     /// <summary>The <see cref="Replication.HashSeedFingerprint"/> of the replica's data ("capa hash-seed-…", AkkaKv's own); empty if not sent.</summary>
@@ -85,7 +88,7 @@ public sealed class ReplicaHandshake
     /// <summary>The replica's state as a quorum member ("capa quorum-member:…", AkkaKv's own); null if it sent none.</summary>
     public QuorumMemberHello? Member { get; private set; }
 
-    /// <summary>The epoch of this master's lease when it answered the handshake; 0 if it had no lease.</summary>
+    /// <summary>The epoch of this master's write lease when it answered the replica's REPLCONF; 0 if it had no lease.</summary>
     public long HeardInEpoch { get; set; }
 
     /// <summary>Whether the client wants only the RDB, without the stream ("rdb-only 1", redis-cli --rdb).</summary>
@@ -119,8 +122,8 @@ public sealed class ReplicaHandshake
         : $"ERR This node belongs to {(masterShard.Length > 0 ? masterShard : "no shard")}, and the replica to {ShardName}";
 
     /// <summary>
-    /// Returns the kind of resynchronisation chosen from the replica's offset (<paramref name="byHistory"/>), or a full resynchronisation if the replica's hash
-    /// seed differs from the master's.
+    /// Decides between a partial and a full resynchronisation. Returns <paramref name="byHistory"/>, the decision based on the replica's offset, unless the
+    /// replica's hash seed differs from the master's, which forces a full one.
     /// </summary>
     public PsyncDecision Decide(PsyncDecision byHistory, string ownHashSeedMark) =>
         byHistory.IsContinue && HashSeedMark.Length > 0 && HashSeedMark != ownHashSeedMark ? PsyncDecision.Full(FullSyncReason.OtherHashSeed) : byHistory;

@@ -14,7 +14,8 @@ public abstract record ReplicaInput
     }
 
     /// <summary>
-    /// The decision on the replica's PSYNC, with the master's replication id and offset at that moment (for a full resynchronisation, those of the snapshot).
+    /// Reports whether the master chose a full or a partial resynchronisation for the replica's PSYNC. It carries the master's replication id and offset at
+    /// that moment, or those of the snapshot for a full resynchronisation.
     /// </summary>
     public sealed record PsyncDecided(PsyncDecision Decision, ReplicationId Id, long Offset) : ReplicaInput;
 
@@ -29,7 +30,7 @@ public abstract record ReplicaInput
 
     /// <summary>The snapshot can be sent.</summary>
     /// <param name="Length">The snapshot's length in bytes, if known.</param>
-    /// <param name="EndMark">Forty characters that the snapshot surely does not contain, sent after it when the length is not known.</param>
+    /// <param name="EndMark">The 40-character end marker that follows a snapshot of unknown length. It must not occur in the snapshot.</param>
     public sealed record SnapshotReady(long? Length, string EndMark) : ReplicaInput;
 
     /// <summary>The last byte of the snapshot was handed to the network.</summary>

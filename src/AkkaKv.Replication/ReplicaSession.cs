@@ -11,8 +11,8 @@ namespace AkkaKv.Replication;
 /// </code>
 /// </summary>
 /// <remarks>
-/// After a snapshot that ends with a delimiter instead of having a known length, the replication stream starts only when the replica has confirmed the
-/// snapshot, because some replicas find the delimiter only if nothing follows it. `now` is monotonic milliseconds.
+/// If a snapshot is terminated by an end marker instead of having a known length, the master starts the replication stream only after the replica has confirmed
+/// the snapshot. Some replicas find the marker only if nothing follows it. <c>now</c> is in monotonic milliseconds.
 /// </remarks>
 public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, ReplicaSettings settings)
 {

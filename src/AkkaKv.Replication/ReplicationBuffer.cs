@@ -7,9 +7,9 @@ namespace AkkaKv.Replication;
 /// as the output queue of every replica, so that a byte is stored once however many replicas there are.
 /// </summary>
 /// <remarks>
-/// One thread writes: everything here is called by it. Each <see cref="ReplicationCursor"/> is read by one other thread without
-/// locks. Offsets count the bytes of the stream since its beginning; the first byte has offset 1 (Redis's convention).
-/// History is kept up to <see cref="SizeMax"/>, and longer only for a cursor that is behind by no more than its own limit.
+/// Only the single writer thread may call this class's members. Each <see cref="ReplicationCursor"/> is read by one other thread without locks. Offsets count
+/// bytes from the start of the replication stream; as in Redis, the first byte has offset 1. The backlog keeps <see cref="SizeMax"/> bytes, and older bytes
+/// only for a lagging cursor that is still within its lag limit.
 /// </remarks>
 public sealed class ReplicationBuffer
 {
@@ -26,7 +26,10 @@ public sealed class ReplicationBuffer
 
     private readonly List<ReplicationCursor> _cursors = [];
 
-    /// <summary>Blocks dropped from the backlog that a reader may still be sending, although it was cut off for lagging.</summary>
+    /// <summary>
+    /// Memory blocks that were dropped from the replication backlog but cannot be reused yet, because a reader that was cut off for lagging may still be
+    /// sending from them.
+    /// </summary>
     private readonly List<ReplicationBlock> _left = [];
 
     private ReplicationBlock? _head;
@@ -96,7 +99,9 @@ public sealed class ReplicationBuffer
         EndOffset = endOffset;
     }
 
-    /// <summary>Stops the stream and gives all its memory back, without waiting for a garbage collection. No cursor may be read afterwards.</summary>
+    /// <summary>
+    /// Stops the replication backlog and frees all its memory at once, without waiting for a garbage collection. No reader may use its cursor afterwards.
+    /// </summary>
     public void Close()
     {
         Stop(EndOffset);

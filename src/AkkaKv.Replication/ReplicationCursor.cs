@@ -112,11 +112,13 @@ public sealed class ReplicationCursor
     }
 
     /// <summary>
-    /// Moves to the position of another cursor of the same buffer. That position may be earlier, because the other cursor still retains its blocks.
+    /// Moves this cursor to the position of another cursor on the same replication buffer. Moving backwards is safe, because the other cursor has kept the data
+    /// from its position on from being overwritten.
     /// </summary>
     public void GoTo(ReplicationCursor other)
     {
-        // Retain the buffer from the earlier of the two cursors' positions while switching, so that nothing between them is overwritten.
+        // While this cursor moves to another cursor's position, retain the replication buffer from the earlier of the two positions, so that nothing between
+        // them is overwritten.
         Volatile.Write(ref _heldStart, Math.Min(_heldStart, other._heldStart));
         (_block, _inBlock) = (other._block, other._inBlock);
         Volatile.Write(ref _offset, other._offset);
@@ -135,7 +137,7 @@ public sealed class ReplicationCursor
 
     private void MoveToUnread()
     {
-        // Read a buffer block's <c>Next</c> before its length, because the length is final only once the block has a successor.
+        // Read a buffer block's Next before its length, because the length is final only once the block has a successor.
         while (After(_block) is { } next && _inBlock == _block.Length)
         {
             _block = next;

@@ -17,7 +17,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     /// <summary>True while this node has generated its replication id itself and has not sent the id to any replica.</summary>
     private bool _isIdSecret = true;
 
-    /// <summary>The replication stream in memory, whose end is this history's offset.</summary>
+    /// <summary>The in-memory buffer of the replication stream. It ends at this node's current replication offset.</summary>
     public ReplicationBuffer Buffer { get; } = buffer;
 
     /// <summary>The current replication id (master_replid).</summary>
@@ -57,7 +57,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
         return Buffer.Covers(offset) ? PsyncDecision.Continue(offset) : PsyncDecision.Full(FullSyncReason.OutsideBacklog);
     }
 
-    /// <summary>Records that another node has received this node's replication id and now replicates under it.</summary>
+    /// <summary>Records that another node has received this node's replication id.</summary>
     public void MarkIdShared() => _isIdSecret = false;
 
     /// <summary>
@@ -86,8 +86,8 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     }
 
     /// <summary>
-    /// Continues the history under a new id, as when a replica is promoted. Replicas with the old id may resync partially up to the current offset. Also used
-    /// when a master takes a new id without a break in its history.
+    /// Switches to a new replication id without a break in the replication stream, as when a replica is promoted; a master may do so too. Replicas with the old
+    /// id may resync partially up to the current offset.
     /// </summary>
     public void Promote(ReplicationId fresh)
     {
@@ -98,9 +98,9 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     }
 
     /// <summary>
-    /// Prepares this node to replicate a master, and keeps a backlog in case it is promoted later. The replication id and offset are kept as the position to
-    /// resync from. As an exception, if this node was promoted but has written nothing and no other node has seen its new id, it returns to its previous id.
-    /// This lets a crashed master that restarts from its file and becomes a replica resync partially, because its log is a prefix of the new master's.
+    /// Prepares this node to become a replica. It keeps its replication id and offset to resync from, and a backlog in case it is promoted later. If it was
+    /// promoted but has neither written anything nor shared its new id, it returns to its previous id. That lets a crashed master that restarts from its file
+    /// resync partially, because its log is a prefix of the new master's.
     /// </summary>
     public void Follow()
     {

@@ -1,6 +1,6 @@
 namespace AkkaKv.Replication;
 
-/// <summary>Whether a node asks the node that it begins to follow to take over as the master.</summary>
+/// <summary>Whether a node that becomes a replica asks its new master to take over the master role, as the old master does in a planned failover.</summary>
 public enum TakeoverRequest
 {
     /// <summary>The followed node is not asked to take over, because it is already the master.</summary>

@@ -1,12 +1,15 @@
 namespace AkkaKv.Replication;
 
 /// <summary>
-/// Decides whether a replica accepts the role that its master hands over (PSYNC … FAILOVER). A Redis replica accepts whatever data it has. Ours checks its
-/// offset if the master is an AkkaKv node and FORCE was not given, because a restart from an older file may have lost writes that it had confirmed.
+/// Decides whether a replica accepts the master role in a planned failover (PSYNC … FAILOVER). A Redis replica accepts even if it lacks data. An AkkaKv replica
+/// first checks that it has caught up, because restarting from an older file may have lost writes that it had confirmed. The check is skipped if the master is
+/// not an AkkaKv node, or if FORCE was given without quorum writes.
 /// </summary>
 public static class TakeoverRules
 {
-    /// <summary>The error to send the master if the replica refuses; null if it takes over.</summary>
+    /// <summary>
+    /// Decides whether this replica accepts the master role offered by PSYNC FAILOVER. Returns null if it does, or else the error to send to the master.
+    /// </summary>
     /// <param name="isMaster">Whether this node is a master.</param>
     /// <param name="wasInStep">Whether the replication link has been up at any time since this node began to follow its master.</param>
     /// <param name="history">This node's replication history.</param>
@@ -30,7 +33,8 @@ public static class TakeoverRules
             return "ERR PSYNC FAILOVER refused: this replica has not yet synchronised with its current master.";
         }
 
-        // With a quorum even FORCE must not lose writes: the master's data would be replaced by those of a node that lacks some of them.
+        // With quorum writes, a replica that is behind refuses to take over even if FORCE was given. Otherwise the old master would resync from it and lose
+        // writes.
         return (asking.RequiresLosslessFailover || asking.Member is not null) && offset > history.Offset
             ? $"ERR PSYNC FAILOVER refused: this replica lacks {offset - history.Offset} bytes of the stream."
             : null;

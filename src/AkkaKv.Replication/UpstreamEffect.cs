@@ -1,6 +1,8 @@
 namespace AkkaKv.Replication;
 
-/// <summary>An action that an <see cref="UpstreamLink"/> asks its host to perform, in order.</summary>
+/// <summary>
+/// An action that a replica's <see cref="UpstreamLink"/> to its master asks the data node to perform. Actions must be performed in the order given.
+/// </summary>
 public abstract record UpstreamEffect
 {
     private UpstreamEffect()
@@ -29,7 +31,7 @@ public abstract record UpstreamEffect
     public sealed record SendBytesToMaster(ReadOnlyMemory<byte> Bytes) : UpstreamEffect;
 
     /// <summary>The master is about to send a snapshot taken at the given replication offset. Prepare to load it while keeping the current data.</summary>
-    /// <param name="Id">The id of the master's history.</param>
+    /// <param name="Id">The master's replication id.</param>
     /// <param name="Offset">The master's replication offset at the moment of the snapshot.</param>
     public sealed record BeginSnapshotLoad(ReplicationId Id, long Offset) : UpstreamEffect
     {
@@ -54,7 +56,7 @@ public abstract record UpstreamEffect
         public static readonly AbandonSnapshotLoad Instance = new();
     }
 
-    /// <summary>The master has accepted a partial resynchronisation under this replication id (none: the id did not change).</summary>
+    /// <summary>The master has accepted a partial resynchronisation. Carries the master's new replication id, or none if the id is unchanged.</summary>
     public sealed record ResumePartialResync(ReplicationId Id) : UpstreamEffect;
 
     /// <summary>The target of a planned failover has accepted or refused to become master. The request is not sent again.</summary>

@@ -9,8 +9,8 @@ namespace AkkaKv.Replication;
 internal sealed class UpstreamHandshake(UpstreamSettings settings)
 {
     /// <summary>
-    /// The Valkey version to announce, whose RDB format (80) we read. Without it Valkey writes format 11, and aborts the snapshot at the first hash field that
-    /// expires. Other masters answer with an error.
+    /// The Valkey version that this replica announces with REPLCONF VERSION, so that a Valkey master sends RDB format 80. Otherwise Valkey writes format 11,
+    /// and aborts the snapshot at the first hash field with an expiry. Masters other than Valkey answer the announcement with an error.
     /// </summary>
     private const string ValkeyVersion = "9.0.0";
 
@@ -72,8 +72,8 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     }
 
     /// <summary>
-    /// Builds the PSYNC that resumes after <paramref name="offset"/>, or asks for a full resynchronisation if there is no id. With a failover it also asks the
-    /// other node to take over.
+    /// Builds the PSYNC request that resumes replication after <paramref name="offset"/>, or requests a full resynchronisation if there is no replication id.
+    /// In a planned failover, it also asks the receiver to take over as master.
     /// </summary>
     public static ReadOnlyMemory<byte> Psync(ReplicationId id, long offset, bool isFailover)
     {

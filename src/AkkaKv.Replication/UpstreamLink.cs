@@ -13,7 +13,7 @@ namespace AkkaKv.Replication;
 ///                       └───────────────────────── any failure, from any of these
 /// </code>
 /// </summary>
-/// <remarks>The link's `now` arguments are monotonic milliseconds.</remarks>
+/// <remarks>All <c>now</c> arguments of this class are times in milliseconds on a monotonic clock.</remarks>
 public sealed class UpstreamLink(UpstreamSettings settings)
 {
     private const long KeepAliveMs = 1_000;

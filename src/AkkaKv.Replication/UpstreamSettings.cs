@@ -18,7 +18,7 @@ namespace AkkaKv.Replication;
 /// replicas do not reconnect together.
 /// </param>
 /// <param name="Takeover">
-/// Whether this node asks its new master to take over the master role, with PSYNC … FAILOVER. The request is repeated until it has been answered once.
+/// Whether this node, when it hands over its master role, asks its successor to take over with PSYNC … FAILOVER. The request is repeated until it is answered.
 /// </param>
 /// <param name="AckPeriodMs">How often the applied offset is confirmed without being asked.</param>
 public sealed record UpstreamSettings(

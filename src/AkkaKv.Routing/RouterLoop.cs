@@ -13,7 +13,7 @@ namespace AkkaKv.Routing;
 /// </summary>
 public sealed class RouterLoop
 {
-    /// <summary>The period of <see cref="Tick"/>.</summary>
+    /// <summary>The interval between calls to <see cref="Tick"/>, which rechecks the router's waiting clients and its shards' timers.</summary>
     public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>The interval between calls to the router loop's <see cref="Cron"/>.</summary>
@@ -26,7 +26,7 @@ public sealed class RouterLoop
     private readonly List<MasterConnection> _dueConnections = [];
 
     /// <summary>Creates a router event loop, which initially knows no masters.</summary>
-    /// <param name="host">The loop's network and timers.</param>
+    /// <param name="host">Provides the network and timers for the router's event loop.</param>
     /// <param name="common">The state shared with the router's other loops.</param>
     /// <param name="clock">The clock for the router loop's timeouts.</param>
     /// <param name="hasShards">Whether the cluster is sharded by hash slots. If not, it has a single master.</param>
@@ -36,16 +36,16 @@ public sealed class RouterLoop
         Shards = new ShardRoutingTable(this, hasShards);
     }
 
-    /// <summary>Whether the loop takes clients and has a connection to a master with slots.</summary>
+    /// <summary>Whether this router loop accepts clients and is connected to at least one master that owns slots.</summary>
     public bool IsReady => !IsDraining && Shards.IsAnyReachable;
 
     /// <summary>Whether the router is stopping.</summary>
     public bool IsDraining { get; private set; }
 
-    /// <summary>Whether <see cref="Flush"/> has work.</summary>
+    /// <summary>Whether the router loop has requests to forward or replies to write, so that <see cref="Flush"/> must be called.</summary>
     public bool NeedsFlush => _dueClients.Count > 0 || _dueConnections.Count > 0;
 
-    /// <summary>The clients that are connected, or still have requests to be executed.</summary>
+    /// <summary>The number of this router loop's clients that are connected, or that have disconnected but still have requests to be executed.</summary>
     public int ClientCount => _clients.Count;
 
     internal IRouterHost Host { get; }
@@ -75,7 +75,9 @@ public sealed class RouterLoop
         NowMs = NowNanoseconds / 1_000_000;
     }
 
-    /// <summary>A client has connected. The endpoint must get <see cref="RouterEndpoint.OnConnected"/> next.</summary>
+    /// <summary>
+    /// Registers a newly connected client and returns its endpoint. The caller must call the endpoint's <see cref="RouterEndpoint.OnConnected"/> next.
+    /// </summary>
     /// <param name="address">The client's address.</param>
     /// <param name="localAddress">The router's address that the client connected to.</param>
     public RouterEndpoint Accept(string address, string localAddress)

@@ -5,7 +5,7 @@ using AkkaKv.Routing.Searching;
 
 namespace AkkaKv.Routing;
 
-/// <summary>The state that all loops of one router share. Thread-safe.</summary>
+/// <summary>The state that all event loops of one router share. Thread-safe.</summary>
 /// <param name="limits">The router's timeouts and memory limits.</param>
 /// <param name="secret">The cluster's secret; empty if the router has none.</param>
 public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret)
@@ -27,15 +27,15 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
 
     internal DefinitionChangeQueue Changes { get; } = new();
 
-    /// <summary>The total memory of clients with large buffers; see <see cref="Clients.ClientLimits"/>.</summary>
+    /// <summary>The total buffer memory, in bytes, of those router clients whose buffers are large; see <see cref="Clients.ClientLimits"/>.</summary>
     internal long HeldBytes => Volatile.Read(ref _heldBytes);
 
-    /// <summary>Whether any client is still resubscribing at a master.</summary>
+    /// <summary>Whether the router is still restoring any client's subscriptions at a master.</summary>
     internal bool IsResubscribing => Volatile.Read(ref _resubscribing) > 0;
 
     /// <summary>
-    /// After a client has changed the configuration, the router assumes until this time that ACL users may have key rules that the masters have not reported
-    /// yet.
+    /// The time until which the router assumes that ACL users may have key restrictions. It is set when a client changes the configuration, because the masters
+    /// take a moment to report the new ACL rules.
     /// </summary>
     internal long UsersChangeUntilMs { get; set; } = long.MinValue;
 

@@ -8,13 +8,13 @@ public enum RouterErrorKind
     /// <summary>No master could be reached in time.</summary>
     NoMaster,
 
-    /// <summary>A write was sent and never answered.</summary>
+    /// <summary>The router forwarded a write to a master and got no reply, so the write's outcome is unknown.</summary>
     UnknownOutcome,
 
     /// <summary>A request could not be retried, because a later write of the same client may already have been executed.</summary>
     Overtaken,
 
-    /// <summary>The slot's new owner was not known in time.</summary>
+    /// <summary>Hash slots were moving between shards, and the router did not find their current owners in time.</summary>
     SlotMoved,
 
     /// <summary>A request had keys in several hash slots.</summary>
@@ -26,7 +26,10 @@ public enum RouterErrorKind
     /// <summary>The client sent input that is not valid RESP.</summary>
     Protocol,
 
-    /// <summary>The client was disconnected because its connection state was lost with a master.</summary>
+    /// <summary>
+    /// The client was disconnected because the router could not preserve its session state, for example its subscriptions after the connection to a master was
+    /// lost.
+    /// </summary>
     StateLost,
 
     /// <summary>The client was disconnected by <c>client-output-buffer-limit</c>.</summary>
@@ -50,7 +53,10 @@ public sealed class RouterStatistics
     private readonly long[] _errors = new long[Enum.GetValues<RouterErrorKind>().Length];
     private readonly long[] _latencies = new long[BoundedBuckets + 1];
 
-    /// <summary>The answered requests in each latency bucket, not cumulative; the last bucket has no bound. Blocking commands are left out.</summary>
+    /// <summary>
+    /// The number of answered requests in each bucket of the latency histogram, excluding blocking commands. The counts are not cumulative, and the last bucket
+    /// has no upper bound.
+    /// </summary>
     public IReadOnlyList<long> Latencies => _latencies;
 
     /// <summary>The sum of the answered requests' latencies, in nanoseconds.</summary>
@@ -59,7 +65,7 @@ public sealed class RouterStatistics
     /// <summary>Requests that were received and are not sent to a master yet.</summary>
     public long WaitingRequests { get; internal set; }
 
-    /// <summary>Requests that masters were sent and have not answered.</summary>
+    /// <summary>The number of requests that the router has sent to masters and that are still unanswered.</summary>
     public long RequestsInFlight { get; internal set; }
 
     /// <summary>The bytes of requests and replies that the router holds.</summary>

@@ -361,7 +361,7 @@ public sealed class MasterMonitor
 
     private void Act()
     {
-        // Once a replica is promoted, the peers watch it and stop reporting the old master down.
+        // Check for ODOWN only until a replica is promoted. After that, the other sentinels watch the new master and stop reporting the old one as down.
         if (State.NewMaster is null)
         {
             _objective.Check();
@@ -481,8 +481,8 @@ public sealed class MasterMonitor
     }
 
     /// <summary>
-    /// The addresses of the monitored instances, other than the current master, that match the predicate. Reuses the previous set if it is unchanged, to avoid
-    /// an allocation each time the monitor runs.
+    /// Returns the addresses of the monitored instances that match the predicate, excluding the current master. If the result equals the previous set, returns
+    /// that set to avoid an allocation.
     /// </summary>
     private AddressSet AddressesWhere(AddressSet? last, Predicate<WatchedInstance> isOne)
     {
@@ -517,7 +517,8 @@ public sealed class MasterMonitor
     {
         var promoted = State.NewMaster?.Address;
         Failover.Abandon("reset");
-        // If a replica was already promoted, this sentinel and its peers have adopted the new configuration epoch, so complete the switch to the new master.
+        // If the abandoned failover had already promoted a replica, finish switching to that new master, because the sentinels have already adopted the new
+        // configuration epoch.
         if (promoted is { } address)
         {
             _configuration.SwitchTo(address);
@@ -538,7 +539,8 @@ public sealed class MasterMonitor
     }
 
     /// <summary>
-    /// SENTINEL FORGET: removes a replica that this sentinel also sees down, or that has moved to another shard. Any other would only be rediscovered.
+    /// SENTINEL FORGET: removes a replica, but only if this sentinel sees it as down or it has moved to another shard. A running replica of this shard would
+    /// just be rediscovered.
     /// </summary>
     private void Forget(HostPort address, bool isElsewhere)
     {

@@ -51,7 +51,7 @@ internal sealed class MasterMonitorState
 
     public SentinelOutbox Outbox { get; set; }
 
-    /// <summary>The adaptive down timeout.</summary>
+    /// <summary>How long an instance may be silent before it counts as down: down-after-milliseconds, or longer while replies are usually late.</summary>
     public AdaptiveDownTimeout DownTimeout { get; }
 
     public WatchedMaster Master { get; set; }
@@ -78,7 +78,7 @@ internal sealed class MasterMonitorState
     /// </summary>
     public HostPort? LeaseHolder { get; set; }
 
-    /// <summary>An unknown node may hold a lease grant from before a restart.</summary>
+    /// <summary>Whether this sentinel may have granted the write lease before it restarted, to a node that it cannot identify.</summary>
     public bool HasUnknownLeaseHolder { get; set; }
 
     /// <summary>
@@ -110,7 +110,9 @@ internal sealed class MasterMonitorState
     /// </summary>
     public long NextBeat(long last, long periodMs) => PeriodicWorkAligner.After(last - AheadOfHostMs, periodMs) + AheadOfHostMs;
 
-    /// <summary>The replica that this sentinel's failover has promoted, until the configuration is switched.</summary>
+    /// <summary>
+    /// The replica that this sentinel has promoted in its current failover. It is set only until the sentinel's configuration names that replica as the master.
+    /// </summary>
     public WatchedReplica? NewMaster { get; set; }
 
     /// <summary>The master address that clients are given.</summary>

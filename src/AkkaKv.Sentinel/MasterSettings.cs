@@ -15,7 +15,7 @@ public sealed record MasterSettings
     /// <summary>The master's name, by which clients ask the sentinel for its address.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The master's configured address, which applies until a newer one is learned (config epoch 0).</summary>
+    /// <summary>The master's configured address. It has config epoch 0, and is used until the sentinel learns of a newer master.</summary>
     public required HostPort Address { get; init; }
 
     /// <summary>How many sentinels must see the master down before a failover is tried; 1 or more.</summary>
@@ -30,7 +30,7 @@ public sealed record MasterSettings
     /// <summary>How many replicas may be pointed at the new master at the same time; 1 or more.</summary>
     public int ParallelSyncs { get; init; } = 1;
 
-    /// <summary>User name for AUTH on the instances; null for the one-argument form.</summary>
+    /// <summary>The user name with which the sentinel authenticates to the master and its replicas; null to send AUTH with only a password.</summary>
     public string? AuthUser { get; init; }
 
     /// <summary>Password for AUTH on the instances; null when they need none.</summary>
@@ -43,7 +43,8 @@ public sealed record MasterSettings
     public bool IsPasswordFromFile { get; init; }
 
     /// <summary>
-    /// A fingerprint of the password that was configured when these settings were made; null: unknown. See <see cref="ConfiguredMasterCredentials"/>.
+    /// A fingerprint of the password that the configuration had when these master settings were created; null if unknown. See
+    /// <see cref="ConfiguredMasterCredentials"/>.
     /// </summary>
     public string? ConfiguredPasswordMark { get; init; }
 
@@ -63,8 +64,8 @@ public sealed record MasterSettings
     public long MasterRebootDownAfterMs { get; init; }
 
     /// <summary>
-    /// How long, in milliseconds, a node may send busy notices for one operation instead of answering PING. After that it counts as stuck, and its silence
-    /// counts. Redis servers send no such notices.
+    /// How long, in milliseconds, a node that is busy with one operation may send "busy" notices instead of answering PING. After that the sentinel considers
+    /// the node stuck, and ignores the notices. Redis servers send no such notices.
     /// </summary>
     public long StuckAfterMs { get; init; } = StuckAfterDefaultMs;
 

@@ -6,6 +6,6 @@ namespace AkkaKv.Sentinel;
 /// </summary>
 public static class PeriodicWorkAligner
 {
-    /// <summary>The first multiple of the period after <paramref name="last"/>, in milliseconds.</summary>
+    /// <summary>Returns the first multiple of <c>period</c> that is later than the time <paramref name="last"/>. All values are in milliseconds.</summary>
     public static long After(long last, long period) => last + period - (((last % period) + period) % period);
 }

@@ -12,7 +12,7 @@ public sealed class RenamedCommandNames : IEquatable<RenamedCommandNames>
     {
     }
 
-    /// <summary>The command names of instances that have renamed no command.</summary>
+    /// <summary>The default, in which no command is renamed.</summary>
     public static RenamedCommandNames Usual { get; } = new();
 
     /// <summary>The renamed commands as pairs of original name and new name, sorted by original name.</summary>

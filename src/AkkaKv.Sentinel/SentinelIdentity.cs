@@ -20,8 +20,8 @@ public sealed record SentinelIdentity(string Id, HostPort Address)
     public string ClusterId { get; init; } = "";
 
     /// <summary>
-    /// The name of the connection on which the sentinel sends commands to a data node. The name carries the cluster's id, because every server and every ACL
-    /// for sentinels allows CLIENT SETNAME.
+    /// The name of the connection on which the sentinel sends commands to a data node. The sentinel uses this name to pass on its cluster id, because CLIENT
+    /// SETNAME is allowed by every server and by every ACL meant for sentinels.
     /// </summary>
     public string OrderConnectionName => ConnectionName(ClusterId.Length > 0 ? $"{ClusterId}-cmd" : "cmd");
 

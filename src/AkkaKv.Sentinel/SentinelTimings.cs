@@ -67,7 +67,8 @@ public sealed record SentinelTimings
     public long VoteRequestPeriodMs { get; init; } = 100;
 
     /// <summary>
-    /// Longest pause between failed failovers while nothing changes, in multiples of failover-timeout. Redis waits that long after the first failure.
+    /// The longest pause between failover attempts that keep failing under unchanged conditions, as a multiple of failover-timeout. Redis Sentinel already
+    /// waits that long after the first failure.
     /// </summary>
     public long FutilePauseFactor { get; init; } = 2;
 
@@ -103,7 +104,9 @@ public sealed record SentinelTimings
     /// <summary>Longest lease of a master.</summary>
     public long LeaseMaxMs { get; init; } = 5_000;
 
-    /// <summary>The time within which every sentinel that watches the same master has sent a hello. A Redis Sentinel sends one every two seconds.</summary>
+    /// <summary>
+    /// How long it takes at most to receive a hello message from every sentinel that watches the same master. A Redis Sentinel sends one every two seconds.
+    /// </summary>
     public long FirstGreetingsMs { get; init; } = 2_500;
 
     /// <summary>How long a sentinel that lost its state withholds votes, unless it hears from every voter sooner.</summary>
@@ -114,7 +117,7 @@ public sealed record SentinelTimings
     /// </summary>
     public long LostMemoryEpochs { get; init; } = 1_000;
 
-    /// <summary>Longest run of a user's script.</summary>
+    /// <summary>How long a sentinel's notification or reconfiguration script may run.</summary>
     public long ScriptMaxRuntimeMs { get; init; } = 60_000;
 
     /// <summary>Pause before a failed script is run again.</summary>

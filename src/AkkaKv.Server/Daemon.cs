@@ -80,7 +80,7 @@ internal static partial class Daemon
             return;
         }
 
-        // Clear the variable, so that child processes do not take themselves for the daemon.
+        // Clear the environment variable that marks this process as the daemon, so that its child processes do not inherit it.
         Environment.SetEnvironmentVariable(Variable, null);
         _ = SetSession();
         int nowhere = Open("/dev/null", ReadWrite);

@@ -13,7 +13,8 @@ if (RedisProgramCommand.ArgumentsOf(args) is { } ofRedis)
 Command[] jobs = CommandTree.CreateJobs();
 var root = CommandTree.Create(jobs);
 
-// Long-running commands handle signals themselves, because they have children to stop and state to write.
+// Turn off the command-line parser's own signal handling. Long-running commands handle signals themselves, because they must stop child processes and save
+// state.
 var parsed = root.Parse(args);
 var exitCode = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
 
@@ -22,6 +23,6 @@ if (exitCode != ExitCodes.Ok && parsed.Errors.Count > 0 && args[0] == StatusComm
     return StatusCommand.Unknown;
 }
 
-// For command-line syntax errors, only backup, restore and copy return the exit code for a wrong configuration. The other commands keep the parser's exit code,
-// which they had in earlier releases.
+// On a command-line syntax error, backup, restore and copy exit with the "wrong configuration" code. The other commands keep the parser's exit code, as in
+// earlier releases.
 return exitCode != ExitCodes.Ok && parsed.Errors.Count > 0 && jobs.Any(job => job.Name == args[0]) ? ExitCodes.WrongConfiguration : exitCode;

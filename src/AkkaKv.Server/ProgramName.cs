@@ -19,7 +19,7 @@ internal static class ProgramName
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Fall back to the executable's real name.
+            // The command line cannot be read from /proc, so use the executable's real name as the program name.
         }
         return Environment.ProcessPath ?? "";
     }

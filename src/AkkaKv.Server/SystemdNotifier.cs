@@ -15,7 +15,10 @@ internal static class SystemdNotifier
     /// <summary>The systemd message for a process that is about to exit. It is not sent when the node restarts inside the process.</summary>
     public const string Stopping = "STOPPING=1\n";
 
-    /// <summary>The variable that names systemd's socket. The processes of a local topology do not get it, because they are not the service.</summary>
+    /// <summary>
+    /// The environment variable that names systemd's notification socket. It is not passed to the child processes of a local cluster, because they are not the
+    /// systemd service.
+    /// </summary>
     public const string Variable = "NOTIFY_SOCKET";
 
     /// <summary>Sends a state message to systemd.</summary>

@@ -7,8 +7,8 @@ namespace AkkaKv.Server;
 internal static class ThreadPoolWarmUp
 {
     /// <summary>
-    /// Extra pool threads beyond the processor count. The pool adds threads to test whether throughput grows, and runs the work if
-    /// <see cref="Platform.SystemWorkers.RunLong"/> cannot start a thread.
+    /// How many thread pool threads to start beyond the processor count. The pool needs extra threads when it probes for higher throughput, and when it takes
+    /// over work for which <see cref="Platform.SystemWorkers.RunLong"/> could not start a thread.
     /// </summary>
     private const int Spare = 6;
 

@@ -4,7 +4,9 @@ namespace AkkaKv.Settings;
 /// The settings of automatic sharding (<c>akkakv.shards = ["*"]</c>): the sentinels form shards from the available data nodes, and assign each node to one.
 /// </summary>
 /// <param name="NodesPerShard">The number of data nodes in a shard.</param>
-/// <param name="LeaveTimeout">How long a stopping data node waits until other nodes have the data that only its shard has; zero: it stops at once.</param>
+/// <param name="LeaveTimeout">
+/// How long a data node that is shutting down waits for data that exist only in its shard to reach other nodes. If zero, it stops at once.
+/// </param>
 public sealed record AutoShardSettings(int NodesPerShard, TimeSpan LeaveTimeout)
 {
     /// <summary>The value of <c>akkakv.shards</c> that turns automatic sharding on.</summary>

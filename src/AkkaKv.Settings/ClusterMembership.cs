@@ -70,7 +70,8 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, Bootstrapped
     /// <exception cref="UnauthorizedAccessException">This user may not write the membership file.</exception>
     public void Write(IDisk disk, string path)
     {
-        // A node that joins later may be assigned to a shard that was not part of the bootstrap.
+        // Add the node's own shard to the stored list of shards if it is missing. A node that joins later may be assigned to a shard that did not exist when
+        // the cluster was created.
         var cluster = InitialShard is null || Cluster.Shards.Any(shard => shard.Name == InitialShard.Name)
             ? Cluster
             : Cluster with { Shards = [.. Cluster.Shards, InitialShard] };
@@ -87,7 +88,7 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, Bootstrapped
     }
 }
 
-/// <summary>The state of a data node that waits to be added to a cluster by hand.</summary>
+/// <summary>The state of a data node that is waiting for an operator to add it to a cluster.</summary>
 /// <param name="File">The file in which the node's <see cref="ClusterMembership"/> will be stored.</param>
 /// <param name="BusPort">The node's future cluster bus port.</param>
 public sealed record PendingClusterMembership(string File, int BusPort);

@@ -15,7 +15,7 @@ public sealed record ClusterSettings
     /// <summary>The address that Akka remoting listens on.</summary>
     public required string Host { get; init; }
 
-    /// <summary>Port of remoting; 0: this process joins no cluster.</summary>
+    /// <summary>The port on which Akka remoting listens; 0 if this process joins no cluster.</summary>
     public required int Port { get; init; }
 
     /// <summary>The host that other nodes connect to; empty: <see cref="Host"/>.</summary>
@@ -43,8 +43,8 @@ public sealed record ClusterSettings
     public required bool Tls { get; init; }
 
     /// <summary>
-    /// The file in which a data node stores the cluster that <c>redis-cli --cluster create</c> has added it to; empty: its cluster is declared in the
-    /// configuration.
+    /// The file in which a data node records the cluster that it joined through <c>redis-cli --cluster create</c>. Empty if the node's cluster is declared in
+    /// the configuration instead.
     /// </summary>
     public required string ConfigFile { get; init; }
 

@@ -7,7 +7,7 @@ internal static class ExecutePermissionCheck
 {
     private const UnixFileMode AnybodyExecutes = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
-    /// <summary>Whether there is such a file and it is marked as a program; on Windows every file is.</summary>
+    /// <summary>Whether the file exists and has an execute permission bit set. On Windows, every existing file counts as executable.</summary>
     public static bool Has(IDisk disk, string path) =>
         disk.GetStatus(path) is { } file && (file.Permissions is not { } permissions || (permissions & AnybodyExecutes) != 0);
 }

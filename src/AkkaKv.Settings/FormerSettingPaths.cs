@@ -12,8 +12,8 @@ public static class FormerSettingPaths
     public static string Resolve(string path) => Moved.GetValueOrDefault(path, path);
 
     /// <summary>
-    /// Moves a setting saved by CONFIG REWRITE from its former path to its current one. If the setting was saved while the configuration had no value for it,
-    /// its fingerprint is changed to that of an empty string, the new path's default in reference.conf.
+    /// Moves a setting saved by CONFIG REWRITE from its former path to its current one. A saved setting carries a fingerprint of the configured value that it
+    /// overrides. A fingerprint of "no value" becomes that of an empty string, which is the new path's default in reference.conf.
     /// </summary>
     internal static ConfigRewriteEntry Resolve(ConfigRewriteEntry setting) => Moved.TryGetValue(setting.Path, out var path)
         ? new ConfigRewriteEntry(

@@ -32,7 +32,7 @@ internal static class GatewayUsers
     /// <summary>The users that are declared in the settings themselves, as lines of "user NAME rules".</summary>
     /// <param name="reader">The reader of the node's settings.</param>
     /// <param name="at">The path of the settings section that contains <c>users</c>.</param>
-    /// <param name="table">The commands that the rules can name.</param>
+    /// <param name="table">The commands that ACL rules may refer to.</param>
     public static string ReadDeclared(SettingsReader reader, string at, CommandTable table)
     {
         StringBuilder lines = new();

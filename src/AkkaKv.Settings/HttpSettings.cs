@@ -1,6 +1,6 @@
 namespace AkkaKv.Settings;
 
-/// <summary>The port for operators: <c>akkakv.http</c>.</summary>
+/// <summary>The settings of the HTTP port that operators use for monitoring (<c>akkakv.http</c>).</summary>
 public sealed record HttpSettings
 {
     /// <summary>The address that the HTTP port listens on.</summary>

@@ -30,7 +30,7 @@ public enum LogFormat
     /// <summary><c>pid:role date level message</c>, as Redis writes them.</summary>
     Redis,
 
-    /// <summary>One JSON object per line.</summary>
+    /// <summary>Each log line is written as one JSON object.</summary>
     Json,
 }
 

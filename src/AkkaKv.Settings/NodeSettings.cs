@@ -21,14 +21,15 @@ public sealed record NodeSettings
     /// <summary>The directory for persistent state, as written in the settings.</summary>
     public required string DataDir { get; init; }
 
-    /// <summary>Whether the files are directly in <see cref="DataDir"/>, as Redis's are in its <c>dir</c>.</summary>
+    /// <summary>Whether the node keeps its files directly in <see cref="DataDir"/>, as Redis does in its <c>dir</c>, rather than in a subdirectory.</summary>
     public bool OwnsDataDir { get; init; }
 
     /// <summary>Whether <see cref="Name"/> was configured. If not, the node's address serves as its name, and may differ at the next start.</summary>
     public bool IsNamed { get; init; }
 
     /// <summary>
-    /// The folder name of <see cref="StateDirectory"/>. It is the node's name, or the node's former name if the node was renamed after the folder was created.
+    /// The name of the node's subdirectory in <c>data-dir</c>; see <see cref="StateDirectory"/>. It is normally the node's name, and stays the same if the node
+    /// is renamed later.
     /// </summary>
     public string StateFolder { get => field ?? Name; init; }
 
@@ -79,7 +80,7 @@ public sealed record NodeSettings
     /// <summary>The settings for joining the cluster of AkkaKv processes.</summary>
     public required ClusterSettings Cluster { get; init; }
 
-    /// <summary>Certificates of all ports and links.</summary>
+    /// <summary>The TLS certificates for all of the node's ports and outgoing connections.</summary>
     public TlsSettings Tls { get; init; } = new();
 
     /// <summary>The files that secrets come from.</summary>
@@ -94,15 +95,16 @@ public sealed record NodeSettings
     /// <summary>The logging settings.</summary>
     public required LogSettings Log { get; init; }
 
-    /// <summary>The Redis parameters that have no setting of their own, by name.</summary>
+    /// <summary>The names and configured values of the Redis parameters that have no dedicated AkkaKv setting.</summary>
     public IReadOnlyList<(string Name, string Value)> Parameters { get; init; } = [];
 
     /// <summary>
-    /// The redis.conf that this node was started with; empty: it was started as redis-server without a file; null: it has an AkkaKv configuration.
+    /// The path of the redis.conf that this node was started with. Empty if the node was started as redis-server without a file; null if it uses an AkkaKv
+    /// configuration.
     /// </summary>
     public string? ConfigFile { get; init; }
 
-    /// <summary>The values of parameters without an effect in AkkaKv, for CONFIG GET.</summary>
+    /// <summary>The values of Redis parameters that have no effect in AkkaKv. They are kept only so that CONFIG GET can show them.</summary>
     public IReadOnlyList<(string Name, string Value)> Shown { get; init; } = [];
 
     /// <summary>The fingerprint (<see cref="RewrittenSettings.FingerprintOf"/>) of each value that the configuration itself declares, by path.</summary>
@@ -120,13 +122,13 @@ public sealed record NodeSettings
     /// <summary>The file from which the secret setting with the given path is read; null if it is not read from a file.</summary>
     public SecretFile? SecretFileOf(string? path) => SecretFiles.FirstOrDefault(file => file.Setting == path);
 
-    /// <summary>The fingerprint of the value that the configuration declares at a path.</summary>
+    /// <summary>The fingerprint of a setting's value as the configuration declares it, ignoring what CONFIG REWRITE has saved.</summary>
     public string FingerprintOfDeclared(string path) => Declared.GetValueOrDefault(path, RewrittenSettings.FingerprintOf(null));
 
     /// <summary>Returns the paths of all settings that the configuration declares within the given section.</summary>
     public IEnumerable<string> DeclaredPaths(string section) => Declared.Keys.Where(path => path.StartsWith(section + ".", StringComparison.Ordinal));
 
-    /// <summary>Whether a port or a link of this process has TLS.</summary>
+    /// <summary>Whether this process uses TLS on any listening port or outgoing connection.</summary>
     public bool UsesTls => TlsPort is not null || TlsLink is not null;
 
     /// <summary>Returns a setting's configured value from <see cref="Values"/>.</summary>

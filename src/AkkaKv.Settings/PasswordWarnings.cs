@@ -57,7 +57,7 @@ public static class PasswordWarnings
             return false;
         }
 
-        // When Redis rewrites a sentinel.conf, it lists the default user explicitly, even if that user has no password.
+        // Check the default user's ACL rules, because a sentinel.conf rewritten by Redis lists that user even if it has no password.
         var rules = sentinel.UserLines.Split('\n').Select(line => line.Split(' ')).FirstOrDefault(words => words is ["user", "default", ..]);
         return rules is null || (rules.Contains("on") && rules.Contains("nopass") && rules[^1] is "+@all" or "allcommands");
     }

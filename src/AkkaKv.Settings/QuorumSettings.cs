@@ -18,7 +18,7 @@ public sealed record QuorumSettings
     /// <summary>The minimum number of quorum members. A node that is configured with fewer does not start.</summary>
     public int NodesMin { get; init; } = 3;
 
-    /// <summary>How long a reply waits for the majority.</summary>
+    /// <summary>How long the reply to a client waits for a majority of the shard's data nodes to confirm.</summary>
     public TimeSpan ReplyTimeout { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <inheritdoc/>
@@ -43,7 +43,7 @@ public sealed record QuorumSettings
     };
 
     /// <summary>
-    /// Validates the settings of a quorum member. A node that was removed from the list while it ran may start again, so that it can be added back.
+    /// Validates a data node's quorum settings. A node that was removed from the member list at run time is allowed to start, so that it can be added back.
     /// </summary>
     internal void Check(NodeSettings settings, SettingsReader reader)
     {

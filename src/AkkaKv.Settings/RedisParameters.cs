@@ -15,12 +15,14 @@ public static class RedisParameters
     public static IEnumerable<string> PathsOfSection =>
         ConfigTable.All.Where(parameter => parameter is { IsAdjustable: true, Path: null }).Select(parameter => $"{Section}.{parameter.Name}");
 
-    /// <summary>Converts a parameter and its CONFIG GET value to setting paths and texts.</summary>
+    /// <summary>Converts a Redis CONFIG parameter and its value, as CONFIG GET shows it, to the equivalent HOCON setting paths and values.</summary>
     public static IEnumerable<(string Path, string Text)> ToSettings(ConfigParameter parameter, string value) =>
         parameter == Setting.ClientOutputBufferLimit ? OutputLimits(value)
         : [parameter.Path is { } path ? (path, parameter.Type.ToHocon(value)) : ($"{Section}.{parameter.Name}", value)];
 
-    /// <summary>Reads <see cref="Section"/>: names of parameters with their values, each checked as CONFIG SET does.</summary>
+    /// <summary>
+    /// Reads the Redis CONFIG parameters and their values from the HOCON section <see cref="Section"/>, and validates each as CONFIG SET would.
+    /// </summary>
     internal static IReadOnlyList<(string Name, string Value)> Read(SettingsReader reader)
     {
         var parameters = new List<(string Name, string Value)>();

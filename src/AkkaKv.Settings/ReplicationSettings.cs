@@ -53,7 +53,8 @@ public sealed record ReplicationSettings
             MasterPassword = reader.Secrets.Read($"{At}.master-password"),
         };
 
-        // Problems are listed in the order of reading, which for SourceAddress and ReplicaIgnoreMaxMemory differs from the order in reference.conf.
+        // Configuration errors are reported in the order in which the settings are read. SourceAddress and ReplicaIgnoreMaxMemory are read in a different order
+        // than reference.conf lists them.
         reader.ReadRow(Setting.SourceAddress);
         reader.ReadRowsThrough(Setting.ReplicaReadOnly);
         reader.ReadRow(Setting.ReplicaIgnoreMaxMemory);

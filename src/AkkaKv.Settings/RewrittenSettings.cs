@@ -8,7 +8,7 @@ namespace AkkaKv.Settings;
 
 /// <summary>One setting saved by CONFIG REWRITE.</summary>
 /// <param name="Path">The setting's full path.</param>
-/// <param name="Text">The setting's saved value; null: the value that the configuration declares was removed.</param>
+/// <param name="Text">The setting's saved value; null if CONFIG REWRITE recorded that the configured value was removed.</param>
 /// <param name="InsteadOf">
 /// A fingerprint (<see cref="RewrittenSettings.FingerprintOf"/>) of the value that the configuration had for this setting when CONFIG REWRITE ran.
 /// </param>
@@ -25,7 +25,7 @@ public sealed class RewrittenSettings(IDisk disk, string directory)
     /// <summary>The path of the file with the settings saved by CONFIG REWRITE.</summary>
     public string FilePath => _file.FilePath;
 
-    /// <summary>A fingerprint of a declared value that does not reveal it, as it may be a password.</summary>
+    /// <summary>Hashes a setting's configured value, so that it can be compared later without being stored. The value may be a password.</summary>
     public static string FingerprintOf(string? declared) =>
         declared is null ? "" : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(declared)).AsSpan(0, 8));
 

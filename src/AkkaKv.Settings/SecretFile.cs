@@ -2,7 +2,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;
 
-/// <summary>The file that a secret setting comes from, with <c>FILE.previous</c> beside it.</summary>
+/// <summary>The file from which a secret setting is read. After a rotation, the old secret is in <c>FILE.previous</c> beside it.</summary>
 /// <param name="Setting">The path of the secret's setting, without <c>-file</c>.</param>
 /// <param name="Path">The path of the file that holds the secret.</param>
 public sealed record SecretFile(string Setting, string Path)

@@ -11,7 +11,10 @@ public sealed record SentinelSettings
     /// <summary>Addresses to listen on, as <see cref="ListenAddress.ParseAll"/> reads them.</summary>
     public required string Host { get; init; }
 
-    /// <summary>Port to listen on; 0 lets the system choose, or, with a <see cref="TlsPort"/>, there is none.</summary>
+    /// <summary>
+    /// The sentinel's non-TLS port. If it is 0, the operating system chooses a port, unless <see cref="TlsPort"/> is set, in which case only the TLS port is
+    /// opened.
+    /// </summary>
     public required int Port { get; init; }
 
     /// <summary>Port to listen on with TLS; 0: none.</summary>
@@ -35,7 +38,7 @@ public sealed record SentinelSettings
     /// <summary>The password with which the sentinel's clients must authenticate; empty: none.</summary>
     public required RotatingSecret Password { get; init; }
 
-    /// <summary>Further users, lines of "user NAME rules"; each character is one byte.</summary>
+    /// <summary>The sentinel's additional ACL users, as lines of the form <c>user NAME rules</c>. Each character of the string stands for one byte.</summary>
     public string UserLines { get; init; } = "";
 
     /// <summary>The passwords of users that have a <c>password-file</c>, by name. They are not in <see cref="UserLines"/>.</summary>
@@ -78,7 +81,7 @@ public sealed record SentinelSettings
     /// </summary>
     public string Id { get; init; } = "";
 
-    /// <summary>The newest epoch that is known at the very first start.</summary>
+    /// <summary>The sentinel's current epoch at its very first start, when it has no saved state yet.</summary>
     public int CurrentEpoch { get; init; }
 
     /// <summary>Whether the sentinel records, at its very first start, that the cluster is waiting to be restored from a backup.</summary>

@@ -5,10 +5,10 @@ namespace AkkaKv.Settings;
 /// </summary>
 public static class SettingPath
 {
-    /// <summary>Appends a name to a path.</summary>
+    /// <summary>Appends a name to a dotted setting path, and quotes the name if it contains a dot.</summary>
     public static string Join(string path, string name) => name.Contains('.') ? $"{path}.\"{name}\"" : $"{path}.{name}";
 
-    /// <summary>The names of a path, without quotes.</summary>
+    /// <summary>Splits a dotted setting path into its names, and removes the quotes around them.</summary>
     public static string[] Split(string path)
     {
         var names = new List<string>();

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace AkkaKv.Settings;
 
-/// <summary>The written forms of switches, durations and sizes in settings.</summary>
+/// <summary>Parses the text of boolean, duration and size values in settings.</summary>
 public static class SettingValueSyntax
 {
     /// <summary>Describes the forms that <see cref="TryDuration"/> accepts, for error messages.</summary>

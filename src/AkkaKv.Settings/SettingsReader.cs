@@ -63,8 +63,8 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
     }
 
     /// <summary>
-    /// Reads the settings of all CONFIG parameters up to and including <paramref name="last"/>, in the order of reference.conf. Reading them early only changes
-    /// the order in which errors are listed.
+    /// Reads the settings behind the CONFIG parameters in reference.conf order, up to and including <paramref name="last"/>. Calling this is optional: it
+    /// affects only the order in which configuration errors are listed.
     /// </summary>
     public void ReadRowsThrough(ConfigParameter last)
     {
@@ -76,7 +76,7 @@ public sealed class SettingsReader(IReadOnlyDictionary<string, SettingEntry> ent
         ReadRow(last);
     }
 
-    /// <summary>Reads the settings of the remaining CONFIG parameters, and returns the values of all parameters.</summary>
+    /// <summary>Reads the settings behind all CONFIG parameters that have not been read yet, and returns the values of all parameters.</summary>
     public SettingValues ReadAllRows()
     {
         foreach (ConfigParameter row in ConfigTable.ByPath.Values)

@@ -12,7 +12,10 @@ namespace AkkaKv.Slots;
 /// </remarks>
 public sealed class ClusterBootstrap
 {
-    /// <summary>How long nothing must change before the cluster starts, so that the creating tool can check it once more.</summary>
+    /// <summary>
+    /// How long the nodes' bootstrap state must stay unchanged before the cluster starts. The delay lets the tool that creates the cluster, such as redis-cli,
+    /// run its final check.
+    /// </summary>
     private const long QuietMs = 2_500;
 
     /// <summary>The interval between two gossip rounds.</summary>
@@ -56,7 +59,7 @@ public sealed class ClusterBootstrap
     /// <summary>All known nodes, including this one.</summary>
     public IReadOnlyCollection<BootstrapNode> Nodes => _nodes.Values;
 
-    /// <summary>The nodes to gossip with now: those still to be met, and the next known nodes in rotation.</summary>
+    /// <summary>The nodes to gossip with now: the new nodes that have yet to be contacted, plus the next few known nodes in round-robin order.</summary>
     public IReadOnlyList<ShardNode> NextPeers(long now)
     {
         if (now < _askAt)
@@ -142,7 +145,10 @@ public sealed class ClusterBootstrap
 
     /// <summary>Merges another node's gossip. Returns whether any of it was new.</summary>
     /// <param name="text">The result of the other node's <see cref="ToGossip"/>.</param>
-    /// <param name="from">The address at which the node was contacted, which may differ from its own; null if it contacted this node.</param>
+    /// <param name="from">
+    /// The address that this node used to contact the gossip's sender, which may differ from the address that the sender announces; null if the sender made the
+    /// contact.
+    /// </param>
     /// <param name="now">The current time in Unix milliseconds.</param>
     /// <exception cref="FormatException">The gossip text is malformed.</exception>
     public bool MergeGossip(string text, ShardNode? from, long now)
@@ -172,7 +178,7 @@ public sealed class ClusterBootstrap
         return isNews;
     }
 
-    /// <summary>Records that a node that was met belongs to an existing cluster, which this node will join.</summary>
+    /// <summary>Records that a node contacted during the bootstrap already belongs to a cluster, and that this node will join that cluster.</summary>
     public void Join(BootstrappedCluster cluster, long now)
     {
         if (Joined is null)
@@ -200,7 +206,8 @@ public sealed class ClusterBootstrap
     }
 
     /// <summary>
-    /// Whether this node may start in the <see cref="Joined"/> cluster: at once if it is an initial member, otherwise after a period without changes.
+    /// Whether this node may now start as a member of the <see cref="Joined"/> cluster. An initial member of that cluster may start at once; any other node
+    /// waits until the bootstrap state has been unchanged for a while.
     /// </summary>
     public bool MayBegin(long now) => Joined is { } cluster && (now - _changedAt >= QuietMs || cluster.Shards.Any(IsIn));
 
@@ -215,7 +222,7 @@ public sealed class ClusterBootstrap
             return first;
         }
 
-        // The name must be unique: shard names are never reused, and other nodes may be joining at the same time.
+        // A new shard's name must be unique, because shard names are never reused and other nodes may be joining at the same time.
         if (!_nodes.TryGetValue(Own.MasterId, out var master) || master.ShardName.Length == 0)
         {
             return new BootstrappedShard(string.Create(CultureInfo.InvariantCulture, $"shard-{Own.Node.Port}-{Own.Stamp / 1000}"), [], [Own.Node]);
@@ -230,7 +237,7 @@ public sealed class ClusterBootstrap
     {
         var shards = Masters().Select((master, index) => (Name: $"shard{index + 1}", Master: master)).ToList();
 
-        // Two nodes may have been given the same slot before they met.
+        // List each hash slot under only one shard, because two nodes may have been assigned the same slot before they learned of each other.
         var taken = new bool[KeySlot.Count];
         var map = SlotMap.Of(1, [.. shards.Select(shard => (shard.Name, Spans(Slots(shard.Master).Where(slot => !taken[slot] && (taken[slot] = true)))))]);
         return new ClusterView(
@@ -239,7 +246,10 @@ public sealed class ClusterBootstrap
 
     private bool IsIn(BootstrappedShard shard) => shard.Nodes.Any(node => node.Id == Own.Node.Id);
 
-    /// <summary>Counting the slots is not enough, because two nodes may have been given the same slots before they met.</summary>
+    /// <summary>
+    /// Whether every hash slot has exactly one master. Counting the slots would not be enough, because two nodes may have been assigned the same slots before
+    /// they learned of each other.
+    /// </summary>
     private static bool HasEachSlotOneMaster(List<BootstrapNode> masters) =>
         masters.SelectMany(Slots).Order().SequenceEqual(Enumerable.Range(0, KeySlot.Count));
 
@@ -267,7 +277,7 @@ public sealed class ClusterBootstrap
         return ranges;
     }
 
-    /// <summary>The masters in slot order; those without slots come last.</summary>
+    /// <summary>The masters, ordered by their first hash slot. Masters without slots come last.</summary>
     private IEnumerable<BootstrapNode> Masters() =>
         _nodes.Values.Where(node => node.MasterId.Length == 0 || !_nodes.ContainsKey(node.MasterId))
             .OrderBy(node => node.Slots.Count == 0 ? KeySlot.Count : node.Slots[0].First);

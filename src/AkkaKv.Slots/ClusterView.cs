@@ -24,7 +24,7 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     public bool IsComplete { get; } = map is { } known && !known.Shards.Where((_, index) => known.HasSlots(index))
         .Except(shards.Select(shard => shard.Name)).Any();
 
-    /// <summary>A 64-bit hash of the view, so that a node with an identical view needs no update.</summary>
+    /// <summary>A 64-bit hash of the slot map and the shards' nodes, used to skip updating a node that already has the same topology.</summary>
     public long Digest => _digest ??= ComputeDigest();
 
     /// <summary>Finds a shard by name; null if it is unknown.</summary>
@@ -52,11 +52,13 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     public ClusterView Replace(IEnumerable<Shard> told) =>
         new(map, [.. told.UnionBy(shards, shard => shard.Name).OrderBy(shard => shard.Name, StringComparer.Ordinal)]);
 
-    /// <summary>Returns this cluster view's version of each shard in <paramref name="told"/> for which the view has a later epoch.</summary>
+    /// <summary>
+    /// Finds the shards in <paramref name="told"/> that are outdated, and returns this node's or router's version of each, which has a later epoch.
+    /// </summary>
     public IReadOnlyList<Shard> NewerThan(IEnumerable<Shard> told) =>
         [.. told.Where(shard => Find(shard.Name)?.Epoch > shard.Epoch).Select(shard => Find(shard.Name)!)];
 
-    /// <summary>Returns a cluster view without the shards that are neither in the given list nor own any slots.</summary>
+    /// <summary>Returns a cluster view that keeps only the given shards and the shards that own slots.</summary>
     public ClusterView Only(IReadOnlyList<Shard> named)
     {
         var names = named.Select(shard => shard.Name).ToHashSet(StringComparer.Ordinal);

@@ -7,7 +7,8 @@ namespace AkkaKv.Slots;
 public sealed record RebalanceMove(string From, string To, double Fraction)
 {
     /// <summary>
-    /// How slot count, memory and command rate are weighted in the load of which a fraction is to move; null if the fraction is of the number of slots.
+    /// The weights of slot count, memory and command rate in the load that <c>Fraction</c> refers to. If null, <c>Fraction</c> is a fraction of the source
+    /// shard's slots.
     /// </summary>
     public ShardLoadWeights? Weights { get; init; }
 }
@@ -62,9 +63,9 @@ public static class RebalancePlanner
         map.RangesOf(shardName).Sum(range => range.Count) >= (1 - Tolerance) * KeySlot.Count / shardCount;
 
     /// <summary>
-    /// Plans a slot move from a shard that is leaving the cluster to the shard with the fewest slots, filling the target to about the average. It moves all
-    /// remaining slots if every shard is already near the average, or if only a few would be left: the leaving shard would be stuck with just those few if its
-    /// nodes came back.
+    /// Plans a slot move from a shard that is leaving the cluster to the shard with the fewest slots, bringing the target up to about the average. All
+    /// remaining slots are moved if every shard is already near the average, or if only a few would be left: should the leaving shard's nodes come back, it
+    /// would be stuck with just those few.
     /// </summary>
     private static RebalanceMove PlanLeaving(SlotMap map, ShardLoad leaving, List<ShardLoad> staying)
     {

@@ -4,11 +4,11 @@ namespace AkkaKv.Slots;
 
 /// <summary>Decides when the moves that <see cref="RebalancePlanner"/> plans are started: rarely, and not for a short-lived imbalance.</summary>
 /// <param name="isEmptied">Whether a shard is being drained at a given time, because its nodes are stopping.</param>
-/// <param name="isWatched">Whether a shard's master is watched.</param>
+/// <param name="isWatched">Whether this sentinel monitors the named shard's master.</param>
 /// <param name="canServe">Whether a shard has enough nodes to serve slots at a given time.</param>
 public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<string, bool> isWatched, Func<Shard, long, bool> canServe)
 {
-    /// <summary>A load report older than this is ignored.</summary>
+    /// <summary>A shard's load report is ignored for rebalancing once it is older than this.</summary>
     private const long LoadAgeMaxMs = 15_000;
 
     /// <summary>The pause in rebalancing after a move, and after a shard is added.</summary>
@@ -18,8 +18,8 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     private const long UnevenMs = 60_000;
 
     /// <summary>
-    /// While the shards are balanced, the rebalancing planner runs only about this many times in the period in which every shard reports its load once, because
-    /// each run examines all shards.
+    /// While the shards are balanced, the rebalancing planner runs only about this many times per round of load reports (one report from each shard). The limit
+    /// is needed because each run examines all shards.
     /// </summary>
     private const int PlansPerRound = 8;
 
@@ -74,7 +74,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
             return null;
         }
 
-        // A leaving shard is drained without delay.
+        // If a shard is leaving the cluster, its slots are moved without delay; only ordinary rebalancing has to wait.
         _unevenSince ??= now;
         if (!IsLeaving(share, known) && (!IsOn || now < _restsUntil || (_withoutShare.Count == 0 && now - _unevenSince < UnevenMs)))
         {

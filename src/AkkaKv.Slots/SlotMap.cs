@@ -130,7 +130,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     /// <summary>The shard that owns a slot; null if it is unassigned.</summary>
     public string? OwnerOf(int slot) => IndexOfOwner(slot) is var index && index < 0 ? null : Shards[index];
 
-    /// <summary>The slot map version that assigned a slot to its current shard.</summary>
+    /// <summary>The version of the slot map in which the given slot was assigned to its current shard.</summary>
     public long SinceOf(int slot) => SpanOf(slot).Since;
 
     /// <summary>Whether the slot's previous shard handed it over itself. If so, that shard no longer serves it, and any keys left there are stale.</summary>
@@ -288,7 +288,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
 
         var kept = _spans.SelectMany(span => span.Range.Without(given).Select(range => span with { Range = range }));
 
-        // Drop the moves whose slots have just been reassigned.
+        // Drop any slot move in progress that includes one of the reassigned slots.
         return new SlotMap(
             next, shards, owners, Join(kept.Concat(given.Select(range => new SlotSpan(range, next, isHandedOver))), owners),
             [.. Moves.Where(move => !move.HasAnyOf(slots))]);

@@ -3,13 +3,13 @@ namespace AkkaKv.Slots;
 /// <summary>The kind of change to a <see cref="SlotMove"/> in the slot map.</summary>
 public enum SlotChangeKind
 {
-    /// <summary>The slot move begins.</summary>
+    /// <summary>Records the start of a slot move in the slot map.</summary>
     Begin,
 
     /// <summary>The slot move completes: the target has all keys, and owns the slots from now on.</summary>
     Complete,
 
-    /// <summary>The slot move ends without effect.</summary>
+    /// <summary>The slot move is cancelled, and the source shard keeps the slots.</summary>
     Cancel,
 }
 

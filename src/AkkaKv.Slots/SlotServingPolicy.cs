@@ -10,7 +10,8 @@ namespace AkkaKv.Slots;
 public sealed class SlotServingPolicy(string shardName, long leaseMaxMs)
 {
     /// <summary>
-    /// Each entry says that hash slots assigned after slot map version <c>Version</c> may still be served by their previous owner until the time <c>Until</c>.
+    /// Pairs of a slot map version and a deadline. Hash slots that this shard was assigned after <c>Version</c> may still be served by their previous owner
+    /// until <c>Until</c>.
     /// </summary>
     private readonly Queue<(long Version, long Until)> _known = new();
     private int _index = -1;
@@ -43,7 +44,8 @@ public sealed class SlotServingPolicy(string shardName, long leaseMaxMs)
     public string? OwnMove { get; set; }
 
     /// <summary>
-    /// Whether the shard owns the slot and a former master began to move it. How far that move got is unknown, so it must end before the slot is served.
+    /// Whether the shard owns the hash slot, but a previous master of the shard started moving it. That move's progress is unknown, so this master must not
+    /// serve the slot until the move has ended.
     /// </summary>
     public bool IsMovedByAnother(int slot) => Map is { Moves.Count: > 0 } map && Owns(slot) && map.MoveOf(slot) is { } move && move.Id != OwnMove;
 

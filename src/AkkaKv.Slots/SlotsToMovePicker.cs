@@ -6,8 +6,8 @@ namespace AkkaKv.Slots;
 public static class SlotsToMovePicker
 {
     /// <summary>
-    /// The most load that may move, as a multiple of the requested fraction. At twice that fraction, the target would become the overloaded shard and move the
-    /// slots back.
+    /// The upper limit on the load of the slots picked for a move, as a multiple of the load that was requested to move. Moving twice the requested load would
+    /// overload the target shard, which would then move the slots back.
     /// </summary>
     private const double ExcessMax = 1.25;
 

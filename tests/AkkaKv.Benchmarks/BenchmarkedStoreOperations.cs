@@ -3,7 +3,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>The operations on the store that are measured, each as one call.</summary>
+/// <summary>The key store operations that the benchmark measures. Each method performs one operation.</summary>
 internal static class BenchmarkedStoreOperations
 {
     /// <summary>GET: finds a random key and reads its value.</summary>
@@ -37,7 +37,7 @@ internal static class BenchmarkedStoreOperations
         return 0;
     }
 
-    /// <summary>SET with an expiry of a random key that exists.</summary>
+    /// <summary>Runs SET on a random existing key and gives it an expiry time.</summary>
     public static int OverwriteSetWithExpiry(PrefilledBenchmarkStore data)
     {
         var key = data.NextKey();

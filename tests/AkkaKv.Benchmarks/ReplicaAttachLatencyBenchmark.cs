@@ -5,9 +5,9 @@ using AkkaKv.Benchmarks.SideBySide;
 namespace AkkaKv.Benchmarks;
 
 /// <summary>
-/// Attaches replicas one after another to a master with many keys, and prints the longest PING latency during each, with and without a client that keeps
-/// overwriting keys. An equal time without a replica shows the machine's own stalls. The replicas discard their input, because a real one would compete with
-/// the master for processors that it does not share in production.
+/// Measures a master's longest PING latency while a replica does a full resynchronisation of many keys, with and without a client that overwrites keys. A run
+/// of equal length without a replica shows the machine's own stalls. The replicas discard what they receive, so that they do not compete with the master for
+/// processors, which they would not share in production.
 /// </summary>
 internal static class ReplicaAttachLatencyBenchmark
 {
@@ -25,7 +25,7 @@ internal static class ReplicaAttachLatencyBenchmark
         Console.WriteLine("|---|---|---|---|---|---|---|");
         Measure(static () => ServerProcess.StartAkkaKv(SideBySideBenchmarkOptions.BuiltProgram, "akkakv.persistence.save="), data);
 
-        // Redis waits five seconds for more replicas unless told otherwise.
+        // Turn off Redis's default five-second wait for more replicas before it starts a full resynchronisation.
         if (RedisBenchmark.CanCompare("redis-server"))
         {
             Measure(static () => ServerProcess.StartRedis("--repl-diskless-sync-delay", "0"), data);

@@ -2,7 +2,7 @@ using BenchmarkDotNet.Attributes;
 
 namespace AkkaKv.Benchmarks;
 
-/// <summary>The store alone, with a million keys: time and managed bytes of one operation.</summary>
+/// <summary>Benchmarks the key-value store in isolation, with up to a million keys. Measures the time and the managed allocations per operation.</summary>
 [MemoryDiagnoser]
 public class StoreBenchmarks
 {

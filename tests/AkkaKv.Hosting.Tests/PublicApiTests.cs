@@ -8,7 +8,8 @@ public sealed class PublicApiTests
     private const BindingFlags Declared = BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
     /// <summary>
-    /// Applications are compiled against the public API. An intended change goes into src/AkkaKv.Hosting/PublicApi.txt, where a reviewer sees it.
+    /// Guards against accidental changes to the public API, which applications are compiled against. Record an intended change in
+    /// src/AkkaKv.Hosting/PublicApi.txt, where a reviewer sees it.
     /// </summary>
     [Fact]
     public void The_public_API_matches_PublicApi_txt()

@@ -73,7 +73,8 @@ internal sealed class DowningActor : HandlerActor
         _sawUnreachable = state.Unreachable.Count > 0;
         ReportReached(state);
 
-        // Only cluster leaders get reachability reports, so a new leader restarts the downing timers.
+        // Only the Akka cluster leader decides which members to down, because only leaders get the reachability reports. Other nodes pass an empty member list,
+        // so that the downing timers start from zero when a node becomes leader.
         var decides = state.Unreachable.Count > 0 && _cluster.SelfAddress.Equals(state.Leader);
         foreach (var address in _policy.SelectMembersToDown(decides ? Describe(state) : [], elapsedMs))
         {
@@ -91,8 +92,8 @@ internal sealed class DowningActor : HandlerActor
     }
 
     /// <summary>
-    /// Tells the cluster leaders which members marked unreachable are known to be alive. The leader is the first reachable member, but each member sees itself
-    /// as reachable, so all members ordered before the leader also consider themselves leader and are told too.
+    /// Reports to the Akka cluster leader which members are alive although marked unreachable. The leader is the first reachable member in sort order.
+    /// Unreachable members that sort before it get the report too, because each of them considers itself reachable and therefore the leader.
     /// </summary>
     private void ReportReached(ClusterEvent.CurrentClusterState state)
     {

@@ -21,7 +21,7 @@ internal interface IMembership
     /// </summary>
     IDisposable Subscribe(IActorRef subscriber);
 
-    /// <summary>The actor <c>/user/NAME</c> of a node. Messages to it may be lost.</summary>
+    /// <summary>Returns a handle for sending messages to the actor <c>/user/NAME</c> on the given node. Delivery is not guaranteed.</summary>
     /// <param name="address">The target node's address. <see cref="SelfAddress"/> and an address with local scope mean the local node.</param>
     /// <param name="actorName">The target actor's name below <c>/user</c>.</param>
     ICanTell At(Address address, string actorName);

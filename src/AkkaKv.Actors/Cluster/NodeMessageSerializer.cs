@@ -495,7 +495,9 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         writer.Write(bytes);
     }
 
-    /// <summary>Checks the length against the remaining bytes, so a corrupt length cannot cause a large allocation.</summary>
+    /// <summary>
+    /// Reads a length-prefixed byte array. The length is checked against the rest of the message, so a corrupt length cannot cause a large allocation.
+    /// </summary>
     private static byte[] ReadBytes(BinaryReader reader)
     {
         var length = reader.ReadInt32();

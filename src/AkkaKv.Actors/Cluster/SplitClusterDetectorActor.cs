@@ -11,11 +11,12 @@ using AkkaKv.Settings;
 namespace AkkaKv.Actors.Cluster;
 
 /// <summary>
-/// <c>/user/seeds</c>: detects that this node was removed from its cluster, or that the cluster has split in two. Akka repairs neither. The node asks seed
-/// nodes and sentinels whether it is a member in their view; they answer only if it is not.
+/// The actor <c>/user/seeds</c> detects that this node was removed from its cluster, or that the cluster has split in two; Akka repairs neither. It asks the
+/// seed nodes and sentinels whether they count this node as a member, and they answer only if they do not.
 /// </summary>
 /// <remarks>
-/// If the <see cref="RejoinPolicy"/> decides that the node must rejoin, the node downs itself, and <see cref="LifeCycle.RejoinLoop"/> joins the cluster again.
+/// If the <see cref="RejoinPolicy"/> decides that this node must rejoin, the node marks itself as Down in the Akka cluster, and
+/// <see cref="LifeCycle.RejoinLoop"/> joins the cluster again.
 /// </remarks>
 internal sealed class SplitClusterDetectorActor : HandlerActor, IWithTimers
 {
@@ -31,7 +32,9 @@ internal sealed class SplitClusterDetectorActor : HandlerActor, IWithTimers
     /// <summary>For how many membership query rounds a sentinel is still queried after it has left the cluster. A seed node is always queried.</summary>
     private const int FormerSentinelRounds = 3_600;
 
-    /// <summary>For how many query rounds another node must keep refusing this node before this node rejoins the cluster.</summary>
+    /// <summary>
+    /// For how many rounds of membership queries (one per second) another node must keep refusing this node's connections before this node rejoins the cluster.
+    /// </summary>
     private const int RefusedRoundsMin = 5;
 
     private static readonly TimeSpan AskInterval = TimeSpan.FromSeconds(1);
@@ -154,8 +157,8 @@ internal sealed class SplitClusterDetectorActor : HandlerActor, IWithTimers
             return;
         }
 
-        // If the sender is not a member of this cluster, query it in return: this node may be the one that must rejoin, and the sender may be the only node
-        // that it knows in the other cluster.
+        // If the asking node is not a member of this cluster, send it a membership query in return. The cluster may have split, this node may be the one that
+        // must rejoin, and the asking node may be its only contact on the other side.
         var isMember = IsMember(asker, asked.Uid);
         if (!isMember || asked.IsStranger)
         {
@@ -215,8 +218,8 @@ internal sealed class SplitClusterDetectorActor : HandlerActor, IWithTimers
     }
 
     /// <summary>
-    /// Handles another node's refusal of this node's connections. Earlier AkkaKv versions refuse a removed member for days, and so never answer its membership
-    /// queries. Later versions refuse it for only a second or two, until Akka prunes its list of refused nodes.
+    /// Rejoins the cluster if another node keeps refusing (quarantining) this node's connections. Earlier AkkaKv versions refuse a removed member for days, so
+    /// they never answer its membership queries. Later versions refuse it for only a second or two, until Akka prunes its list of refused nodes.
     /// </summary>
     private void OnQuarantined(ThisActorSystemQuarantinedEvent quarantined)
     {

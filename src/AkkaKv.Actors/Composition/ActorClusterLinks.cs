@@ -33,7 +33,9 @@ internal sealed class ActorClusterLinks(IActorContext context, IActorRef? sender
         node.Host.Length == 0 ? _local : new Address(_membership.SelfAddress.Protocol, _local.System, node.Host, node.Port);
 }
 
-/// <summary>Translates Akka's addresses. All nodes of a cluster have the same protocol and system name.</summary>
+/// <summary>
+/// Converts Akka addresses to a host and port. Those two identify a node, because all nodes of a cluster use the same protocol and actor system name.
+/// </summary>
 internal static class NodeAddresses
 {
     /// <summary>Converts an Akka address to the node's host and cluster port. A local address has an empty host.</summary>

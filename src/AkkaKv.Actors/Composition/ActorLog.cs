@@ -34,7 +34,7 @@ internal sealed class ActorLog(LoggingBus bus, string source, Type type) : Loggi
 /// <summary>Makes an <see cref="ActorLog"/>.</summary>
 internal static class ActorLogExtensions
 {
-    /// <summary>The log of this context's actor.</summary>
+    /// <summary>Creates a log for the actor that owns this actor context.</summary>
     public static ILoggingAdapter GetActorLog(this IActorContext context) =>
         new ActorLog(context.System.EventStream, context.Self.ToString()!, context.Props.Type);
 }

@@ -49,7 +49,8 @@ internal static class ActorSystemConfiguration
                 $"akka.cluster.seed-nodes = "
                     + $"[{string.Join(", ", cluster.Seeds.Concat(contacts.Where(contact => contact != cluster.Reachable)).Distinct()
                         .Select(seed => Quote($"{(cluster.Tls ? "akka.ssl.tcp" : "akka.tcp")}://{cluster.Name}@{seed}")))}]");
-        // The first seed node starts its own cluster if no seed answers within the seed timeout. Other nodes only retry, so their timeout can be short.
+        // Shorten the seed node timeout on all nodes but the first seed node, because they only retry when it expires. The first seed node would start its own
+        // cluster instead.
         if (cluster.Seeds is [var first, ..] && first != cluster.Reachable)
         {
             text.AppendLine("akka.cluster.seed-node-timeout = 500ms");
@@ -88,7 +89,7 @@ internal static class ActorSystemConfiguration
     {
         var level = settings.Log.Level switch
         {
-            // Akka knows no level between DEBUG and INFO.
+            // Map the verbose log level to DEBUG, because Akka has no level between DEBUG and INFO.
             LogThreshold.Verbose => "DEBUG",
             LogThreshold.Nothing => "OFF",
             var other => other.ToString().ToUpperInvariant(),

@@ -16,7 +16,9 @@ internal static class AkkaInterfaceAdapters
     /// <inheritdoc cref="GetMachine(ActorSystem)"/>
     public static MachineServices GetMachine(this IActorContext context) => context.System.GetMachine();
 
-    /// <summary>Sets the machine of a new actor system, before any of our actors is started in it.</summary>
+    /// <summary>
+    /// Gives a new actor system its machine services, such as the clock and the disk. Call it before starting any AkkaKv actor in the system.
+    /// </summary>
     public static void RunOn(this ActorSystem system, MachineServices machine) => system.RegisterExtension(new MachineExtensionId(machine));
 
     /// <summary>Wraps an actor as a mailbox that forwards all messages to the actor.</summary>

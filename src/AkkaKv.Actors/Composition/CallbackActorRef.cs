@@ -2,7 +2,10 @@ using Akka.Actor;
 
 namespace AkkaKv.Actors.Composition;
 
-/// <summary>The sender of a request that does not come from an actor. Unlike <c>Ask</c> it needs no task, so the simulator can run it.</summary>
+/// <summary>
+/// An actor reference that passes replies to a callback, so that code outside an actor can send a request. Unlike <c>Ask</c> it needs no task, so the simulator
+/// can run it.
+/// </summary>
 /// <param name="system">The actor system of the actor that is asked.</param>
 /// <param name="answered">Receives the answer, on the thread of the answering actor.</param>
 internal sealed class CallbackActorRef(ActorSystem system, Action<object> answered) : MinimalActorRef

@@ -110,7 +110,8 @@ internal sealed class ClusterActors : IClusterActorSystem
     void IClusterActorSystem.Terminate(Action terminated) => _context.Systems.Terminate(_system, () => _context.Queue.Post(terminated));
 
     /// <summary>
-    /// The request to leave the cluster is lost with the node actor if the node rejoins meanwhile, so it is sent again to each new node actor.
+    /// Sends the pending request to leave the cluster to the node actor. Rejoining the cluster replaces that actor and loses the request, so it is sent again
+    /// to each new one.
     /// </summary>
     private void SendLeaveRequest()
     {

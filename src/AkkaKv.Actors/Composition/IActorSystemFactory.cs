@@ -28,6 +28,6 @@ public interface IActorSystemFactory
     /// <summary>Calls back when the actor system has ended for any reason, also if it has ended already.</summary>
     void Watch(ActorSystem system, Action ended);
 
-    /// <summary>Ends the actor system and calls back, also if it has ended already.</summary>
+    /// <summary>Terminates the actor system, and invokes the callback once it has terminated, even if it had already done so.</summary>
     void Terminate(ActorSystem system, Action terminated);
 }

@@ -34,7 +34,10 @@ internal sealed class LogForwarder : HandlerActor
         }
     }
 
-    /// <summary>Akka's own lines about membership decisions and shutdown steps are only for debugging. Our actors log the outcomes.</summary>
+    /// <summary>
+    /// Whether a log event is a non-error message from Akka itself, such as a membership decision or shutdown step. These are only useful for debugging,
+    /// because AkkaKv's own actors log the outcomes.
+    /// </summary>
     private static bool IsOfAkkaItself(LogEvent e) =>
         e is not Error && e.LogClass.Assembly != typeof(LogForwarder).Assembly && e.LogClass.Namespace?.StartsWith("Akka.", StringComparison.Ordinal) == true;
 

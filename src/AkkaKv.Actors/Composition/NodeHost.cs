@@ -32,7 +32,7 @@ public sealed class NodeHost : INodeLifeCycleListener
     /// <inheritdoc cref="RunningNode.EndPoint"/>
     public IPEndPoint? EndPoint => _node.EndPoint;
 
-    /// <summary>Status queries about the node.</summary>
+    /// <summary>Answers queries about this node's status.</summary>
     public NodeStatusQueries Queries { get; }
 
     /// <summary>Starts the node. Completes when its ports are open and its data are loaded, or when it has been stopped before that.</summary>

@@ -10,9 +10,9 @@ namespace AkkaKv.Actors.Dispatch;
 /// socket thread is executed there, without a thread hop, and two threads never run the same actor at once.
 /// </summary>
 /// <remarks>
-/// A mailbox that is scheduled while this thread is already running one (an actor sends to another inline actor, or a mailbox has used up its throughput) waits
-/// in a per-thread queue, so the stack stays flat. After <see cref="BorrowedMax"/> the remaining mailboxes go to the thread pool, because the borrowed thread
-/// has its own sockets to serve: a connection that always delivers the next batch before the last is done would starve them.
+/// If a thread schedules a mailbox while it is already running one (an actor sends to another inline actor, or a mailbox has used up its throughput), the new
+/// mailbox waits in a per-thread queue, so the stack does not grow. After <see cref="BorrowedMax"/>, the queued mailboxes go to the thread pool. Otherwise one
+/// connection that keeps delivering request batches would starve the thread's other sockets.
 /// </remarks>
 public sealed class InlineDispatcher : MessageDispatcher
 {
@@ -22,7 +22,10 @@ public sealed class InlineDispatcher : MessageDispatcher
     /// <summary>Each dispatcher has its own per-thread queue of mailboxes: a remoting mailbox must not wait behind a long keyspace command.</summary>
     private readonly ThreadLocal<ThreadMailboxQueue> _trampoline = new(() => new ThreadMailboxQueue());
 
-    /// <summary>Whether this dispatcher's actors always finish quickly, so that they may run even on threads that otherwise never run actors inline.</summary>
+    /// <summary>
+    /// Whether this dispatcher's actors always finish quickly. If so, they run inline on the sender's thread even if that thread forbids inline execution of
+    /// other actors.
+    /// </summary>
     private readonly bool _neverWaits;
 
     public InlineDispatcher(MessageDispatcherConfigurator configurator) : base(configurator)
@@ -33,8 +36,9 @@ public sealed class InlineDispatcher : MessageDispatcher
     }
 
     /// <summary>
-    /// Prevents actors from running inline on the calling thread: the messages it sends are handled on the thread pool. For threads that must stay responsive,
-    /// such as the scheduler's, because a thread that runs an actor inline may also have to run a slow batch from another thread.
+    /// Prevents actors from running inline on the calling thread, so that the messages it sends are handled on the thread pool. Use it for threads that must
+    /// stay responsive, such as the scheduler's: a thread that runs an actor inline may also end up executing a slow request batch that another thread sent to
+    /// that actor.
     /// </summary>
     public static void ExcludeThisThread() => InlineActorPolicy.Forbid();
 

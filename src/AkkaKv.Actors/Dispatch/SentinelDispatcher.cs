@@ -18,8 +18,8 @@ internal sealed class SentinelDispatcher : MessageDispatcher
     private volatile bool _mayWait = true;
 
     /// <summary>
-    /// Creates a dispatcher that chooses the thread again for each message. It sets a throughput deadline, because Akka otherwise runs one message more than
-    /// the throughput setting allows.
+    /// Creates a dispatcher that runs one message at a time, so that it can choose the thread for each. It also sets a throughput deadline, because without one
+    /// Akka runs one more message than the throughput setting allows.
     /// </summary>
     public SentinelDispatcher(MessageDispatcherConfigurator configurator) : base(configurator) => (Throughput, ThroughputDeadlineTime) = (1, 1);
 

@@ -137,7 +137,7 @@ public sealed class SleepingScheduler : SchedulerBase, IDisposable
 
     private void Enqueue(ScheduledTimer entry, long dueTicks)
     {
-        // Cancelled entries stay in the heap until they are due. Purge them when they may be the majority.
+        // Cancelled timers stay in the heap until they are due, so purge them whenever the heap has doubled in size since the last purge.
         if (_entries.Count >= 2 * _entriesAfterPurge)
         {
             var kept = _entries.UnorderedItems.Where(item => !item.Element.IsCanceled).ToList();

@@ -47,7 +47,7 @@ internal static class FailoverWarmUp
         }
         catch (SocketException)
         {
-            // The socket error is the purpose of this warm-up: the socket was never connected.
+            // Expected: the warm-up shuts down an unconnected socket just to provoke this error.
         }
     }
 

@@ -46,7 +46,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
     /// <param name="keyspace">The keyspace actor, which is notified of the current master.</param>
     /// <param name="sentinel">The sentinel actor, which is notified of nodes and their states.</param>
     /// <param name="router">The router actor, which is notified of the masters to forward to.</param>
-    /// <param name="settings">The node's settings, which locate its cluster record; null: no record is kept.</param>
+    /// <param name="settings">The node's settings, which say where the cluster id and slot map are persisted; null if they are not persisted.</param>
     /// <param name="rejoin">The state that the node actor keeps when the node leaves and rejoins the cluster.</param>
     public NodeActor(NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings, RejoinState rejoin)
     {
@@ -102,7 +102,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         MachineServices machine, NodeAnnouncement self, IActorRef keyspace, IActorRef sentinel, IActorRef router, NodeSettings? settings = null,
         RejoinState? rejoin = null)
     {
-        // The cluster record is read here so that a damaged file fails the node's start, and not only the actor.
+        // Read the persisted cluster state here, before the actor is created, so that a damaged file makes the whole node fail to start and not just the actor.
         if (PersistedClusterState.IsKeptBy(settings))
         {
             _ = new ClusterRecordFile(machine.Disk, settings.StateDirectory).Read(settings.Membership);
@@ -110,8 +110,8 @@ public sealed class NodeActor : HandlerActor, IWithTimers
 
         var props = Akka.Actor.Props.Create(() => new NodeActor(self, keyspace, sentinel, router, settings, rejoin ?? new RejoinState()));
 
-        // A sentinel gets a message from every node every second, so its node actor runs directly on the socket's thread. That is not done on a data node,
-        // where client requests would keep that thread busy.
+        // A sentinel gets a message from every node every second, so its node actor runs directly on the socket's I/O thread. A data node's actor does not,
+        // because client requests would keep that thread busy.
         return keyspace.IsNobody() && !sentinel.IsNobody() ? props.WithDispatcher(ActorSystemConfiguration.SentinelDispatcher) : props;
     }
 

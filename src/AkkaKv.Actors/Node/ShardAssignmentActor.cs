@@ -11,7 +11,8 @@ using AkkaKv.Settings;
 namespace AkkaKv.Actors.Node;
 
 /// <summary>
-/// <c>/user/place</c>: runs the <see cref="ShardAssignment"/> and the <see cref="LeavePermissionRequester"/> of a data node whose shard the sentinels choose.
+/// The actor <c>/user/place</c>, which runs a data node's <see cref="ShardAssignment"/> and <see cref="LeavePermissionRequester"/> when the sentinels assign
+/// nodes to shards.
 /// </summary>
 internal sealed class ShardAssignmentActor : HandlerActor, IWithTimers
 {

@@ -21,10 +21,12 @@ internal sealed class DescribeMaster
 {
     public static readonly DescribeMaster Instance = new();
 
-    /// <summary>Asks for the master's report and also makes the monitor send INFO to the data nodes; a later report includes their replies.</summary>
+    /// <summary>
+    /// Asks a master's monitor actor for its report, and also makes it send INFO to the data nodes. Their replies appear only in a later report.
+    /// </summary>
     public static readonly DescribeMaster Refreshed = new();
 }
 
-/// <summary>A sentinel's own state. Details about each master come from its monitor.</summary>
+/// <summary>A report of a sentinel's overall state. Details about each monitored master come separately, from the actor that monitors that master.</summary>
 internal sealed record SentinelOverview(
     string Info, IReadOnlyList<IActorRef> Monitors, IReadOnlyList<SentinelEvent> Events, SlotMap? Slots, SentinelOutlook Process);

@@ -6,15 +6,17 @@ using AkkaKv.Platform;
 namespace AkkaKv.Actors.Operations;
 
 /// <summary>
-/// Serialises a sample message in the background before Hyperion is used. Hyperion generates code for its first message, which would hold up votes and leases
-/// in remoting for hundreds of milliseconds. The warm-up runs only if the status page is used.
+/// Warms up the Hyperion serialiser in the background with a sample message. Hyperion generates code for its first message, which would otherwise delay vote
+/// and lease messages in Akka remoting by hundreds of milliseconds. The warm-up runs only if the status page is used.
 /// </summary>
 internal sealed class HyperionWarmUp(ActorSystem system, IBackgroundWorkRunner workers, ILog log)
 {
     private bool _hasBegun;
     private volatile bool _isDone;
 
-    /// <summary>Whether messages may be sent with Hyperion now. The first call starts the warm-up. Only one actor may call this.</summary>
+    /// <summary>
+    /// Whether the Hyperion serialiser has been warmed up and may be used for messages. The first call starts the warm-up. Only one actor may call this method.
+    /// </summary>
     public bool TryUse()
     {
         if (!_hasBegun)

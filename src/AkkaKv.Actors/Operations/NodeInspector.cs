@@ -43,10 +43,12 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
         };
     }
 
-    /// <summary>Sends a sentinel's view to the requester, if the sentinel answers.</summary>
+    /// <summary>Sends a sentinel's view of the cluster to the requesting actor. Sends nothing if the sentinel does not answer.</summary>
     /// <param name="sentinel">The sentinel actor to query.</param>
-    /// <param name="asker">The actor that receives the sentinel's view.</param>
-    /// <param name="byHyperion">Whether the view is sent as Hyperion-serialised records instead of JSON.</param>
+    /// <param name="asker">The actor that receives the sentinel's view of the cluster.</param>
+    /// <param name="byHyperion">
+    /// Whether the sentinel's view of the cluster is sent as C# records serialised by Akka's Hyperion serialiser, instead of as JSON.
+    /// </param>
     /// <param name="credentials">The state of the certificates and secrets of the sentinel's process.</param>
     public static async Task TellViewAsync(IActorRef sentinel, IActorRef asker, bool byHyperion, CredentialOutlook credentials)
     {
@@ -56,7 +58,9 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
         }
     }
 
-    /// <summary>A sentinel's view after it has refreshed INFO from its data nodes; null if it does not answer.</summary>
+    /// <summary>
+    /// Asks a sentinel for its view of the cluster, after it has refreshed INFO from its data nodes. Returns null if the sentinel does not answer.
+    /// </summary>
     public static async Task<SentinelOutlook?> ViewAsync(IActorRef sentinel, CredentialOutlook credentials) =>
         await Answer(sentinel, () => InspectSentinel(sentinel, DescribeMaster.Refreshed)).ConfigureAwait(ConfigureAwaitOptions.ForceYielding) is { } seen
             ? SentinelOutlook.Of(seen, DateTimeOffset.UtcNow) with { Credentials = credentials }

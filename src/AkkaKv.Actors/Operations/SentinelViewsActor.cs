@@ -5,7 +5,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Actors.Operations;
 
-/// <summary>Asks the local node actor for the views of all sentinels; answered with <see cref="SentinelViews"/>.</summary>
+/// <summary>Asks the local node actor to collect every sentinel's status report on the cluster; answered with <see cref="SentinelViews"/>.</summary>
 internal sealed class CollectSentinelViews
 {
     public static readonly CollectSentinelViews Instance = new();
@@ -47,7 +47,7 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
 
     /// <summary>The Akka props that create a <see cref="SentinelViewsActor"/>.</summary>
     /// <param name="sentinels">The node actors of the sentinels.</param>
-    /// <param name="question">The view request to send to each sentinel.</param>
+    /// <param name="question">The request that asks each sentinel for its status report on the cluster.</param>
     /// <param name="asker">The actor that receives the collected sentinel views.</param>
     public static Props Props(IReadOnlyList<ICanTell> sentinels, SentinelViewRequest question, IActorRef asker) =>
         Akka.Actor.Props.Create(() => new SentinelViewsActor(sentinels, question, asker));
@@ -69,8 +69,8 @@ internal sealed class SentinelViewsActor : HandlerActor, IWithTimers
             return;
         }
 
-        // A sentinel of an earlier release answers at once but with an incomplete status report, so its answer does not shorten the wait for the other
-        // sentinels.
+        // Only a complete status report shortens the wait for the remaining sentinels. A sentinel of an earlier release answers at once, but with an incomplete
+        // report.
         if (view.Self.Id.Length > 0)
         {
             Timers.StartSingleTimer(nameof(NextAnswerTimeout), DeadlineReached.Instance, NextAnswerTimeout);

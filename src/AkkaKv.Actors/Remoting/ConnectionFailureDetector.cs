@@ -5,8 +5,8 @@ namespace AkkaKv.Actors.Remoting;
 /// receipt; a node that sends and receives nothing back closes the connection.
 /// </summary>
 /// <remarks>
-/// Gossip connects every node with every other sooner or later, so heartbeats on each connection would grow with the cluster. Times are monotonic milliseconds.
-/// Not thread-safe.
+/// Heartbeats are avoided because gossip eventually connects every pair of nodes, so their cost would grow with the cluster's size. Times are monotonic
+/// milliseconds. Not thread-safe.
 /// </remarks>
 /// <param name="now">When the connection was made.</param>
 /// <param name="patienceMs">How many milliseconds to wait for the peer's acknowledgement before the connection counts as dead.</param>
@@ -26,8 +26,8 @@ internal sealed class ConnectionFailureDetector(long now, long patienceMs)
     private long? _owedSince;
 
     /// <summary>
-    /// The receipt frame, which acknowledges received data. It is Akka.Remote's heartbeat, so it satisfies nodes that expect heartbeats, plus an extra field
-    /// (15) that Protocol Buffers ignore. That field distinguishes a receipt from a real heartbeat, which must be answered.
+    /// The frame with which a node acknowledges received data. It is an Akka.Remote heartbeat, so nodes that expect heartbeats accept it. An extra Protocol
+    /// Buffers field (number 15), which their parsers ignore, distinguishes it from a real heartbeat, which must be answered.
     /// </summary>
     public static ReadOnlySpan<byte> Receipt => [0x12, 0x02, 0x08, 0x03, 0x78, 0x01];
 
@@ -46,7 +46,7 @@ internal sealed class ConnectionFailureDetector(long now, long patienceMs)
     /// <summary>
     /// Called when bytes have arrived. Returns true if an acknowledgement must be sent, which is never the case before Akka.Remote has sent its first frame.
     /// </summary>
-    /// <param name="isReceipt">Whether the received bytes are only a receipt (the peer's acknowledgement of data).</param>
+    /// <param name="isReceipt">Whether the received bytes are only the peer's acknowledgement of data that this node sent.</param>
     /// <param name="now">The current time in monotonic milliseconds.</param>
     public bool OnReceived(bool isReceipt, long now)
     {

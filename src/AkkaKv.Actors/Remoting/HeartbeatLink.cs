@@ -66,7 +66,7 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 
         target.ByRemoting.Tell(message, sender);
 
-        // The message is counted only after it is sent, so that any delivery probe that covers the message is sent after it.
+        // Count the message only after sending it. A delivery probe confirms all messages counted so far, so it must not be sent ahead of any of them.
         Interlocked.Increment(ref _sentByRemoting);
         if (connection is not null && !Interlocked.Exchange(ref _isAsking, true))
         {

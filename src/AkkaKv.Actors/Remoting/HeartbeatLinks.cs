@@ -10,12 +10,11 @@ internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
 {
     private readonly ConcurrentDictionary<Address, HeartbeatLink> _links = new();
 
-    /// <summary>The heartbeat links of an actor system.</summary>
+    /// <summary>Returns the actor system's heartbeat connections to the other nodes.</summary>
     public static HeartbeatLinks Of(ActorSystem system) => system.WithExtension<HeartbeatLinks, HeartbeatLinksExtensionId>();
 
     /// <summary>
-    /// Whether a message travels over the heartbeat connection between nodes. That is true of the small periodic messages and of the failover messages sent
-    /// between them.
+    /// Whether a message is sent over the separate heartbeat connection between nodes, which carries the small periodic messages and the failover messages.
     /// </summary>
     public static bool Carries(object message) =>
         message is PeerMessage or LeaseMessage or DataNodeStatus or NodeAnnouncement or MasterChanged or HandoverNotice or KeyspaceBusyNotice or ShardLoadReport

@@ -30,8 +30,8 @@ public sealed class HyperionOnDemand : SerializerWithStringManifest
     }
 
     /// <summary>
-    /// Called by the actor system with the settings section of the serializer's name. If this class is registered as the <c>json</c> serializer, that section
-    /// lists no allowed types, so Hyperion's own section takes precedence.
+    /// Called by the actor system with the settings section named after the serializer. Hyperion's own section takes precedence, because the section passed
+    /// when this class is registered as the <c>json</c> serializer lists no allowed types.
     /// </summary>
     public HyperionOnDemand(ExtendedActorSystem system, Config settings)
         : base(system) => _settings = () => system.Settings.Config.GetConfig(SettingsPath)?.WithFallback(settings) ?? settings;

@@ -50,8 +50,8 @@ internal sealed class HyperionPayloadValidator : ITypeFilter
     public bool Lists(Type type) => _shapes.ContainsKey(type);
 
     /// <summary>
-    /// Replaces the filter that Akka builds from the same list, which knows only the short names used on the wire. When writing, Hyperion 0.12.2 passes names
-    /// with the assembly version, so that filter would refuse every listed type.
+    /// Tells the Hyperion serializer whether a type name is allowed, in either its short or its assembly-qualified form. Akka's own filter knows only the short
+    /// form, so it would refuse every allowed type when Hyperion 0.12.2 writes a message and passes the qualified form.
     /// </summary>
     bool ITypeFilter.IsAllowed(string typeName) => _shapes.Keys.Any(type => typeName == type.AssemblyQualifiedName || typeName == NameOf(type));
 

@@ -11,7 +11,7 @@ namespace AkkaKv.Actors.Remoting;
 /// </summary>
 internal sealed class NodeAssociation : AssociationHandle
 {
-    /// <summary>Writes are refused above this many unsent bytes; Akka keeps them and retries.</summary>
+    /// <summary>The limit on a connection's unsent bytes. Above it, writes are refused, and Akka.Remote keeps the messages and retries.</summary>
     private const int UnsentMax = 32 * 1024 * 1024;
 
     /// <summary>Delay before Akka.Remote is notified that the other node has closed the connection.</summary>
@@ -52,7 +52,7 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <param name="frameLengthMax">The maximum frame length.</param>
     /// <param name="patience">How long the other node may take to acknowledge data.</param>
     /// <param name="dropped">Called with the length of a frame that is too long to be sent.</param>
-    /// <param name="link">Sends heartbeats to the other node; null: this connection carries none.</param>
+    /// <param name="link">Sends heartbeats to the other node; null if this connection carries no heartbeats.</param>
     public NodeAssociation(Address local, Address remote, Stream stream, int frameLengthMax, TimeSpan patience, Action<int> dropped, HeartbeatLink? link = null)
         : base(local, remote)
     {
@@ -68,7 +68,7 @@ internal sealed class NodeAssociation : AssociationHandle
     /// <summary>Completes when the connection is closed.</summary>
     public Task Ended => _ended.Task;
 
-    /// <summary>How long the other node may take to acknowledge data.</summary>
+    /// <summary>How long the other node may take to acknowledge the data sent on this connection.</summary>
     public TimeSpan ReceiptTimeout { get; }
 
     /// <summary>Whether this node opened the connection.</summary>
@@ -91,7 +91,10 @@ internal sealed class NodeAssociation : AssociationHandle
         return true;
     }
 
-    /// <summary>Writes a message as a heartbeat frame in the thread's <see cref="HeartbeatBatch"/>. Returns false if the message was not written.</summary>
+    /// <summary>
+    /// Buffers a message as a heartbeat frame, to be sent with the current thread's <see cref="HeartbeatBatch"/>. Returns false if the message could not be
+    /// encoded or buffered.
+    /// </summary>
     public bool TryWriteHeartbeat(string receiver, long uid, object message, IActorRef? sender)
     {
         if (_heartbeats?.Encode(receiver, uid, message, sender) is not { } frame || frame.Length > _frameLengthMax || !Append(frame))
@@ -104,12 +107,12 @@ internal sealed class NodeAssociation : AssociationHandle
     }
 
     /// <summary>
-    /// Called when Akka.Remote has accepted a second connection from the same node but has not used it yet. From then on, Akka.Remote drops everything that
-    /// arrives on the first connection, on which it still writes.
+    /// Called when Akka.Remote has accepted a second connection from the same node but has not used it yet. From then on, Akka.Remote still writes on the first
+    /// connection, but drops everything that arrives on it.
     /// </summary>
     /// <remarks>
-    /// Akka.Remote expects the other node to write on the new connection. But that node may have abandoned it, after a timeout or on learning that this node
-    /// has restarted, and keep writing on this one. So a message that still arrives here closes this connection, and both nodes reconnect.
+    /// Akka.Remote expects the other node to write on the second connection. But that node may have abandoned it, after a timeout or on learning that this node
+    /// has restarted, and keep writing on the first. So if a message still arrives on the first connection, that connection is closed and both nodes reconnect.
     /// </remarks>
     public void OnInboundAccepted()
     {
@@ -177,7 +180,7 @@ internal sealed class NodeAssociation : AssociationHandle
 
     private bool WriteForRemoting(ReadOnlySpan<byte> payload)
     {
-        // A write to a closing connection is reported as successful. False means "try again", and Akka.Remote would retry its greeting until the handshake
+        // Report a write to a closing connection as successful. Akka.Remote takes false to mean "try again", and would resend its handshake message until it
         // times out, ignoring that the connection has ended.
         if (!Append(payload))
         {

@@ -58,7 +58,9 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
 
     /// <summary>Runs the accepting side of the handshake, and returns the caller's address.</summary>
     /// <param name="stream">The connection accepted from the calling node.</param>
-    /// <param name="objection">An already known reason to refuse the caller, which is sent to it; null: none.</param>
+    /// <param name="objection">
+    /// The reason to refuse the calling node, if one is known before the handshake; otherwise null. The reason is sent to that node.
+    /// </param>
     /// <param name="cancellation">Cancels the handshake.</param>
     /// <inheritdoc cref="CallAsync"/>
     public async Task<string> AnswerAsync(Stream stream, NodeRefusedException? objection, CancellationToken cancellation)

@@ -149,8 +149,9 @@ public sealed class NodeTransport : Transport
     };
 
     /// <summary>
-    /// Connects to a peer with the current cluster secret and, if that is refused, with the previous one. This takes a second connection, because a handshake
-    /// (also in earlier releases) checks only one secret. Akka sees a single attempt, so it does not temporarily block (gate) the address.
+    /// Connects to a peer with the current cluster secret and, if that is refused, with the previous secret. The retry needs a second connection, because a
+    /// handshake checks only one secret, in earlier releases too. Akka sees both as a single attempt, so it does not temporarily block (gate) the peer's
+    /// address.
     /// </summary>
     private async Task<Stream> CallWithEitherSecretAsync(Address remote, CancellationToken cancellation)
     {

@@ -89,7 +89,10 @@ public sealed class RouterActor : HandlerActor, IWithTimers
     }
 }
 
-/// <summary>Tells a router to drain its clients. The answer is <see cref="Done"/>.</summary>
+/// <summary>
+/// Tells a router to stop taking requests and to close each client's connection once its pending requests are answered. The router replies with
+/// <see cref="Done"/> when it has finished or the drain timeout has expired.
+/// </summary>
 internal sealed class DrainRouter
 {
     public static readonly DrainRouter Instance = new();

@@ -19,7 +19,7 @@ internal sealed class MonitorActors(IActorContext context, TlsContext? tls, Traf
     /// <summary>Wraps a monitor actor as a mailbox. The result compares equal to the mailbox that <see cref="Start"/> returned for the same actor.</summary>
     public static IMailbox MailboxOf(IActorRef monitor) => new MonitorActorMailbox(monitor);
 
-    /// <summary>The actor behind a mailbox that <see cref="Start"/> has returned.</summary>
+    /// <summary>Returns the monitor actor that a mailbox from <see cref="Start"/> wraps.</summary>
     public static IActorRef ActorOf(IMailbox monitor) => ((MonitorActorMailbox)monitor).Actor;
 
     /// <inheritdoc/>

@@ -119,7 +119,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         return Directive.Stop;
     });
 
-    /// <summary>After a failure, the sentinel reloads its state file and reopens its port.</summary>
+    /// <summary>After a crash restarts the sentinel actor, it reloads its state file and reopens its client port.</summary>
     protected override void PostRestart(Exception reason)
     {
         base.PostRestart(reason);

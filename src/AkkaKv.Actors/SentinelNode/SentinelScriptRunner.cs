@@ -10,7 +10,7 @@ namespace AkkaKv.Actors.SentinelNode;
 
 /// <summary>Runs the processes of user scripts as the <see cref="ScriptQueue"/> decides, and reports their outcomes to it.</summary>
 /// <param name="self">The sentinel's actor; receives <see cref="ScriptEnded"/>.</param>
-/// <param name="turns">The sentinel's timers.</param>
+/// <param name="turns">Schedules timers that run inside the sentinel actor.</param>
 /// <param name="publish">Logs and publishes a sentinel event.</param>
 /// <param name="clock">The clock for the scripts' timeouts and retries.</param>
 internal sealed class SentinelScriptRunner(IActorRef self, IActorWorkScheduler turns, Action<PublishEvent> publish, IClock clock) : IScriptRunner
@@ -110,7 +110,7 @@ internal sealed class SentinelScriptRunner(IActorRef self, IActorWorkScheduler t
         }
         catch (Exception problem) when (problem is Win32Exception or InvalidOperationException or AggregateException)
         {
-            // The process has already exited; its exit is reported as usual.
+            // Ignore the error: the script's process has already exited, and its exit is reported as usual.
         }
     }
 }

@@ -75,7 +75,9 @@ internal sealed class ArchiveFiles(JobEventLoop loop, IArchiveStore store, bool 
         return bytes;
     }
 
-    /// <summary>Reads a file of any size, one piece ahead of the caller. The checksum is compared before the last piece is handed out.</summary>
+    /// <summary>
+    /// Streams an archive file of any size in chunks, reading one chunk ahead of the caller. The checksum is verified before the last chunk is returned.
+    /// </summary>
     public async IAsyncEnumerable<ReadOnlyMemory<byte>> StreamAsync(string folder, ArchiveFileEntry file, [EnumeratorCancellation] CancellationToken stop)
     {
         var name = $"{folder}/{file.Name}";

@@ -7,7 +7,9 @@ namespace AkkaKv.Backup.Archives;
 /// <param name="ToMs">The Unix time of the range's last restore point.</param>
 /// <param name="IsContinuous">Whether "backup follow" recorded the range.</param>
 /// <param name="Shards">The number of shards at the range's last restore point.</param>
-/// <param name="Bytes">The size of the base snapshots and logs that the range's restore points use. Ranges can share these files.</param>
+/// <param name="Bytes">
+/// The size in bytes of the base snapshots and logs needed to restore any point in this time range. Other time ranges may share these files.
+/// </param>
 internal sealed record RestorableRange(long FromMs, long ToMs, bool IsContinuous, int Shards, long Bytes);
 
 /// <summary>

@@ -7,7 +7,8 @@ internal sealed record ArchiveOptions
     public bool IsContinuous { get; init; }
 
     /// <summary>
-    /// The retention period of the archive; null: for ever. A continuous backup deletes only its own data, and a single backup only older single backups.
+    /// How long the archive keeps backups; null to keep them for ever. A continuous backup deletes only its own old data, and a one-time backup deletes only
+    /// older one-time backups.
     /// </summary>
     public long? RetentionMs { get; init; }
 

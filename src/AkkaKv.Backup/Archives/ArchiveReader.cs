@@ -87,7 +87,8 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
 
         Task<bool> MoveNextAsync()
         {
-            // If the read fails, check the newest manifest: report that the snapshot has expired if retention has removed it, and otherwise rethrow the error.
+            // If reading the snapshot fails, check the newest manifest. If retention has removed the snapshot, report it as expired; otherwise rethrow the
+            // error.
             var step = pieces.MoveNextAsync().AsTask();
             return ReadChainAsync(chainId, stop, _ => step);
         }
@@ -139,8 +140,8 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
     });
 
     /// <summary>
-    /// Whether a damaged backup may contain a restore point closer to the requested time. When a one-off backup has lost its manifest, only its start time is
-    /// known. When a continuous backup has lost its manifest, the fallback copy still lists every restore point up to the time when that copy was written.
+    /// Whether a damaged backup may hide a restore point closer to the requested time than the best one found. If a one-off backup's manifest is lost, only its
+    /// start time is known. If a continuous backup's manifest is lost, its fallback manifest lacks the newest restore points.
     /// </summary>
     private static bool MayHideBetterPoint(BackupFolder backup, long timeMs, RestorePoint? before) =>
         backup.Damage is not null && (ArchivePathNames.StartOf(backup.Name) is { } startMs

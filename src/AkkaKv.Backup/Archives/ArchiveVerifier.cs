@@ -213,8 +213,8 @@ internal sealed class ArchiveVerifier
             Count(segment.File);
         }
 
-        // Reports a structural error only if it is the backup chain's first problem. After that the position in the replication stream is unknown, so only
-        // checksum errors are meaningful.
+        // Reports a structural error in a backup chain only if it is the chain's first problem. After any problem, the position in the replication stream is
+        // unknown, so only checksum errors are meaningful.
         void Require(bool condition, string name, string problem)
         {
             if (!condition && _problems.Count == known)
@@ -274,7 +274,7 @@ internal sealed class ArchiveVerifier
     {
         protected override void OnValue(KeyValueEntry entry)
         {
-            // Nothing to do: loading the value has already validated it.
+            // The snapshot's value needs no further check, because loading it has already validated it.
         }
     }
 }

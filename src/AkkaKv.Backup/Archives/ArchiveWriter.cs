@@ -192,7 +192,10 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     /// <summary>Stops writing the archive. Unflushed data may be lost.</summary>
     public void Dispose() => _closed.Cancel();
 
-    /// <summary>A log is useless without its base snapshot, which a lifecycle rule of the object store may have deleted.</summary>
+    /// <summary>
+    /// Tries to continue a stored backup chain. Ends the chain and returns null if its base snapshot is missing or damaged, because a log is useless without
+    /// it. An object store's lifecycle rule may have deleted the snapshot.
+    /// </summary>
     private async Task<BackupChain?> TryResumeAsync(StoredChain chain, CancellationToken stop)
     {
         try

@@ -21,12 +21,12 @@ internal sealed record BackupChain(
 /// <summary>A position between two commands of a replication stream.</summary>
 /// <param name="ReplicationId">The replication id with which PSYNC continues from this stream position.</param>
 /// <param name="Offset">The replication offset.</param>
-/// <param name="Database">The database that the stream has selected.</param>
+/// <param name="Database">The database that is selected at this position of the replication stream.</param>
 internal sealed record StreamPosition(string ReplicationId, long Offset, int Database);
 
 /// <summary>A FLUSHALL, FLUSHDB or SWAPDB in a log.</summary>
 /// <param name="Command">The command's name in upper case.</param>
-/// <param name="Offset">The offset of the command, or of the transaction that contains it.</param>
+/// <param name="Offset">The replication offset of the FLUSHALL, FLUSHDB or SWAPDB, or of the transaction that contains it.</param>
 /// <param name="TimeMs">When the command ran, in Unix time on the recorder's clock.</param>
 /// <param name="Client">The client's address, name and user; empty if the server does not report them.</param>
 /// <param name="Databases">The database numbers that the command names: none for FLUSHALL, one for FLUSHDB, two for SWAPDB.</param>

@@ -26,7 +26,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
 
     public FolderEntries Entries { get; private set; } = new([], []);
 
-    /// <summary>Whether the backup's run was interrupted, or is still running, before its first restore point.</summary>
+    /// <summary>Whether the backup has no restore point yet, because it was interrupted or is still running.</summary>
     public bool IsUnfinished => Damage is null && Manifest.NewestPoint() is null;
 
     public static async Task<List<BackupFolder>> LoadAllAsync(ArchiveFiles files, CancellationToken stop)

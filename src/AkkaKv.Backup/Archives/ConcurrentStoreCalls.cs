@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Archives;
 
-/// <summary>Helpers for concurrent calls to a store.</summary>
+/// <summary>Helpers for concurrent calls to a backup archive's storage.</summary>
 internal static class ConcurrentStoreCalls
 {
     /// <summary>Waits for a call whose outcome no longer matters.</summary>
@@ -16,7 +16,7 @@ internal static class ConcurrentStoreCalls
         }
     }
 
-    /// <summary>Makes a call for each item, several at once. The results have the order of the items.</summary>
+    /// <summary>Makes an asynchronous storage call for each item, several at a time, and returns the results in the order of the items.</summary>
     public static async Task<List<TResult>> MapAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> call)
     {
         var results = new List<TResult>();

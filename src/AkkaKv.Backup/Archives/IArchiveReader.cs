@@ -18,6 +18,6 @@ internal interface IArchiveReader
     /// <summary>Reads the RDB bytes of a backup chain's base snapshot.</summary>
     IAsyncEnumerable<ReadOnlyMemory<byte>> ReadBaseAsync(string chainId, CancellationToken stop);
 
-    /// <summary>Reads exactly the bytes of a chain's replication stream between two offsets, in pieces that may split commands.</summary>
+    /// <summary>Reads a backup chain's replication stream from one offset to another, exactly. A command may be split across the returned buffers.</summary>
     IAsyncEnumerable<ReadOnlyMemory<byte>> ReadLogAsync(string chainId, long fromOffset, long toOffset, CancellationToken stop);
 }

@@ -5,7 +5,10 @@ namespace AkkaKv.Backup.Archives;
 /// </summary>
 internal interface IArchiveWriter
 {
-    /// <summary>The backup chains (a snapshot and its log) that the previous run of the same kind has left, and that this run may continue.</summary>
+    /// <summary>
+    /// The backup chains (each a snapshot and its log) that the previous backup run of the same kind left in the archive, and that the current run may
+    /// continue.
+    /// </summary>
     IReadOnlyList<BackupChain> Resumable { get; }
 
     /// <summary>Whether too much data is queued for the store. The recorder then adds nothing until this is false again.</summary>
@@ -43,6 +46,8 @@ internal interface IBaseSnapshotWriter : IDisposable
     /// <summary>Appends bytes to the snapshot. The caller may reuse them once the call has completed.</summary>
     ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken stop);
 
-    /// <summary>Waits until the snapshot is stored. From then on, the log that follows it may be appended.</summary>
+    /// <summary>
+    /// Waits until the base snapshot is stored in the backup archive. Only then may the replication log that follows the snapshot be appended.
+    /// </summary>
     Task CompleteAsync(CancellationToken stop);
 }

@@ -5,7 +5,7 @@ namespace AkkaKv.Backup.Archives;
 /// called a chain), up to a recorded offset and only for the slots that it owned at that time. Slot moves need no special handling, because the new owner's
 /// stream contains the imported keys.
 /// </summary>
-/// <param name="TimeMs">The restore point's Unix time on the recorder's clock. Every write acknowledged before that time is included.</param>
+/// <param name="TimeMs">The restore point's Unix time on the backup tool's clock. Every write acknowledged before that time is included.</param>
 /// <param name="Shards">
 /// The position in each shard's backup log that belongs to this restore point. No hash slot belongs to more than one of these shards.
 /// </param>

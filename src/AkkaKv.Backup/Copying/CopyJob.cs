@@ -15,7 +15,10 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
     /// </summary>
     private const long StopGraceMs = 7_000;
 
-    /// <summary>The recorder reads the ACL users every two seconds, and a cutover must include the users as of its request.</summary>
+    /// <summary>
+    /// The delay between a cutover request and the cutover. The source's ACL users are read only every two seconds, and the cutover must include the users as
+    /// they were when it was requested.
+    /// </summary>
     private const long CutoverDelayMs = 2_200;
     private const long PromotionPatienceMs = 30_000;
     private const long RetryDelayMs = 1_000;
@@ -169,7 +172,8 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
     }
 
     /// <summary>
-    /// Refuses to copy a cluster into itself. Returns the source's name, which the copy writes into the keys that mark the target as having an unfinished copy.
+    /// Returns a name that identifies the source cluster, and throws if the source and the target are the same cluster. The name is stored in the target's
+    /// marker keys, which show that a copy is unfinished.
     /// </summary>
     private async Task<string> IdentifySourceAsync(CancellationToken stop)
     {

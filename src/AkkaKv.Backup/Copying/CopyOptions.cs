@@ -10,7 +10,7 @@ internal sealed record CopyOptions
     public bool Replaces { get; init; }
 
     /// <summary>
-    /// Whether <see cref="Replaces"/> may remove the keys of a standby (a target that an earlier copy has filled) even when the source seems to have lost its
+    /// Whether <see cref="Replaces"/> may delete the keys that an earlier copy wrote to the target server, even when the source server seems to have lost its
     /// data.
     /// </summary>
     public bool Forces { get; init; }

@@ -20,8 +20,8 @@ internal sealed class CopySession(
     private long _retryAtMs = long.MinValue;
 
     /// <summary>
-    /// The hash slots whose data differed between source and target, and the restore point at which they were compared. The slots are rebuilt on the target
-    /// once the archive has new snapshots in place of all those that the restore point used.
+    /// The hash slots in which the copy's source and target differed, and the restore point used for the comparison. The slots are rebuilt on the target once
+    /// all of that restore point's snapshots have been superseded in the archive.
     /// </summary>
     private (SlotSet Slots, RestorePoint Compared)? _repair;
     private bool _hasRepaired;
@@ -119,7 +119,9 @@ internal sealed class CopySession(
         return report is null ? null : (report, pause);
     }
 
-    /// <summary>Attempts the cutover. Returns null if the target must be repaired first.</summary>
+    /// <summary>
+    /// Attempts the cutover from the copy's source cluster to its target. Returns null if their data differ, so that the target must be repaired first.
+    /// </summary>
     private async Task<CopyReport?> CutOverAsync(CutoverWritePause pause, CancellationToken stop, CancellationToken abort)
     {
         progress.Begin("pausing");

@@ -14,8 +14,8 @@ internal sealed class CopyStagingArchive : IAsyncDisposable
     private const long RebaseMinBytes = 1L << 30;
 
     /// <summary>
-    /// How much history the archive keeps before the restore point last applied to the copy's target. Identical restore points are stored only once per second,
-    /// so the stored one may be older than the applied one.
+    /// How much history a live copy's staging archive keeps before the restore point last applied to the destination. The margin is needed because identical
+    /// restore points are stored only once per second, so the stored one may be older than the applied one.
     /// </summary>
     private const long KeptBeforeMs = 2_000;
 

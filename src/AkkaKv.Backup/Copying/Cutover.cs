@@ -66,8 +66,8 @@ internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, LiveCo
     }
 
     /// <summary>
-    /// Finds the replication log that leads a shard from one restore point to a later one. Throws if there is none, because rebuilding the shard from a
-    /// snapshot would take too long while the source is paused.
+    /// Finds the part of the replication log to replay to bring a shard from one restore point to a later one. Throws if there is none, because rebuilding the
+    /// shard from a snapshot would take too long while the source cluster's writes are paused.
     /// </summary>
     private async Task<LogReplayPlan> FindPathAsync(RestorePoint from, ShardRestorePosition to) =>
         await LogReplayPlan.FindAsync(work.Reader, from, to, pause.Lost) is { } path && path.Start.Slots.Equals(to.Slots)

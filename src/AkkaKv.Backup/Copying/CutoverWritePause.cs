@@ -50,7 +50,10 @@ internal sealed class CutoverWritePause(JobEventLoop loop, LiveCopyClusterReader
         return [.. _masters.Select(master => (master.Slots, master.Offset))];
     }
 
-    /// <summary>Checks that the source cluster's write pause was not interrupted, and makes it expire on all masters after the given time.</summary>
+    /// <summary>
+    /// Sets the write pause on all masters of the copy's source cluster to expire after the given time, and checks that the pause has not been interrupted so
+    /// far.
+    /// </summary>
     public async Task EndAfterAsync(long lengthMs)
     {
         await StopKeepingAsync();

@@ -12,7 +12,8 @@ namespace AkkaKv.Backup.Copying;
 /// <param name="loop">The job's event loop.</param>
 /// <param name="target">The cluster that the copy writes to.</param>
 /// <param name="sourceName">
-/// A description of the source cluster. Every copy from that source writes it into the keys that mark the target as having an unfinished copy.
+/// A description of the source cluster. The copy stores it in marker keys on the target cluster, so that a later run can recognise an unfinished copy from the
+/// same source.
 /// </param>
 /// <param name="options">The copy's options, which decide whether the initial load may delete keys that the target cluster already has.</param>
 /// <param name="progress">The job's progress.</param>
@@ -27,7 +28,9 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
     private RestorePointReplayer? _replayer;
     private long _completedClears = -1;
 
-    /// <summary>The restore point that the target holds; null while the target is between points or in an unknown state.</summary>
+    /// <summary>
+    /// The restore point whose data the target cluster holds; null while a restore point is being applied, or if the cluster's state is unknown.
+    /// </summary>
     public RestorePoint? Applied { get; private set; }
 
     public bool HasBegun { get; private set; }
@@ -36,8 +39,8 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
     public long Steps { get; private set; }
 
     /// <summary>
-    /// Whether the operator has allowed the live copy to delete the target cluster's keys when it applies its first restore point. If an earlier run has
-    /// already filled the target, --force is needed too, because --replace may be left over from the first start.
+    /// Whether the operator has allowed the live copy to delete the target cluster's keys before its initial load. That takes --replace. If an earlier copy
+    /// filled the target, it also takes --force, because --replace may just be left over on the command line.
     /// </summary>
     public bool MayReplace => options.Replaces && !HasBegun && (options.Forces || _state?.Mark is not { Job: Job });
 
@@ -106,7 +109,9 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
         await CompleteAsync(point, stop);
     }
 
-    /// <summary>Rewrites the given slots, the functions and the users on the target.</summary>
+    /// <summary>
+    /// Clears the given hash slots on the target cluster and refills them from the last applied restore point. Also rewrites the Redis functions and ACL users.
+    /// </summary>
     public async Task RebuildAsync(SlotSet slots, CancellationToken stop)
     {
         var point = Applied!;
@@ -124,7 +129,7 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
         !HasBegun ? AdmitAsync(stop) : Applied is { } point ? AdvanceAsync(point, stop) : target.CommitAsync(stop);
 
     /// <summary>
-    /// Writes to every shard of the target cluster, so that the live copy's next update of the target can detect whether a shard has lost any data written so
+    /// Writes a marker to every shard of the target cluster. The live copy's next update can then detect whether a shard has lost any of the data copied so
     /// far.
     /// </summary>
     public Task ProbeAsync(CancellationToken stop) => target.SetCompleteAsync(true, stop);
@@ -135,7 +140,9 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
     public Task SuspendAsync(CancellationToken stop) =>
         HasBegun && Applied is { } point ? target.SuspendAsync(CopyStagingArchive.NameOf(point), stop) : Task.CompletedTask;
 
-    /// <summary>Releases the copy's target for normal use. After a transient failure the target is still a standby.</summary>
+    /// <summary>
+    /// Ends the live copy and opens its target cluster for normal use. If that fails with a transient error, the target cluster stays a standby.
+    /// </summary>
     public async Task FinishAsync(CancellationToken stop)
     {
         Applied = null;
@@ -152,7 +159,7 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
 
     private async Task BeginAsync(CancellationToken stop)
     {
-        // Check the target again, because reading the source may have taken a long time.
+        // Check again that the target cluster may be overwritten, because reading the source cluster may have taken a long time.
         var suspendedAt = await AdmitAsync(stop);
         if (Applied is not null && suspendedAt != CopyStagingArchive.NameOf(Applied))
         {

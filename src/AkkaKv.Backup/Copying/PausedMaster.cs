@@ -46,7 +46,7 @@ internal sealed class PausedMaster(JobEventLoop loop, ShardMaster master, Server
         await ConfirmAsync(long.MaxValue);
     }
 
-    /// <summary>Ends the pause over a new connection, because the old one may have failed.</summary>
+    /// <summary>Ends the master's write pause. Uses a new connection, because the one that started the pause may have failed.</summary>
     public async Task EndAsync(LiveCopyClusterReader source)
     {
         try

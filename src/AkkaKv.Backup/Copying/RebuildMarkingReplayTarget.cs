@@ -4,10 +4,13 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
 
-/// <summary>Marks the target as incomplete before any slots are cleared, so that a later promotion of the target can detect an interrupted rebuild.</summary>
+/// <summary>
+/// Marks the target cluster of a copy as incomplete before any of its hash slots are cleared for reloading. A later promotion of that cluster can then detect
+/// that the reload was interrupted.
+/// </summary>
 internal sealed class RebuildMarkingReplayTarget(ClusterRestoreTarget target, JobProgress progress) : IReplayTarget
 {
-    /// <summary>How many times the copy has deleted the keys of a set of hash slots on the target cluster.</summary>
+    /// <summary>How many times the cluster copy job has cleared a set of hash slots on the target cluster.</summary>
     public long Clears { get; private set; }
 
     public bool IsFull => target.IsFull;

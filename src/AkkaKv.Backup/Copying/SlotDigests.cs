@@ -4,7 +4,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>The digest and the number of keys of each slot of a cluster, and the digests of each master's function libraries and search indexes.</summary>
-/// <remarks>Several threads may add keys at once, each to slots of its own.</remarks>
+/// <remarks>Several threads may add keys concurrently, as long as no two of them add keys of the same hash slot.</remarks>
 internal sealed class SlotDigests
 {
     private readonly ulong[] _sums = new ulong[KeySlot.Count];

@@ -13,7 +13,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Copying;
 
 /// <summary>
-/// Digests one master's snapshot as it arrives. A value's digest is the sum of its parts' hashes, so encodings and the order of tables do not count.
+/// Computes a digest of each key in a master's snapshot while the snapshot arrives. A value's digest is the sum of its elements' hashes, so it does not depend
+/// on the encoding or on hash table order.
 /// </summary>
 /// <remarks>
 /// The digest leaves out data that also differs between a master and its replicas: access times, a HyperLogLog's form and cached estimate, the sign of a zero
@@ -46,7 +47,7 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
 
     public SavedIndexes Indexes { get; } = new();
 
-    /// <summary>The digests of the libraries, and of the search indexes and aliases that can be copied.</summary>
+    /// <summary>Returns the digests of the snapshot's function libraries, and of those search indexes and aliases that can be copied.</summary>
     public HashSet<ulong> DigestDefinitions() =>
         [.. Libraries, .. IndexDefinitionSet.Of(Indexes).Requests.Select(request => OrderSensitiveHash.Of(IndexDefinitionsPayload.Create([request])).Value)];
 

@@ -53,7 +53,8 @@ internal sealed class SourceDataLossDetector(
     }
 
     /// <summary>
-    /// A snapshot lacks the keys of slots that have moved to its shard since it was taken, so in a sharded cluster the keys are counted on the live source.
+    /// Whether the copy's live source is sharded and still has enough keys in the given slots. A snapshot cannot show that, because it lacks the keys of slots
+    /// that moved to its shard after it was taken.
     /// </summary>
     private async Task<bool> HasImportedAsync(SlotSet slots, long heldKeys, CancellationToken stop) =>
         (await source.Finder.FindAsync(stop)).IsSharded && (await source.DigestAsync(expiredAtMs: 0, stop)).KeysIn(slots) * ShrinkFactorMax >= heldKeys;

@@ -14,8 +14,8 @@ internal sealed class WorkDirectory(JobEventLoop loop, string path, IDiskFile lo
         var (disk, lockPath) = (loop.Machine.Disk, Path.Combine(path, LockName));
         try
         {
-            // The cluster copy fsyncs its lock file before it creates its local archive. So only an archive with a lock file beside it is known to belong to a
-            // copy and is safe to delete.
+            // Refuse an archive that has no lock file beside it. A cluster copy fsyncs its lock file before it creates its local archive, so such an archive is
+            // not known to belong to a copy and is not safe to delete.
             if (disk.Exists(ArchiveIn(path)) && !disk.FileExists(lockPath))
             {
                 throw new BackupException(BackupFailureKind.InUse, $"{ArchiveIn(path)} was not made by a copy. Remove it, or choose another --work-dir.");

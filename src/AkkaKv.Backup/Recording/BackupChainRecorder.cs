@@ -34,8 +34,8 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
     public bool Awaits(MasterOffsetCheckpoint checkpoint) => _session?.Awaits(checkpoint) == true;
 
     /// <summary>
-    /// Passes a checkpoint (a master's committed replication offset) to the backup's replication connection. If there is no connection, it opens one, because
-    /// the checkpoint proves that the server is a working master.
+    /// Passes a checkpoint (a master's committed replication offset) to the backup's replication connection. If no connection is open, connects to that master
+    /// instead, because the checkpoint proves that it is a working master.
     /// </summary>
     public void Commit(MasterOffsetCheckpoint checkpoint)
     {

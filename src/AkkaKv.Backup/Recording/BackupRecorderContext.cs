@@ -22,12 +22,14 @@ internal sealed class BackupRecorderContext(
 
     public bool IsContinuous => isContinuous;
 
-    /// <summary>Wakes the recorder when a checkpoint request or a log has made progress, or a task has ended.</summary>
+    /// <summary>
+    /// Wakes the backup recorder when a checkpoint request or the recording of a shard's log has made progress, or a background task has ended.
+    /// </summary>
     public EventLoopConditionVariable Changed { get; } = new(loop);
 
     /// <summary>
-    /// The most recent barrier at which the masters hold back their replies so that a restore point is consistent across shards. Clients wait while it lasts,
-    /// so the backup postpones slow work on its event loop until it ends.
+    /// The most recent checkpoint barrier, during which the masters delay their replies so that a restore point is consistent across shards. Because clients
+    /// are waiting, the backup postpones slow work until the barrier ends.
     /// </summary>
     public CheckpointBarrier? Hold { get; set; }
 
@@ -36,7 +38,7 @@ internal sealed class BackupRecorderContext(
     /// <summary>When the backup recorder last made progress towards a restore point, on the monotonic clock.</summary>
     public long ProgressedAt { get; set; } = loop.NowMs;
 
-    /// <summary>The latest problem that has not been resolved.</summary>
+    /// <summary>The backup recorder's most recent problem; null once that problem is resolved.</summary>
     public (string Topic, string Message)? Problem { get; private set; }
 
     public Task WaitForHoldAsync(CancellationToken stop) => Hold?.WaitAsync(stop) ?? Task.CompletedTask;
@@ -44,7 +46,7 @@ internal sealed class BackupRecorderContext(
     /// <summary>Tracks a background task, whose exception ends the recording.</summary>
     public void Watch(Task task) => _tasks.Add(NotifyAfterAsync(task));
 
-    /// <summary>Forgets the tasks that have ended, and throws if one has failed.</summary>
+    /// <summary>Stops tracking the backup recorder's finished background tasks, and rethrows the exception if one has failed.</summary>
     public async Task CheckTasksAsync()
     {
         if (_tasks.Find(task => task.IsFaulted) is { } failed)
@@ -65,8 +67,8 @@ internal sealed class BackupRecorderContext(
     }
 
     /// <summary>
-    /// Whether to retry after a server's refusal. A missing permission or command before the first restore point is a setup mistake; later it may be a change
-    /// that an operator will undo.
+    /// Whether the backup should retry a request that a server refused. Before the first restore point, a missing permission or unknown command is a setup
+    /// mistake and is not retried; later it may be a change that an operator will undo.
     /// </summary>
     public bool MayRetry(BackupException refusal) =>
         LastPoint is not null || !(refusal.Failure is BackupFailureKind.Denied or BackupFailureKind.Usage || IsUnknownCommand(refusal.Message));
@@ -82,7 +84,7 @@ internal sealed class BackupRecorderContext(
         }
     }
 
-    /// <summary>Reports a problem that the recorder tries to overcome.</summary>
+    /// <summary>Records and logs a problem after which the backup recorder will retry.</summary>
     public void Report(string topic, string message)
     {
         Problem = (topic, message.TrimEnd('.'));

@@ -30,8 +30,8 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
 
     public void Commit(MasterOffsetCheckpoint checkpoint)
     {
-        // The first PSYNC changes a master's replication id. A different id therefore indicates a new master only if the checkpoint was requested after the
-        // PSYNC.
+        // A different replication id indicates a new master only if the checkpoint was requested after the backup's PSYNC, because a master changes its
+        // replication id at its first PSYNC.
         if (checkpoint.Master != master || (_stream is not null && checkpoint.AskedAt > _synchronizedAt && checkpoint.ReplicationId != _stream.ReplicationId))
         {
             Drop("the shard has a new master");
@@ -95,7 +95,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
         }
         catch (OperationCanceledException) when (!stop.IsCancellationRequested)
         {
-            // The replication connection was cancelled by <c>Drop</c>, which has already reported the reason.
+            // Ignore the cancellation: Drop has closed the backup's replication connection and has already reported why.
         }
     }
 
@@ -107,8 +107,8 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
     }
 
     /// <summary>
-    /// Whether to retry after a failure. The archive writer throws only after its own retries. A continuous backup then repeats a failed snapshot, but a failed
-    /// append to the log is final.
+    /// Whether the backup should retry after a failure. The archive writer has already done its own retries by the time it throws. A continuous backup still
+    /// repeats a snapshot that could not be stored, but a failed append to the log is never retried.
     /// </summary>
     private bool MayRetry(BackupException failure) =>
         _stream is null ? run.MayRetry(failure) : failure.IsTransient && _streamingSince is null && (run.IsContinuous || _storingSince is null);
@@ -127,7 +127,8 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
         var bytes = await link.ReadSnapshotAsync(WriteAsync, dropped);
         feed.BytesLeft = 0;
 
-        // Do not complete the snapshot in the archive until a checkpoint confirms it, because it may contain writes that a failover will undo.
+        // Wait until a checkpoint shows that the master has committed all writes in the snapshot, before marking the snapshot complete in the archive. Until
+        // then, a failover could undo some of those writes.
         while (!stream.IsBehind)
         {
             await _changed.WaitAsync(dropped);

@@ -13,7 +13,7 @@ internal sealed class CheckpointBarrier(JobEventLoop loop, int masters, int leng
 
     public bool IsOver { get; private set; }
 
-    /// <summary>Whether all masters had answered CHECKPOINT MARK before any of them resumed replying to clients.</summary>
+    /// <summary>Whether all masters answered CHECKPOINT MARK before the backup stopped waiting for them.</summary>
     public bool IsComplete => _unmarked == 0;
 
     public void CountMark()

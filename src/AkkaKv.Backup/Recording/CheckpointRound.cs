@@ -13,7 +13,8 @@ internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoi
     public long StartedAt => startedAt;
 
     /// <summary>
-    /// Whether this round of backup checkpoints may become a restore point; false if it only serves to let more of the shards' replication logs be archived.
+    /// Whether this round of backup checkpoints may become a restore point. If false, its only purpose is to let the backup archive more of each shard's
+    /// replication stream.
     /// </summary>
     public bool SeeksPoint => seeksPoint;
 

@@ -24,8 +24,8 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
     public string? Obstacle { get; private set; }
 
     /// <summary>
-    /// When checkpoints are next requested from all masters. A silent master delays the others only briefly. Masters that are always slow get more time,
-    /// because otherwise no set of checkpoints would include all of them.
+    /// Returns when the backup next asks all masters for a checkpoint (their replication offset). An unresponsive master delays that request only briefly.
+    /// Masters that are always slow get more time, because otherwise no round of checkpoints would ever be complete.
     /// </summary>
     public long DueAt(List<ShardRecorder> shards)
     {

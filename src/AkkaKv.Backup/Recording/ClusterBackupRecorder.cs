@@ -21,7 +21,9 @@ internal sealed class ClusterBackupRecorder(
     private readonly List<ShardRecorder> _shards = [];
     private long? _rebaseRequestedAt;
 
-    /// <summary>Takes new base snapshots and adds exactly one restore point. The caller flushes the archive writer.</summary>
+    /// <summary>
+    /// Runs a one-time backup: takes new base snapshots and adds exactly one restore point. The caller must flush the archive writer afterwards.
+    /// </summary>
     public Task<RestorePoint> RecordOnceAsync(CancellationToken stop) => RunAsync(isContinuous: false, stop);
 
     /// <summary>
@@ -87,7 +89,10 @@ internal sealed class ClusterBackupRecorder(
         }
     }
 
-    /// <summary>Takes a new base snapshot for one shard at a time, because snapshots compete for the network and the store.</summary>
+    /// <summary>
+    /// Starts a new base snapshot for the shard with the oldest one, among the shards that are due. Only one shard is snapshotted at a time, because snapshots
+    /// compete for the network and the backup storage.
+    /// </summary>
     private void RebaseOldest()
     {
         if (_shards.Exists(shard => shard.IsRebasing))
@@ -163,8 +168,8 @@ internal sealed class ClusterBackupRecorder(
             run.Warn(PointsTopic, $"none can be taken, because {obstacle}");
         }
 
-        // A one-time backup fails if it makes no progress for too long. The timeout must cover several attempts at a restore point, and attempts are further
-        // apart the longer the masters are allowed to delay replies for one.
+        // A one-time backup fails if it makes no progress for too long. The timeout must cover several attempts to take a restore point. Masters may hold back
+        // replies during an attempt, and the longer they may do so, the further apart the attempts are.
         if (!run.IsContinuous && stalledMs > PatienceMs + (3L * CheckpointRoundScheduler.HoldSpacing * options.HoldMs))
         {
             var detail = run.Problem is var (topic, message) ? $" {topic}: {message}." : "";

@@ -27,7 +27,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
                 return await CommitAsync(mark, askedMs, round, hold, stop);
             }
 
-            // During a rolling upgrade only some masters support CHECKPOINT.
+            // Fall back to reading the replication offset if this master does not know CHECKPOINT, which can happen during a rolling upgrade.
             _lacksCheckpoints = BackupRecorderContext.IsUnknownCommand(mark.Text);
             if (!_lacksCheckpoints)
             {
@@ -160,8 +160,8 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
     }
 
     /// <summary>
-    /// Throws if the master took too long to report its offset. A backup checkpoint carries the time of the request, so a late answer would make it include
-    /// writes and flushes from after that time.
+    /// Throws if the master took too long to report its replication offset. A backup checkpoint is timestamped when it is requested, so a late answer would
+    /// make it include writes and flushes made after its timestamp.
     /// </summary>
     private void RequireTimely(CheckpointRound round)
     {

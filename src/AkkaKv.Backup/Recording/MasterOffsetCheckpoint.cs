@@ -25,7 +25,7 @@ internal sealed class MasterOffsetCheckpoint(HostPort master, string replication
     /// <summary>Whether the master supports CHECKPOINT.</summary>
     public bool CanHold { get; init; }
 
-    /// <summary>Whether the master held back its replies to clients until all masters had answered CHECKPOINT MARK.</summary>
+    /// <summary>Whether this master delayed its replies to clients until all masters had answered the backup's CHECKPOINT MARK command.</summary>
     public bool WasHeld { get; init; }
 
     /// <summary>Whether a slot is moving key by key to or from this master, so that no shard has all of it.</summary>

@@ -8,7 +8,10 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Backup.Recording;
 
-/// <summary>A replica's side of PSYNC that announces no port and acknowledges only offset 0, so that no server promotes it or counts it for WAIT.</summary>
+/// <summary>
+/// A replication connection (PSYNC) through which a backup reads a master's data. It announces no port and acknowledges only offset 0, so that it is never
+/// promoted or counted for WAIT.
+/// </summary>
 internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection connection)
 {
     private const int LineLengthMax = 1024;
@@ -112,8 +115,8 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
         _isStreaming = true;
         connection.SilenceMaxMs = long.MaxValue;
 
-        // Report version 7.2.0, because Valkey's CLUSTER SETSLOT waits for every replica of version 8 or later. Append ACK so that the master does not reply to
-        // the REPLCONF, because a reply would break the replication connection.
+        // Report version 7.2.0, because Valkey's CLUSTER SETSLOT waits for every replica of version 8 or later. Add ACK to the same REPLCONF so that the master
+        // sends no reply, which would break the replication connection.
         if (_knowsVersions)
         {
             connection.Send("REPLCONF", "version", "7.2.0", "ACK", "0");

@@ -12,8 +12,8 @@ internal sealed class RestorePointQueue(BackupRecorderContext run, ClusterLayout
     private const int LapsedHoldsMin = 3;
 
     /// <summary>
-    /// For a consistent restore point, the backup briefly pauses the replies of all masters. It reports a problem once the pauses that failed add up to this
-    /// many milliseconds, which takes 20 seconds because the attempts are rate-limited.
+    /// The backup briefly pauses the replies of all masters to get a consistent restore point. It reports a problem once failed pauses add up to this many
+    /// milliseconds. Pauses are rate-limited, so that takes 20 seconds.
     /// </summary>
     private const long LapsedTotalMaxMs = 400;
 

@@ -29,7 +29,7 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
     /// <summary>How long the last successful checkpoint took.</summary>
     public long LatencyMs { get; private set; }
 
-    /// <summary>Whether the shard can take part in a checkpoint round.</summary>
+    /// <summary>Whether the backup can take a checkpoint of this shard now: its master is connected, and no other call to it is in progress.</summary>
     public bool IsAvailable => _probe is not null && !_isBusy;
 
     public bool IsRebasing => _replacement is not null;
@@ -48,7 +48,10 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
         }
     }
 
-    /// <summary>Takes a checkpoint. The request is sent before the first await. Requires <see cref="IsAvailable"/>.</summary>
+    /// <summary>
+    /// Takes a backup checkpoint of the shard's replication offset. The request to the master is sent before the first await. Requires
+    /// <see cref="IsAvailable"/>.
+    /// </summary>
     public async Task TakeCheckpointAsync(CheckpointRound round, CheckpointBarrier? hold)
     {
         _isBusy = true;
@@ -117,8 +120,8 @@ internal sealed class ShardRecorder(BackupRecorderContext run, ClusterLayoutMoni
             return;
         }
 
-        // Discard the replacement backup chain (a new snapshot and its log) if the current chain has broken off, because the current chain's replication link
-        // is then already taking a new snapshot.
+        // If the current backup chain (a snapshot and its log) has broken off, discard the chain that was to replace it: the current chain's replication link
+        // is already taking a new snapshot.
         var unused = _replacement;
         if (Feed.Log is { } former)
         {

@@ -3,8 +3,8 @@ using AkkaKv.Backup.Archives;
 namespace AkkaKv.Backup.Recording;
 
 /// <summary>
-/// The bytes from one replication link that are not archived yet. They wait until a checkpoint with the same replication id covers them, and are dropped when
-/// the link closes.
+/// Buffers the replication stream received from one master until it is archived. Bytes may be archived only once a backup checkpoint with the same replication
+/// id has reached their offset. The rest are dropped when the connection closes.
 /// </summary>
 internal sealed class UnarchivedStreamBuffer(StreamPosition start)
 {
@@ -92,8 +92,8 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
     }
 
     /// <summary>
-    /// Sets the time of a flush or SWAPDB. Operators restore to the moment before such a command, so its time must be later than every restore point without
-    /// it, and no later than any restore point with it.
+    /// Sets the timestamp of a flush or SWAPDB in the backup. Operators restore to the moment before such a command, so the timestamp must be later than every
+    /// restore point taken before the command, and no later than any that includes it.
     /// </summary>
     private static FlushOrSwapEvent Date(FlushOrSwapEvent found, long lastWithoutMs, MasterOffsetCheckpoint firstWith)
     {

@@ -27,7 +27,10 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
 
     public long ExpiredKeys { get; private set; }
 
-    /// <summary>Replays the RDB, and returns the stream state at which the log after it begins.</summary>
+    /// <summary>
+    /// Replays the RDB snapshot. Returns the state needed to replay the replication stream that follows it: the selected database, the function libraries and
+    /// the search index definitions.
+    /// </summary>
     public async Task<ReplayStreamState> RunAsync(string name, IAsyncEnumerable<ReadOnlyMemory<byte>> pieces, JobProgress progress, CancellationToken stop)
     {
         var (libraries, indexes) = (FunctionLibrarySet.Empty, IndexDefinitionSet.Empty);

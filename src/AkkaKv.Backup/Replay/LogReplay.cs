@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Replays a replication stream from a known state.</summary>
+/// <summary>Replays a backup's replication stream into the restore target, starting at an offset for which the stream's state is known.</summary>
 internal sealed class LogReplay(SelectedKeyWriter writer, ReplayStreamState start, JobProgress progress)
 {
     private readonly ReplicationCommandAssembler _buffer = new();
@@ -12,8 +12,8 @@ internal sealed class LogReplay(SelectedKeyWriter writer, ReplayStreamState star
     private bool _hasUnexpectedSwap;
 
     /// <summary>
-    /// The hash slots whose keys must be deleted on the restore target before the next write. They are collected because Valkey's stream flushes slots one at a
-    /// time, and each deletion scans the target's keys.
+    /// The hash slots whose keys must be deleted on the restore target before the next write. The slots are collected and deleted together, because Valkey's
+    /// replication stream flushes them one at a time and each deletion scans the target's keys.
     /// </summary>
     private SlotSet _trimmed = SlotSet.None;
 

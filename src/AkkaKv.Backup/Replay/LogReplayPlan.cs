@@ -5,7 +5,7 @@ namespace AkkaKv.Backup.Replay;
 /// <summary>
 /// The log ranges that take a shard from one restore point to a later position. They may span several backup chains, if new snapshots were taken in between.
 /// </summary>
-/// <param name="Start">The shard's position at the earlier restore point.</param>
+/// <param name="Start">The shard's position in the backup log at the restore point where the replay starts.</param>
 /// <param name="Steps">The non-empty log ranges to replay, in stream order.</param>
 internal sealed record LogReplayPlan(ShardRestorePosition Start, IReadOnlyList<(string ChainId, long From, long To)> Steps)
 {
@@ -30,7 +30,8 @@ internal sealed record LogReplayPlan(ShardRestorePosition Start, IReadOnlyList<(
             (chainId, end) = (former.Id, chain.BaseOffset);
         }
 
-        // The replay may start after the newer backup chain's snapshot, because the older chain's log keeps growing while that snapshot is being stored.
+        // The replay's start offset may lie beyond the offset of a newer snapshot, because the previous snapshot's log keeps growing while the newer snapshot
+        // is being stored.
         steps.Insert(0, (chainId, start.Offset, end));
         return start.Offset > to.Offset
             ? null

@@ -74,8 +74,8 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
     protected virtual void OnText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts) => OnString(key, value, facts);
 
     /// <summary>
-    /// Hands over the temporary store that holds the current key, so that the entry stays valid after <see cref="OnValue"/> returns. The caller must dispose
-    /// the store.
+    /// Transfers ownership of the temporary store that holds the key just loaded, so that the key's entry stays valid after <see cref="OnValue"/> returns. The
+    /// caller must dispose the store.
     /// </summary>
     protected KeyValueStore TakeStore()
     {

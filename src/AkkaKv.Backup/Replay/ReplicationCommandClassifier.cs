@@ -21,7 +21,7 @@ internal static class ReplicationCommandClassifier
     public static NotSupportedException Unsupported(in RequestArguments command) =>
         new($"it has the command {IncompatibleKey.Quote(command[0])}, which AkkaKv cannot replay");
 
-    /// <summary>Whether a command writes keys. PFCOUNT counts, because it is propagated when it has stored its result in the value.</summary>
+    /// <summary>Whether a command writes keys. This includes PFCOUNT, which is replicated when it has cached its result in the HyperLogLog.</summary>
     public static bool WritesKeys(CommandRow row) => row.Keys.Count > 0 && (row.Has(CommandFlags.Write) || row.Name == "pfcount");
 
     /// <summary>For a multi-key command that can be split by key, such as DEL or MSET, the number of arguments per key; 0 for other commands.</summary>
@@ -66,8 +66,8 @@ internal static class ReplicationCommandClassifier
         row.Name is "restore" or "restore-asking" && command[3] is [.., 0, 0, 0, 0, 0, 0, 0, 0] ? 3 : 0;
 
     /// <summary>
-    /// Detects an XCLAIM with JUSTID before FORCE, which only the slot migrations of Redis and Valkey send, and returns the argument position of JUSTID;
-    /// otherwise 0. For such a command those servers remove a deleted entry from the pending list, which AkkaKv does only if JUSTID is absent.
+    /// Returns the argument position of JUSTID in an XCLAIM sent by a Redis or Valkey slot migration, the only sender that puts JUSTID before FORCE; otherwise
+    /// 0. On this command those servers remove a deleted stream entry from the pending list, which AkkaKv does only without JUSTID.
     /// </summary>
     public static int ForeignJustId(CommandRow row, in RequestArguments command) =>
         command.Count == 12 && row.Name == "xclaim" && command[10].SequenceEqual("JUSTID"u8) ? 10 : 0;

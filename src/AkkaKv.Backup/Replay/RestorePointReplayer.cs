@@ -15,8 +15,8 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
     private readonly Dictionary<(string ChainId, long Offset), ReplayStreamState> _states = [];
 
     /// <summary>
-    /// The keys to replay for each shard position that a dry run has verified. Besides the requested keys, they include the keys that those were derived from,
-    /// such as the source of a RENAME.
+    /// For each shard of a restore point that a dry run has verified, the keys to replay: the requested keys, plus the keys they were derived from, such as the
+    /// source of a RENAME.
     /// </summary>
     private readonly Dictionary<ShardRestorePosition, ReplayKeySelection> _checked = [];
     private readonly HashSet<string> _reportedLosses = [];
@@ -184,7 +184,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
 
     private async ValueTask<ReplayStreamState> FindStateAsync(ShardRestorePosition position, CancellationToken stop)
     {
-        // After a restart, the selected database, functions and search indexes can only be found by reading the snapshot and its log.
+        // After a restart the replay state (selected database, functions and search indexes) is not cached, so rebuild it by reading the snapshot and its log.
         if (!_states.ContainsKey((position.ChainId, position.Offset)))
         {
             await BuildAsync(target, position, new ReplayKeySelection(SlotSet.None, null), stop);

@@ -10,7 +10,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;
 
-/// <summary>Forwards each write to a target, limited to the selected keys, and with key names and database numbers translated for the target.</summary>
+/// <summary>
+/// Forwards the replayed writes of the selected keys to the destination of a restore or copy, translating key names and database numbers on the way.
+/// </summary>
 internal sealed class SelectedKeyWriter(IReplayTarget target, ReplayKeySelection selection, SwapDbMap databases)
 {
     private readonly List<(int Position, KeySpec Spec)> _keys = [];

@@ -7,13 +7,14 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Restoring;
 
 /// <summary>
-/// Restores the ACL users of a restore point on a target. It removes no user, and never changes users on which the target or this tool depend.
+/// Restores a backup's ACL users on the destination cluster. It removes no user, and never changes the users that the cluster itself or the backup tool logs in
+/// with.
 /// </summary>
 internal sealed class AclUserRestorer
 {
     private readonly List<OwnedRequestArguments> _commands = [];
 
-    /// <summary>Plans which users from the lines of ACL LIST to restore, without writing to the target.</summary>
+    /// <summary>Decides which of the backup's ACL users, given as ACL LIST lines, will be restored. Nothing is written to the server yet.</summary>
     public AclUserRestorer(IReadOnlyList<string> lines, TargetClusterState state, bool replaces)
     {
         foreach (var line in lines)

@@ -3,7 +3,7 @@ using AkkaKv.Backup.Replay;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>A restore point of an archive as the source of a restore.</summary>
+/// <summary>Supplies the data for a restore from one restore point in a backup archive.</summary>
 internal sealed class ArchiveRestoreSource(
     JobEventLoop loop, IArchiveReader archive, RestorePoint point, RestorePointReplayer replayer, bool acceptsHalfRestored,
     JobProgress progress) : IRestoreSource

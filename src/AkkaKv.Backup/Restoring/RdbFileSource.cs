@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Restoring;
 
-/// <summary>Plain RDB files, such as the dumps of all masters.</summary>
+/// <summary>Restores from plain RDB files, such as one dump from each master of a cluster.</summary>
 /// <remarks>
 /// An RDB file does not say which hash slots its server owned, so every key is restored. A slot migration can leave part of a slot's keys in another shard's
 /// file. So the file with the most keys of a slot is written last, and its values win.
@@ -16,7 +16,9 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
 {
     private const int PieceBytes = 1024 * 1024;
 
-    /// <summary>The files stay open, so that a server that saves meanwhile cannot replace the data that was verified.</summary>
+    /// <summary>
+    /// The RDB files to restore. They are kept open, so that the verified data are restored even if a server replaces a file with a new save in the meantime.
+    /// </summary>
     private readonly List<IDiskFile> _files = [];
     private readonly List<(int File, SlotSet Slots)> _passes = [];
     private readonly long _nowMs = loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();

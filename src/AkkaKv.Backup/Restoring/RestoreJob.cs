@@ -8,8 +8,8 @@ using AkkaKv.Persistence.Rdb;
 namespace AkkaKv.Backup.Restoring;
 
 /// <summary>
-/// Restores an archive or plain files into a cluster. Everything is read and verified before the first write, and the target is marked as incomplete until the
-/// last.
+/// Restores a backup archive or RDB files into a cluster. The whole backup is read and verified before anything is written, and the cluster is marked as
+/// incomplete until the restore finishes.
 /// </summary>
 internal static class RestoreJob
 {
@@ -36,8 +36,8 @@ internal static class RestoreJob
             }
             catch (BackupException) when (source.IsHalfRestored && options.AtMs is null)
             {
-                // The newest restore point is itself half restored: a continuous backup of the target cluster captured it during an interrupted run of this
-                // same restore. Retry with the time that the interrupted run chose, which is stored in its marker key on the target.
+                // The newest restore point holds half-restored data, because a continuous backup of the target cluster took it during an interrupted run of
+                // this restore. Retry with the point in time that the interrupted run chose, which is stored in its marker key on the target.
                 if (FindInterruptedTime(await cluster.InspectAsync(stop), options) is not { } timeMs || timeMs >= point.TimeMs
                     || (await archive.FindPointsAsync(timeMs, stop)).Before is not { } chosen)
                 {
@@ -82,8 +82,8 @@ internal static class RestoreJob
         options.Match is { } glob ? new KeyFilteredRestoreTarget(cluster, glob) : cluster;
 
     /// <summary>
-    /// Builds the start of the description that a running restore stores in its marker key on the target. That text records which keys the restore replaces, in
-    /// case it is interrupted. The glob pattern is quoted in chunks, because the quoting function truncates long input.
+    /// Describes which keys a restore replaces. This text begins the description in the restore's marker key on the target cluster, so that a later run knows
+    /// what an interrupted restore covered. The glob pattern is quoted in chunks, because the quoting function truncates long input.
     /// </summary>
     private static string ScopeOf(RestoreOptions options) =>
         options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => IncompatibleKey.Quote(piece)))} from " : "all keys from ";

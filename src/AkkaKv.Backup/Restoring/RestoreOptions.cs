@@ -6,7 +6,7 @@ internal sealed record RestoreOptions
     /// <summary>The Unix time to restore; null: the newest restore point.</summary>
     public long? AtMs { get; init; }
 
-    /// <summary>Whether the target's keys, functions and search indexes are removed, and its users overwritten.</summary>
+    /// <summary>Whether the restore first removes the target cluster's keys, functions and search indexes, and overwrites its users.</summary>
     public bool Replaces { get; init; }
 
     public bool IsDryRun { get; init; }

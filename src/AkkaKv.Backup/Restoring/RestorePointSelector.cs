@@ -60,9 +60,9 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
         ?? throw new BackupException(BackupFailureKind.Damaged, "The archive has no complete backup. Check its name, and whether the backup has finished");
 
     /// <summary>
-    /// Whether a restore point after the requested time is close enough to be used for it. For each shard, the replay must stop soon after that time, at the
-    /// restore point or at a flush. The restore point must also continue a log of the preceding one; otherwise it belongs to another backup, which may have
-    /// been taken after the data was lost.
+    /// Whether a restore point later than the requested time may be used to restore that time. It may if each shard's replay would stop soon after the
+    /// requested time, either at the restore point or at a flush. It must also continue at least one shard's log from the preceding restore point; otherwise it
+    /// belongs to another backup, which may have been taken after the data was lost.
     /// </summary>
     private async Task<bool> IsNearAsync(RestorePoint before, RestorePoint later, CancellationToken stop)
     {
@@ -89,8 +89,8 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
             return point;
         }
 
-        // Step back to a restore point that does not include the flush. Even one dated before the flush may include it, because its offsets are read shortly
-        // after its timestamp.
+        // Step back to a restore point that does not include the unwanted FLUSHALL or FLUSHDB. Even a restore point dated before the flush may include it,
+        // because its offsets are read shortly after its timestamp.
         var clean = before;
         while (await HasFlushAsync(clean, stop) && (await archive.FindPointsAsync(clean.TimeMs - 1, stop)).Before is { } earlier
             && clean.TimeMs - earlier.TimeMs <= 2 * GapMinMs)
@@ -111,8 +111,8 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
             }
         }
 
-        // Restore slots that changed shards around the flush from an earlier restore point. It is unknown whether they moved before or after the flush, so at
-        // the flush either shard's backup may have only some of their keys.
+        // Slots that moved to another shard around the time of the flush are restored from an earlier restore point. It is unknown whether they moved before or
+        // after the flush, so at that moment each shard's backup may have only some of their keys.
         var doubtful = new SlotSet(cuts.SelectMany(cut => cut.Position.Slots.Except(cut.FormerSlots).Ranges)).Intersect(flushed);
         if (!doubtful.IsEmpty)
         {
@@ -188,8 +188,8 @@ internal sealed class RestorePointSelector(IArchiveReader archive, long? atMs)
     }
 
     /// <summary>
-    /// If a shard's log has a flush before the given position that the restore must leave out, returns the position of the first such flush. The log before the
-    /// shard's latest snapshot is searched too, because that snapshot may have been taken after the flush.
+    /// Returns the position of the first FLUSHALL or FLUSHDB that the restore must leave out and that precedes the given position in a shard's log; null if
+    /// there is none. The log before the shard's latest snapshot is searched too, because that snapshot may have been taken after the flush.
     /// </summary>
     private async Task<ShardRestorePosition?> FindFlushAsync(ShardRestorePosition position, CancellationToken stop, long withinMs = long.MaxValue)
     {

@@ -22,10 +22,10 @@ internal sealed record RestoreReport
     /// <summary>The size of the snapshots and logs.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>The number of keys taken from snapshots.</summary>
+    /// <summary>The number of keys that the restore took from the backup's snapshots.</summary>
     public long BaseKeys { get; init; }
 
-    /// <summary>The number of writes taken from logs.</summary>
+    /// <summary>The number of writes that the restore took from the backup's replication logs.</summary>
     public long LogWrites { get; init; }
 
     /// <summary>The number of keys in plain RDB files that were not restored because they had expired.</summary>

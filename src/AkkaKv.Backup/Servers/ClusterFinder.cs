@@ -109,7 +109,8 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
             return node.ClusterId == _clusterId;
         }
 
-        // A new AkkaKv cluster has no id until all its sentinels have met.
+        // Handle a sharded AkkaKv node that reports only a placeholder as its cluster id. A new cluster gets its real id only after all its sentinels have
+        // contacted each other.
         if (node.IsSharded && node.Info["cluster_id"].Length > 0)
         {
             return _clusterId.Length == 0 && _last is not { IsSharded: false } && (_last is null or { HasCheckpoints: true } || _shards.Knows(node));
@@ -125,8 +126,8 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
 
     private void Learn(NodeClusterReport view)
     {
-        // A newly created AkkaKv cluster that had no cluster id at the last lookup may since have got one, and a master that we do not know yet. Accept such a
-        // report from the address that the user gave.
+        // A new AkkaKv cluster that had no cluster id at the last lookup may since have got an id, and a master that we do not know yet. So accept a report
+        // with a new cluster id if it comes from the address that the user gave.
         var awaitsId = _clusterId.Length == 0 && _last is { HasCheckpoints: true, IsSharded: false };
         if (!IsOurs(view) && (view.Address != access.Address || view.IsSharded || (view.ClusterId != _clusterId && !awaitsId)))
         {

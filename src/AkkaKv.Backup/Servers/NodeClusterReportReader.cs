@@ -80,8 +80,8 @@ internal sealed class NodeClusterReportReader(JobEventLoop loop, ServerConnectio
         var reply = await connection.CallAsync(["CHECKPOINT", "NODES"], stop);
         if (reply.IsError && reply.Text.StartsWith("ERR unknown", StringComparison.Ordinal))
         {
-            // An earlier AkkaKv release has no CHECKPOINT NODES, so tell a router from a data node by its error for CLIENT ROUTED 0: a router refuses the
-            // command, and a data node refuses the client id. The masters behind a router are then found through the replicas that INFO lists.
+            // Older AkkaKv releases lack CHECKPOINT NODES. Send CLIENT ROUTED 0 instead to learn whether the server is a router: routers and data nodes refuse
+            // it with different errors. The masters behind such a router are found later, through the replicas that INFO lists.
             return view with { IsRouter = (await connection.CallAsync(["CLIENT", "ROUTED", "0"], stop)).Text.Contains("router", StringComparison.Ordinal) };
         }
 

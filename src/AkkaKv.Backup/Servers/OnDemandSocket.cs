@@ -16,7 +16,7 @@ internal sealed class OnDemandSocket(JobEventLoop loop, ConnectedSocket socket, 
     private bool _isReceiving;
     private bool _hasEnded;
 
-    /// <summary>The bytes that are not consumed yet. Valid until the next <see cref="ReceiveAsync"/>.</summary>
+    /// <summary>The received bytes that have not been consumed yet. Valid until the next <see cref="ReceiveAsync"/>.</summary>
     public ArraySegment<byte> Input => _isReceiving ? ArraySegment<byte>.Empty : new(Buffer, InputStart, InputEnd - InputStart);
 
     public void Consume(int count)

@@ -66,7 +66,7 @@ internal static class SentinelDiscoveryClient
         }
         catch (Exception e) when (e is BackupException or OperationCanceledException)
         {
-            // The failure is ignored, because a new master can also be found through the replicas.
+            // A failure to listen for the sentinels' hello messages is ignored, because a new master can also be found through the replicas.
         }
     }
 

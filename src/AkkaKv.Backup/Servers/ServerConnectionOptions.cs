@@ -23,7 +23,7 @@ internal sealed class ServerConnectionOptions
     /// <summary>The TLS certificates for connections to the servers; null: no TLS.</summary>
     public TlsContext? Tls { get; init; }
 
-    /// <summary>The master to ask a sentinel for; empty: the only one that it watches.</summary>
+    /// <summary>The name of the master to look up on a sentinel; if empty, the only master that the sentinel monitors is used.</summary>
     public string MasterName { get; init; } = "";
 
     /// <summary>The sentinels' password, if it differs from <see cref="Password"/>.</summary>

@@ -5,14 +5,14 @@ namespace AkkaKv.Backup.Servers;
 /// <summary>
 /// Picks the master of a cluster without shards. Redis has no cluster id, so its servers are recognised by their replication history and their processes.
 /// </summary>
-/// <param name="given">The address that the operator has named.</param>
+/// <param name="given">The server address that the operator specified.</param>
 internal sealed class SingleMasterSelector(HostPort given)
 {
     private readonly HashSet<string> _histories = [];
     private readonly HashSet<string> _processes = [];
 
     /// <summary>
-    /// The servers that acted as masters at the same time as the master selected for the backup. They have stopped replicating from it, so they lack its later
+    /// The servers that were seen acting as masters alongside the master being backed up. They no longer replicate from that master, so they lack its later
     /// writes.
     /// </summary>
     private readonly HashSet<HostPort> _detached = [];
@@ -23,8 +23,8 @@ internal sealed class SingleMasterSelector(HostPort given)
     /// </summary>
     public bool Knows(NodeClusterReport node) => SharesHistory(node) || _processes.Contains(node.RunId);
 
-    /// <param name="views">The servers' answers so far, without answers that have another cluster id.</param>
-    /// <param name="isFinal">Whether no more servers will answer.</param>
+    /// <param name="views">The status reports received from the servers so far, excluding servers with a different cluster id.</param>
+    /// <param name="isFinal">Whether all status reports have arrived, so that no further server will answer.</param>
     public NodeClusterReport? Choose(IReadOnlyList<NodeClusterReport> views, bool isFinal)
     {
         var masters = views.Where(node => node is { IsMaster: true, IsSharded: false } && node.Info["write_lease"] != "lost").ToList();
@@ -39,8 +39,8 @@ internal sealed class SingleMasterSelector(HostPort given)
             return masters.Find(node => node.RunId == runId && (IsOurs(node, views) || node.ClusterId == _last?.ClusterId));
         }
 
-        // If several masters are equally good candidates, keep the one selected before: a replica that an operator has merely detached with REPLICAOF NO ONE is
-        // not its successor.
+        // If several masters are equally good candidates, keep the previously selected master. A replica that an operator merely detached with REPLICAOF NO ONE
+        // must not be mistaken for that master's successor.
         var best = masters.Where(node => IsOurs(node, views) && !IsDetached(node, views))
             .MaxBy(node => (SharesHistory(node), ListReplicas(node, views).Count(), node.RunId == _last?.RunId));
         if (best is not null || !isFinal || _last is not { ClusterId.Length: 0 } || views.Any(node => Knows(node) && !_detached.Contains(node.Address)))

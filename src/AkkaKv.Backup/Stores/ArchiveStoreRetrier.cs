@@ -1,6 +1,6 @@
 namespace AkkaKv.Backup.Stores;
 
-/// <summary>Repeats calls to a store that is unreachable or full, and logs each outage once.</summary>
+/// <summary>Retries calls to the backup archive's storage while it is unreachable or full, and logs each outage once.</summary>
 internal sealed class ArchiveStoreRetrier(JobEventLoop loop, bool isEndless)
 {
     private const long PatienceMs = 30_000;

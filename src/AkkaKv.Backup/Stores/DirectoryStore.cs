@@ -134,7 +134,7 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
 
         _disk.Delete(temporary);
 
-        // Sync the file's name even if it already existed: an earlier attempt may have failed at this fsync.
+        // Fsync the parent directory even if the file already existed, because an earlier attempt may have created the file and then failed at this fsync.
         SyncName(target);
         return isNew;
     }
@@ -229,7 +229,7 @@ internal sealed class DirectoryStore(JobEventLoop loop, string path, bool syncs 
             }
             catch (IOException)
             {
-                // After a failed fsync the upload is lost, because a later fsync would succeed without writing the pages.
+                // Give up the upload after a failed fsync. Retrying is unsafe, because a later fsync would report success without writing the lost pages.
                 IsLost = true;
                 throw;
             }

@@ -31,7 +31,7 @@ internal interface IArchiveStore
 /// <summary>The names of the files and subfolders in a folder, without the folder's path, in ordinal order.</summary>
 internal sealed record FolderEntries(IReadOnlyList<string> Files, IReadOnlyList<string> Folders);
 
-/// <summary>A file that is written in parts, one call at a time.</summary>
+/// <summary>A multi-part upload of a file to the backup archive. Only one call may be in progress at a time.</summary>
 internal interface IArchiveFileUpload
 {
     /// <summary>Whether a failure has destroyed parts that were already uploaded, so that retrying the failed call cannot complete the upload.</summary>

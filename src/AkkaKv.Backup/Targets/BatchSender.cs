@@ -5,8 +5,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>
-/// Applies a batch of commands in rounds; a round sends one transaction to each shard. A command that spans shards is replaced by single-shard commands, and
-/// later commands for its slots wait until it is applied.
+/// Applies a batch of commands to the target cluster in rounds, each of which sends one transaction to every shard involved. A command that spans shards is
+/// replaced by single-shard commands, and later commands for its slots wait until it is applied.
 /// </summary>
 internal sealed class BatchSender(TargetMasters masters, RestoreTargetLock claim)
 {
@@ -27,12 +27,12 @@ internal sealed class BatchSender(TargetMasters masters, RestoreTargetLock claim
     private readonly List<(List<int> Entries, List<int> Origins)> _parts = [];
     private readonly List<(int Slot, BackupException Error)> _errors = [];
 
-    /// <summary>Whether multi-slot commands may have spread the effects of lost writes to other slots.</summary>
+    /// <summary>Whether any applied command involved several hash slots. If so, writes lost in one slot may have affected any other slot.</summary>
     private bool _linksSlots;
 
     private SlotSet Lost => _linksSlots && !claim.Lost.IsEmpty ? SlotSet.All : claim.Lost;
 
-    /// <summary>Returns the slots that may have lost writes, and resets that set.</summary>
+    /// <summary>Returns the target cluster's hash slots that may have lost writes since the previous call.</summary>
     public SlotSet TakeLost()
     {
         var lost = Lost;
@@ -125,8 +125,8 @@ internal sealed class BatchSender(TargetMasters masters, RestoreTargetLock claim
     }
 
     /// <summary>
-    /// Checks a command against the target's limits: after a failed SELECT a transaction would continue in the wrong database, and an oversized request ends
-    /// the connection.
+    /// Checks a command against the target server's limits before it is sent. A database number that is out of range would make SELECT fail and the transaction
+    /// continue in the wrong database, and an oversized request would close the connection.
     /// </summary>
     private static void CheckLimits(TargetShard shard, CommandBatch batch, int index)
     {

@@ -39,7 +39,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
 
     public bool IsFull => _filling.IsFull;
 
-    /// <summary>Connects to the masters, and writes nothing.</summary>
+    /// <summary>Connects to the masters of the restore's target cluster, without writing anything to them.</summary>
     public static async Task<ClusterRestoreTarget> OpenAsync(
         JobEventLoop loop, ServerConnectionOptions access, TargetClusterOptions options, CancellationToken stop)
     {
@@ -129,7 +129,8 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     }
 
     /// <summary>
-    /// Sets the target's search indexes. Sends nothing if nothing changes, so that data without indexes can also go to a release without search.
+    /// Sets the search index definitions on the target cluster. Sends no definitions if there is nothing to create or drop, so that data without indexes can be
+    /// restored to a release that lacks search.
     /// </summary>
     public async Task SetIndexesAsync(IndexDefinitionSet indexes, CancellationToken stop)
     {
@@ -213,7 +214,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     private static OwnedRequestArguments SetImportMode(string value) =>
         new([.. ((string[])["CONFIG", "SET", "import-mode", value]).Select(Encoding.ASCII.GetBytes)]);
 
-    /// <summary>User names are bytes, which ACL LIST lines carry as Latin-1.</summary>
+    /// <summary>Converts an ACL user name to the form in which it appears in ACL LIST lines: its UTF-8 bytes, read as Latin-1.</summary>
     private static string AsLatin1(string name) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(name));
 
     private async Task DrainAsync(CancellationToken stop)

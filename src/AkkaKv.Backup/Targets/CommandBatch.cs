@@ -179,8 +179,8 @@ internal sealed class CommandBatch
     }
 
     /// <summary>
-    /// Splits a multi-key command into one command per hash slot. All writes to the same key stay in one command, because the command may validate them all
-    /// before it applies the first.
+    /// Splits a multi-key command into one command per hash slot. Repeated occurrences of a key stay in the same command, because a command may validate all
+    /// its writes before it applies any.
     /// </summary>
     private void AddBySlot(int database, in RequestArguments command, int width)
     {
@@ -251,8 +251,8 @@ internal sealed class CommandBatch
     }
 
     /// <summary>
-    /// Reserves buffer space for a whole command, and returns the offset at which the command will start. Otherwise the CRLF after a huge value could make the
-    /// buffer double in size.
+    /// Reserves buffer space for a whole command, and returns the offset at which the command will start. Reserving it all at once keeps the CRLF after a huge
+    /// value from doubling the buffer's size.
     /// </summary>
     private int Reserve(long argumentBytes, int argumentCount)
     {

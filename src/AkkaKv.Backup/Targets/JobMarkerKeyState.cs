@@ -9,8 +9,8 @@ internal sealed class JobMarkerKeyState(string key)
     public SlotSet Slots { get; set; } = SlotSet.None;
 
     /// <summary>
-    /// A restore or copy records its progress in a marker key on the target server. This is the key's last value that the target has acknowledged; null if the
-    /// key is not expected to have one.
+    /// The last acknowledged value of the marker key in which a restore or copy records its progress on the target server; null if the key is not expected to
+    /// have a value.
     /// </summary>
     public string? Confirmed { get; set; }
 

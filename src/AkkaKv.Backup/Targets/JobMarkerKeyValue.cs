@@ -4,8 +4,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>
-/// The value of a marker key: a key in database 0 of each shard that tells operators of an unfinished job, and tells the job which transaction the shard has
-/// applied last.
+/// The value of the progress marker key that a restore or copy keeps in database 0 of each destination shard. The key shows operators that the job is
+/// unfinished, and tells the job which of its transactions the shard applied last.
 /// </summary>
 /// <param name="Job">The kind of job that set the marker key: "restore" or "copy".</param>
 /// <param name="Description">A description of the job's source, for operators.</param>
@@ -27,7 +27,8 @@ internal sealed record JobMarkerKeyValue(string Job, string Description, string 
     public bool IsComplete { get; init; }
 
     /// <summary>
-    /// How far a suspended restore or copy had progressed, and how many keys the whole destination held at that time; null if the job is not suspended.
+    /// For a suspended restore or copy: the position that it had reached, and the total number of keys in the destination at that time. Null if the job is not
+    /// suspended.
     /// </summary>
     public (string Position, long Keys)? Suspension { get; init; }
 

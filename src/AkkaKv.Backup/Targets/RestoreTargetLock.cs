@@ -19,11 +19,12 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     private readonly Dictionary<TargetShard, JobMarkerKeyState> _markOf = [];
 
     /// <summary>
-    /// The ids of earlier restore or copy runs whose progress marker keys this run found on the target at its start. This run may replace those keys.
+    /// The ids of earlier restore or copy runs whose marker keys were on the target cluster when the current run started. The current run may overwrite those
+    /// keys.
     /// </summary>
     private HashSet<string>? _formerRuns;
 
-    /// <summary>The target's masters as of the last time that the job fully recovered from a failure.</summary>
+    /// <summary>The target cluster's masters at the time when the restore or copy last finished recovering from a failure.</summary>
     private IReadOnlyList<TargetShard>? _known;
     private long _knownSinceMs;
     private long _sequence;
@@ -46,14 +47,14 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     public SlotSet Lost { get; set; } = SlotSet.None;
 
     /// <summary>
-    /// The progress marker keys that a suspended restore or copy left on the target, if the caller may want to keep that run's data. If the keys have changed
-    /// by the time this run starts, all hash slots are treated as having lost data.
+    /// The progress marker keys that a suspended restore or copy left on the target cluster; set only if the caller may reuse the data already written. If the
+    /// markers have changed when the new run starts, every hash slot is assumed to have lost data.
     /// </summary>
     public IReadOnlyDictionary<string, string>? Inherited { get; set; }
 
     /// <summary>
-    /// The error for a target from which the keys that mark the running job have disappeared. Only an operator can tell whether the target was promoted to
-    /// normal use, or has lost the data of those shards.
+    /// The error raised when a running restore or copy finds that its marker keys have disappeared from the target cluster. Only an operator can tell whether
+    /// the cluster was promoted to normal use or has lost data.
     /// </summary>
     public static BackupException MarksAreGone(string job) => new(
         BackupFailureKind.InUse,
@@ -139,8 +140,8 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
 
         await masters.EachAsync(shard => FenceAsync(shard, found, stop));
 
-        // Write each shard's marker key again, now after any keys that slot moves have brought to the shard. From here on, an intact marker key proves that the
-        // whole shard has lost no writes.
+        // Rewrite each shard's marker key, so that this write comes after all keys that slot moves have brought to the shard. From then on, an intact marker
+        // key proves that the shard has lost no writes.
         await masters.EachAsync(
             shard => RunAsync(shard, KeepsImportMode ? new ShardTransaction().With(0, "CONFIG", "SET", "import-mode", "yes") : new(), stop));
         _marks.RemoveAll(mark => !_markOf.ContainsValue(mark));
@@ -231,8 +232,8 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
             return;
         }
 
-        // A changed marker key means lost data only if this run has completed its first check of the target or continues a suspended run. Otherwise nothing has
-        // been written yet.
+        // Report a changed marker key as data loss only if this restore or copy has finished its first check of the target cluster, or resumes a suspended run.
+        // Before that it has written no data that could be lost.
         if (_known is not null || Inherited is not null)
         {
             Lose(mark.Slots, masters.OwnerOf(mark.Key), value is null ? "its marker key is gone" : "its marker key has an older value");

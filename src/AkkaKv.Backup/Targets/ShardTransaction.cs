@@ -14,7 +14,7 @@ internal sealed class ShardTransaction
 
     public ShardTransaction() => RequestWriter.Write(_requests, "MULTI");
 
-    /// <summary>The number of commands in the transaction, which is also the index of the next command.</summary>
+    /// <summary>The number of commands added to the transaction so far, which is also the index that the next command will get.</summary>
     public int Count { get; private set; }
 
     /// <summary>Describes the transaction's command at a given index, for error messages.</summary>
@@ -26,7 +26,7 @@ internal sealed class ShardTransaction
     /// <summary>Called once if the target has applied the transaction. If the connection breaks, that may only become known after reconnecting.</summary>
     public Action? OnApplied { get; init; }
 
-    /// <summary>Returns the buffer into which the caller must write one command.</summary>
+    /// <summary>Adds a command to the transaction, and returns the buffer into which the caller must write that command.</summary>
     public OutputBuffer Next(int database)
     {
         if (_database != database)

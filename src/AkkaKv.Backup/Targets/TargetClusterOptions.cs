@@ -7,13 +7,13 @@ internal sealed record TargetClusterOptions
     public required string Job { get; init; }
 
     /// <summary>
-    /// A description of the source. It is stored in the keys that mark the restore or copy as unfinished, for an operator who finds one on the target.
+    /// A description of the data's source, for operators. It is stored in the marker keys that flag a restore or copy as unfinished on the target cluster.
     /// </summary>
     public string Description { get; init; } = "";
 
     /// <summary>Whether to keep the target's search indexes that the source does not have.</summary>
     public bool KeepsOtherIndexes { get; init; }
 
-    /// <summary>How long the target may be unavailable; null: for ever.</summary>
+    /// <summary>How long the target cluster of a restore or copy may be unavailable, in milliseconds; null for no limit.</summary>
     public long? PatienceMs { get; init; }
 }

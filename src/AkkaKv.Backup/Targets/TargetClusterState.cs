@@ -1,12 +1,12 @@
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>The keys and users on the target of a restore or copy, and any unfinished job there.</summary>
+/// <summary>The state of the cluster that a restore or copy writes to: its keys, its ACL users, and any unfinished restore or copy.</summary>
 /// <param name="Keys">The number of keys in all shards and databases of the target, not counting the keys that mark an unfinished restore or copy.</param>
 /// <param name="Shards">The number of shards that have slots.</param>
 /// <param name="Databases">The smallest number of databases of any master.</param>
 /// <param name="Mark">The unfinished restore or copy that the marker keys describe; null if there is none.</param>
 /// <param name="Users">The names of the users of any master, in Latin-1.</param>
-/// <param name="ProtectedUsers">Users whose change could lock out this tool or the replicas.</param>
+/// <param name="ProtectedUsers">The ACL users that a restore must not change, because that could lock out the backup tool or the replicas.</param>
 internal sealed record TargetClusterState(
     long Keys, int Shards, int Databases, UnfinishedJobMarker? Mark, IReadOnlyList<string> Users, IReadOnlyList<string> ProtectedUsers);
 
@@ -16,5 +16,5 @@ internal sealed record TargetClusterState(
 /// <param name="SuspendedAt">
 /// The name of the restore point at which the job was suspended; null if it was not suspended, or if the destination's data have changed since.
 /// </param>
-/// <param name="IsComplete">Whether the job has declared every shard fully loaded.</param>
+/// <param name="IsComplete">Whether the restore or copy has marked every shard as fully loaded.</param>
 internal sealed record UnfinishedJobMarker(string Job, string Description, string? SuspendedAt, bool IsComplete = false);

@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>Removes a target's keys, except the marker keys of a restore or copy.</summary>
+/// <summary>Removes keys from the destination cluster of a restore or copy. The marker keys that record the job's progress are kept.</summary>
 internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock claim, BatchSender sender)
 {
     public async Task RunAsync(SlotSet slots, int? database, byte[]? glob, bool mayFlush, CancellationToken stop)

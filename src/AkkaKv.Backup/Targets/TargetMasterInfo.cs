@@ -4,7 +4,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>The INFO and CONFIG GET values of one of the target's masters.</summary>
+/// <summary>The INFO and CONFIG GET values of one master of the cluster that is being restored or copied into.</summary>
 internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, string> settings)
 {
     private static readonly string[] DropCounters = ["expired_keys", "expired_subkeys", "evicted_keys", "rdb_last_load_keys_expired"];

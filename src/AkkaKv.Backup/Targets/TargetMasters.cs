@@ -5,7 +5,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>The connections to the masters of all slots. After any failure all of them are replaced, so there is only one way to recover.</summary>
+/// <summary>
+/// The connections to all masters of the target cluster that own slots. After any failure, every connection is replaced, which keeps recovery to a single code
+/// path.
+/// </summary>
 internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions access, long? patienceMs) : IDisposable
 {
     private const long RetryDelayMaxMs = 500;
@@ -89,8 +92,8 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
     }
 
     /// <summary>
-    /// Sends a command to the target's shards that own no slots. Such a shard copies users and settings only when it starts importing its first slots, so it
-    /// would miss a change made during that import.
+    /// Sends a command to the target cluster's shards that own no slots. Such a shard copies users and settings from the cluster only when it starts importing
+    /// its first slots, so it would otherwise miss a change made during that import.
     /// </summary>
     public async Task SendToEmptyShardsAsync(OwnedRequestArguments command, CancellationToken stop)
     {

@@ -8,8 +8,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>
-/// The connection to one of the target's masters. It identifies itself as a router, so a transaction may span slots and settings reach the replicas. Between
-/// calls it is in database 0 with no reply outstanding; after an exception it is unusable.
+/// A connection to one master of the cluster that a restore or copy writes to. It identifies itself as a router, so that a transaction may span hash slots and
+/// changed settings reach the replicas. Between calls, database 0 is selected and no reply is outstanding; after an exception the connection is unusable.
 /// </summary>
 internal sealed class TargetShard(string name, ServerConnection connection, SlotSet slots, string replicationId, TargetMasterInfo facts) : IDisposable
 {
@@ -103,8 +103,8 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
     }
 
     /// <summary>
-    /// Throws a transient exception if the job's progress marker key, which the connection has just watched, has an unexpected value, or if import-mode is
-    /// needed but off.
+    /// Reads the replies to watching the restore or copy job's progress marker key on a target master. Throws a transient exception if the key has an
+    /// unexpected value, or if <c>import-mode</c> is needed but is off.
     /// </summary>
     public async Task ReadWatchAsync(string? expected, bool needsImportMode, CancellationToken stop)
     {

@@ -34,7 +34,7 @@ internal sealed class AccessControl
         _users.Add(DefaultName, Default);
     }
 
-    /// <summary>The users that the settings of a new engine define.</summary>
+    /// <summary>Creates the access control for a new command engine, with the ACL users defined in the settings.</summary>
     /// <exception cref="ArgumentException">The configured ACL rules are invalid; <see cref="AclFile.Check"/> reports the same errors.</exception>
     public static AccessControl Of(ServerSettings settings, CommandTable table)
     {

@@ -7,8 +7,8 @@ namespace AkkaKv.Commands.Access;
 
 /// <summary>Valkey's ACL rules for databases: <c>alldbs</c>, <c>resetdbs</c> and <c>db=1,2</c>.</summary>
 /// <remarks>
-/// MOVE and COPY need the selected database as well as their target. Valkey 9.1 checks only the target, which lets a user take keys out of a forbidden
-/// database.
+/// MOVE and COPY require permission for both the selected database and the destination database. Valkey 9.1 checks only the destination, which lets a user take
+/// keys out of a forbidden database.
 /// </remarks>
 internal static class AclDatabaseRules
 {

@@ -2,7 +2,7 @@ using AkkaKv.Commands.Table;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>Why a request was denied. If several selectors deny a command, the highest value is reported.</summary>
+/// <summary>Why the ACL denied a request. If several of a user's ACL selectors deny a command, the reason with the highest enum value is reported.</summary>
 internal enum AclDenialReason
 {
     /// <summary>The request is allowed.</summary>

@@ -111,7 +111,7 @@ internal static class AclReplies
         return access.Find(name);
     }
 
-    /// <summary>ACL DELUSER name…: replies with the number of deleted users, and returns them.</summary>
+    /// <summary>Implements ACL DELUSER. The client gets the number of deleted users, and the caller gets the users themselves.</summary>
     public static List<AclUser> DeleteUsers(AccessControl access, in RequestArguments request, ReplyWriter reply)
     {
         List<AclUser> removed = [];
@@ -147,7 +147,7 @@ internal static class AclReplies
 
         if (request.Count == 2)
         {
-            // A sentinel has no modules.
+            // List the ACL categories of modules only if the command table has module commands; a sentinel's table has none.
             bool hasModules = table.Rows.Any(row => row.Module is not null);
             var categories = AclCategoryNames.All.Where(pair => hasModules || !AclCategoryNames.IsOfModule(pair.Category)).ToArray();
             reply.Array(categories.Length + (access.RepliesAsRedis8 ? 1 : 0));

@@ -37,13 +37,13 @@ internal sealed class AclSelector
     /// <summary>The allowed database numbers, sorted; null means all databases. The array is replaced, never modified.</summary>
     public int[]? Databases { get; set; }
 
-    /// <summary>Whether all keys may be read and changed; there are no patterns then.</summary>
+    /// <summary>Whether the ACL selector allows reading and writing all keys. If so, its list of key patterns is empty.</summary>
     public bool AllKeys { get; set; }
 
     /// <summary>The key patterns that the selector allows.</summary>
     public List<KeyPattern> Keys { get; } = [];
 
-    /// <summary>Whether all channels may be used; there are no patterns then.</summary>
+    /// <summary>Whether the ACL selector allows all pub/sub channels. If so, its list of channel patterns is empty.</summary>
     public bool AllChannels { get; set; }
 
     /// <summary>The patterns of allowed channels.</summary>

@@ -66,8 +66,8 @@ internal static class AclSelectorFormatter
 
         foreach (CommandRow row in selector.Table.RowsAndSubcommands)
         {
-            // Write command names in lower case, like the ACL rules that are stored as the user gave them. Computed and stored rules must both produce the same
-            // text after being parsed again.
+            // Write command names in lower case, as in stored ACL rules. Rules computed from a user's permissions are stored when they are parsed again, and
+            // must then print as the same text.
             string name = row.FullName.ToLowerInvariant();
             bool isAllowed = wanted.Contains(row);
             if (isAllowed != reached.Contains(row))
@@ -95,8 +95,8 @@ internal static class AclSelectorFormatter
     private static string Channel(byte[] pattern) => "&" + AclByteStringConverter.Of(pattern);
 
     /// <summary>
-    /// Finds the ACL category that best fits the commands whose rules are still to be written: the one with the fewest other commands, and on a tie the one
-    /// that covers the most.
+    /// Finds the ACL category that best matches the commands that still need a rule. The best category contains the fewest other commands; on a tie, it is the
+    /// one that covers the most of the needed commands.
     /// </summary>
     private static bool TryFindBest(
         CommandTable table, AllowedCommands left, bool additive, HashSet<AclCategories> used, out (AclCategories Category, string Name) best)

@@ -45,7 +45,7 @@ internal sealed class AclUser
     /// <summary>The user's root selector: the ACL rules outside of any parentheses.</summary>
     public AclSelector Root { get; private set; }
 
-    /// <summary>The additional selectors, written in parentheses.</summary>
+    /// <summary>The user's additional ACL selectors: the rule sets written in parentheses in ACL SETUSER.</summary>
     public List<AclSelector> Selectors { get; } = [];
 
     /// <summary>Whether the user has all permissions, so that checks can be skipped.</summary>

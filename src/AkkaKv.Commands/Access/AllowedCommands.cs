@@ -38,7 +38,7 @@ internal sealed class AllowedCommands
 
     public bool Contains(CommandRow row) => _bits[row.Id];
 
-    /// <summary>The first arguments with which an otherwise forbidden command is allowed.</summary>
+    /// <summary>The values of a command's first argument for which the ACL rules allow the command, even if it is otherwise forbidden.</summary>
     public IReadOnlyList<string> FirstArguments(CommandRow row) => _firstArguments.TryGetValue(row.Id, out List<string>? arguments) ? arguments : [];
 
     public void SetAll(bool allowed)

@@ -40,8 +40,9 @@ public static class CertificateLogin
         new(AclDenialReason.Certificate, AclRequestOrigin.TopLevel, "", AclFile.AsBytes(names[^1]));
 
     /// <summary>
-    /// Whether the request is CLIENT ROUTED, with which every router connection begins. A router's clients must not inherit the user of the router's
-    /// certificate. The check is made here because the command's handler may never run.
+    /// Whether the request is CLIENT ROUTED, the first command on every router connection. Such a connection must not be logged in as the user of the router's
+    /// certificate, because the router's clients would inherit that user. The certificate login checks this itself, because the command's handler may never
+    /// run.
     /// </summary>
     private static bool IsFromRouter(in RequestArguments request) =>
         request.Count > 1 && Ascii.EqualsIgnoreCase(request[0], "CLIENT"u8) && Ascii.EqualsIgnoreCase(request[1], "ROUTED"u8);

@@ -82,7 +82,7 @@ public sealed class ConfiguredPasswords(CommandEngine engine)
         engine.Server.ApplySetting(Setting.MasterPassword);
     }
 
-    /// <summary>The name that stands for a user's passwords in the fingerprint message that a node sends before it forwards a password change.</summary>
+    /// <summary>Returns the name by which nodes identify an ACL user's passwords when they exchange password fingerprints.</summary>
     internal static string SubjectOf(string user) => $"user:{user}";
 
     /// <summary>

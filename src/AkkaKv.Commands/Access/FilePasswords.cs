@@ -35,7 +35,7 @@ internal sealed class FilePasswords
         && !changed.PasswordHashes.ToHashSet().SetEquals(hashes)
         && (rules is not ["reset", ..] || rules.Exists(rule => rule.StartsWith('>')));
 
-    /// <summary>The user as it is saved: without passwords that come from a file.</summary>
+    /// <summary>Returns the ACL user in the form to be saved, without passwords that come from a password file.</summary>
     public AclUser ForSaving(AclUser user)
     {
         if (!Has(user.Name))

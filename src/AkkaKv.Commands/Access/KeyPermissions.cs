@@ -4,13 +4,13 @@ namespace AkkaKv.Commands.Access;
 [Flags]
 internal enum KeyPermissions
 {
-    /// <summary>No access, except to check whether the key exists.</summary>
+    /// <summary>The user has no access to the key, except to check whether it exists.</summary>
     None = 0,
 
     /// <summary>The user may read the key's value.</summary>
     Read = 1,
 
-    /// <summary>The key may be modified.</summary>
+    /// <summary>The user may modify the key.</summary>
     Write = 2,
 
     /// <summary>The user may read and modify the key.</summary>

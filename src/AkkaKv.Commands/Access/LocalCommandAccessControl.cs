@@ -19,9 +19,9 @@ public sealed class LocalCommandAccessControl
     private readonly IRandomSource _random;
 
     /// <summary>Creates the port's access control with the declared users.</summary>
-    /// <param name="table">The commands of the port, which rules can name.</param>
+    /// <param name="table">The commands available on this port, which ACL rules can name.</param>
     /// <param name="password">The default user's password; empty for none.</param>
-    /// <param name="userLines">Further users, lines of "user NAME rules"; each character is one byte.</param>
+    /// <param name="userLines">The other ACL users, as lines of the form "user NAME rules". Each character of the string stands for one byte.</param>
     /// <param name="random">The source of random bytes for ACL GENPASS.</param>
     /// <exception cref="ArgumentException">A rule is invalid; <see cref="AclFile.CheckUser"/> reports the same error.</exception>
     public LocalCommandAccessControl(CommandTable table, string password, string userLines, IRandomSource random)
@@ -32,7 +32,9 @@ public sealed class LocalCommandAccessControl
         _access = AccessControl.Of(_settings, table);
     }
 
-    /// <summary>The Redis version that HELLO reports after a login. ACL replies on this port keep the format of Redis 7.0 regardless.</summary>
+    /// <summary>
+    /// The Redis version that HELLO reports after a login. It does not affect this class's ACL replies, which always have the format of Redis 7.0.
+    /// </summary>
     public RedisVersion RedisVersion { get; init; }
 
     /// <summary>The zone that HELLO reports; empty: none.</summary>
@@ -70,7 +72,9 @@ public sealed class LocalCommandAccessControl
         return false;
     }
 
-    /// <summary>Logs a connection in by the names in its certificate, of which there is at least one; see <see cref="CertificateLogin"/>.</summary>
+    /// <summary>
+    /// Authenticates a connection by the names in its TLS client certificate; see <see cref="CertificateLogin"/>. There must be at least one name.
+    /// </summary>
     public void LogInByCertificate(ConnectionAuthenticationState login, IReadOnlyList<string> names, string client, long nowMs)
     {
         if (CertificateLogin.FindUser(_access, names) is { } user)
@@ -111,7 +115,7 @@ public sealed class LocalCommandAccessControl
         && channels.All(channel => AccessControl.MayUseChannel(login.User, Encoding.UTF8.GetBytes(channel), isPattern: false))
         && patterns.All(pattern => AccessControl.MayUseChannel(login.User, Encoding.UTF8.GetBytes(pattern), isPattern: true));
 
-    /// <summary>Runs a subcommand of ACL. Connections for which <see cref="MayStay"/> is false afterwards are to be closed.</summary>
+    /// <summary>Runs an ACL subcommand. Afterwards the caller must close every connection for which <see cref="MayStay"/> returns false.</summary>
     public void Execute(ConnectionAuthenticationState login, CommandRow row, in RequestArguments request, long nowMs, ReplyWriter reply)
     {
         switch (row.Name)

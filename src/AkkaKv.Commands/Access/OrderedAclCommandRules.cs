@@ -13,7 +13,9 @@ internal sealed class OrderedAclCommandRules
     /// <summary>The ACL command rules in the order given, in lower case.</summary>
     public IReadOnlyList<string> All => _rules;
 
-    /// <summary>Whether any rule names a command or category of a module or of <see cref="UnimplementedCommands"/>.</summary>
+    /// <summary>
+    /// Whether any ACL rule names a module's command or category, or one that AkkaKv does not implement (see <see cref="UnimplementedCommands"/>).
+    /// </summary>
     public bool NamesNonCoreCommands { get; private set; }
 
     public OrderedAclCommandRules Clone()

@@ -20,7 +20,8 @@ internal static class UnimplementedCommands
         "arring", "arscan", "arseek", "arset");
 
     /// <summary>
-    /// The prefixes (before the dot) of module commands. Other versions of the built-in modules have more commands, and stored rules may name them.
+    /// The name prefixes (before the dot) of module commands. Any command with such a prefix is accepted in an ACL rule, because stored rules may name commands
+    /// that only other versions of the modules have.
     /// </summary>
     private static readonly FrozenSet<string> Modules = BuiltInModule.All.SelectMany(module => module.Rows)
         .Where(row => row.Name.Contains('.'))

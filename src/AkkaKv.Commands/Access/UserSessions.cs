@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
 
-/// <summary>Logs connections in and out, checks their requests, and closes them when their user changes.</summary>
+/// <summary>
+/// Applies ACL users to connections: logs connections in and out, checks their requests' permissions, and closes them if their user is deleted or loses access
+/// to a subscribed channel.
+/// </summary>
 internal static class UserSessions
 {
     /// <summary>Resets the connection to the default user. It counts as authenticated if that user needs no password.</summary>

@@ -22,7 +22,7 @@ internal static class HashFieldEventMessages
             hub.Publish([.. Prefix("subkeyevent", database), .. name], [.. LengthOf(key), .. key, (byte)'|', .. list]);
         }
 
-        // The name of a <c>subkeyspaceitem</c> channel has a line feed between key and field. Skip keys that contain a line feed, because the name would be
+        // The name of a subkeyspaceitem channel has a line feed between key and field. Skip keys that contain a line feed, because the name would be
         // ambiguous.
         if ((configured & KeyspaceEvents.SubkeyspaceItem) != 0 && !key.Contains((byte)'\n'))
         {

@@ -42,7 +42,10 @@ public sealed class PubSubHub
     /// </summary>
     public long Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Publish(channel, message, isFromElsewhere: false);
 
-    /// <summary>Delivers a message published on another shard. Skips routed clients: they subscribe on every shard and already have it.</summary>
+    /// <summary>
+    /// Delivers a pub/sub message that was published on another shard. Clients connected through a router are skipped, because they are subscribed on every
+    /// shard and have already received it.
+    /// </summary>
     public void PublishFromElsewhere(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Publish(channel, message, isFromElsewhere: true);
 
     private long Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool isFromElsewhere)
@@ -133,7 +136,9 @@ public sealed class PubSubHub
         }
     }
 
-    /// <summary>Buffers a session's messages until <see cref="EndReply"/>, so that none is written into the middle of its reply.</summary>
+    /// <summary>
+    /// Holds back pub/sub messages to a client until <see cref="EndReply"/>, so that none is written into the middle of the reply to its current command.
+    /// </summary>
     internal void BeginReply(ClientSession session) => _replying = session;
 
     internal void EndReply()

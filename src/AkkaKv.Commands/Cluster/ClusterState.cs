@@ -37,8 +37,8 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     public long? DurableMapVersion { get; set; }
 
     /// <summary>
-    /// Whether the slot map of <see cref="View"/> has been saved to disk. Keys in other shards' slots are deleted only after that, so that sentinels that lose
-    /// their state can learn the slots' new owner from this node.
+    /// Whether the slot map of <see cref="View"/> has been saved to disk. Keys in slots that this shard no longer owns are deleted only after the save, so that
+    /// sentinels that lose their state can learn the slots' new owner from this node.
     /// </summary>
     public bool IsMapDurable => !(DurableMapVersion < View.Map?.Version);
 
@@ -72,7 +72,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>The running measurement of each slot's load; usually null.</summary>
     internal SlotLoadScanner? Survey { get; set; }
 
-    /// <summary>Whether requests for any slot must wait until its owner is decided; usually false.</summary>
+    /// <summary>Whether requests for any hash slot are being delayed until a slot move decides which shard owns the slot; usually false.</summary>
     public bool HoldsAny { get; private set; }
 
     /// <summary>Lists all nodes for a joining node, in the format of <see cref="Slots.ClusterBootstrap.ToGossip"/>.</summary>
@@ -121,7 +121,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
         UpdateHolds();
     }
 
-    /// <summary>Records the slot move that this node is importing, when the import starts or completes. Null means that there is none.</summary>
+    /// <summary>Sets the state of this node's incoming slot move; null if there is none. Called when the import starts or completes.</summary>
     internal void SetImport(SlotImport? import)
     {
         Import = import;
@@ -129,8 +129,8 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     }
 
     /// <summary>
-    /// Whether requests for a slot must wait because its owner is being decided: the slot is being handed over or received, or a former master began to move
-    /// it.
+    /// Whether requests for a hash slot must wait until its owner is decided: this shard is handing the slot over or receiving it, or a former master of this
+    /// shard left a move of the slot unfinished.
     /// </summary>
     public bool Holds(int slot) => HoldsAny
         && ((IsHolding && OwnMove!.Has(slot)) || (Import is { IsComplete: true } import && import.Move.Has(slot) && !Owns(slot))
@@ -143,8 +143,8 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     public bool Owns(int slot) => _rights.Owns(slot);
 
     /// <summary>
-    /// Whether any hash slot may be so newly assigned that its previous owner could still serve it; see <see cref="IsAwaited"/>. Usually false, which lets
-    /// callers skip reading the clock.
+    /// Whether any hash slot may have been assigned to this shard so recently that its previous owner could still be serving it; see <see cref="IsAwaited"/>.
+    /// Usually false, which lets callers skip reading the clock.
     /// </summary>
     public bool MayAwaitAny => _rights.MayAwaitAny;
 

@@ -16,7 +16,10 @@ internal sealed class ForeignSlotDeletionTracker
         /// <summary>The slot's local keys are of unknown origin and may be the only copy.</summary>
         Unknown,
 
-        /// <summary>The slot's keys were copied from or to another shard, and may be part of an import that can still complete.</summary>
+        /// <summary>
+        /// The hash slot's keys were copied from or to another shard. They must not be deleted yet, because they may belong to a slot import that can still
+        /// complete.
+        /// </summary>
         Copied,
 
         /// <summary>The shard that owns the hash slot has its keys, and no slot move needs this node's copies of them.</summary>
@@ -30,8 +33,8 @@ internal sealed class ForeignSlotDeletionTracker
     public bool MayBeOnlyCopy(int slot) => _origins[slot] == SlotKeyOrigin.Unknown;
 
     /// <summary>
-    /// Updates, from a new slot map, the set of other shards' hash slots whose keys this node may delete. If the map's version is not newer than the previous
-    /// map's, the node forgets all it knew about which keys other shards safely have.
+    /// Uses a new slot map to update which hash slots this node may delete its keys from, because another shard is known to have those keys. If the map's
+    /// version is not newer than the previous one, all such permissions are withdrawn.
     /// </summary>
     /// <param name="shard">The name of this node's shard.</param>
     /// <param name="before">The last slot map that this process knew; null if it knew none.</param>
@@ -69,7 +72,8 @@ internal sealed class ForeignSlotDeletionTracker
     }
 
     /// <summary>
-    /// Allows removal of these slots' keys, because the source of a slot move resends them from the start or an operator requested the removal.
+    /// Allows this node to delete its keys in the given hash slots. Called when the source of a slot move is about to resend the keys from the start, or when
+    /// an operator has requested their removal.
     /// </summary>
     public void Allow(IEnumerable<int> slots)
     {

@@ -57,8 +57,8 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     }
 
     /// <summary>
-    /// Called on a replica when the master has changed a key. If the key exists, its hash slot may be moving back to this shard in a slot move that this node
-    /// has not learned of yet.
+    /// Called on a replica when the master has changed a key. If the key exists, revokes any permission to delete the keys of its hash slot, because the slot
+    /// may be returning to this shard in a slot move that this node does not know of yet.
     /// </summary>
     public void ChangedByMaster(Database database, ReadOnlySpan<byte> key)
     {
@@ -107,7 +107,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
         return count;
     }
 
-    /// <summary>Removes a few obsolete keys of other shards' slots; false if there was nothing to do.</summary>
+    /// <summary>Deletes a few obsolete keys in hash slots that belong to other shards. Returns false if there was nothing to do.</summary>
     public bool RemoveSome(long nowMs)
     {
         // Do not delete keys of other shards' slots while this master has no lease, because its slot map may then be stale.
@@ -210,7 +210,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
             engine.KeyChanges.KeyChanged(by: null, database, key);
         }
 
-        // Count the removals as changes; otherwise no snapshot is due, and the next start would load the keys again.
+        // Count the deleted keys as unsaved changes. Otherwise they would not trigger a snapshot, and a restart would load the keys again.
         propagation.Changes += _found.Count;
         propagation.Flush();
         _found.Clear();

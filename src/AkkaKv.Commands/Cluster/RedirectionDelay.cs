@@ -7,14 +7,14 @@ namespace AkkaKv.Commands.Cluster;
 /// master yet.
 /// </summary>
 /// <remarks>
-/// Client libraries follow a redirection at once and fetch the slot map. A new master that has not taken over yet would redirect them back, and the libraries
-/// treat a slot map that contradicts a redirection as an error.
+/// Client libraries follow a redirection at once and then fetch the slot map. If the new master has not taken over yet, it redirects them back to the old one.
+/// The libraries also treat a slot map that contradicts a redirection as an error.
 /// </remarks>
 internal sealed class RedirectionDelay(CommandEngine engine)
 {
     /// <summary>
-    /// The longest time that a request waits for a redirection. A cluster view that takes longer may never arrive, and client libraries give up after about
-    /// five seconds.
+    /// The longest time that a request is delayed while this node does not know where to redirect it. If the cluster's topology is still unknown by then, it
+    /// may never arrive, and client libraries give up after about five seconds.
     /// </summary>
     private const long WaitMaxMs = 2_000;
 

@@ -3,9 +3,12 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>One attempt to import the slots of a move. Until this shard owns the slots, only the connection from the source master sees their keys.</summary>
+/// <summary>
+/// The target shard's state for one attempt at a slot move. Until the target owns the slots, their keys are visible only to the connection from the source
+/// master.
+/// </summary>
 /// <param name="move">The slot move being imported.</param>
-/// <param name="session">The connection from the move's source master.</param>
+/// <param name="session">The connection from the slot move's source master.</param>
 internal sealed class SlotImport(SlotMove move, ClientSession session)
 {
     public SlotMove Move { get; } = move;
@@ -19,7 +22,7 @@ internal sealed class SlotImport(SlotMove move, ClientSession session)
     /// <summary>Whether all keys of the import have arrived. From then on this shard may become the slots' owner at any moment.</summary>
     public bool IsComplete { get; set; }
 
-    /// <summary>Whether another client has removed keys that were already imported.</summary>
+    /// <summary>Whether a client other than the slot move's source has removed keys that were already imported.</summary>
     public bool IsBroken { get; set; }
 
     /// <summary>The error with which every further command from the slot move's source master is answered; null while the import can still succeed.</summary>

@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>The target's side of slot moves: starts, completes and ends imports, one at a time.</summary>
+/// <summary>Handles slot moves on the shard that receives the slots: starts, completes and ends the imports of their keys, one import at a time.</summary>
 internal sealed class SlotImportCoordinator(CommandEngine engine)
 {
     /// <summary>The most recent slot import that failed for exceeding maxmemory, and the value of maxmemory at that time.</summary>
@@ -16,7 +16,9 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
     /// </summary>
     public void RoleChanged() => _lastIdOfFormerRole = engine.Sessions.LastId;
 
-    /// <summary>Starts an import on this connection. Returns an error if it cannot start yet, or null.</summary>
+    /// <summary>
+    /// Starts importing the keys of a slot move over the session's connection. Returns null on success, or an error if the import cannot start.
+    /// </summary>
     public string? Begin(ClientSession session, string moveId)
     {
         ClusterState cluster = engine.Cluster!;
@@ -25,15 +27,15 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
             return "TRYAGAIN This node has not heard yet that slots come to it";
         }
 
-        // Refuse connections that were opened before this node's last role change. The source master may since have delivered the keys on another connection,
-        // and the role change made this node forget that import, so restarting the import would delete those keys.
+        // Refuse a slot import on a connection opened before this node's last role change. The source master may since have delivered the keys on a newer
+        // connection. This node forgot that import when its role changed, so starting again would delete the delivered keys.
         if (session.Id <= _lastIdOfFormerRole)
         {
             return "ERR This node has changed its role since the connection was made";
         }
 
-        // Refuse at once a slot move that has already exceeded the current maxmemory. A source master running an earlier release retries after an error, and
-        // each attempt would fill this node's memory again.
+        // Refuse a slot move immediately if an earlier attempt to import it exceeded maxmemory and that limit is unchanged. A source master running an earlier
+        // release retries after an error, and each attempt would fill this node's memory again.
         if (_tooLarge is { } failed && failed.Import.Move == move && failed.MaxMemory == engine.Settings.MaxMemory)
         {
             return failed.Import.Failure;
@@ -79,7 +81,7 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
         return null;
     }
 
-    /// <summary>Marks the import as complete. Returns an error if keys are missing, or null.</summary>
+    /// <summary>Marks the slot import as complete. Returns null on success, or an error if some of the slots' keys may be missing.</summary>
     public string? Complete(ClientSession session, string moveId)
     {
         if (session.Import is not { IsBroken: false } import || import.Move.Id != moveId || engine.Cluster!.Import != import)
@@ -93,7 +95,8 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
     }
 
     /// <summary>
-    /// Discards an incomplete import when the source disconnects. A complete one is kept, because this shard may become the owner at any moment.
+    /// Discards an incomplete slot import when the source master disconnects. A complete import is kept, because this shard may become the owner of its slots
+    /// at any moment.
     /// </summary>
     public void SourceDisconnected(SlotImport import)
     {
@@ -143,8 +146,8 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
 
         engine.Cluster.SetImport(null);
 
-        // Make further commands on the slot import's connection fail. If it became an ordinary client, writes still in flight could arrive after another
-        // attempt has imported the slots, and be applied twice.
+        // Make all further commands on the slot import's connection fail. If the connection were treated as an ordinary client, its writes still in flight
+        // could arrive after a later attempt has imported the slots, and be applied twice.
         import.Failure ??= "ERR The import of these slots has ended";
     }
 

@@ -15,10 +15,10 @@ internal sealed class SlotLoadScanner(KeyValueStore store)
     private ulong _cursor;
     private int _database;
 
-    /// <summary>The memory of each slot's keys.</summary>
+    /// <summary>The bytes of memory that the keys of each hash slot use.</summary>
     public long[] Bytes { get; } = new long[KeySlot.Count];
 
-    /// <summary>The number of commands for each slot since the survey began.</summary>
+    /// <summary>The number of commands run on each hash slot since the load measurement began.</summary>
     public long[] Commands { get; } = new long[KeySlot.Count];
 
     /// <summary>Whether the memory of all keys has been measured.</summary>

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Cluster;
 /// </summary>
 internal sealed class SlotMemoryMeter(CommandEngine engine)
 {
-    /// <summary>The most keys whose memory is measured without making the client wait; they take about a millisecond.</summary>
+    /// <summary>Up to this many keys, the memory per hash slot is measured at once instead of in the background. That takes about a millisecond.</summary>
     private const long KeysAtOnceMax = 10_000;
 
     private const long ResultKeptMs = 1_000;

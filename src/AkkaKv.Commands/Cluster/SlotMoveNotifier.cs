@@ -113,8 +113,8 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
     }
 
     /// <summary>
-    /// The sequence number of a slot move notification. It includes the first moved slot, because clients ignore a number that they have already seen, and two
-    /// masters can report different moves under the same slot map version.
+    /// Computes a slot move notification's sequence number from the slot map version and the first moved slot. The version alone is not enough: two masters can
+    /// report different moves under one version, and clients ignore a number that they have already seen.
     /// </summary>
     private static long NumberOf(SlotMap map, IReadOnlyList<SlotRange> slots) => (map.Version * KeySlot.Count) + slots[0].First;
 

@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 
-/// <summary>Adds up the memory of the keys of a move, a few keys at a time, so that requests are served in between.</summary>
+/// <summary>Adds up the memory used by the keys of a slot move. It measures a few keys at a time, so that requests are served in between.</summary>
 /// <param name="store">The store whose keys are measured.</param>
 /// <param name="move">The slot move to measure.</param>
 public sealed class SlotMoveSizer(KeyValueStore store, SlotMove move)

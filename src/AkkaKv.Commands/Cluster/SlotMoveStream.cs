@@ -43,10 +43,10 @@ public sealed class SlotMoveStream
     /// <summary>The commands that have not yet been sent to the slot move's target shard.</summary>
     public OutputBuffer Output { get; } = new();
 
-    /// <summary>How many commands were written to <see cref="Output"/>.</summary>
+    /// <summary>The number of commands written to <see cref="Output"/> for the slot move's target shard.</summary>
     public long CommandCount => _commands.Count;
 
-    /// <summary>Whether a command without key arguments (FLUSHALL, SWAPDB) has changed keys, so that the move must restart.</summary>
+    /// <summary>Whether the slot move must restart, because a command without key arguments (FLUSHALL, SWAPDB) has changed keys.</summary>
     public bool IsBroken { get; private set; }
 
     /// <summary>Whether a function library was loaded or removed since the last call.</summary>
@@ -99,8 +99,8 @@ public sealed class SlotMoveStream
             MovingKeyOverlap concern = Follow(_batch[i]);
             if (concern != MovingKeyOverlap.None && isPartly)
             {
-                // Send the keys' current values instead of the command. The values already include the effects of the whole batch, so sending any of its
-                // commands too would apply that command twice.
+                // Send the slot move's target the current values of the keys instead of the command. Those values already reflect the whole batch of commands,
+                // so any command from the batch that was sent as well would take effect twice.
                 SendValues(_batch[i]);
             }
             else if (concern != MovingKeyOverlap.None)

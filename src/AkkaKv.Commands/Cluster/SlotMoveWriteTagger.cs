@@ -34,7 +34,9 @@ internal sealed class SlotMoveWriteTagger(CommandEngine engine)
         }
     }
 
-    /// <summary>Handles the master's <c>REPLCONF capa slot-move</c>, which flags the next write as part of a slot move; false for any other REPLCONF.</summary>
+    /// <summary>
+    /// Handles the master's <c>REPLCONF capa slot-move</c>, which flags the next write as part of a slot move. Returns false for any other REPLCONF.
+    /// </summary>
     public bool TryTake(ClientSession session, in RequestArguments request)
     {
         if (session.Kind != SessionKind.Master || request.Count != 3 || !request[2].SequenceEqual(Mark.View[2]))

@@ -30,7 +30,7 @@ public sealed class SlotOwnership
     /// <summary>Notifies clients of slot moves.</summary>
     internal SlotMoveNotifier Notices { get; }
 
-    /// <summary>The number of local keys in the move's slots.</summary>
+    /// <summary>The number of keys that this node holds in the hash slots of the given slot move.</summary>
     public long CountKeys(SlotMove move) => move.Slots.Sum(range => Enumerable.Range(range.First, range.Count).Sum(_engine.ForeignKeys.CountOf));
 
     /// <summary>Delays client requests until this node can redirect them to another node.</summary>
@@ -48,7 +48,8 @@ public sealed class SlotOwnership
     }
 
     /// <summary>
-    /// Starts measuring each slot's load. Returns false while moved keys are still being removed, because the sentinels then overestimate the shard's memory.
+    /// Starts measuring each hash slot's load. Returns false while the keys left behind by a slot move are still being removed, because during that time the
+    /// sentinels overestimate the shard's memory use.
     /// </summary>
     public bool TryBeginSurvey()
     {
@@ -103,8 +104,8 @@ public sealed class SlotOwnership
             Imports.End();
         }
 
-        // Track which keys in other shards' hash slots are safe to delete, but not while data is loading: those keys are not in the store yet, and their origin
-        // is unknown.
+        // Track which leftover keys in other shards' hash slots are safe to delete. Skip this while the node is loading data, because the keys being loaded are
+        // not in the store yet and their origin is unknown.
         ForeignSlotKeys foreign = _engine.ForeignKeys;
         if (view.Map is { } map && _engine.Server.Loading is null)
         {
@@ -126,7 +127,7 @@ public sealed class SlotOwnership
         Decided(nowMs);
     }
 
-    /// <summary>Holds or releases requests for the slots that this master is moving.</summary>
+    /// <summary>Starts or stops delaying client requests for the hash slots that this master is moving to another shard.</summary>
     public void Hold(bool holds, long nowMs)
     {
         if (_engine.Cluster is not { OwnMove: { } move } cluster || cluster.IsHolding == holds)
@@ -229,7 +230,8 @@ public sealed class SlotOwnership
 
     private void SlotsLost(ClusterState cluster)
     {
-        // The slots' new owner does not know which keys clients have read here (including missing keys), so it could not invalidate their caches.
+        // This node has lost hash slots, so invalidate all client-side caches. The slots' new owner cannot do it later, because it does not know which keys
+        // (including missing ones) clients have read here.
         _engine.Tracking.InvalidateAll();
 
         // Redirect the clients that are blocked on keys in the lost hash slots. The master that moved the slots has done so already, but a replica has not.

@@ -18,8 +18,8 @@ namespace AkkaKv.Commands.Cluster;
 internal sealed class SlotOwnershipCheck(CommandEngine engine)
 {
     /// <summary>
-    /// The commands that may access keys that they have not declared. This includes read-only scripts, because a slot's new owner may already have accepted
-    /// writes to such a key.
+    /// The flags of commands that may access keys that they have not declared. Read-only scripts count too, because they could read a stale key from a slot
+    /// whose new owner has already accepted writes.
     /// </summary>
     private const CommandFlags UsesUnnamedKeys = CommandFlags.Write | CommandFlags.RunsScript;
 
@@ -62,7 +62,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
         if (!cluster.IsKnown)
         {
-            // A router's clients are not cluster-aware.
+            // Reply TRYAGAIN instead of CLUSTERDOWN to a client connected through a router, because that client is not cluster-aware.
             return session.IsRouted ? NotKnown : Down;
         }
 
@@ -201,8 +201,8 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return "ERR Script attempted to access the whole keyspace, but runs on one of several shards; send this command outside of a script"u8;
         }
 
-        // Refuse a script's FLUSHALL, FLUSHDB or SWAPDB while any hash slot is being handed over. A script whose declared keys are in another slot did not have
-        // to wait for that handover before it started.
+        // Refuse a script's FLUSHALL, FLUSHDB or SWAPDB while any hash slot is being handed over to another shard. The script can be running during the
+        // handover, because it waits only for the slots of its declared keys.
         return cluster.HoldsAny && row.Has(CommandFlags.Write) && !engine.Replication.IsReplica
             ? "ERR Script attempted to change all keys while a slot is changing its shard"u8
             : default;
@@ -288,7 +288,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
     /// <summary>The slots of a request's keys.</summary>
     private struct RequestSlots(ClusterState cluster, bool allowsDifferent)
     {
-        /// <summary>The slot of the first key; -1: there is no key.</summary>
+        /// <summary>The hash slot of the request's first key; -1 if the request has no keys.</summary>
         public int First = -1;
 
         /// <summary>A slot of the request that another shard owns; -1 if there is none.</summary>

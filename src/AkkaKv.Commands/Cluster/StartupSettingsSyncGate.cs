@@ -117,8 +117,8 @@ public sealed class StartupSettingsSyncGate : ISessionHost
             return false;
         }
 
-        // Allow reads while the node has not yet learned about its cluster. Its data, users and settings then all come from its own files, so an operator may
-        // read that data.
+        // Allow reads as long as this node has learned nothing about its cluster. Until then its data, users and settings all come from its own files, so an
+        // operator may safely read that data.
         return (flags & (CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.PubSub | CommandFlags.RunsScript)) != 0
             || ((flags & CommandFlags.ReadOnly) != 0 && (engine.Cluster!.IsKnown || (engine.Replication.IsReplica && engine.Replication.IsMasterLinkUp)))
             || (row.FullName is "acl|setuser" or "acl|deluser" or "config|set" or "monitor"
@@ -127,7 +127,7 @@ public sealed class StartupSettingsSyncGate : ISessionHost
 
     void ISessionHost.OutputReady()
     {
-        // Does nothing: the internal session's replies are dropped when all its requests have run.
+        // Does nothing, because the replies of this internal client session are discarded once all its requests have run.
     }
 
     void ISessionHost.Close(string reason)

@@ -10,8 +10,8 @@ namespace AkkaKv.Commands.Execution;
 public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinutes, long NowMs) : IAccessClockConverter
 {
     /// <summary>
-    /// Idle times within this margin of the LRU clock's full range count as 0. A key that is used during a save has an access time after the save's start, and
-    /// so would seem to have been idle for almost the whole range.
+    /// An idle time this close to the LRU clock's maximum is treated as 0. A key that is accessed during a save has an access time later than the save's start,
+    /// so its idle time wraps around to almost the maximum.
     /// </summary>
     private const long LongestSaveSeconds = 24 * 3600;
 
@@ -40,10 +40,10 @@ public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinute
     }
 
     /// <summary>
-    /// Converts the LRU or LFU access clock of a key received from another node. That node's time may be ahead of ours; without the conversion, the key would
-    /// seem idle for the clock's whole range and be evicted first.
+    /// Converts the LRU time or LFU counter of a key received from another node. That node's clock may be ahead of ours, and without the conversion the key's
+    /// idle time would wrap around to the maximum, so that the key would be evicted first.
     /// </summary>
-    /// <param name="accessClock">The key's access clock on the other node.</param>
+    /// <param name="accessClock">The key's LRU time or LFU counter on the node that sent the key.</param>
     /// <param name="countsUses">Whether the other node's eviction policy is LFU.</param>
     internal uint Adopt(uint accessClock, bool countsUses)
     {

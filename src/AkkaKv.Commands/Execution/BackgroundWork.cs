@@ -13,7 +13,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
 {
     private const long SliceNanoseconds = 500_000;
 
-    // The number of elements handled per step of background work, which takes about 0.1 ms.
+    // The number of elements that one step of background work handles, for example when freeing a large value. Such a step takes about 0.1 ms.
     private const int ElementsPerRound = 1000;
 
     // The minimum percentage of time for background work on a saturated server.
@@ -139,7 +139,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
         return Math.Min(ShareMin + (SharePerEffort * (engine.Settings.ActiveExpireEffort - 1)) + (int)forLateness, ShareMax);
     }
 
-    /// <summary>Runs one job until it is done or time runs out. Returns whether work remains.</summary>
+    /// <summary>Runs one background job until it is done or its time runs out. Returns whether work remains.</summary>
     private bool Do(BackgroundJobKind job, long nowMs, long until, ref long now)
     {
         while (DoSome(job, nowMs))

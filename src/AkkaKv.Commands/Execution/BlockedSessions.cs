@@ -21,7 +21,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     private int _forFsync;
     private bool _resuming;
 
-    /// <summary>The number of blocked sessions, including those held by a pause or a migration, as in Redis.</summary>
+    /// <summary>The number of blocked client sessions. As in Redis, it includes sessions that wait for a client pause or a key migration to end.</summary>
     public int Count => _waiting.Count;
 
     /// <summary>Whether a session is blocked in WAITAOF.</summary>

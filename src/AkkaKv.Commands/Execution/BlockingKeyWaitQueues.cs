@@ -63,7 +63,7 @@ internal sealed class BlockingKeyWaitQueues
         }
     }
 
-    /// <summary>Removes a session from the queues of all its keys.</summary>
+    /// <summary>Removes a blocked session from the wait queues of all keys that it is blocked on.</summary>
     public void Remove(BlockedOnKeys blocked)
     {
         for (int i = 0; i < blocked.Keys.Count; i++)
@@ -81,7 +81,7 @@ internal sealed class BlockingKeyWaitQueues
         blocked.Queued.Clear();
     }
 
-    /// <summary>Reports that a key was created, changed or removed.</summary>
+    /// <summary>Signals that a key was created, changed or removed, so that the sessions blocked on it can be woken.</summary>
     public void Signal(Database database, ReadOnlySpan<byte> key)
     {
         if (_count != 0 && _byDatabase[database.Index].GetAlternateLookup<ReadOnlySpan<byte>>().TryGetValue(key, out AwaitedKey? awaited))
@@ -90,7 +90,7 @@ internal sealed class BlockingKeyWaitQueues
         }
     }
 
-    /// <summary>Reports that the database's contents were replaced.</summary>
+    /// <summary>Signals that the database's contents were replaced, so that the sessions blocked on any of its keys can be woken.</summary>
     public void SignalAll(Database database)
     {
         foreach (AwaitedKey awaited in _byDatabase[database.Index].Values)
@@ -99,7 +99,7 @@ internal sealed class BlockingKeyWaitQueues
         }
     }
 
-    /// <summary>Dequeues the key that first became ready for its blocked sessions.</summary>
+    /// <summary>Dequeues the oldest of the keys whose blocked sessions may now be served.</summary>
     public bool TryTakeReady(out AwaitedKey awaited)
     {
         if (!_ready.TryDequeue(out awaited!))

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Keeps the store and the replicas consistent when a handler throws.</summary>
+/// <summary>Keeps the keyspace and the replicas consistent when a command handler throws an exception.</summary>
 internal static class CommandExceptionRecovery
 {
     /// <summary>Runs a handler. If it runs out of memory, the store stays valid and only its client gets an error.</summary>

@@ -86,7 +86,7 @@ internal sealed class CommandPreconditions
             return Encoding.UTF8.GetBytes(master);
         }
 
-        // Enforce <c>maxmemory</c> before every command, evicting keys if needed. If memory is still short, refuse commands that may take more, which includes
+        // Enforce maxmemory before every command, evicting keys if needed. If memory is still short, refuse commands that may take more, which includes
         // any command queued in a transaction.
         if (settings.MaxMemory > 0 && !_engine.MemoryLimit.Enforce(nowMs, session.Output.Length) && !fromMaster
             && ((any & CommandFlags.DenyOom) != 0 || (session.Transaction is not null && !row.Has(CommandFlags.NeverQueued)))
@@ -142,7 +142,7 @@ internal sealed class CommandPreconditions
         {
             if (replication.IsReplica)
             {
-                // A failover in progress may still be aborted, so writes wait for its outcome.
+                // Do not reject a write with READONLY during a failover: the failover may still be aborted, so the write waits for the outcome.
                 if (settings.ReplicaReadOnly && !replication.IsFailingOver && !_engine.SuccessorForwarder.CanForward(session, row))
                 {
                     session.WantedMaster = true;
@@ -216,8 +216,9 @@ internal sealed class CommandPreconditions
     }
 
     /// <summary>
-    /// Whether a command is administrative and so not allowed in the replication stream. SHUTDOWN, REPLICAOF or DEBUG there come from an impostor or a faulty
-    /// master. REPLCONF is allowed because it requests confirmations, and so are the slot migration commands of Redis and Valkey, which are ignored.
+    /// Whether a command is administrative, like SHUTDOWN, REPLICAOF or DEBUG, and therefore refused in the replication stream: only an impostor or a faulty
+    /// master would send it. The exceptions are REPLCONF, with which the master requests confirmations, and the slot migration commands of Redis and Valkey,
+    /// which are ignored.
     /// </summary>
     private static bool IsAdministration(CommandRow row) =>
         row.Has(CommandFlags.Admin) && !row.Has(CommandFlags.Write) && row.Name is not ("replconf" or "syncslots" or "setslot");
@@ -271,8 +272,8 @@ internal sealed class CommandPreconditions
         && _slots.IsHeld(cluster, session, row, request, FlagsWithTransaction(session, row, request));
 
     /// <summary>
-    /// Whether the command must be forwarded to the new master: it writes, or its client expects to read the master's data. A transaction is forwarded whole at
-    /// EXEC.
+    /// Whether a node that is now a replica must forward the command to the new master, because the command writes or its client expects to read the master's
+    /// data. A transaction is forwarded whole at EXEC.
     /// </summary>
     public bool IsForSuccessor(ClientSession session, CommandRow row, in RequestArguments request) =>
         session is { Kind: SessionKind.Normal, Import: null } && _engine.Replication.IsReplica && _engine.Settings.ReplicaReadOnly

@@ -40,7 +40,7 @@ internal sealed class CommandRunner
         _context = new CommandContext(engine);
     }
 
-    /// <summary>Whether the running command has left its session waiting.</summary>
+    /// <summary>Whether the running command has blocked its client session.</summary>
     public bool HasBlocked { get; set; }
 
     /// <summary>
@@ -103,8 +103,8 @@ internal sealed class CommandRunner
     }
 
     /// <summary>
-    /// Defers pub/sub messages until the reply is complete. A message inside an array would count as an element, and a router would then mismatch later
-    /// replies.
+    /// Runs a command and defers pub/sub messages to its client until the reply is complete. A message written inside an array reply would count as one of its
+    /// elements, and a router would then match later replies to the wrong requests.
     /// </summary>
     private void CallWithDeferredMessages(ClientSession session, CommandRow row, in RequestArguments request)
     {
@@ -247,8 +247,9 @@ internal sealed class CommandRunner
     }
 
     /// <summary>
-    /// Serves a blocked command. Redis 7.0 answers from the key that became ready. Redis 8.8 reruns the command, so its first existing key is used; a pop
-    /// cannot block again, because one of its keys has elements. Stream reads are never rerun, because their wait holds the resolved ids.
+    /// Serves a blocked command when one of its keys becomes ready. In Redis 7.0 mode, the reply comes from that key. In Redis 8.8 mode, the command is rerun
+    /// and uses its first existing key; a pop cannot block again, because one of its keys has elements. Stream reads are never rerun, because they must use the
+    /// entry ids that were resolved when they blocked.
     /// </summary>
     /// <remarks>
     /// In Redis 8 mode, a blocked command's ACL permissions are checked again before it is served, because they may have changed during the wait.

@@ -71,7 +71,7 @@ internal sealed class Defragmentation(CommandEngine engine)
                 _database = (_database + 1) % engine.Store.DatabaseCount;
                 if (_database == 0)
                 {
-                    // One full defragmentation pass is done. The next cron checks whether another is needed.
+                    // All databases have been defragmented once. The next periodic check decides whether another pass is needed.
                     _slices = 0;
                     return;
                 }

@@ -8,15 +8,15 @@ namespace AkkaKv.Commands.Execution;
 /// KILL for this; here it happens on every demotion.
 /// </summary>
 /// <remarks>
-/// Cluster clients are redirected by MOVED, and could lose a request if disconnected. So they are disconnected only after a grace period; clients that found
-/// the shard through the sentinels still need that disconnect.
+/// Cluster clients are redirected by MOVED and could lose a request if disconnected, so they are disconnected only after a grace period. They must still be
+/// disconnected eventually, because clients that found the master through the sentinels depend on it.
 /// </remarks>
 internal sealed class DemotedMasterClients(CommandEngine engine)
 {
-    /// <summary>How long after a demotion clients may still be directed to this server, in milliseconds.</summary>
+    /// <summary>The grace period after a master's demotion, in milliseconds, during which clients may still be sent to the old master.</summary>
     private const long GracePeriodMs = 5_000;
 
-    /// <summary>A client that has been silent for this many milliseconds has no request in flight.</summary>
+    /// <summary>A client that has sent nothing for this many milliseconds is assumed to have no request in flight.</summary>
     private const long IdleMs = 100;
 
     private bool _hasFormer;
@@ -84,8 +84,8 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
     }
 
     /// <summary>
-    /// Whether a client will learn this server's new role without being disconnected by a sentinel's CLIENT KILL: it connected after the promotion, is already
-    /// being disconnected, or is redirected by MOVED.
+    /// Whether a sentinel's CLIENT KILL can spare this client, because the client will learn the server's new role anyway: it connected after the promotion, is
+    /// already being disconnected, or will be redirected by MOVED.
     /// </summary>
     public bool KnowsRole(ClientSession session) => session.IsFromFormerTerm || (engine.Cluster is not null && session.Kind == SessionKind.Normal)
         || session.Blocked is BlockedOnForwardedRequest || (_wasMaster && !engine.Replication.IsReplica && session.CreatedAtMs >= _changedAtMs);

@@ -19,7 +19,8 @@ internal sealed class ExpiredHashFieldRemover(CommandEngine engine)
     private bool WantsNames => engine.PubSub.WantsFieldEvents(engine.Settings.NotifyKeyspaceEvents);
 
     /// <summary>
-    /// Removes some fields of a hash that have expired, the earliest ones first. Returns the hash's entry, which is missing if that was the last field.
+    /// Removes a limited number of expired fields from a hash, earliest expiry first. Returns the hash's keyspace entry, which no longer exists if the last
+    /// field was removed.
     /// </summary>
     public KeyValueEntry RemoveSome(Database database, ReadOnlySpan<byte> key, long nowMs)
     {
@@ -128,8 +129,8 @@ internal sealed class ExpiredHashFieldRemover(CommandEngine engine)
     }
 
     /// <summary>
-    /// Receives the names of expired hash fields as they are removed. It adds them to the propagated HDEL, and to a list if keyspace events for fields are
-    /// published.
+    /// Collects the names of expired hash fields as they are removed: as arguments of the propagated HDEL, and also in a list if keyspace notifications need
+    /// them.
     /// </summary>
     private readonly record struct ExpiredFieldSink(WriteCommandPropagator Propagation, List<byte[]>? Names);
 }

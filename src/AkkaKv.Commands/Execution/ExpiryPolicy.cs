@@ -37,8 +37,8 @@ public sealed class ExpiryPolicy
     internal WritableReplicaKeyExpiry OfReplica { get; }
 
     /// <summary>
-    /// Whether this shard decides when a key has expired. False for a slot that the shard does not own or is handing over: the target shard has the key, and
-    /// the expiry would be announced twice. In <c>import-mode</c> the server that is being copied decides.
+    /// Whether this shard is responsible for expiring the key. It is not if it does not own the key's slot or is handing that slot over, because the other
+    /// shard has the key and the expiry would be announced twice. Nor is it in <c>import-mode</c>, where the server being copied expires the keys.
     /// </summary>
     internal bool Decides(ReadOnlySpan<byte> key)
     {

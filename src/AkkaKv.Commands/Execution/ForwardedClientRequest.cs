@@ -42,7 +42,7 @@ public sealed class ForwardedClientRequest
     /// <summary>The commands that give the forwarding connection the client's protocol and database. All must succeed before the request is sent.</summary>
     public IReadOnlyList<string[]> SetupCommands => _introduction;
 
-    /// <summary>The encoded request; for EXEC, preceded by its transaction.</summary>
+    /// <summary>The client's request, encoded in RESP. An EXEC is preceded by the commands of its transaction.</summary>
     public OutputBuffer Request { get; } = new();
 
     /// <summary>The number of replies on the forwarding connection that come before the reply to the client's request.</summary>
@@ -53,7 +53,7 @@ public sealed class ForwardedClientRequest
 
     internal ClientSession Session { get; }
 
-    /// <summary>How the request, including its transaction, affects data.</summary>
+    /// <summary>How the forwarded request, including its transaction if any, affects data, which determines whether it is safe to retry.</summary>
     internal RequestRetrySafety Effects { get; init; }
 
     internal void GiveUp() => _unwanted.Cancel();

@@ -16,8 +16,8 @@ public static class ImportMarkerKeys
     public static bool IsOfRestore(ReadOnlySpan<byte> key) => key.StartsWith("akkakv:restore-incomplete:{"u8);
 
     /// <summary>
-    /// Whether a backup tool's command is exempt from maxmemory. The tool must be able to clear or promote a full target server. So only commands that add
-    /// data, other than the tool's own progress marker keys, are refused when they are queued.
+    /// Whether a backup tool's command is exempt from the maxmemory check when it is queued, so that the tool can clear or promote a target server that is
+    /// full. Scripts and commands that add data are not exempt, except for a SET of the tool's own progress marker key.
     /// </summary>
     internal static bool PassesMemoryLimit(ClientSession session, CommandRow row, in RequestArguments request) =>
         session.IsBackupTool && (!row.Has(CommandFlags.DenyOom | CommandFlags.RunsScript) || (row.FullName == "set" && IsKey(request[1])));

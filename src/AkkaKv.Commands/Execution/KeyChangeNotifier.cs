@@ -34,7 +34,7 @@ public sealed class KeyChangeNotifier(CommandEngine engine)
             }
         }
 
-        // A key that is being imported from another shard is invisible, so no cache needs invalidating.
+        // Clients cannot see a key that is still being imported from another shard, so no client-side cache needs invalidating.
         if (engine.Tracking.ClientCount > 0 && engine.IsForeign(key))
         {
             return;

@@ -17,7 +17,7 @@ internal sealed class LazyFree(IServerControl server, KeyValueStore store)
     private long _freedObjects;
     private long _pendingBytes;
 
-    /// <summary>Bytes that wait to be freed.</summary>
+    /// <summary>The number of bytes that are waiting to be freed in the background.</summary>
     public long PendingBytes => Interlocked.Read(ref _pendingBytes);
 
     /// <summary>Keys whose memory waits to be freed (INFO's lazyfree_pending_objects).</summary>

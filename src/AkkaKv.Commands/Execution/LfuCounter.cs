@@ -20,7 +20,7 @@ public static class LfuCounter
     public static uint With(byte counter, long nowMs) => Clock(nowMs, counter);
 
     /// <summary>A key's LFU counter at <paramref name="nowMs"/>, after decay.</summary>
-    /// <param name="clock">The entry's access clock.</param>
+    /// <param name="clock">The key's 24-bit LFU data: the minute of the last decay and the access counter.</param>
     /// <param name="nowMs">The current time in Unix milliseconds.</param>
     /// <param name="decayMinutes">The minutes after which the counter drops by one (<c>lfu-decay-time</c>); 0 for never.</param>
     public static byte At(uint clock, long nowMs, int decayMinutes)
@@ -40,7 +40,7 @@ public static class LfuCounter
     /// Returns a key's LFU data after one more access. The counter grows by one with probability 1 / ((counter - <see cref="Initial"/>) *
     /// <paramref name="logFactor"/> + 1), as in Morris's approximate counting.
     /// </summary>
-    /// <param name="clock">The entry's access clock.</param>
+    /// <param name="clock">The key's 24-bit LFU data: the minute of the last decay and the access counter.</param>
     /// <param name="nowMs">The current time in Unix milliseconds.</param>
     /// <param name="decayMinutes">The minutes after which the counter drops by one (<c>lfu-decay-time</c>).</param>
     /// <param name="logFactor">How slowly the LFU counter grows with use (<c>lfu-log-factor</c>).</param>

@@ -26,8 +26,8 @@ internal sealed class NewMasterForwarder(CommandEngine engine)
     public void Cron(long nowMs) => IsForwarding &= nowMs < _untilMs && engine.Replication.IsReplica;
 
     /// <summary>
-    /// Whether a client's command can be forwarded. A blocking command cannot, because its result might arrive after the client has left. Nor can EVALSHA,
-    /// because the new master may lack the script.
+    /// Whether a client's command can be forwarded to the new master. Blocking commands cannot, because the result might arrive after the client has
+    /// disconnected. EVALSHA cannot, because the new master may lack the script.
     /// </summary>
     public bool CanForward(ClientSession session, CommandRow row) =>
         !row.Has(CommandFlags.Blocking) && row.Name is not ("evalsha" or "evalsha_ro") && CanForward(session);
@@ -80,8 +80,8 @@ internal sealed class NewMasterForwarder(CommandEngine engine)
             return;
         }
 
-        // The client's permissions were already checked here, so a NOPERM or NOAUTH from the new master concerns this node's own login and is not passed to the
-        // client.
+        // Do not pass a NOPERM or NOAUTH from the new master on to the client. This node has already checked the client's permissions, so the error is about
+        // this node's own login.
         if (!reply.IsEmpty && !reply.StartsWith("-NOPERM"u8) && !reply.StartsWith("-NOAUTH"u8))
         {
             session.Output.Write(reply);

@@ -13,7 +13,7 @@ public static class NodeHandshakeCommands
 {
     private static readonly string[] Names = ["ping", "auth", "replconf", "psync", "client"];
 
-    /// <summary>Whether the name is reserved, so that no command may be renamed to it.</summary>
+    /// <summary>Whether the name belongs to a command of the handshake between nodes, so that no other command may be renamed to it.</summary>
     public static bool IsReserved(string name) => Names.Contains(name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>

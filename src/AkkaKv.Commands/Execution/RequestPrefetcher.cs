@@ -47,7 +47,9 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
         return end;
     }
 
-    /// <summary>Prefetches for up to <see cref="KeyPrefetch.KeysMax"/> requests. Returns how many it covered.</summary>
+    /// <summary>
+    /// Prefetches the memory that up to <see cref="KeyPrefetch.KeysMax"/> upcoming requests will access. Returns the number of requests that it dealt with.
+    /// </summary>
     public int At(Database database, CommandTable commands, ReadOnlySpan<RequestArguments> requests)
     {
         if (requests.Length < 2)
@@ -140,7 +142,10 @@ internal sealed class RequestPrefetcher(CommandEngine engine)
         return At(database, commands, requests[..count]);
     }
 
-    /// <summary>Prefetches elements for requests with the same command and key. False if the value is not large.</summary>
+    /// <summary>
+    /// Prefetches the collection elements that a run of requests with the same command and key will access. Returns false if the collection is too small to
+    /// benefit.
+    /// </summary>
     private bool TryElements(Database database, TouchedElements touched, ReadOnlySpan<RequestArguments> requests)
     {
         KeyValueEntry entry = database.Find(requests[0][1]);

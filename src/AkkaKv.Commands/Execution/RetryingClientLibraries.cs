@@ -8,7 +8,7 @@ internal static class RetryingClientLibraries
 {
     private static readonly string[] _names = ["node-redis", "ioredis", "go-redis", "lettuce", "redisson"];
 
-    /// <summary>Whether a library name from CLIENT SETINFO, with or without a suffix, is one of the retrying libraries.</summary>
+    /// <summary>Whether a client library, named as in CLIENT SETINFO with or without a suffix, is known to resend requests after a lost connection.</summary>
     public static bool Has(string libraryName)
     {
         foreach (string name in _names)

@@ -5,7 +5,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>Which arguments of a request are credentials: neither MONITOR nor the slow log shows them, and both show everything else, as in Redis.</summary>
+/// <summary>
+/// Identifies the arguments of a request that are credentials. MONITOR and the slow log hide those and show all other arguments, as in Redis.
+/// </summary>
 internal static class SecretArguments
 {
     private const int HelloOptionsAt = 2;

@@ -26,7 +26,7 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
     /// <summary>Whether the command changes shard-wide settings when it comes through a router or from the master.</summary>
     public bool Has(CommandRow row) => row.Has(CommandFlags.Admin) && Array.IndexOf(_rows, row) >= 0;
 
-    /// <summary>Whether the parameter's value was set for the whole shard.</summary>
+    /// <summary>Whether a CONFIG parameter was set for the whole shard, rather than on this node only.</summary>
     public bool Sets(ConfigParameter parameter) => _parameters.ContainsKey(parameter.Name);
 
     /// <summary>The error, naming this node, for a per-node parameter that is set through a router; null if it may be set.</summary>
@@ -76,9 +76,9 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
     }
 
     /// <summary>
-    /// Turns import-mode off before a shard gets its first hash slots. Restores and copies do not wait for a shard without slots, so such a shard may have
-    /// missed the command that ended import-mode, and the slot move's source would not resend it after a restart. If the source is itself in import-mode, it
-    /// turns the mode back on for this shard.
+    /// Turns the <c>import-mode</c> setting off before this shard receives its first hash slots. Restore and copy jobs do not wait for a shard without slots,
+    /// so this shard may have missed their command to turn it off, and a slot move's source would not resend that command after a restart. A source that is
+    /// itself in import-mode turns it back on here.
     /// </summary>
     public void ResetImportMode(ClientSession source)
     {

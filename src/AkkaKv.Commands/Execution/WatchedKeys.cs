@@ -8,7 +8,7 @@ public sealed class SessionWatchedKeys
 {
     internal List<WatchedKey> Keys { get; } = [];
 
-    /// <summary>How many keys are watched.</summary>
+    /// <summary>The number of keys that the session watches with WATCH.</summary>
     public int Count => Keys.Count;
 
     /// <summary>The memory used by the watched keys.</summary>
@@ -18,7 +18,7 @@ public sealed class SessionWatchedKeys
     public bool IsDirty { get; internal set; }
 }
 
-/// <summary>A key that a session watches.</summary>
+/// <summary>A key that a client session watches with WATCH.</summary>
 internal sealed class WatchedKey(ClientSession session, int database, byte[] key, bool wasExpired)
 {
     public ClientSession Session { get; } = session;
@@ -46,7 +46,7 @@ public sealed class WatchedKeys
         }
     }
 
-    /// <summary>Whether any key is watched.</summary>
+    /// <summary>Whether any session is watching a key with WATCH.</summary>
     public bool Any => _count > 0;
 
     /// <summary>How many different keys are watched.</summary>
@@ -76,7 +76,7 @@ public sealed class WatchedKeys
         _count++;
     }
 
-    /// <summary>Ends all watching of <paramref name="session"/> and forgets whether its keys were changed.</summary>
+    /// <summary>Unwatches all keys of <paramref name="session"/> and clears its dirty flag, as UNWATCH does.</summary>
     internal void Unwatch(ClientSession session)
     {
         foreach (WatchedKey watched in session.Watched.Keys)
@@ -97,7 +97,7 @@ public sealed class WatchedKeys
         session.Watched.IsDirty = false;
     }
 
-    /// <summary>Marks the watchers of a changed or removed key as dirty.</summary>
+    /// <summary>When a key is changed or removed, marks the sessions that WATCH it as dirty, so that their EXEC fails.</summary>
     internal void Touch(Database database, ReadOnlySpan<byte> key)
     {
         if (_count == 0
@@ -122,7 +122,10 @@ public sealed class WatchedKeys
         }
     }
 
-    /// <summary>Marks watchers as dirty when <paramref name="database"/> is flushed, or swapped with <paramref name="replacement"/>.</summary>
+    /// <summary>
+    /// Marks the sessions that WATCH an affected key as dirty, so that their EXEC fails, when <paramref name="database"/> is flushed or is swapped with
+    /// <paramref name="replacement"/>.
+    /// </summary>
     internal void TouchAll(Database database, Database? replacement, long nowMs)
     {
         if (_count == 0)
@@ -157,7 +160,7 @@ public sealed class WatchedKeys
         }
     }
 
-    /// <summary>Whether a key of <paramref name="session"/> has expired since it was watched.</summary>
+    /// <summary>Whether any key that <paramref name="session"/> watches has expired since the WATCH command.</summary>
     internal static bool HasExpired(ClientSession session, KeyValueStore store, long nowMs)
     {
         foreach (WatchedKey watched in session.Watched.Keys)

@@ -21,8 +21,8 @@ internal sealed class WritableReplicaKeyExpiry(CommandEngine engine)
     public int Count => _expiries.Count;
 
     /// <summary>
-    /// Records that a key has changed on a writable replica. If a client changed it, the replica tracks its expiry from the end of the command; if the master
-    /// did, tracking stops.
+    /// Records a change to a key on a writable replica. If a client made the change, the replica takes over expiring the key once the command ends. If the
+    /// master made it, the replica leaves the key's expiry to the master again.
     /// </summary>
     public void KeyChanged(ClientSession by, Database database, ReadOnlySpan<byte> key)
     {
@@ -83,7 +83,8 @@ internal sealed class WritableReplicaKeyExpiry(CommandEngine engine)
 
             engine.Propagation.Flush();
 
-            // Keep tracking the key: a hash may have fields that expire later, or more expired fields than one call removes.
+            // Keep tracking the key's expiry if it still exists: a hash may have fields that expire later, or expired fields that were not all removed in this
+            // call.
             Remember(database, place.Key);
             return true;
         }

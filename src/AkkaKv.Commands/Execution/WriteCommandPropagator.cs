@@ -16,8 +16,7 @@ public sealed class WriteCommandPropagator
     private const int PieceMin = 4 * 1024;
 
     /// <summary>
-    /// Some numeric arguments are rewritten in decimal before a command is replicated. This is the largest capacity that the table of such arguments keeps
-    /// between commands.
+    /// The largest capacity that is retained between commands for the dictionary of numeric arguments that must be rewritten in decimal before replication.
     /// </summary>
     private const int RespelledKeptMax = 64;
 
@@ -30,7 +29,8 @@ public sealed class WriteCommandPropagator
     private readonly OutputBuffer _scratch = new();
     private int _pendingCount;
 
-    // The numeric arguments to rewrite in decimal before the command is propagated, by argument position. Used only in Mode.Respelled.
+    // The numeric arguments to rewrite in decimal before the running command is replicated, by argument position. Used only while the propagation mode is
+    // Respelled.
     private readonly Dictionary<int, double> _respelled = [];
 
     // The number of bytes that were already buffered for the replication stream when the running command began.
@@ -64,7 +64,7 @@ public sealed class WriteCommandPropagator
     /// <summary>The total number of changes, from which INFO's rdb_changes_since_last_save is computed.</summary>
     public long Changes { get; internal set; }
 
-    /// <summary>The database that the stream has selected; -1 if the next command is preceded by SELECT.</summary>
+    /// <summary>The database that is currently selected in the replication stream; -1 forces a SELECT before the next command.</summary>
     public int SelectedDatabase => _selected;
 
     /// <summary>Makes the next propagated command start with SELECT. Call it whenever a new consumer attaches to the stream.</summary>
@@ -84,8 +84,8 @@ public sealed class WriteCommandPropagator
     internal bool IsSuspended { get; set; }
 
     /// <summary>
-    /// The buffer to write a SELECT to, if the next replicated command needs one. The SELECT for the first command goes into a separate buffer, so that it
-    /// precedes MULTI, as in Redis.
+    /// The buffer for a SELECT that must precede the next replicated command. For the first of several commands it is a separate buffer, so that the SELECT
+    /// comes before MULTI, as in Redis.
     /// </summary>
     private OutputBuffer BeforeNextPending => _pendingCount == 0 ? _scratch : _pending;
 
@@ -140,7 +140,7 @@ public sealed class WriteCommandPropagator
     /// <summary>Propagates the running command even if it changes no key.</summary>
     internal void Force() => _mode = PropagationMode.Always;
 
-    /// <summary>Sends the running command to replicas but not to the AOF, because it changes no data (PUBLISH).</summary>
+    /// <summary>Sends the running command to replicas but not to the AOF. Used for commands that change no data, such as PUBLISH.</summary>
     internal void ForceToReplicas() => _mode = PropagationMode.ToReplicas;
 
     /// <summary>
@@ -294,7 +294,7 @@ public sealed class WriteCommandPropagator
         _stream.EndOfCommand();
     }
 
-    /// <summary>The command's original name; empty if the request already uses it.</summary>
+    /// <summary>Returns the original name of a command that the request calls by a renamed name; empty if the request uses the original name.</summary>
     private static ReadOnlySpan<byte> NameUnlessCalledByIt(CommandRow row, in RequestArguments request)
     {
         ReadOnlySpan<byte> name = (row.Parent ?? row).NameBytes.Span;

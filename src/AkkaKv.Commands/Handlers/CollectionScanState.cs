@@ -38,7 +38,8 @@ internal sealed class CollectionScanState
     public bool OmitsValues { get; private set; }
 
     /// <summary>
-    /// Checks cursor, key, type and options, in Redis's order. Returns null if the reply is already written, because of an error or a missing key.
+    /// Starts an HSCAN, SSCAN or ZSCAN by validating the cursor, key, type and options in Redis's order. Returns null if it has already written the reply, for
+    /// an error or a missing key.
     /// </summary>
     public static CollectionScanState? TryBegin(CommandContext context, DataType type, out ulong cursor, out KeyValueEntry entry)
     {

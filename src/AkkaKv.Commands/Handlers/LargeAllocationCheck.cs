@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers;
 /// </summary>
 internal static class LargeAllocationCheck
 {
-    // The number of bytes by which a write may exceed <c>maxmemory</c> before the check for large allocations refuses it.
+    // The number of bytes by which a write may exceed maxmemory before the check for large allocations refuses it.
     private const long ToleratedExcessBytes = 64 * 1024;
 
     /// <summary>

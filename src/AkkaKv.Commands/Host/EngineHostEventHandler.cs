@@ -29,7 +29,10 @@ public sealed class EngineHostEventHandler(CommandEngine engine)
     /// <summary>Whether a client is blocked in WAITAOF.</summary>
     public bool AwaitsFsync => engine.Waiting.AwaitsFsync;
 
-    /// <summary>Applies a change of role. On a new replica, blocked clients are disconnected or get an error.</summary>
+    /// <summary>
+    /// Called when this node switches between master and replica. If it has become a replica, its blocked clients are disconnected, except those of a router,
+    /// which get an error.
+    /// </summary>
     public void RoleChanged(long nowMs)
     {
         engine.Propagation.ForgetSelectedDatabase();

@@ -138,7 +138,7 @@ public sealed record MasterLinkInfo
     /// </summary>
     public required string State { get; init; }
 
-    /// <summary>Seconds since anything came from the master; -1 without a link.</summary>
+    /// <summary>Seconds since this replica last received anything from its master; -1 if it is not connected.</summary>
     public long LastIoSecondsAgo { get; init; } = -1;
 
     /// <summary>Whether a snapshot is being received from the master.</summary>

@@ -18,7 +18,10 @@ public interface IReplicationStream
     /// </summary>
     bool HasConsumers(bool isReplica) => !isReplica;
 
-    /// <summary>Reports that everything one request propagated has been appended, so the replication offset is now at a command boundary.</summary>
+    /// <summary>
+    /// Signals that all commands propagated by one request have been appended to the replication stream, so the replication offset is now at a command
+    /// boundary.
+    /// </summary>
     void EndOfCommand()
     {
     }

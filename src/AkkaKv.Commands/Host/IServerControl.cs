@@ -21,8 +21,8 @@ public interface IServerControl
     ProcessCounters GetCounters();
 
     /// <summary>
-    /// The bytes in connection buffers outside the engine: pending or executing requests, and unsent replies. Excludes replicas and closed connections, even if
-    /// the engine has not seen the close yet. Read before every command while <c>maxmemory</c> is set.
+    /// The bytes in connection buffers, which the command engine does not own: pending or executing requests, and unsent replies. Replicas are not counted, nor
+    /// are closed connections, even if the engine has not yet learned of the close. It is read before every command while <c>maxmemory</c> is set.
     /// </summary>
     long ConnectionMemory => 0;
 
@@ -128,7 +128,7 @@ public interface IServerControl
     /// </summary>
     bool BeginMigration(Migrations.RunningKeyMigration migration) => false;
 
-    /// <summary>Whether the host can forward requests to the new master after a handover.</summary>
+    /// <summary>Whether this server can forward its clients' requests to the new master after a planned failover.</summary>
     bool CanForwardToSuccessor => false;
 
     /// <summary>
@@ -326,7 +326,7 @@ public enum SaveKind
 /// <param name="IsScheduled">Whether the save will start later.</param>
 public readonly record struct SaveResult(string? Error, bool IsScheduled)
 {
-    /// <summary>The save has finished or started.</summary>
+    /// <summary>The result for a save that has finished, or has started in the background.</summary>
     public static SaveResult Done => default;
 
     /// <summary>The save will start later.</summary>

@@ -9,7 +9,10 @@ public interface ISessionHost
     /// </summary>
     void OutputReady();
 
-    /// <summary>Close the connection once its output is sent. <paramref name="reason"/> is for the log. Must not call the engine before it returns.</summary>
+    /// <summary>
+    /// Closes the client's connection once its output is sent. <paramref name="reason"/> is for the log. The implementation must not call back into the command
+    /// engine before it returns.
+    /// </summary>
     void Close(string reason);
 
     /// <summary>Closes the connection at once and drops unsent output. Defaults to <see cref="Close"/>.</summary>

@@ -11,7 +11,7 @@ public interface ISlotMigrationTasks
     /// <summary>This node's queued slot moves, newest first.</summary>
     IReadOnlyList<SlotMoveReport> GetWaitingMoves();
 
-    /// <summary>Asks the master of another shard to move slots here. Returns the id of the task.</summary>
+    /// <summary>Asks the master of another shard to move slots to this node's shard. Returns the id of the migration task.</summary>
     string BeginImport(IReadOnlyList<SlotRange> slots, string sourceShard);
 
     /// <summary>Starts moving slots from this master to the shard that has requested them. Returns an error, or null.</summary>

@@ -17,6 +17,6 @@ public interface IStatusSource
     (bool ExpiresSoon, bool HasReloadFailed) CredentialWarnings => default;
 
     /// <summary>The text of the <c>akkakv_status</c> section of INFO.</summary>
-    /// <param name="isRedacted">Whether the status omits addresses and statistics, because the client's login could not be checked.</param>
+    /// <param name="isRedacted">Whether the status omits addresses and statistics, because the client's credentials could not be verified.</param>
     string Describe(bool isRedacted);
 }

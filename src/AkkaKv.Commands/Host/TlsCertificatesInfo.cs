@@ -3,7 +3,7 @@ namespace AkkaKv.Commands.Host;
 /// <summary>The TLS certificates currently in use; each is null if it is not configured.</summary>
 /// <param name="Server">The certificate presented to clients.</param>
 /// <param name="Client">The separate certificate for outgoing connections.</param>
-/// <param name="Authority">The trusted authority that expires first.</param>
+/// <param name="Authority">The trusted CA certificate that expires first.</param>
 public readonly record struct TlsCertificatesInfo(CertificateInfo? Server, CertificateInfo? Client, CertificateInfo? Authority);
 
 /// <summary>The details of a certificate that INFO shows.</summary>

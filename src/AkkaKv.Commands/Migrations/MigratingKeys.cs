@@ -68,7 +68,7 @@ internal sealed class MigratingKeys
         }
     }
 
-    /// <summary>Whether a command that writes must wait, because it names a key that migrates.</summary>
+    /// <summary>Whether a write command must wait because it names a key that MIGRATE is sending to another server.</summary>
     public bool HoldsBack(ClientSession session, CommandRow row, in RequestArguments request)
     {
         if (session.Transaction is { } transaction)
@@ -91,7 +91,7 @@ internal sealed class MigratingKeys
             }
         }
 
-        // A server that has become a replica, or is about to, must not remove keys itself.
+        // MIGRATE must not remove the sent keys if this server has become a replica meanwhile, or is about to become one in a failover.
         bool failsOver = !migration.KeepsKeys && (_engine.Replication.IsReplica || _engine.Pause.IsForFailover);
         bool changed = !migration.KeepsKeys && !failsOver && RemoveArrived(migration, result);
         _engine.Waiting.EndMigration(migration, reply => Answer(reply, migration, result, changed, failsOver));

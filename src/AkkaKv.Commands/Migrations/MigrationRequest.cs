@@ -18,10 +18,10 @@ internal readonly ref struct MigrationRequest
     /// <summary>Whether the migrated keys also stay on this server (the COPY option).</summary>
     public bool Copy { get; private init; }
 
-    /// <summary>REPLACE: existing keys on the target are overwritten.</summary>
+    /// <summary>Whether MIGRATE overwrites existing keys on the target server (the REPLACE option).</summary>
     public bool Replace { get; private init; }
 
-    /// <summary>The argument index of the user name for the target; 0 without AUTH2.</summary>
+    /// <summary>The argument index of the user name with which MIGRATE logs in to the target server; 0 if there is no AUTH2 option.</summary>
     public int UserPosition { get; private init; }
 
     /// <summary>The argument index of the password for the target; 0 if none is given.</summary>
@@ -132,6 +132,6 @@ internal readonly ref struct MigrationRequest
         return request.Count > KeyPosition;
     }
 
-    /// <summary>An invalid port becomes 0, so that connecting fails.</summary>
+    /// <summary>Parses MIGRATE's port argument. An invalid port becomes 0, so that connecting to the target server fails.</summary>
     private static int ReadPort(ReadOnlySpan<byte> text) => DecimalNumber.TryParse(text, out long port) && port is > 0 and <= ushort.MaxValue ? (int)port : 0;
 }

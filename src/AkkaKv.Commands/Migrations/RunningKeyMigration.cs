@@ -31,7 +31,9 @@ public sealed class RunningKeyMigration
     /// <summary>The number of replies from MIGRATE's target to AUTH and SELECT, which come before the replies to the RESTORE commands.</summary>
     public int Preliminaries { get; }
 
-    /// <summary>The request to send if the target cannot read hashes with expiring fields; null if there are no such hashes.</summary>
+    /// <summary>
+    /// A second MIGRATE request, sent if the target server rejects the format of hashes with expiring fields; null if no such hashes are migrated.
+    /// </summary>
     public ValkeyMigrationRetry? Retry { get; internal init; }
 
     /// <summary>The number of the local database that holds the migrating keys.</summary>
@@ -58,7 +60,7 @@ public sealed record MigrationTarget(string Host, int Port, long TimeoutMs);
 
 /// <summary>The result of a migration.</summary>
 /// <param name="Replies">The first line of each reply from MIGRATE's target, without the line end.</param>
-/// <param name="Failure">Why the target's remaining replies are missing.</param>
+/// <param name="Failure">Why MIGRATE ended before all replies from the target server had arrived, if it did.</param>
 public sealed record MigrationResult(IReadOnlyList<string> Replies, MigrationFailure Failure);
 
 /// <summary>Why a migration ended early.</summary>
@@ -83,7 +85,8 @@ internal sealed class MigratingKey(byte[] name)
     public byte[] Name { get; } = name;
 
     /// <summary>
-    /// Whether the migrating key was changed after it was sent, by a command that does not name its keys, so that the target has an old value.
+    /// Whether the key was changed after MIGRATE sent it, so that the target server has an outdated value. Only a command that does not name its keys can cause
+    /// this.
     /// </summary>
     public bool IsChanged { get; set; }
 }

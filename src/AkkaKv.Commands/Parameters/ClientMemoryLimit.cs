@@ -16,7 +16,7 @@ public readonly record struct ClientMemoryLimit(long Bytes, int Percent)
 
     private const int PercentMax = 100;
 
-    /// <summary>Parses "100mb" or "5%". Returns Redis's error text, or null.</summary>
+    /// <summary>Parses a client memory limit such as "100mb" or "5%". Returns Redis's error text, or null on success.</summary>
     public static string? Parse(string text, out ClientMemoryLimit limit)
     {
         limit = default;
@@ -26,7 +26,7 @@ public readonly record struct ClientMemoryLimit(long Bytes, int Percent)
             return percent > PercentMax ? "percentage argument must be less or equal to 100" : null;
         }
 
-        // Redis parses the empty string as 0.
+        // As in Redis, an empty value means a limit of 0.
         long bytes = 0;
         if (text.Length > 0 && !MemorySize.TryParse(text, out bytes))
         {
@@ -37,7 +37,9 @@ public readonly record struct ClientMemoryLimit(long Bytes, int Percent)
         return null;
     }
 
-    /// <summary>The limit in bytes; 0 for none. A percentage means no limit if maxmemory is not set.</summary>
+    /// <summary>
+    /// The memory limit for all clients in bytes; 0 if there is none. A limit given as a percentage has no effect unless <c>maxmemory</c> is set.
+    /// </summary>
     public long BytesWith(long maxMemory)
     {
         long bytes = Percent > 0 ? (long)(maxMemory / (double)PercentMax * Percent) : Bytes;

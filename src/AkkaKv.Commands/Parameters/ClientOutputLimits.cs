@@ -14,7 +14,7 @@ public static class ClientOutputLimits
     /// <summary>Redis's default value of <c>client-output-buffer-limit</c>.</summary>
     public const string Default = "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60";
 
-    /// <summary>Redis's error when the arguments do not come in groups of four.</summary>
+    /// <summary>Redis's error for a <c>client-output-buffer-limit</c> value whose words do not come in groups of four.</summary>
     public const string WrongCount = "Wrong number of arguments in buffer limit configuration.";
 
     /// <summary>

@@ -3,8 +3,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Parameters;
 
 /// <summary>
-/// Chooses the host reported to cluster clients, from the answering node's <c>cluster-preferred-endpoint-type</c> and the named node's
-/// <c>cluster-announce-hostname</c>.
+/// Chooses the address or hostname under which a node is reported to cluster clients. The choice depends on this server's
+/// <c>cluster-preferred-endpoint-type</c> and on the reported node's <c>cluster-announce-hostname</c>.
 /// </summary>
 internal static class ClusterEndpoints
 {

@@ -21,7 +21,7 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     /// <summary>The type of the parameter's values.</summary>
     public abstract SettingType Type { get; }
 
-    /// <summary>Whether the parameter has any of these traits.</summary>
+    /// <summary>Whether the configuration parameter has at least one of the given <c>SettingTraits</c> flags.</summary>
     public bool Is(SettingTraits any) => (traits & any) != 0;
 
     /// <summary>The parameter's value as text; CONFIG GET shows it unless it is a secret.</summary>
@@ -39,7 +39,7 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     /// </summary>
     public abstract SettingValues Read(ISettingSource source, SettingValues others);
 
-    /// <summary>Copies this setting's value into the live settings.</summary>
+    /// <summary>Copies this setting's value from a set of configured values into the running server's settings.</summary>
     internal abstract void Copy(SettingValues from, ServerSettings to);
 
     /// <summary>Returns an action that restores the parameter's current value.</summary>
@@ -62,7 +62,9 @@ public sealed class Setting<T> : ConfigParameter
     /// <summary>The setting's default in the engine, which equals Redis's default. On a node, reference.conf overrides it.</summary>
     internal T Default => _default();
 
-    /// <summary>The property of <see cref="ServerSettings"/> that holds the value; null if it has none.</summary>
+    /// <summary>
+    /// The getter and setter of the <see cref="ServerSettings"/> property that holds this setting's value; null if there is no such property.
+    /// </summary>
     internal (Func<ServerSettings, T> Get, Action<ServerSettings, T> Set)? Property { get; init; }
 
     /// <inheritdoc/>

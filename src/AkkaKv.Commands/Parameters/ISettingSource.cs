@@ -1,7 +1,8 @@
 namespace AkkaKv.Commands.Parameters;
 
 /// <summary>
-/// The merged HOCON configuration, as setting types read it. An invalid value is reported, and a placeholder is returned. Limits are inclusive.
+/// Gives the setting types access to the merged HOCON configuration. When a value is invalid, the read method reports an error and returns a placeholder.
+/// Minimum and maximum limits are inclusive.
 /// </summary>
 public interface ISettingSource
 {

@@ -4,9 +4,9 @@ using static AkkaKv.Commands.Parameters.SettingTypes;
 namespace AkkaKv.Commands.Parameters;
 
 /// <summary>
-/// Redis parameters for features that AkkaKv lacks: its threads, forks, crash reports, init system support and cluster bus. They exist because clients and test
-/// suites read and set them. A parameter with no visible effect stores any value; one that would promise some behaviour accepts only the value that is true for
-/// AkkaKv.
+/// CONFIG parameters for Redis features that AkkaKv lacks: Redis's threads, forks, crash reports, init system support and cluster bus. They exist because
+/// clients and test suites read and set them. A parameter with no visible effect accepts any value; one that promises a behaviour accepts only the value that
+/// describes what AkkaKv does.
 /// </summary>
 internal static class ParametersWithoutEffect
 {

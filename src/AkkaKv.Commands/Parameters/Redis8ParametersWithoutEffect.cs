@@ -8,8 +8,8 @@ namespace AkkaKv.Commands.Parameters;
 internal static class Redis8ParametersWithoutEffect
 {
     /// <summary>
-    /// valkey-cli reads <c>cluster-databases</c> before it moves a slot. An AkkaKv cluster has all databases, so CONFIG GET shows the value of <c>databases</c>
-    /// for it.
+    /// The <c>cluster-databases</c> parameter, which valkey-cli reads before it moves a slot. AkkaKv supports all databases in cluster mode, so CONFIG GET
+    /// reports the value of <c>databases</c> for this parameter.
     /// </summary>
     public static readonly Setting<int> ClusterDatabases = Row("cluster-databases", Whole(1), 1, Fixed);
 
@@ -72,7 +72,7 @@ internal static class Redis8ParametersWithoutEffect
         Row("cluster-slot-migration-write-pause-timeout", Number(0), 10_000),
         Row("slot-migration-max-failover-repl-bytes", SizeOrMinusOne(), 0),
 
-        // Parameters for RDMA. Only rdma-port would turn RDMA on, so it accepts only 0.
+        // RDMA parameters, which have no effect here. A nonzero rdma-port would enable RDMA, so only 0 is accepted.
         Row("rdma-bind", AnyText, "", SeveralWords),
         Row("rdma-completion-vector", Whole(-1, 1024), -1, Fixed),
         Row("rdma-port", PortNumber, 0, OneValue),

@@ -6,8 +6,8 @@ using AkkaKv.Platform;
 namespace AkkaKv.Commands.Parameters;
 
 /// <summary>
-/// A server's current settings. Each can be read through its <see cref="Setting"/> row. Those that the engine needs while serving commands are also plain
-/// properties, with Redis's defaults. The host fills them in before the engine starts.
+/// A server's current settings. Every setting can be read through its <see cref="Setting"/> definition. The settings that the engine needs while serving
+/// commands are also plain properties, with Redis's defaults. The host sets their values before the engine starts.
 /// </summary>
 public sealed class ServerSettings : ISettingValues
 {
@@ -35,7 +35,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>enable-protected-configs</c>: which clients may change file locations. Fixed when the server starts.</summary>
     public ProtectedFeatureAccess ProtectedConfigs { get; set; } = ProtectedFeatureAccess.No;
 
-    /// <summary><c>rename-command</c>: the commands by the names that clients call them by. Fixed when the server starts.</summary>
+    /// <summary>The command table, with the names changed by <c>rename-command</c>. Fixed when the server starts.</summary>
     public CommandTable Commands { get; init; } = CommandTable.Default;
 
     /// <summary><c>redis-version</c>: the Redis version that the server reports. Fixed when the server starts.</summary>
@@ -83,7 +83,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>maxmemory-policy</c>: which keys are evicted at the memory limit.</summary>
     public EvictionPolicy MaxMemoryPolicy { get; set; } = EvictionPolicy.NoEviction;
 
-    /// <summary><c>maxmemory-samples</c>: keys of each database that LRU and LFU look at for one eviction.</summary>
+    /// <summary><c>maxmemory-samples</c>: how many keys per database LRU and LFU eviction sample to choose one key to evict.</summary>
     public int MaxMemorySamples { get; set; } = 5;
 
     /// <summary><c>maxmemory-eviction-tenacity</c>, 0 to 100: how long one command may evict. 10 is half a millisecond, and 100 is unlimited.</summary>
@@ -141,7 +141,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>replica-announced</c>: whether sentinels show this replica to clients.</summary>
     public bool ReplicaAnnounced { get; set; } = true;
 
-    /// <summary><c>min-replicas-to-write</c>; 0: writes need no replica.</summary>
+    /// <summary><c>min-replicas-to-write</c>: how many replicas a master needs in order to accept writes; 0 disables the check.</summary>
     public int MinReplicasToWrite { get; set; }
 
     /// <summary><c>min-replicas-max-lag</c>: the maximum lag in seconds at which a replica counts for <c>min-replicas-to-write</c>.</summary>
@@ -156,16 +156,22 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>active-defrag-ignore-bytes</c>: the minimum waste in bytes at which defragmentation starts.</summary>
     public long ActiveDefragIgnoreBytes { get; set; } = 100 * 1024 * 1024;
 
-    /// <summary><c>active-defrag-threshold-lower</c>: the waste, in percent of used memory, at which defragmentation starts.</summary>
+    /// <summary><c>active-defrag-threshold-lower</c>: the wasted memory, in percent of used memory, at which defragmentation starts.</summary>
     public int ActiveDefragThresholdLower { get; set; } = 10;
 
-    /// <summary><c>active-defrag-threshold-upper</c>: the waste, in percent of used memory, at which the effort is highest.</summary>
+    /// <summary>
+    /// <c>active-defrag-threshold-upper</c>: the wasted memory, in percent of used memory, at which defragmentation runs with maximum effort.
+    /// </summary>
     public int ActiveDefragThresholdUpper { get; set; } = 100;
 
-    /// <summary><c>active-defrag-cycle-min</c>: the percentage of time spent on defragmentation at the lower threshold.</summary>
+    /// <summary>
+    /// <c>active-defrag-cycle-min</c>: the percentage of time spent on defragmentation when fragmentation is at <c>active-defrag-threshold-lower</c>.
+    /// </summary>
     public int ActiveDefragCycleMin { get; set; } = 1;
 
-    /// <summary><c>active-defrag-cycle-max</c>: the percentage of time spent on defragmentation at the upper threshold.</summary>
+    /// <summary>
+    /// <c>active-defrag-cycle-max</c>: the percentage of time spent on defragmentation when fragmentation is at <c>active-defrag-threshold-upper</c>.
+    /// </summary>
     public int ActiveDefragCycleMax { get; set; } = 25;
 
     /// <summary><c>lazyfree-lazy-eviction</c>: evicted keys are freed, and propagated, as by UNLINK instead of DEL.</summary>
@@ -198,7 +204,7 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>latency-tracking-info-percentiles</c>: the percentiles in INFO latencystats, 0 to 100.</summary>
     public double[] LatencyPercentiles { get; set; } = [50, 99, 99.9];
 
-    /// <summary><c>tracking-table-max-keys</c>: keys that are remembered for the caches of clients; 0: no limit.</summary>
+    /// <summary><c>tracking-table-max-keys</c>: the maximum number of keys that the server tracks for client-side caching; 0 for no limit.</summary>
     public long TrackingTableMaxKeys { get; set; } = 1_000_000;
 
     /// <summary><c>active-expire-effort</c>: the share of a busy server's time that expiry may use, from 1 (half) to 10 (three quarters).</summary>

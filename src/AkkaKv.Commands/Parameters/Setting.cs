@@ -7,8 +7,8 @@ using static AkkaKv.Commands.Parameters.SettingTypes;
 namespace AkkaKv.Commands.Parameters;
 
 /// <summary>
-/// One row for each setting of a data node: Redis's name, type, default, path in reference.conf (which documents it) and traits. CONFIG, the HOCON reader and
-/// the translation and rewriting of a redis.conf all work from these rows. CONFIG GET lists them in this order.
+/// Defines each setting of a data node: its Redis name, type, default, traits and path in reference.conf, which documents it. CONFIG, the HOCON reader and the
+/// code that translates or rewrites a redis.conf all use these definitions. CONFIG GET lists the settings in this order.
 /// </summary>
 /// <remarks>
 /// Read a setting's value with, for example, <c>settings.Get(Setting.ShutdownTimeout)</c>. To react to a change, register with
@@ -157,7 +157,7 @@ public static class Setting
     public static readonly Setting<int> StreamIdmpDurationSeconds = Row("stream-idmp-duration", Whole(1, 86_400), 100);
     public static readonly Setting<int> StreamIdmpMaxSize = Row("stream-idmp-maxsize", Whole(1, 10_000), 100);
 
-    // Search: the query timeout (0 for none) and the default query dialect.
+    // Settings for search: the query timeout (0 for none) and the default query dialect.
     public static readonly Setting<int> SearchTimeoutMs = Row("search-timeout", Whole(0), 10_000);
     public static readonly Setting<int> SearchDefaultDialect = Row("search-default-dialect", Whole(1, 4), 1);
 

@@ -4,7 +4,7 @@ namespace AkkaKv.Commands.Parameters;
 [Flags]
 public enum SettingTraits
 {
-    /// <summary>An ordinary setting.</summary>
+    /// <summary>The setting needs no special handling.</summary>
     None = 0,
 
     /// <summary>The setting cannot be changed at run time.</summary>

@@ -8,7 +8,7 @@ internal delegate string? SettingParser<T>(string text, ref T value);
 /// <summary>Describes the text format of a setting's values. All setting types are defined in <see cref="SettingTypes"/>.</summary>
 public abstract record SettingType
 {
-    /// <summary>The smallest and the largest value of a number, a size or a duration, as CONFIG SET takes them.</summary>
+    /// <summary>The smallest and largest value that CONFIG SET accepts for a setting that is a number, a size or a duration.</summary>
     public (long Min, long Max) Limits { get; init; } = (long.MinValue, long.MaxValue);
 
     /// <summary>Converts the text of CONFIG GET into a HOCON value.</summary>

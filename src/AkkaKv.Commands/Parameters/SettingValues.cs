@@ -26,7 +26,7 @@ public sealed class SettingValues : ISettingValues
     public SettingValues With<T>(Setting<T> setting, T value)
         where T : notnull => new(new(_values) { [setting] = value });
 
-    /// <summary>Copies the explicitly set values into the live settings.</summary>
+    /// <summary>Copies the setting values that were given explicitly, rather than left at their defaults, into the server's live settings.</summary>
     public void CopyTo(ServerSettings settings)
     {
         foreach (ConfigParameter setting in Setting.Rows.Where(_values.ContainsKey))

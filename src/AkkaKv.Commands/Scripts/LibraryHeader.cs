@@ -3,7 +3,7 @@ using AkkaKv.Scripting.Runtime;
 
 namespace AkkaKv.Commands.Scripts;
 
-/// <summary>The first line of a library: <c>#!lua name=mylib</c>.</summary>
+/// <summary>The first line of a Lua function library, such as <c>#!lua name=mylib</c>.</summary>
 /// <param name="Name">The library's name.</param>
 /// <param name="Length">The line's length in bytes, excluding the line end.</param>
 public readonly record struct LibraryHeader(string Name, int Length)

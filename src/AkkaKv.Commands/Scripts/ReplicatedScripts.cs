@@ -31,7 +31,7 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
         }
     }
 
-    /// <summary>Replicates a script that EVAL has seen for the first time, if the client needs it to survive a failover.</summary>
+    /// <summary>Sends a script that EVAL has just compiled to the replicas, if the client relies on the script still being cached after a failover.</summary>
     public void Evaluated(ClientSession by, CachedScript script)
     {
         if (NeedsSharing(by) && engine.Scripts.Cache.Count <= OfEvalMax)

@@ -60,7 +60,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
     /// <summary>The database that the script has selected.</summary>
     public int DatabaseIndex => Session.DatabaseIndex;
 
-    /// <summary>The request that started the script; set only once the script is busy.</summary>
+    /// <summary>The request that started the script; null until the script has run longer than <c>busy-reply-threshold</c>.</summary>
     public OwnedRequestArguments? Request => _request;
 
     /// <summary>The version of the protocol in which the script wants and gives replies.</summary>
@@ -111,7 +111,7 @@ internal sealed class RunningScript : IScriptHost, ISessionHost
         Start();
     }
 
-    /// <summary>Clears the state when the script ends.</summary>
+    /// <summary>Forgets the script's name, caller and request when it ends.</summary>
     public void End()
     {
         Name = null;

@@ -12,7 +12,7 @@ namespace AkkaKv.Commands.Scripts;
 /// <param name="Source">The script's source.</param>
 internal sealed record CachedScript(string Name, int Reference, ScriptFlags Flags, byte[] Source)
 {
-    /// <summary>The estimated overhead of a cache entry, excluding the source.</summary>
+    /// <summary>The estimated bytes that a script cache entry uses in addition to the script's source code.</summary>
     private const int EntryBytes = 160;
 
     /// <summary>The bytes of memory used by the script's source code and its cache entry.</summary>
@@ -64,7 +64,7 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
     /// <summary>Finds a cached script by the hexadecimal digits of its SHA-1; null if there is none.</summary>
     public CachedScript? Find(ReadOnlySpan<byte> digits)
     {
-        // Cache the last hit: clients tend to repeat a script, and each call looks it up twice.
+        // Check the last script found first: clients tend to call the same script repeatedly, and each call looks it up twice.
         if (_foundLast is { } last && digits.SequenceEqual(last.Digits))
         {
             return last;

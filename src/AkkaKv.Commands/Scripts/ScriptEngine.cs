@@ -65,7 +65,7 @@ internal sealed class ScriptEngine : IDisposable
     /// <param name="reference">The Lua reference to the script or function.</param>
     /// <param name="name">The script's digest or the function's name, for error messages.</param>
     /// <param name="flags">The flags that the script declares.</param>
-    /// <param name="keyCount">How many keys follow from the fourth argument on.</param>
+    /// <param name="keyCount">The number of key arguments, which start at the request's fourth argument.</param>
     /// <param name="isEval">True for an EVAL script, false for a function.</param>
     /// <param name="mayTakeLong">Whether the script can run long enough to need busy-reply-threshold checks.</param>
     public void Run(CommandContext context, LuaRuntime lua, int reference, string name, ScriptFlags flags, int keyCount, bool isEval, bool mayTakeLong)
@@ -135,7 +135,9 @@ internal sealed class ScriptEngine : IDisposable
         }
     }
 
-    /// <summary>The script-specific checks of Redis's scriptPrepareForRun.</summary>
+    /// <summary>
+    /// Checks whether a script may run, given its flags and the server's state. These are the script-specific checks of Redis's scriptPrepareForRun.
+    /// </summary>
     private bool MayBegin(CommandContext context, ScriptFlags flags, bool isReadOnly)
     {
         bool fromMaster = context.IsFromMaster;

@@ -106,7 +106,7 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>Frees all search indexes.</summary>
     public void Dispose() => DropAll();
 
-    /// <summary>Whether two definitions index the same keys in the same way.</summary>
+    /// <summary>Whether two search index definitions are equal, ignoring SKIPINITIALSCAN.</summary>
     internal static bool AreEqual(IndexDefinition left, IndexDefinition right) =>
         IndexDefinitionWriter.ToArguments(left with { SkipsInitialScan = false })
             .SequenceEqual(IndexDefinitionWriter.ToArguments(right with { SkipsInitialScan = false }), Execution.ByteKeyComparer.Instance);

@@ -41,9 +41,12 @@ public sealed class IndexDefinitionSet
 
     internal IEnumerable<IndexDefinition> Definitions => _indexes.Values;
 
-    /// <summary>The indexes of an RDB file. An unsupported Redis definition becomes one of the <see cref="Losses"/>.</summary>
+    /// <summary>
+    /// Builds the set of search index definitions saved in an RDB file. A definition written by Redis that AkkaKv does not support is skipped and reported in
+    /// <see cref="Losses"/>.
+    /// </summary>
     /// <exception cref="NotSupportedException">
-    /// An index definition written by AkkaKv is not supported, so a later release wrote it. Leaving it out would lose an acknowledged write.
+    /// A search index definition was written by a later AkkaKv release and is not supported by this one. Skipping it would lose an acknowledged write.
     /// </exception>
     public static IndexDefinitionSet Of(SavedIndexes saved)
     {
@@ -64,7 +67,10 @@ public sealed class IndexDefinitionSet
     public static IndexDefinitionSet Of(IEnumerable<byte[][]> requests) =>
         requests.Aggregate(Empty, (all, request) => all.Apply(new OwnedRequestArguments(request).View));
 
-    /// <summary>The index set after a search command that a master has executed. An unsupported command is recorded in <see cref="Losses"/>.</summary>
+    /// <summary>
+    /// Returns this set of search indexes with a master's replicated search command applied. An unsupported command is skipped and reported in
+    /// <see cref="Losses"/>.
+    /// </summary>
     public IndexDefinitionSet After(in RequestArguments command)
     {
         try
@@ -85,7 +91,10 @@ public sealed class IndexDefinitionSet
         return other.Losses.Aggregate(new IndexDefinitionSet(indexes, _aliases.AddRange(aliases), Losses), (all, loss) => all.WithLoss(loss));
     }
 
-    /// <summary>The requests that turn another index set into this set. Indexes that are equal in both are untouched.</summary>
+    /// <summary>
+    /// Returns the commands that turn the search indexes of <paramref name="before"/> into those of this set. Indexes that are equal in both sets are not
+    /// rebuilt.
+    /// </summary>
     public List<byte[][]> ChangesFrom(IndexDefinitionSet before)
     {
         HashSet<string> kept = [.. Definitions.Where(before.HasEqual).Select(index => index.Name)];
@@ -131,7 +140,10 @@ public sealed class IndexDefinitionSet
     private IndexDefinition Find(string name) =>
         _indexes.GetValueOrDefault(name) ?? throw new SearchException($"Unknown index name {IncompatibleKey.Quote(Encoding.Latin1.GetBytes(name))}");
 
-    /// <summary>Adds an index definition without SKIPINITIALSCAN, because a server that gets the definition after the keys must index them all.</summary>
+    /// <summary>
+    /// Adds a search index definition with its SKIPINITIALSCAN option removed, because a server that receives the definition after the keys must still index
+    /// those keys.
+    /// </summary>
     private IndexDefinitionSet With(IndexDefinition definition) =>
         new(_indexes.SetItem(definition.Name, definition with { SkipsInitialScan = false }), _aliases, Losses);
 

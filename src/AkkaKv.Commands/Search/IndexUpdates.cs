@@ -3,7 +3,7 @@ using AkkaKv.Commands.Execution;
 
 namespace AkkaKv.Commands.Search;
 
-/// <summary>Keeps the indexes up to date: takes changed keys to the indexes that cover them, and does the indexes' background work.</summary>
+/// <summary>Keeps the search indexes up to date: reindexes changed keys in the indexes that cover them, and runs the indexes' background work.</summary>
 internal sealed class IndexUpdates(CommandEngine engine)
 {
     private readonly Dictionary<byte[], List<SearchIndexCatalogEntry>> _byPrefix = new(ByteKeyComparer.Instance);

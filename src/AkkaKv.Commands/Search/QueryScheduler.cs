@@ -15,7 +15,8 @@ internal sealed class QueryScheduler(CommandEngine engine)
     /// <summary>The maximum number of queries that run interleaved. Further queries wait unstarted, so that their memory does not add up.</summary>
     public const int RunningMax = 32;
 
-    // The memory limit for running queries, and separately for cursors, is a quarter of maxmemory, clamped to these bounds.
+    // The lower and upper bounds of the memory limit for running search queries, which is otherwise a quarter of maxmemory. Search cursors have a separate
+    // limit of the same size.
     private const long MemoryBytesMin = 16 * 1024 * 1024;
     private const long MemoryBytesMax = 512 * 1024 * 1024;
 
@@ -31,7 +32,8 @@ internal sealed class QueryScheduler(CommandEngine engine)
     public SharedQueryMemoryBudget Memory { get; } = new();
 
     /// <summary>
-    /// Runs a query's steps to answer the running command, now or later. In a transaction or script nothing else may run, so all steps run at once there.
+    /// Runs a search query and replies to its command, either at once or after further time slices. Inside a transaction or script, the query always runs to
+    /// completion at once, because nothing else may run in between.
     /// </summary>
     /// <param name="context">The context of the search command.</param>
     /// <param name="entry">The search index that the query reads, which must be fully built before the query starts; null if the query reads no index.</param>
@@ -127,7 +129,10 @@ internal sealed class QueryScheduler(CommandEngine engine)
         }
     }
 
-    /// <summary>Gives a query one more second after its client has stopped sending. The client may still read, as <c>nc</c> does, or it may be gone.</summary>
+    /// <summary>
+    /// Limits a search query to one more second once its client has closed its sending side of the connection. Such a client may be gone, or may still be
+    /// reading, as <c>nc</c> does.
+    /// </summary>
     public void HangUp(BlockedByQuery blocked) =>
         blocked.Query.DeadlineNanoseconds = Math.Min(blocked.Query.DeadlineNanoseconds, engine.Server.TimestampNanoseconds + HungUpNanoseconds);
 

@@ -82,7 +82,7 @@ internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps st
             throw new SearchException("The index was dropped before the query could be executed");
         }
 
-        // An incomplete index would give a partial result, so the query's time slice is spent on building the index.
+        // A search index that is not fully built would give a partial result, so spend the query's time on building the index first.
         if (entry is { IsBuilt: false })
         {
             Reset();

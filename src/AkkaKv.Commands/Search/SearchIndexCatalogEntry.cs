@@ -70,7 +70,7 @@ public sealed class SearchIndexCatalogEntry
     }
 
     /// <summary>Runs one step of the index build: indexes one key, or scans for the next few keys.</summary>
-    /// <exception cref="OutOfMemoryException">Memory ran out while a key was being indexed; the next step retries that key.</exception>
+    /// <exception cref="OutOfMemoryException">Memory ran out while a key was being indexed; the next call retries that key.</exception>
     internal void BuildSome(long nowMs)
     {
         if (!_found.IsEmpty)

@@ -33,7 +33,7 @@ public enum ReplyMode
 }
 
 /// <summary>
-/// One connection as the engine knows it. Created by <see cref="SessionRegistry"/>; belongs to the thread that runs the engine.
+/// The command engine's state for one client connection. It is created by <see cref="SessionRegistry"/> and belongs to the thread that runs the engine.
 /// </summary>
 public sealed class ClientSession
 {
@@ -64,7 +64,9 @@ public sealed class ClientSession
     /// <summary>Whether the client is a backup tool: it has sent CHECKPOINT MARK, which needs administrator permissions.</summary>
     internal bool IsBackupTool { get; set; }
 
-    /// <summary>The router link's state; null unless a router has proved that it knows the cluster's secret.</summary>
+    /// <summary>
+    /// The state that is kept for a connection from a router; null unless the client has proved that it is a router that knows the cluster's secret.
+    /// </summary>
     public RouterConnectionState? Router { get; internal set; }
 
     /// <summary>The challenge that a router must answer to prove that it knows the cluster's secret.</summary>
@@ -115,7 +117,7 @@ public sealed class ClientSession
     /// <summary>When the client's last request arrived, in Unix milliseconds.</summary>
     public long LastInteractionMs { get; set; }
 
-    /// <summary>Replies and messages that the host has to send.</summary>
+    /// <summary>The replies and push messages that are waiting to be sent to the client.</summary>
     public OutputBuffer Output { get; }
 
     /// <summary>The writer that encodes the session's replies into <see cref="Output"/>.</summary>
@@ -164,16 +166,21 @@ public sealed class ClientSession
     /// <summary>The client's last command, whether it ran, was queued or was refused; null if its name was unknown.</summary>
     public CommandRow? LastCommand { get; internal set; }
 
-    /// <summary>Whether the session has executed a command whose reply may reveal data. Refused commands do not count. The host resets it.</summary>
+    /// <summary>
+    /// Whether the session has executed a command whose reply may reveal data, since the server last reset this flag. Refused commands do not count.
+    /// </summary>
     public bool HasTouchedData { get; set; }
 
     /// <summary>
-    /// Whether the session has executed a command whose reply may reveal data. Unlike <see cref="HasTouchedData"/>, EXEC itself does not count, because a
-    /// sentinel uses a transaction to change a node's role.
+    /// Whether the session has executed a command whose reply may reveal data. Unlike in <see cref="HasTouchedData"/>, EXEC itself does not count, because
+    /// sentinels use a transaction to change a node's role.
     /// </summary>
     public bool HasRunDataCommand { get; set; }
 
-    /// <summary>The effects on data of the session's commands since the host last reset this property.</summary>
+    /// <summary>
+    /// Whether the session's commands have read or written data, and so whether they are safe to resend. Covers the commands since the server last reset this
+    /// property.
+    /// </summary>
     public RequestRetrySafety Effects { get; set; }
 
     /// <summary>The open transaction; null outside one.</summary>
@@ -236,7 +243,10 @@ public sealed class ClientSession
     /// <summary>Whether the connection closes once its output is sent. No more of its requests are executed.</summary>
     public bool IsClosing { get; internal set; }
 
-    /// <summary>This session's share of <see cref="SessionRegistry.Bytes"/>, excluding the fixed cost.</summary>
+    /// <summary>
+    /// The memory in bytes that is currently counted for this session in the total <see cref="SessionRegistry.Bytes"/>, excluding the fixed size that every
+    /// session has.
+    /// </summary>
     internal long CountedStateBytes { get; set; }
 
     /// <summary>The replication offset after this session's last command, which WAIT waits for.</summary>

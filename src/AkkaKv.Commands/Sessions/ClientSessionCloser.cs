@@ -1,11 +1,13 @@
 namespace AkkaKv.Commands.Sessions;
 
-/// <summary>Closes connections from inside the engine. The host then calls <see cref="CommandEngine.Disconnect"/>.</summary>
+/// <summary>
+/// Closes client connections when the command engine decides to. The code that owns the socket then calls <see cref="CommandEngine.Disconnect"/>.
+/// </summary>
 public sealed class ClientSessionCloser(CommandEngine engine)
 {
     /// <summary>
-    /// Handles a client that has stopped sending. If its command is blocked on other clients, the connection is aborted, as in Redis; otherwise it may still
-    /// read its replies.
+    /// Handles a client that has closed its sending side of the connection. If it is blocked waiting for other clients, the connection is aborted, as in Redis;
+    /// otherwise the client may still read its replies.
     /// </summary>
     public void HangUp(ClientSession session)
     {

@@ -9,11 +9,11 @@ public enum RouterConnectionRole
     /// <summary>The router's connection is dedicated to one client, and another shard is responsible for showing that client in CLIENT LIST.</summary>
     Extra,
 
-    /// <summary>The router's connection is dedicated to one client, which CLIENT LIST shows on this shard.</summary>
+    /// <summary>The router's connection is dedicated to one client, and this shard is responsible for showing that client in CLIENT LIST.</summary>
     Home,
 }
 
-/// <summary>The state of a connection whose router has proved that it knows the cluster's secret.</summary>
+/// <summary>A data node's state for a connection from a router that has authenticated with the cluster's secret.</summary>
 /// <param name="address">The address of the router's client.</param>
 /// <param name="localAddress">The router's address that the client connected to.</param>
 public sealed class RouterConnectionState(string address, string localAddress)

@@ -1,6 +1,9 @@
 namespace AkkaKv.Commands.Sessions;
 
-/// <summary>Recent disconnects and user changes, from which a reconnecting router learns whether its client may continue.</summary>
+/// <summary>
+/// Remembers recent deliberate disconnects and ACL user changes. A router that reconnects to this node uses them to decide whether its own client may stay
+/// connected.
+/// </summary>
 public sealed class RouterReconnectHistory(CommandEngine engine)
 {
     /// <summary>
@@ -17,13 +20,15 @@ public sealed class RouterReconnectHistory(CommandEngine engine)
     private long MonotonicMs => engine.Server.TimestampNanoseconds / 1_000_000;
 
     /// <summary>
-    /// Whether a connection is shown to <paramref name="asker"/> as a client. Through a router each client is shown once, and the router's own connections are
-    /// not shown.
+    /// Whether a connection is listed as a client for the session <paramref name="asker"/>. If that session comes through a router, each routed client is
+    /// listed once, and the router's own connections are hidden.
     /// </summary>
     internal static bool IsClientTo(ClientSession asker, ClientSession session) =>
         asker.Router is null || session.Router is null or { Role: RouterConnectionRole.Home };
 
-    /// <summary>Records that a routed connection is being closed on purpose, so that its router closes the client's connection too.</summary>
+    /// <summary>
+    /// Records that this node is deliberately closing a connection that a router opened for a client, so that the router disconnects that client too.
+    /// </summary>
     public void Dismiss(ClientSession session)
     {
         if (session.Router is not { Role: not RouterConnectionRole.Shared } || !_dismissed.Add(session.Id))
@@ -42,11 +47,13 @@ public sealed class RouterReconnectHistory(CommandEngine engine)
 
     internal void UsersChanged() => _usersChangedAtMs = MonotonicMs;
 
-    /// <summary>Whether users have changed, or this node has started, within the given time.</summary>
+    /// <summary>Whether the ACL users were changed, or this node was started, within the last <paramref name="ageMs"/> milliseconds.</summary>
     internal bool HaveUsersChangedWithin(long ageMs) => MonotonicMs - _usersChangedAtMs <= ageMs;
 
     internal void UserRemoved(string name) => _removedUsersAtMs[name] = MonotonicMs;
 
-    /// <summary>Whether the user was deleted within the given time. A recreated user counts as a different one.</summary>
+    /// <summary>
+    /// Whether the ACL user was deleted within the last <paramref name="ageMs"/> milliseconds, even if a user with the same name has been created since.
+    /// </summary>
     internal bool WasRemovedWithin(string name, long ageMs) => _removedUsersAtMs.TryGetValue(name, out long removedAtMs) && MonotonicMs - removedAtMs < ageMs;
 }

@@ -5,7 +5,7 @@ internal sealed class SessionTraffic
 {
     public long RequestBytes { get; set; }
 
-    /// <summary>The bytes of replies, excluding pushed messages.</summary>
+    /// <summary>The total bytes of replies to this connection, excluding push messages.</summary>
     public long ReplyBytes { get; set; }
 
     /// <summary>The number of requests received, including refused and queued ones.</summary>

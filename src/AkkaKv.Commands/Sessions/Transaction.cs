@@ -23,7 +23,7 @@ public sealed class Transaction
     /// <summary>The memory of the queued requests in bytes.</summary>
     public long QueuedBytes { get; private set; }
 
-    /// <summary>The last SELECT in the queue; null if there is none.</summary>
+    /// <summary>The last SELECT command queued in the transaction; null if there is none.</summary>
     internal QueuedCommand? LastSelect { get; private set; }
 
     /// <summary>Adds a command to the transaction's queue.</summary>

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>Records each command once in the statistics, the command logs and the hot keys.</summary>
+/// <summary>Records each command call exactly once in the command statistics, the command logs (such as SLOWLOG) and the hot key tracking.</summary>
 /// <remarks>
 /// A command that blocks on keys runs once before and once after its wait, and is recorded with the sum of both times when it replies. Redis 7.0 counts the
 /// call when it blocks, and logs nothing after a timeout. Redis 8.8 counts and logs the call when the wait ends, for whatever reason.
@@ -22,14 +22,16 @@ internal sealed class CommandCallRecorder(CommandEngine engine)
     /// <summary>The hot key collection that HOTKEYS START began, running or stopped; null if there is none.</summary>
     public HotKeys? HotKeys { get; set; }
 
-    /// <summary>Records a command that has replied, or that blocks on something other than keys.</summary>
+    /// <summary>
+    /// Records a command call in the statistics and command logs. Used for a command that has replied, or that has blocked without waiting for keys.
+    /// </summary>
     public void Ran(ClientSession session, CommandRow row, in RequestArguments request, in CommandCallCost cost, bool failed, long nowMs)
     {
         _statistics.RecordCall(row, cost.Nanoseconds, failed);
         Log(session, row, request, cost, nowMs);
     }
 
-    /// <summary>Records that a command blocks on keys.</summary>
+    /// <summary>Updates the command statistics when a command blocks to wait for keys.</summary>
     public void BeganWait(BlockedOnKeys wait, long nanoseconds)
     {
         wait.Nanoseconds = nanoseconds;

@@ -4,8 +4,8 @@ using System.Runtime.CompilerServices;
 namespace AkkaKv.Commands.Statistics;
 
 /// <summary>
-/// The distribution of one command's run times. Each power of two of nanoseconds has 16 equal buckets, giving about 6 percent precision. Longer times count as
-/// one second, as in Redis.
+/// A histogram of one command's run times in nanoseconds. Each power of two is split into 16 equal buckets, giving about 6 percent precision. Times above one
+/// second count as one second, as in Redis.
 /// </summary>
 public sealed class LatencyHistogram
 {

@@ -11,7 +11,7 @@ internal readonly record struct NonResettableCounters(
     long SyncFull, long SyncPartialOk, long SyncPartialErr, long Saves, long AofRewrites, long DelayedFsyncs,
     long DefragmentationMoves, long DefragmentationMisses, long DefragmentationMs)
 {
-    /// <summary>Reads the current counter values.</summary>
+    /// <summary>Reads the current values of the INFO counters for sockets, replication, persistence and defragmentation.</summary>
     public static NonResettableCounters Read(CommandEngine engine)
     {
         ProcessCounters process = engine.Server.GetCounters();
@@ -23,7 +23,7 @@ internal readonly record struct NonResettableCounters(
             engine.Defragmentation.Moves, engine.Defragmentation.Misses, engine.Defragmentation.TotalMs);
     }
 
-    /// <summary>The increase of each counter since CONFIG RESETSTAT.</summary>
+    /// <summary>Returns how much each INFO counter has grown since the last CONFIG RESETSTAT.</summary>
     public static NonResettableCounters SinceReset(CommandEngine engine) => Read(engine).Since(engine.Statistics.OutsideAtReset);
 
     private NonResettableCounters Since(in NonResettableCounters start) => new(

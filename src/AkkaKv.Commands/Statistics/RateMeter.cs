@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Statistics;
 
-/// <summary>A rate over the last seconds, from a counter that is read now and then: the mean of up to 16 samples, as Redis's instantaneous metrics.</summary>
+/// <summary>Measures a counter's recent rate of increase as the mean of up to 16 periodic samples, like Redis's <c>instantaneous_*</c> metrics.</summary>
 public sealed class RateMeter
 {
     private readonly long[] _samples = new long[16];

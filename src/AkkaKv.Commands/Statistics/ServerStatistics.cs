@@ -75,7 +75,7 @@ public sealed class ServerStatistics
     public long PeakMemoryAtSeconds { get; private set; }
 
     /// <summary>
-    /// The most time that garbage collections stopped the process between two calls of <see cref="ObservePauses"/>: an upper bound of the longest single pause.
+    /// An upper bound on the longest garbage collection pause: the largest total pause time between two calls of <see cref="ObservePauses"/>.
     /// </summary>
     public TimeSpan LongestCollectionPause { get; private set; }
 
@@ -158,7 +158,7 @@ public sealed class ServerStatistics
 
     internal void RecordError(ReadOnlySpan<byte> code)
     {
-        // As in Redis 7.2, limit the number of distinct error prefixes; more can only be noise.
+        // As in Redis 7.2, keep statistics for only a limited number of distinct error prefixes; any more would be noise.
         const int codesMax = 128;
         ErrorReplies++;
         string name = System.Text.Encoding.UTF8.GetString(code);

@@ -83,6 +83,6 @@ public sealed class BuiltInModule
 
     internal IReadOnlyList<CommandRow> Rows { get; }
 
-    /// <summary>The module that a <c>loadmodule</c> line means by a path; null if it is not built in.</summary>
+    /// <summary>Finds the built-in module that replaces the library at a <c>loadmodule</c> path, by its file name; null if there is none.</summary>
     public static BuiltInModule? OfFile(string path) => All.FirstOrDefault(module => module.FileNames.Contains(Path.GetFileName(path)));
 }

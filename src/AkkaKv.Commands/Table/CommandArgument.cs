@@ -17,7 +17,7 @@ public sealed record CommandArgument
     /// </summary>
     public string? Token { get; init; }
 
-    /// <summary>The index of the key specification that finds this argument; -1 if it is not a key.</summary>
+    /// <summary>The index of the command's key specification that locates this argument; -1 if the argument is not a key.</summary>
     public int KeySpec { get; init; } = -1;
 
     /// <summary>The Redis version that introduced the argument; empty if it is as old as its command.</summary>

@@ -33,8 +33,8 @@ public static class CommandKeyExtractor
 
             if (spec.Begin is KeyStartUnknown)
             {
-                // SORT's destination cannot be found by searching for the keyword STORE, because a pattern may be that word too. The keys that BY and GET
-                // patterns produce are not arguments, so they are not listed.
+                // SORT needs its own parser to find its destination key: searching for the keyword STORE fails if a pattern is that same word. Keys produced by
+                // BY and GET patterns are not arguments, so they are not listed.
                 int target = row.Name == "sort" && spec.Flags.StartsWith("OW", StringComparison.Ordinal) ? SortRequest.FindTarget(request) : 0;
                 if (target > 0)
                 {

@@ -25,7 +25,8 @@ internal static class CommandNamePacking
             _ => 0,
         };
 
-        // Finds the upper-case letters: the first addition sets a byte's top bit if it is 'A' or above, the second if it is above 'Z'.
+        // Find the upper-case letters in all eight bytes at once. One addition sets a byte's top bit if the byte is 'A' or above; another sets it if the byte
+        // is above 'Z'.
         ulong low = word & (0x7F * EachByte);
         ulong capitals = (low + ((0x80 - 'A') * EachByte)) & ~(low + ((0x7F - 'Z') * EachByte)) & ~word & (0x80 * EachByte);
         return word | (capitals >> 2);

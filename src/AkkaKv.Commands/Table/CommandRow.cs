@@ -7,8 +7,8 @@ namespace AkkaKv.Commands.Table;
 public delegate void CommandHandler(CommandContext context);
 
 /// <summary>
-/// One command or subcommand in the command table. The pre-execution checks read its flags; COMMAND and ACL read the rest. A row without a handler exists in
-/// Redis but is not implemented: it replies as an unknown command and is not listed.
+/// A row of the command table, which describes one command or subcommand. Its flags are checked before execution; the other fields serve COMMAND and ACL. A row
+/// without a handler is a Redis command that is not implemented: it is treated as unknown and is not listed.
 /// </summary>
 public sealed class CommandRow
 {
@@ -59,7 +59,7 @@ public sealed class CommandRow
     /// </summary>
     internal bool IsDataCommand { get; }
 
-    /// <summary>The rule that says with which options this write command can safely be executed twice.</summary>
+    /// <summary>Tells which options make this write command safe to execute twice, as a retry might do.</summary>
     internal WriteRetrySafetyRule RepeatRule { get; }
 
     /// <summary>The group under which COMMAND DOCS lists the command.</summary>
@@ -149,10 +149,10 @@ public sealed class CommandRow
         }
     }
 
-    /// <summary>The command's flags on a server that reports <paramref name="version"/>.</summary>
+    /// <summary>The command's flags when the server presents itself as Redis <paramref name="version"/>.</summary>
     public CommandFlags FlagsAt(RedisVersion version) => version == RedisVersion.Redis88 ? _flagsOfRedis8 : _flags;
 
-    /// <summary>The categories that COMMAND shows on a server that reports <paramref name="version"/>.</summary>
+    /// <summary>The command's ACL categories as COMMAND shows them when the server presents itself as Redis <paramref name="version"/>.</summary>
     public AclCategories CategoriesAt(RedisVersion version) => AllCategories | ((FlagsAt(version) & CommandFlags.Blocking) != 0 ? AclCategories.Blocking : 0);
 
     /// <summary>The command's tips for cluster clients on a server that reports <paramref name="version"/>.</summary>
@@ -164,7 +164,7 @@ public sealed class CommandRow
     /// <summary>Whether <paramref name="argumentCount"/> arguments, the name included, satisfy the arity.</summary>
     public bool AcceptsCount(int argumentCount) => Arity >= 0 ? argumentCount == Arity : argumentCount >= -Arity;
 
-    /// <summary>The served subcommand named <paramref name="name"/>, in any case; null if there is none.</summary>
+    /// <summary>Finds an implemented subcommand by <paramref name="name"/>, ignoring case; null if there is none.</summary>
     public CommandRow? FindSubcommand(ReadOnlySpan<byte> name)
     {
         foreach (CommandRow subcommand in Subcommands)

@@ -1,12 +1,12 @@
 namespace AkkaKv.Commands.Table;
 
 /// <summary>
-/// Parses the notation in which rows describe their arguments, separated by spaces:
+/// Parses the compact notation in which the command table describes a command's arguments for COMMAND DOCS. Arguments are separated by spaces:
 /// <list type="bullet">
 /// <item><c>name</c>: a string; <c>name.int</c>, <c>name.double</c>, <c>name.time</c>, <c>name.pattern</c>, <c>name.key</c>: another type; a trailing digit is
 /// the index of the key specification that finds the key, 0 by default</item>
 /// <item><c>TOKEN=name</c>: a value after a keyword; <c>name!TOKEN</c>: the keyword alone</item>
-/// <item><c>name(a|b)</c>: one of them; <c>name{a b}</c>: all of them</item>
+/// <item><c>name(a|b)</c>: either a or b; <c>name{a b}</c>: a followed by b</item>
 /// <item><c>^6.2.0</c>: since that version; <c>>6.2.0</c>: deprecated since that version</item>
 /// <item><c>+</c>: may be repeated, <c>++</c>: repeated with its keyword; <c>[…]</c>: optional</item>
 /// </list>

@@ -8,7 +8,10 @@ public sealed class CommandTable
     private const int SlotBits = 10;
     private const int SlotCount = 1 << SlotBits;
 
-    /// <summary>A hash table of the rows by the names that clients use, which may differ from the rows' own; see <see cref="Renamed"/>.</summary>
+    /// <summary>
+    /// A hash table for looking up commands by the name that clients send, which differs from the original name after <c>rename-command</c>; see
+    /// <see cref="Renamed"/>.
+    /// </summary>
     private readonly (ulong Word, byte[] Name, CommandRow Row)[] _slots = new (ulong, byte[], CommandRow)[SlotCount];
 
     private CommandTable(params ReadOnlySpan<(CommandGroup Group, CommandRow[] Rows)> groups)
@@ -81,7 +84,7 @@ public sealed class CommandTable
 
     /// <summary>Builds the command table of a port that serves some of the default commands and some of its own, as a sentinel's port does.</summary>
     /// <param name="served">Full names of rows of <see cref="Default"/>: <c>ping</c>, <c>client|id</c>.</param>
-    /// <param name="ownGroup">The documentation group of the port's own commands.</param>
+    /// <param name="ownGroup">The COMMAND DOCS group of the commands that exist only on this port.</param>
     /// <param name="own">The command table rows of the commands that exist only on this port, such as SENTINEL on a sentinel's port.</param>
     public static CommandTable ForPort(IReadOnlySet<string> served, CommandGroup ownGroup, params CommandRow[] own)
     {

@@ -26,7 +26,7 @@ internal static class GetKeysCommandKeyFinder
         {
             CountLoosely(request, begin.Position + count.NumberIndex, begin.Position + count.FirstKey, keys);
 
-            // ZUNIONSTORE and similar commands have their destination before the key count.
+            // Also report the destination key, which precedes the numkeys argument in ZUNIONSTORE and similar commands.
             if (keys.Count > 0 && row.Keys[0].Find is KeyArgumentRange)
             {
                 keys.Add((1, Unflagged));

@@ -17,7 +17,7 @@ public sealed record KeySpec
     /// <summary>How to find the argument position at which the keys start.</summary>
     public required KeyStartLocator Begin { get; init; }
 
-    /// <summary>How to find the keys from the starting position.</summary>
+    /// <summary>How to find a command's keys once the argument position at which they start is known.</summary>
     public required KeyFinder Find { get; init; }
 
     /// <summary>
@@ -34,7 +34,8 @@ public sealed record KeySpec
         new() { Flags = flags, Begin = new KeyStartAtPosition(first), Find = new NumKeysKeyFinder(numberIndex, firstKey, step) };
 
     /// <summary>
-    /// Keys that follow <paramref name="keyword"/>, which is searched for from position <paramref name="startFrom"/> (negative: from the end).
+    /// Creates a key specification for keys that follow <paramref name="keyword"/>. The search for the keyword starts at argument position
+    /// <paramref name="startFrom"/>; a negative position counts from the end.
     /// </summary>
     public static KeySpec After(string flags, string keyword, int startFrom, int last = 0, int step = 1, int limit = 0) =>
         new() { Flags = flags, Begin = new KeyStartAfterKeyword(keyword, startFrom), Find = new KeyArgumentRange(last, step, limit) };
@@ -49,15 +50,16 @@ public sealed record KeyStartAtPosition(int Position) : KeyStartLocator;
 /// <summary>The keys start after a keyword, searched for from a given position. A negative position counts from the end and searches backwards.</summary>
 public sealed record KeyStartAfterKeyword(string Keyword, int StartFrom) : KeyStartLocator;
 
-/// <summary>Only the command's handler can tell where the keys start.</summary>
+/// <summary>Marks a command whose first key position can be determined only by its handler.</summary>
 public sealed record KeyStartUnknown : KeyStartLocator;
 
 /// <summary>How to find a command's keys from their starting position.</summary>
 public abstract record KeyFinder;
 
 /// <summary>
-/// The keys are every <paramref name="Step"/>th argument up to <paramref name="Last"/>, which is relative to the starting position, or to the end if negative.
-/// If <paramref name="Last"/> is -1 and <paramref name="Limit"/> is above 1, only 1/<paramref name="Limit"/> of the remaining arguments are keys.
+/// Locates a command's keys as a range of arguments: every <paramref name="Step"/>th argument up to position <paramref name="Last"/>, counted from the first
+/// key, or from the end if negative. If <paramref name="Last"/> is -1 and <paramref name="Limit"/> is above 1, only the first 1/<paramref name="Limit"/> of the
+/// remaining arguments are keys.
 /// </summary>
 public sealed record KeyArgumentRange(int Last, int Step, int Limit) : KeyFinder;
 
@@ -67,5 +69,5 @@ public sealed record KeyArgumentRange(int Last, int Step, int Limit) : KeyFinder
 /// </summary>
 public sealed record NumKeysKeyFinder(int NumberIndex, int FirstKey, int Step) : KeyFinder;
 
-/// <summary>Only the command's handler can find the keys.</summary>
+/// <summary>Marks a command whose key arguments can be found only by its handler.</summary>
 public sealed record HandlerDefinedKeyFinder : KeyFinder;

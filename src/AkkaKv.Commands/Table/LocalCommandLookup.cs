@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Table;
 public static class LocalCommandLookup
 {
     /// <summary>Finds the command row for a request. Returns null, with the error that a data node would give, if the request is invalid.</summary>
-    /// <param name="table">The port's commands.</param>
+    /// <param name="table">The table of the commands that the listening port accepts.</param>
     /// <param name="request">The request, whose top-level command must be in the table.</param>
     /// <param name="error">Receives the error reply if the request is invalid.</param>
     public static CommandRow? Find(CommandTable table, in RequestArguments request, out string error)
@@ -25,7 +25,7 @@ public static class LocalCommandLookup
     public static void Help(CommandRow help, ReplyWriter reply) => HelpCommand.Write(help.Parent ?? help, (help.Parent ?? help).Name.ToUpperInvariant(), reply);
 
     /// <summary>Runs COMMAND or one of its subcommands.</summary>
-    /// <param name="table">The port's commands.</param>
+    /// <param name="table">The table of the commands that the listening port accepts.</param>
     /// <param name="row">The command table entry of COMMAND, or of the requested subcommand.</param>
     /// <param name="request">The COMMAND request with its arguments.</param>
     /// <param name="reply">The writer for the reply to COMMAND.</param>

@@ -2,7 +2,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>Which requests a client library may send again after a lost connection, as many do by themselves.</summary>
+/// <summary>Decides which requests are safe to resend after a lost connection, which many client libraries do automatically.</summary>
 public static class RetrySafeCommands
 {
     /// <summary>Whether a client may safely resend the command after a lost connection, whatever its options are.</summary>

@@ -14,7 +14,7 @@ public enum RoutingTarget
     /// <summary>The command is sent to any one shard, because all would answer alike or the command concerns one server.</summary>
     AnyShard,
 
-    /// <summary>The command is sent to every shard, but only once all shards can be reached.</summary>
+    /// <summary>The command is sent to every shard, but not until all shards are reachable.</summary>
     AllShards,
 
     /// <summary>The command is sent to every shard that has a master.</summary>
@@ -29,7 +29,7 @@ public enum RoutingTarget
     /// <summary>The command is sent to every shard that has slots.</summary>
     Owners,
 
-    /// <summary>Every shard that has slots runs the search, and one merges the partial results.</summary>
+    /// <summary>Every shard that owns slots runs the search, and one shard merges the partial results.</summary>
     Query,
 
     /// <summary>The command is sent to the first shard and then to all others, so that all define their search indexes alike.</summary>
@@ -96,7 +96,7 @@ public enum RouterAction
     /// <summary>The router handles the command as a login (AUTH or HELLO).</summary>
     Login,
 
-    /// <summary>The command changes the connection's state, so the router repeats it at every shard.</summary>
+    /// <summary>The command changes the state of the client's connection, so the router repeats it on its connection to every shard.</summary>
     Remember,
 
     /// <summary>The command begins or ends subscriptions, and gets one confirmation per subscription.</summary>
@@ -132,16 +132,16 @@ public enum RouterAction
     /// <summary>The command carries a script's source.</summary>
     DefineScript,
 
-    /// <summary>The command names scripts by their SHA-1 digests.</summary>
+    /// <summary>The command refers to Lua scripts by their SHA-1 digests, as EVALSHA does.</summary>
     NameScript,
 
     /// <summary>The router handles SCRIPT FLUSH, which removes all cached scripts.</summary>
     FlushScripts,
 
-    /// <summary>The command publishes a message. Subscribers would notice if it overtook the client's earlier requests.</summary>
+    /// <summary>The command publishes a message. It must not overtake the client's earlier requests, because subscribers would notice.</summary>
     Publish,
 
-    /// <summary>The command changes users, or settings that the router obeys.</summary>
+    /// <summary>The command changes ACL users, or settings that also apply to the router.</summary>
     Configure,
 
     /// <summary>The router handles DEBUG, whose subcommands have no rows in the command table.</summary>

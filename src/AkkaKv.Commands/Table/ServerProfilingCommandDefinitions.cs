@@ -4,7 +4,7 @@ using static AkkaKv.Commands.Table.CommandFlags;
 
 namespace AkkaKv.Commands.Table;
 
-/// <summary>The commands that find expensive commands and keys.</summary>
+/// <summary>The command table entries for the profiling commands, which help operators find expensive commands and keys.</summary>
 internal static class ServerProfilingCommandDefinitions
 {
     public static readonly CommandRow[] Rows =

@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Table;
 
-/// <summary>Which elements of its key's value a command touches, as far as its request tells.</summary>
+/// <summary>Which elements of a collection a command accesses, as far as can be told from the request alone.</summary>
 public enum TouchedElements
 {
     /// <summary>The command touches no element, all elements, or elements that only its handler can determine.</summary>

@@ -43,10 +43,13 @@ public readonly struct ExtendedFloat
 
     internal static ExtendedFloat Infinity(bool negative) => new(negative, 0, 0, isInfinite: true);
 
-    /// <summary>The number nearest to numerator/denominator; the numerator is not negative, the denominator positive.</summary>
+    /// <summary>
+    /// Divides the numerator by the denominator and rounds to the nearest 80-bit floating point number. The numerator must not be negative, and the denominator
+    /// must be positive.
+    /// </summary>
     internal static ExtendedFloat Divide(bool negative, BigInteger numerator, BigInteger denominator)
     {
-        // Two extra bits beyond the mantissa are enough for rounding; lower bits matter only as zero or non-zero.
+        // Compute the quotient with two more bits than the mantissa holds. That is enough for correct rounding, given whether the remainder is zero.
         long shift = MantissaBits + 2 - (numerator.GetBitLength() - denominator.GetBitLength());
         BigInteger quotient = shift >= 0
             ? BigInteger.DivRem(numerator << (int)shift, denominator, out BigInteger remainder)

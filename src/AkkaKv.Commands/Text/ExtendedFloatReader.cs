@@ -5,9 +5,9 @@ using System.Text;
 namespace AkkaKv.Commands.Text;
 
 /// <summary>
-/// Reads the text of an <see cref="ExtendedFloat"/> as Redis does with C's strtold: decimal with optional point and exponent,
-/// hexadecimal with a binary exponent (0x1.8p3), "inf" and "infinity" in any case. Not a number, blanks, anything left over, and
-/// values that overflow or vanish to zero are refused.
+/// Parses an <see cref="ExtendedFloat"/> as Redis does with C's strtold. It accepts decimals with an optional point and exponent, hexadecimal with a binary
+/// exponent (0x1.8p3), and case-insensitive "inf" or "infinity". It rejects NaN, whitespace, trailing characters, and values that overflow or underflow to
+/// zero.
 /// </summary>
 public static class ExtendedFloatReader
 {

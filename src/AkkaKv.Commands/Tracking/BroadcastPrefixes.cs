@@ -34,7 +34,9 @@ internal sealed class BroadcastPrefixes
         }
     }
 
-    /// <summary>Records a changed key. The session is null for expiry and eviction.</summary>
+    /// <summary>
+    /// Records a changed key for the next invalidation message. <paramref name="by"/> is the session that changed it; null if the key expired or was evicted.
+    /// </summary>
     public void Changed(ClientSession? by, ReadOnlySpan<byte> key)
     {
         foreach ((byte[] prefix, PrefixSubscribers audience) in _audiences)
@@ -47,7 +49,7 @@ internal sealed class BroadcastPrefixes
         }
     }
 
-    /// <summary>Sends each prefix's subscribers its changed keys, in byte order.</summary>
+    /// <summary>For each CLIENT TRACKING BCAST prefix, sends its subscribers an invalidation message with the changed keys, sorted bytewise.</summary>
     public void Flush(Action<ClientSession, IReadOnlyList<byte[]>> tell)
     {
         HasChanges = false;

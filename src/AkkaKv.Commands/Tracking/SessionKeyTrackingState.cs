@@ -31,7 +31,7 @@ public sealed class SessionKeyTrackingState
     /// <summary>Whether the connection to which invalidation messages are redirected has closed.</summary>
     public bool IsRedirectBroken { get; internal set; }
 
-    /// <summary>Whether CLIENT CACHING was given for the next command.</summary>
+    /// <summary>Whether the client has sent CLIENT CACHING, which applies to its next command.</summary>
     public bool IsCachingGiven { get; internal set; }
 
     /// <summary>The key prefixes that the client subscribed to with CLIENT TRACKING BCAST.</summary>

@@ -39,16 +39,19 @@ public sealed class TrackingTable
     /// <summary>The number of (key, connection) pairs that are tracked for client-side caching.</summary>
     public long ItemCount { get; private set; }
 
-    /// <summary>The memory used by the tracked keys.</summary>
+    /// <summary>The bytes of memory used to track keys for client-side caching.</summary>
     internal long Bytes => (_readers.Count * (long)KeyBytes) + (ItemCount * ReaderBytes) + _nameBytes;
 
     /// <summary>The number of BCAST prefixes with subscribers.</summary>
     public long PrefixCount => _broadcasts.Count;
 
-    /// <summary>The connection whose command is running or being served. Its invalidations are deferred until after the reply.</summary>
+    /// <summary>
+    /// The client whose command is being executed, or whose blocked command is being served. Cache invalidation messages for this client are deferred until
+    /// after the command's reply.
+    /// </summary>
     internal ClientSession? Current { get; set; }
 
-    /// <summary>Turns tracking on with the given options. Keys already tracked for the connection are kept.</summary>
+    /// <summary>Turns on CLIENT TRACKING for a connection with the given options. Keys already tracked for the connection are kept.</summary>
     internal void Enable(ClientSession session, SessionKeyTrackingState tracking)
     {
         if (session.Tracking is { } old)
@@ -69,7 +72,7 @@ public sealed class TrackingTable
         }
     }
 
-    /// <summary>Turns tracking off. The connection's tracked keys are removed when they next change.</summary>
+    /// <summary>Turns off CLIENT TRACKING for a connection. Its entries in the tracking table are removed when their keys next change.</summary>
     internal void Disable(ClientSession session)
     {
         if (session.Tracking is not { } tracking)
@@ -192,10 +195,10 @@ public sealed class TrackingTable
         }
     }
 
-    /// <summary>Whether more keys are tracked than the limit; 0 means no limit.</summary>
+    /// <summary>Whether more than <paramref name="keysMax"/> keys are tracked for client-side caching. A limit of 0 means no limit.</summary>
     internal bool Exceeds(long keysMax) => keysMax > 0 && KeyCount > keysMax;
 
-    /// <summary>Invalidates some of the keys in excess of <paramref name="keysMax"/>.</summary>
+    /// <summary>When more than <paramref name="keysMax"/> keys are tracked for client-side caching, invalidates a limited batch of the excess keys.</summary>
     internal void DropSome(long keysMax)
     {
         int surplus = (int)Math.Min(KeyCount - keysMax, DropsPerRound);

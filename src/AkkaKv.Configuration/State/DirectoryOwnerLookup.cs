@@ -7,8 +7,8 @@ namespace AkkaKv.Configuration.State;
 internal static class DirectoryOwnerLookup
 {
     /// <summary>
-    /// Explains why a directory, which may not exist yet, cannot be written: names the owner of the nearest existing one and, in a container, the user to run
-    /// as.
+    /// Builds the explanation of why a directory cannot be written. It names the owner of the directory, or of its nearest existing ancestor, and in a
+    /// container also the user to run as.
     /// </summary>
     public static string ExplainDenial(IDisk disk, string directory)
     {

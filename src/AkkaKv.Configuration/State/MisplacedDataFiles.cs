@@ -15,7 +15,10 @@ internal static class MisplacedDataFiles
 {
     private const string Unfinished = ".copying";
 
-    /// <summary>Looks for misplaced data files, before the node loads its own. Its directory must be locked.</summary>
+    /// <summary>
+    /// Looks for data files outside the node's own directory, and either copies them into it or logs them. Call it before the node loads its data, while the
+    /// node's directory is locked.
+    /// </summary>
     /// <exception cref="NodeStartException">The misplaced data files are meant for this node, but cannot be copied.</exception>
     public static void AdoptOrReport(IDisk disk, NodeSettings settings, ILogger log)
     {
@@ -47,8 +50,8 @@ internal static class MisplacedDataFiles
         ];
         if (given.Count > 0 && own.Count == 0 && others.Length == 0 && settings.Replication.ReplicaOf is null && !settings.Cluster.Enabled)
         {
-            // Start with the data that the node will load (the append-only files if appendonly is on, otherwise the RDB file), so that the next start finds it
-            // even if copying is interrupted.
+            // Copy first the files that the node will load (the append-only files if appendonly is on, otherwise the RDB file), so that the next start finds
+            // them even if copying is interrupted.
             Copy(disk, settings.DataDir, directory, given.OrderBy(name => name == settings.Get(Setting.DbFileName) == settings.Get(Setting.AppendOnly)));
             NodeLog.DataTaken(log, string.Join(", ", given), settings.DataDir, directory);
             own = given;

@@ -38,7 +38,7 @@ internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
         }
     }
 
-    /// <summary>The port at the end of an address.</summary>
+    /// <summary>Returns the port of an address in the form HOST-PORT.</summary>
     public static string PortOf(string address) => address[(address.LastIndexOf('-') + 1)..];
 
     /// <summary>Records the address of the process that now uses a directory.</summary>

@@ -4,7 +4,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Configuration.State;
 
-/// <summary>Writes a node's new shard or cluster to its files between two runs of the node, while no actor uses its directory.</summary>
+/// <summary>
+/// Saves a node's new shard assignment or cluster membership to disk. It runs after the node has stopped and before it restarts, when no actor is using the
+/// node's directory.
+/// </summary>
 internal static class ShardReassignment
 {
     /// <summary>
@@ -26,8 +29,8 @@ internal static class ShardReassignment
 
         new ShardAssignmentFile(disk, settings.StateDirectory).Change(change.Shard, settings.Values);
 
-        // A node that an operator has removed leaves the cluster, as a Redis node does when redis-cli sends it CLUSTER RESET. A node that votes in failovers
-        // stays, because the cluster needs the sentinels that it runs.
+        // When an operator removes a node from its shard, the node also leaves the cluster, like a Redis node after redis-cli sends CLUSTER RESET. A node that
+        // votes in failovers stays in the cluster, because its sentinels are still needed.
         if (change is { Shard: null, IsByOperator: true } && settings.Membership is { IsVoter: false } left)
         {
             disk.Delete(left.Path);

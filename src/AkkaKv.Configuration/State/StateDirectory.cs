@@ -138,7 +138,7 @@ internal sealed class StateDirectory : IDisposable
         }
     }
 
-    /// <summary>Whether a process has a directory open.</summary>
+    /// <summary>Whether a process holds the lock on the given state directory.</summary>
     public static bool IsInUse(IDisk disk, string path)
     {
         try
@@ -164,7 +164,8 @@ internal sealed class StateDirectory : IDisposable
     }
 
     /// <summary>
-    /// Several servers may be started from one directory, as with Redis when <c>dir</c> is not set. They conflict only if they use append-only files.
+    /// Locks the data directory. Returns null if another process holds the lock and this node has no append-only file, because such servers may share a
+    /// directory, as in Redis when <c>dir</c> is not set.
     /// </summary>
     private static IDiskFile? TakeUnlessShared(MachineServices machine, NodeSettings settings)
     {

@@ -15,7 +15,7 @@ namespace AkkaKv.Configuration.State;
 internal sealed record StateDirectoryChoice(string Folder, string? Before = null)
 {
     /// <summary>
-    /// Whether the state directory was last used by a process with a different port. If so, that process may be about to start again and need the directory.
+    /// Whether the chosen state directory was last used by a process on a different port. That process may be about to restart and need its directory back.
     /// </summary>
     public bool HasOtherPort(NodeSettings settings) => Before is not null && NodeDirectoryInfo.PortOf(Before) != NodeDirectoryInfo.PortOf(settings.Name);
 

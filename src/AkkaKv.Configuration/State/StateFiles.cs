@@ -31,7 +31,7 @@ internal static class StateFiles
         return found;
     }
 
-    /// <summary>Whether a directory has data or state files of a process with the same roles.</summary>
+    /// <summary>Whether a directory contains data or state files for any of the roles (data node, sentinel) that the given settings enable.</summary>
     public static bool HasAny(IDisk disk, string directory, NodeSettings settings) =>
         (settings.Has(RoleSet.Data) && (Data(disk, directory, settings).Count > 0 || disk.FileExists(Path.Combine(directory, "settings.json"))
             || disk.FileExists(Path.Combine(directory, ShardAssignmentFile.Name))))

@@ -31,13 +31,15 @@ internal sealed unsafe class ExpiringHashes : IDisposable
     /// <summary>Bytes of native memory that the index of expiring hashes takes.</summary>
     public long Bytes => _root->Bytes;
 
-    /// <summary>When the next field expires, Unix milliseconds, or <see cref="Database.NoExpiry"/>.</summary>
+    /// <summary>
+    /// The earliest expiry time of any hash field in the database, in Unix milliseconds; <see cref="Database.NoExpiry"/> if no field has one.
+    /// </summary>
     public long NextExpiryMs => Count == 0 ? Database.NoExpiry : (long)_hashes.Tree.At(0).Score;
 
-    /// <summary>The key of the hash with the next field to expire. The index must not be empty.</summary>
+    /// <summary>The key of the hash whose field expires soonest. At least one hash must have an expiring field.</summary>
     public ReadOnlySpan<byte> NextKey => _hashes.Tree.At(0).Element.Key;
 
-    /// <summary>Approximate bytes that a key takes in this index.</summary>
+    /// <summary>The approximate memory in bytes that a key takes in the index of hashes with expiring fields.</summary>
     public static long CostOf(ReadOnlySpan<byte> key) => key.Length + 32 + HashTableBucket.BytesPerSlot + SortedSetLeafEntry.Size;
 
     /// <summary>
@@ -69,7 +71,7 @@ internal sealed unsafe class ExpiringHashes : IDisposable
         return isDeferred;
     }
 
-    /// <summary>Removes a hash that has no expiring fields left, or whose key was removed.</summary>
+    /// <summary>Removes a hash from the index of expiring hashes, after its last expiring field or its key is gone.</summary>
     public void Remove(ReadOnlySpan<byte> key) => _hashes.Remove(_hashes.Find(key));
 
     /// <summary>

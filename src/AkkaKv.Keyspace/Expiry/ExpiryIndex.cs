@@ -136,7 +136,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         At(position)->Entry = successor;
     }
 
-    /// <summary>Updates the address of the entry at a heap position after its block has moved.</summary>
+    /// <summary>Updates the expiry index's pointer at the given min-heap position after the key's entry has moved in memory.</summary>
     public void Moved(uint position, EntryBlock entry)
     {
         At(position)->Entry = entry;
@@ -268,7 +268,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         entry.ExpiryPosition = position;
     }
 
-    /// <summary>Takes the memory for one more entry, so that the next <see cref="Add"/> cannot fail.</summary>
+    /// <summary>Reserves memory for one more entry in the expiry index, so that the next <see cref="Add"/> cannot fail.</summary>
     /// <exception cref="OutOfMemoryException">Memory is exhausted; nothing has changed.</exception>
     public void EnsureRoom()
     {

@@ -44,7 +44,7 @@ public readonly record struct GeoCell(ulong Bits, int Step)
     /// <summary>Returns the geohash cell that a member's sorted set score encodes. Any score is accepted.</summary>
     public static GeoCell OfScore(double score) => new(ToBits(score), MaxStep);
 
-    /// <summary>The cell's bounding box.</summary>
+    /// <summary>The bounding box of the geohash cell.</summary>
     public GeoBounds Bounds
     {
         get

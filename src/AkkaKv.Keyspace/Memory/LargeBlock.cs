@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Memory;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct LargeBlock
 {
-    /// <summary>Size of the header; keeps the content at malloc's 16-byte alignment.</summary>
+    /// <summary>The size in bytes of a large memory block's header, chosen so that the content keeps malloc's 16-byte alignment.</summary>
     public const int HeaderSize = 32;
 
     /// <summary>
@@ -28,13 +28,13 @@ internal unsafe struct LargeBlock
     /// <summary>The number of readers (<see cref="CopyOnWriteStringReference"/>) that hold a reference to the block, not counting its owner.</summary>
     private int _others;
 
-    /// <summary>The header of the block whose content starts at <paramref name="content"/>.</summary>
+    /// <summary>Returns the header of the large memory block whose content starts at <paramref name="content"/>.</summary>
     public static LargeBlock* Of(byte* content) => (LargeBlock*)(content - HeaderSize);
 
     /// <summary>The address of the content that follows a large block's header.</summary>
     public static byte* Content(LargeBlock* block) => (byte*)block + HeaderSize;
 
-    /// <summary>Bytes that a block of this capacity takes, including the header, malloc's own word and its rounding.</summary>
+    /// <summary>The total memory in bytes that a large block of the given capacity uses, including its header and malloc's overhead and rounding.</summary>
     public static long CostOf(long capacity)
     {
         var size = capacity + HeaderSize + sizeof(long);
@@ -48,8 +48,8 @@ internal unsafe struct LargeBlock
     public static LargeBlock* Create(long capacity, NativeMemorySource source) => Create(capacity, source, out _);
 
     /// <summary>
-    /// Allocates a large memory block that is not yet in any heap's list of blocks. <paramref name="isFresh"/> means that its pages may not be backed by
-    /// physical memory yet.
+    /// Allocates a large memory block that is not yet in any heap's list of blocks. <paramref name="isFresh"/> is true if the block is newly allocated rather
+    /// than reused, so that its pages may not be backed by physical memory yet.
     /// </summary>
     public static LargeBlock* Create(long capacity, NativeMemorySource source, out bool isFresh)
     {

@@ -17,14 +17,16 @@ internal sealed unsafe class LargeBlockCache(NativeMemorySource source)
     /// <summary>The most bytes that the cache of freed large memory blocks holds.</summary>
     private const nuint BytesMax = 64 * 1024 * 1024;
 
-    /// <summary>Cached block sizes are rounded to eight evenly spaced steps between one power of two and the next.</summary>
+    /// <summary>The number of evenly spaced size classes between one power of two and the next, for cached memory blocks.</summary>
     private const int StepsPerPower = 8;
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<nuint, Stack<nint>> _blocks = [];
     private nuint _bytes;
 
-    /// <summary>The low-water mark of cached bytes since the last release, which is the amount that the cache did not need.</summary>
+    /// <summary>
+    /// The smallest number of bytes that the cache of freed memory blocks has held since it last released memory. That much has stayed unused the whole time.
+    /// </summary>
     private nuint _leastBytes;
 
     /// <summary>
@@ -95,7 +97,8 @@ internal sealed unsafe class LargeBlockCache(NativeMemorySource source)
     }
 
     /// <summary>
-    /// Frees a block that is not cached. Its pages are released first, because malloc would keep them resident while a later block is in use.
+    /// Frees a large memory block without caching it. Its pages are first returned to the operating system, because malloc would keep them resident as long as
+    /// a block at a higher address is in use.
     /// </summary>
     public void Discard(byte* block, nuint size)
     {
@@ -113,8 +116,8 @@ internal sealed unsafe class LargeBlockCache(NativeMemorySource source)
     }
 
     /// <summary>
-    /// Frees an eighth of the cached bytes that have stayed unused since the last call, largest blocks first, on the thread pool. Call this method a few times
-    /// a second.
+    /// Frees an eighth of the cached memory that has stayed unused since the last call. The largest blocks go first, and they are freed on the thread pool.
+    /// Call this method a few times a second.
     /// </summary>
     public void ReleaseSome()
     {

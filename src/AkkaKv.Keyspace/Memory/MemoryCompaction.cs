@@ -6,11 +6,13 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Memory;
 
 /// <summary>
-/// Incrementally moves the keys of a database out of sparse pages. After many scattered deletions every page holds a few keys, and none can be returned to the
-/// system. Compaction iterates over the table like SCAN and moves the blocks of keys, hash fields and set members where that helps to empty a page. Snapshots,
-/// their iterators and the expiry indexes are updated as for any other block move.
+/// Incrementally moves a database's data out of sparsely used memory pages. After many scattered deletions, every page still holds a few keys and cannot be
+/// returned to the system. Compaction iterates like SCAN, and relocates keys, hash fields and set members where that helps to empty a page. Snapshots, their
+/// iterators and the expiry indexes are updated with the new addresses.
 /// </summary>
-/// <remarks>Blocks that other blocks point to are not moved: list nodes, sorted set members, stream entries and overflow buckets.</remarks>
+/// <remarks>
+/// Memory compaction does not move allocations that other allocations point to: list nodes, sorted set members, stream entries and overflow buckets.
+/// </remarks>
 internal sealed unsafe class MemoryCompaction(Database database)
 {
     // Memory compaction handles a collection with fewer elements than this in one go, together with its key. A larger collection is compacted incrementally.

@@ -34,7 +34,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         _guard = guarded ? new SlabBlockMisuseDetector() : null;
     }
 
-    /// <summary>Creates a heap that belongs to no store.</summary>
+    /// <summary>Creates a standalone heap that is not part of any key-value store.</summary>
     public NativeHeap(bool guarded = false)
         : this(new SharedHeapState(OperatingSystemMemorySource.Instance), guarded)
     {
@@ -53,7 +53,8 @@ internal sealed unsafe class NativeHeap : IDisposable
     public uint NewEntryClock => _context.NewEntryClock;
 
     /// <summary>
-    /// The state shared with other heaps. It is replaced when the heap moves to another store or is detached for freeing; the heap's usage counts move with it.
+    /// The state that this memory heap shares with the other heaps of its store. When the heap moves to another store or is detached to be freed, the state is
+    /// replaced and the heap's usage counts are transferred.
     /// </summary>
     public SharedHeapState Context
     {
@@ -100,7 +101,9 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>The number of slab blocks of a size class that are in use.</summary>
     public long UsedBlocks(int sizeClass) => _usedBlocks[sizeClass];
 
-    /// <summary>Call before compaction, so that moved blocks go to the fullest pages instead of the page currently being filled.</summary>
+    /// <summary>
+    /// Prepares the heap for memory compaction, so that moved allocations go to the fullest pages instead of the page currently being filled.
+    /// </summary>
     public void BeginMoving()
     {
         for (var sizeClass = 0; sizeClass < SizeClasses.Count; sizeClass++)
@@ -368,8 +371,8 @@ internal sealed unsafe class NativeHeap : IDisposable
     }
 
     /// <summary>
-    /// Whether compaction should move all blocks out of a slab page. If pages are more than half full on average, blocks move from the pages below the average
-    /// to those above it. Otherwise the blocks of every page that is not nearly full are moved once, which is cheaper than moving half of them several times.
+    /// Whether memory compaction should empty a slab page. If the pages of its size class are at least half full on average, those at or below the average are
+    /// emptied. Otherwise every page that is not nearly full is emptied, because moving all allocations once is cheaper than moving half of them several times.
     /// </summary>
     private bool IsSparse(SlabPage* page, int sizeClass)
     {

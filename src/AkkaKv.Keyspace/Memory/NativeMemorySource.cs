@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>The source of memory for heaps. Thread-safe.</summary>
+/// <summary>Supplies the native memory for the store's heaps. Thread-safe.</summary>
 internal abstract unsafe class NativeMemorySource
 {
     /// <summary>Maps <paramref name="size"/> bytes of zeroed memory at a multiple of <paramref name="size"/>, a power of two.</summary>

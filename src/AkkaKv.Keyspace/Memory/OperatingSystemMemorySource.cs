@@ -8,8 +8,9 @@ namespace AkkaKv.Keyspace.Memory;
 /// blocks and waste up to the alignment size on each. On other systems it uses the .NET runtime's aligned allocation.
 /// </summary>
 /// <remarks>
-/// Huge pages are not requested: the first write to one stalled for 3 to 7 ms while a virtual machine's host found the memory, and collapsing a full chunk into
-/// one takes as long. They would make lookups among a million keys a fifth faster, which is a few percent of a request.
+/// Huge pages are not requested, because in a virtual machine the first write to one stalled for 3 to 7 ms while the host found the memory. Merging already
+/// used pages into a huge page takes as long. Huge pages would speed up lookups among a million keys by a fifth, but that is only a few percent of a request's
+/// time.
 /// </remarks>
 internal sealed unsafe partial class OperatingSystemMemorySource : NativeMemorySource
 {
@@ -132,7 +133,7 @@ internal sealed unsafe partial class OperatingSystemMemorySource : NativeMemoryS
         }
         catch (EntryPointNotFoundException)
         {
-            // A C library other than glibc; musl returns freed memory by itself.
+            // The C library is not glibc, so its heap cannot be trimmed. musl needs no trim, because it returns freed memory by itself.
         }
     }
 

@@ -1,6 +1,8 @@
 namespace AkkaKv.Keyspace.Memory;
 
-/// <summary>State shared by the heaps of one store. Used by the store's thread; a heap that leaves the store gets its own context.</summary>
+/// <summary>
+/// State shared by the native heaps of one key-value store, and used by the store's thread. A heap that is detached from the store gets its own instance.
+/// </summary>
 /// <param name="source">The source from which the heaps allocate memory.</param>
 /// <param name="reserve">The emergency memory used when the source is exhausted; null for none.</param>
 /// <param name="freesElsewhere">Disposes freed memory on another thread; if null, memory is returned at once.</param>

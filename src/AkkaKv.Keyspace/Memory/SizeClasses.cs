@@ -16,8 +16,8 @@ internal static class SizeClasses
     /// <summary>Every slab block size is a multiple of this many bytes.</summary>
     public const int Step = 4;
 
-    // For blocks so large that fewer than this many fit a page, there is one size class for each number of blocks per page. Fitting one more block into a page
-    // then saves at least 5% of the memory, and vector embeddings have these sizes.
+    // When fewer than this many blocks fit into a slab page, each possible number of blocks per page gets its own size class. At these sizes, which are typical
+    // of vector embeddings, one more block per page saves at least 5% of the memory.
     private const int FewBlocks = 20;
 
     private static readonly ushort[] Sizes = BuildSizes();

@@ -35,7 +35,7 @@ internal unsafe struct SlabPage
     /// <summary>The slab page's fullness level when it was last classified, from 0 to <see cref="PartiallyFilledPages.Bands"/> - 1.</summary>
     public byte Band { get; private set; }
 
-    /// <summary>Whether the page has become empty enough to move to a lower fullness band.</summary>
+    /// <summary>Whether enough of the slab page's blocks were freed for it to drop to a lower fullness level.</summary>
     public readonly bool IsBelowBand => _used < _bandFloor;
 
     /// <summary>The number of the slab page's blocks that are in use.</summary>
@@ -74,7 +74,7 @@ internal unsafe struct SlabPage
         return (byte*)Unsafe.AsPointer(ref this) + HeaderSize + (_untouched++ * (nuint)_blockSize);
     }
 
-    /// <summary>Recomputes the slab page's fullness level (its band) from the number of blocks in use.</summary>
+    /// <summary>Recomputes the slab page's fullness level from the number of blocks in use.</summary>
     public void EnterBand()
     {
         Band = (byte)(_used * PartiallyFilledPages.Bands / (_capacity + 1));

@@ -20,7 +20,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
     private bool _isAtNacked;
 
     /// <summary>Begins a snapshot iteration over a consumer group in its current state.</summary>
-    /// <param name="element">The block that stores the consumer group.</param>
+    /// <param name="element">The memory block that stores the consumer group.</param>
     /// <param name="owner">The heap that holds the consumer group.</param>
     /// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
     /// <param name="heap">The heap in which the snapshot keeps copies of data that change before it has saved them.</param>
@@ -70,7 +70,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
     /// Returns false when the whole group has been visited.
     /// </summary>
     /// <param name="buffer">The buffer that receives pending entries, if the next part of the consumer group's snapshot contains any.</param>
-    /// <param name="part">The next part of the consumer group.</param>
+    /// <param name="part">Receives the next part of the consumer group to save, such as its header or a batch of pending entries.</param>
     public bool TryNext(Span<PendingStreamEntrySnapshot> buffer, out ConsumerGroupSnapshotPart part)
     {
         part = default;

@@ -2,10 +2,10 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Keyspace.Snapshots;
 
-/// <summary>The kinds of parts in which a snapshot reports a consumer group of a large stream, in order.</summary>
+/// <summary>A snapshot delivers each consumer group of a large stream in several parts. This enum lists the kinds of parts in the order of delivery.</summary>
 public enum StreamGroupPartKind
 {
-    /// <summary>The snapshot iterator has nothing to report about the consumer group in this call.</summary>
+    /// <summary>The snapshot iterator produced no data about the stream's consumer group in this call.</summary>
     None,
 
     /// <summary>
@@ -32,8 +32,8 @@ public enum StreamGroupPartKind
     ConsumerPending,
 
     /// <summary>
-    /// This snapshot part marks the end of a group's consumers. It is followed by <see cref="ConsumerGroupSnapshotPart.Count"/> pending entries that XNACK
-    /// released.
+    /// Marks the end of a consumer group's consumers in the snapshot. <see cref="ConsumerGroupSnapshotPart.Count"/> is the number of pending entries released
+    /// by XNACK, which follow.
     /// </summary>
     NackedCount,
 

@@ -7,8 +7,8 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Snapshots;
 
 /// <summary>
-/// Holds copies of keyspace entries that were changed after a snapshot began, until the snapshot has visited them (copy-on-write). The copies and the stack of
-/// their addresses are in the snapshot's heap. The stack is a chain of memory blocks, each starting with the address of the previous block.
+/// The copy-on-write store of a snapshot: it keeps the old versions of keyspace entries that changed after the snapshot began, until the snapshot has visited
+/// them. The copies are allocated in the snapshot's heap, as is the stack of their addresses, which is a linked list of memory blocks.
 /// </summary>
 internal sealed unsafe class CopyOnWriteEntries(NativeHeap heap)
 {
@@ -20,10 +20,10 @@ internal sealed unsafe class CopyOnWriteEntries(NativeHeap heap)
     private nint* _block;
     private int _used;
 
-    /// <summary>The number of entry copies that wait for the snapshot to visit them.</summary>
+    /// <summary>The number of copy-on-write copies of keyspace entries that the snapshot has not visited yet.</summary>
     public long Count { get; private set; }
 
-    /// <summary>The most recently saved entry copy; there must be one. It is valid until <see cref="Pop"/>.</summary>
+    /// <summary>The keyspace entry that was most recently copied for the snapshot; at least one copy must exist. It is valid until <see cref="Pop"/>.</summary>
     public EntryBlock Last => new((byte*)_block[_used - 1]);
 
     /// <summary>Saves a copy of an entry for the snapshot: its key, value, type, encoding and expiry.</summary>
@@ -71,7 +71,7 @@ internal sealed unsafe class CopyOnWriteEntries(NativeHeap heap)
         return copy;
     }
 
-    /// <summary>Frees the most recently saved entry copy.</summary>
+    /// <summary>Frees the keyspace entry that was most recently copied for the snapshot.</summary>
     public void Pop()
     {
         var last = Last;

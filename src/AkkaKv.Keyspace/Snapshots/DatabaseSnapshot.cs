@@ -28,8 +28,8 @@ internal sealed class DatabaseSnapshot : IDisposable
     private bool _isAbandoned;
 
     /// <summary>
-    /// Begins a snapshot of the current state of <paramref name="contents"/>. Every key has a few "visited" bits, one per running snapshot, so one of those
-    /// bits must be free.
+    /// Begins a snapshot of the current state of <paramref name="contents"/>. Each running snapshot uses one of the few "visited" bits that every key has, so
+    /// the caller must make sure that a bit is still unused.
     /// </summary>
     /// <param name="index">The database's number at the start of the snapshot.</param>
     /// <param name="contents">The database's keys and values.</param>
@@ -70,7 +70,7 @@ internal sealed class DatabaseSnapshot : IDisposable
     /// <summary>Whether the snapshot has visited all keys, so that keys no longer need to be copied for it before they change.</summary>
     public bool IsDone { get; private set; }
 
-    /// <summary>Bytes of native memory that the saved copies take.</summary>
+    /// <summary>The bytes of native memory used by the copies of changed keys that were saved for the snapshot.</summary>
     public long KeptBytes => _heap.UsedBytes;
 
     /// <summary>Saves a key's current value for the snapshot before the key is changed. The caller must mark the key as visited by the snapshot.</summary>

@@ -36,7 +36,9 @@ internal sealed unsafe class HashTableSnapshotIterator : LargeValueSnapshotItera
     }
 
     /// <inheritdoc/>
-    /// <remarks>Each step of the snapshot visits one copy of a changed element, or the elements of one bucket.</remarks>
+    /// <remarks>
+    /// Each call visits either the saved copy of one element that has changed since the snapshot began, or the elements of one hash table bucket.
+    /// </remarks>
     public override bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
         if (_changed.Count > 0)

@@ -24,7 +24,10 @@ internal abstract class LargeValueSnapshotIterator
         _head = CopyOnWriteEntries.CopyKey(entry, heap);
     }
 
-    /// <summary>The memory block that stores the large value's key. It may move to another address, and may stay allocated after the key is deleted.</summary>
+    /// <summary>
+    /// The keyspace entry of the large value that the snapshot is iterating over. The entry may move to another address, and may stay allocated after its key
+    /// is deleted.
+    /// </summary>
     public EntryBlock Block { get; set; }
 
     /// <summary>The number of elements that the large value had when the snapshot started. For a list it is the number of linked-list nodes.</summary>
@@ -38,10 +41,10 @@ internal abstract class LargeValueSnapshotIterator
     /// <summary>Bytes of memory that a stream took at the start of the snapshot.</summary>
     protected long StreamBytes { get; init; }
 
-    /// <summary>The RDB type that a stream needed at the start of the snapshot.</summary>
+    /// <summary>The RDB value type needed to save the stream as it was when the snapshot started.</summary>
     protected byte StreamRdbType { get; init; }
 
-    /// <summary>The contents of the database that holds the large value.</summary>
+    /// <summary>The contents of the database that holds the large value being snapshotted.</summary>
     protected DatabaseContents Contents { get; }
 
     /// <summary>The bit that this snapshot uses in each entry to record that it has visited the entry.</summary>
@@ -53,7 +56,7 @@ internal abstract class LargeValueSnapshotIterator
     /// <summary>Passes the next chunk of the large value to the snapshot's visitor. Returns true when the whole value has been visited.</summary>
     /// <param name="database">The database number, passed to the visitor callback.</param>
     /// <param name="state">The caller's state, passed to the visitor callback.</param>
-    /// <param name="visit">Called for each part; null if the snapshot was abandoned.</param>
+    /// <param name="visit">The snapshot's visitor callback, which receives each chunk of the large value; null if the snapshot was abandoned.</param>
     public abstract bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit);
 
     /// <summary>Creates a snapshot part that carries the large value's key and element count.</summary>

@@ -7,8 +7,8 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Snapshots;
 
 /// <summary>
-/// Tracks which snapshots are iterating over which large values of one heap. Each large value's header stores a number, called its link, that writers use to
-/// look up the value's snapshot iterators in this registry. The number is normally 0, which means that no snapshot is iterating over the value.
+/// Tracks which snapshots are iterating over which large values of one heap. Writers look up a value's snapshot iterators by an id in the value's header
+/// (<c>link</c>), which is 0 while no snapshot is iterating over the value.
 /// </summary>
 internal sealed unsafe class LargeValueSnapshotRegistry
 {

@@ -85,8 +85,8 @@ internal unsafe class PendingEntriesSnapshotIterator
     }
 
     /// <summary>
-    /// Examines as many pending entries as the buffer holds, and returns how many of them existed when the snapshot started. A result of 0 does not mean that
-    /// the iteration is done.
+    /// Examines the next pending stream entries, at most as many as <paramref name="found"/> can hold. Writes those that existed when the snapshot started, and
+    /// returns their number. A result of 0 does not mean that the iteration is done.
     /// </summary>
     public int Next(Span<PendingStreamEntrySnapshot> found)
     {

@@ -46,7 +46,7 @@ internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
         _used &= (byte)~bit;
     }
 
-    /// <summary>Call before an entry is changed or removed: hands it to the snapshots that have not seen it.</summary>
+    /// <summary>Call before a database entry is changed or removed. Gives a copy of the entry to each running snapshot that has not visited it yet.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void BeforeChange(EntryBlock entry)
     {

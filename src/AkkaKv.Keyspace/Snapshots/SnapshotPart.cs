@@ -69,8 +69,8 @@ public readonly ref struct SnapshotPart
     public KeyValueEntry Element { get; internal init; }
 
     /// <summary>
-    /// The data of a <see cref="SnapshotPartKind.Element"/> part of a list or stream. For a list, it is consecutive listpack entries without the listpack's
-    /// header and terminator. For a stream, it is one node: a whole listpack in Redis's format.
+    /// The data in a snapshot's <see cref="SnapshotPartKind.Element"/> part of a list or stream. For a list, it is consecutive listpack entries, without the
+    /// listpack's header and terminator. For a stream, it is one whole listpack in Redis's format.
     /// </summary>
     public ReadOnlySpan<byte> Entries { get; internal init; }
 

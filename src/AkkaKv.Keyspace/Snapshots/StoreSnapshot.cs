@@ -69,7 +69,10 @@ public sealed class StoreSnapshot : IDisposable
     /// Advances the snapshot. Saved copies of changed keys are visited first, so that they can be freed, then the keys in the table. Returns
     /// <see cref="IsFinished"/>.
     /// </summary>
-    /// <param name="steps">The maximum number of copies and table buckets to visit (a bucket has 7 keys on average; empty ones count too).</param>
+    /// <param name="steps">
+    /// The maximum amount of work in this call. Each step visits one saved copy of a changed key, or one hash table bucket (7 keys on average; empty buckets
+    /// count too).
+    /// </param>
     /// <param name="state">The caller's state, passed to the visitor callbacks.</param>
     /// <param name="visit">Called for each key; must not change the store.</param>
     /// <param name="visitPart">

@@ -18,7 +18,9 @@ internal sealed unsafe class StreamProducerSnapshotIterator(DatabaseContents con
     private ulong _cursor;
     private bool _isScanned;
 
-    /// <summary>Copies a stream producer that existed at the start of the snapshot and has not been visited.</summary>
+    /// <summary>
+    /// Copies the state of a producer of idempotent XADDs into the snapshot, if the producer existed when the snapshot began and has not been copied yet.
+    /// </summary>
     public void CopyIfUnseen(EntryBlock producer)
     {
         if (((producer.SnapshotMarks ^ contents.Heap.EntryMarks) & bit) == 0)
@@ -31,8 +33,8 @@ internal sealed unsafe class StreamProducerSnapshotIterator(DatabaseContents con
     }
 
     /// <summary>
-    /// Gets the stream's next idempotent producer, scanning at most one hash table bucket, so the result may be null although more producers remain. The result
-    /// is valid until the next call. Returns false when all producers have been visited.
+    /// Gets the stream's next producer of idempotent XADDs, valid until the next call. Each call scans at most one hash table bucket, so
+    /// <paramref name="producer"/> may be null although more remain. Returns false when all producers have been visited.
     /// </summary>
     public bool TryNext(IdempotentProducersHeader* root, out EntryBlock producer)
     {

@@ -79,11 +79,13 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
     /// <summary>Call before a consumer is freed, after the old state of all its pending entries has been saved for the snapshot.</summary>
     public void BeforeRemoval(EntryBlock group, EntryBlock consumer) => _groups.Find(group)?.BeforeRemoval(consumer);
 
-    /// <summary>Call before a stream producer is changed or freed, so that the snapshot can copy it.</summary>
+    /// <summary>Call before a stream's record of an idempotent XADD producer is changed or freed, so that the snapshot can copy the old state.</summary>
     public void BeforeProducerChange(EntryBlock producer) => _producers.CopyIfUnseen(producer);
 
     /// <inheritdoc/>
-    /// <remarks>Each step of the snapshot visits one stream node, a few dozen pending entries, or one producer.</remarks>
+    /// <remarks>
+    /// Each call advances the stream's snapshot by one listpack node, a few dozen pending entries of a consumer group, or one idempotent producer.
+    /// </remarks>
     public override bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
         if (_next < _nodes.Length)
@@ -161,7 +163,7 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
 
     private void VisitNode<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit)
     {
-        // Look for the snapshot's own copy of the stream node first. If there is one, the original's address may have been freed or reused for another node.
+        // Prefer the snapshot's own copy of the stream's listpack node. If a copy exists, the original's memory may have been freed or reused.
         var (id, address) = _nodes[_next++];
         var isCopy = _changed.Remove(address, out var node);
         if (!isCopy)

@@ -6,9 +6,9 @@ using AkkaKv.Keyspace.Memory;
 namespace AkkaKv.Keyspace.Table;
 
 /// <summary>
-/// An array of a power of two of buckets. From <see cref="BucketsPerSegment"/> on it is stored in one-page segments, allocated on first write and freed
-/// individually, so creating or freeing an array never causes a long pause. A smaller array is one block. <c>default</c> means no array. Copies of the struct
-/// refer to the same array.
+/// A hash table's array of buckets, whose length is a power of two. An array of at least <see cref="BucketsPerSegment"/> buckets is stored in one-page
+/// segments, allocated on first write and freed individually, so creating or freeing it never causes a long pause. A smaller array is one allocation.
+/// <c>default</c> means no array. Copies of the struct refer to the same array.
 /// </summary>
 internal unsafe struct BucketArray
 {

@@ -31,7 +31,7 @@ internal static unsafe class BucketChain
         return default;
     }
 
-    /// <summary>Finds an existing entry by address, without comparing keys.</summary>
+    /// <summary>Finds an entry's position in a chain of hash table buckets by comparing memory addresses instead of keys.</summary>
     public static HashTablePosition Find(HashTableBucket* bucket, EntryBlock entry, byte tag)
     {
         for (; bucket != null; bucket = bucket->Next)

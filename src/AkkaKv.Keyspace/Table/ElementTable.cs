@@ -77,7 +77,9 @@ internal readonly unsafe struct ElementTable(HashTableHeader* root, NativeHeap? 
 
     public TableEnumerator GetEnumerator() => new(root);
 
-    /// <summary>Frees elements, then the table, until <paramref name="budget"/> is used up; true when nothing is left.</summary>
+    /// <summary>
+    /// Frees a collection's elements and then its hash table, stopping when <paramref name="budget"/> is used up. Returns true once everything is freed.
+    /// </summary>
     public static bool FreeSome(HashTableHeader* root, NativeHeap heap, ref int budget)
     {
         var table = new HashTable(root, heap, hasher: null);

@@ -65,7 +65,7 @@ internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap
     /// </summary>
     public void PrefetchElements(Span<ulong> hashes) => Prefetch(hashes, ElementEnd);
 
-    /// <summary>Prefetches an element of a large value.</summary>
+    /// <summary>Prefetches an element of a large hash, set or sorted set into the CPU cache.</summary>
     public static void PrefetchElement(EntryBlock element)
     {
         if (!Sse.IsSupported)
@@ -154,7 +154,7 @@ internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap
     /// Frees the table's entries, with <paramref name="free"/>, and its overflow buckets until <paramref name="budget"/> is used up. An entry costs one unit,
     /// and so do a few empty buckets. Returns true when nothing is left. Until then the table must not be used for anything else.
     /// </summary>
-    /// <param name="free">The callback that frees an entry's value and block.</param>
+    /// <param name="free">The callback that frees a hash table entry's value and the entry's own memory.</param>
     /// <param name="budget">The work allowed; reduced by the work done.</param>
     public bool FreeSome(EntryFreer free, ref int budget)
     {
@@ -229,8 +229,8 @@ internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap
 
     private void FreeNextBuckets(EntryFreer free, ref int budget)
     {
-        // While the hash table is being freed, the counter of buckets moved by a resize is reused to track progress: first through the rest of the old bucket
-        // array, then through the new one.
+        // While a hash table is being freed, the resize counter MovedBuckets is reused to track progress: first through the rest of the old bucket array, then
+        // through the new array.
         budget--;
         for (var empty = 0; empty < EmptyBucketsPerStep; empty++)
         {
@@ -273,5 +273,5 @@ internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap
     private static KeyHasher ThrowWithoutHasher() => throw new InvalidOperationException("This table can only be walked or freed.");
 }
 
-/// <summary>Frees a hash table entry's value and block.</summary>
+/// <summary>Frees a hash table entry's value and the entry's own memory.</summary>
 internal delegate void EntryFreer(EntryBlock entry, NativeHeap heap);

@@ -25,15 +25,15 @@ internal unsafe struct HashTableBucket
     /// <summary>The number of entries that fit into a hash table bucket without an overflow bucket.</summary>
     public const int Slots = 9;
 
-    /// <summary>The bytes of a hash table bucket that MEMORY USAGE attributes to one entry.</summary>
+    /// <summary>One entry's share of its hash table bucket, in bytes, as counted by MEMORY USAGE.</summary>
     public const int BytesPerSlot = 7;
 
     private const int LastSlot = Slots - 1;
     private const int TagsAt = 1;
     private const uint AllSlots = (1u << Slots) - 1;
 
-    // The offset in a hash table bucket from which its six-byte entry addresses are read as eight-byte words. It lies two bytes before the first address, so
-    // that reading the last address does not go past the bucket's end.
+    // The base offset for reading a hash table bucket's 6-byte entry addresses with 8-byte loads. It is two bytes before the first address, so that the last
+    // load stays inside the bucket.
     private const int WideAddressesAt = 8;
 
     [FieldOffset(0)]

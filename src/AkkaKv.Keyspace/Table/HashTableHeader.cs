@@ -18,7 +18,7 @@ internal struct HashTableHeader
     /// </summary>
     public BucketArray Target;
 
-    /// <summary>How many buckets of <see cref="Main"/> the resize has moved.</summary>
+    /// <summary>How many buckets of the old array, <see cref="Main"/>, the hash table's resize has moved to the new array.</summary>
     public ulong MovedBuckets;
 
     /// <summary>The number of entries in the hash table.</summary>

@@ -21,11 +21,11 @@ internal readonly unsafe struct IncrementalHashTableResizer(HashTableHeader* roo
     /// </summary>
     public const long GradualFromBuckets = 4096;
 
-    // The load at which a table grows: 6.5 of 9 slots per bucket. About an eighth of the buckets then has an overflow bucket.
+    // A hash table grows at 13 entries per two buckets, or 6.5 of the 9 that a bucket can hold. At that load, about one bucket in eight has an overflow bucket.
     private const int GrowAtEntriesPer2Buckets = 13;
 
-    // A doubling table splits one bucket per this many new entries. The share of entries in overflow buckets then stays below a twelfth; it is a sixteenth when
-    // the doubling begins.
+    // While a hash table doubles gradually, it splits one bucket for every this many new entries. That keeps the share of entries in overflow buckets below
+    // 1/12; the share is 1/16 when the doubling begins.
     private const int EntriesPerSplit = 4;
     private const int MergeAtEntriesPerBucket = 5;
     private const int ShrinkFactor = 4;
@@ -111,7 +111,7 @@ internal readonly unsafe struct IncrementalHashTableResizer(HashTableHeader* roo
         root->IsMoveDue = false;
     }
 
-    /// <summary>By how many entries a hash table exceeds the load at which it starts to double; negative if it is below that load.</summary>
+    /// <summary>The hash table's entry count minus the count at which it starts to double; negative if it is below that threshold.</summary>
     private static long Surplus(long count, long buckets) => count - ((buckets * GrowAtEntriesPer2Buckets) >> 1);
 
     /// <summary>Begins to resize the hash table. Returns true if entries have already been moved.</summary>
@@ -123,7 +123,8 @@ internal readonly unsafe struct IncrementalHashTableResizer(HashTableHeader* roo
         }
         catch (OutOfMemoryException)
         {
-            // Out of memory: the table keeps its size and its bucket chains get longer. The next change tries the resize again.
+            // There is no memory for a new bucket array, so the hash table keeps its size and its bucket chains get longer. The next change to the table
+            // retries the resize.
             return false;
         }
 

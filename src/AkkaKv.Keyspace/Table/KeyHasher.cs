@@ -25,7 +25,8 @@ internal sealed class KeyHasher
 
     /// <summary>Computes the seeded 64-bit hash of a key.</summary>
     /// <remarks>
-    /// The hash function cannot be precompiled for every processor, so it is optimised at once; otherwise it would run unoptimised during a node's first load.
+    /// The hash function is marked for full JIT optimisation on its first call. It cannot be precompiled for every processor, so a new node would otherwise
+    /// hash its first keys, as in a restore, with unoptimised code.
     /// </remarks>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public ulong Hash(ReadOnlySpan<byte> key)

@@ -140,8 +140,8 @@ internal static unsafe class TableIteration
 
         if (table.Root->IsGrowing)
         {
-            // While the hash table grows, each bucket that has been split adds one more bucket to choose from, numbered after the old table's buckets. Shift
-            // out the highest random bits, because they have already been used.
+            // While the hash table grows, pick among the old table's buckets plus one new bucket for each that has been split. The highest bits of the random
+            // number were already used, so they are shifted out.
             index = Math.BigMul(random << 16, (ulong)main.BucketCount + table.Root->MovedBuckets, out _);
             return table.FirstBucket(index);
         }

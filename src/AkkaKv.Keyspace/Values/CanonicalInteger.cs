@@ -12,7 +12,7 @@ namespace AkkaKv.Keyspace.Values;
 /// </summary>
 internal static class CanonicalInteger
 {
-    /// <summary>Length of the longest canonical integer.</summary>
+    /// <summary>The length of the longest 64-bit integer in decimal form, including its minus sign.</summary>
     public const int MaxLength = 20;
 
     // An integer of this many decimal digits never overflows 64 bits.
@@ -48,7 +48,7 @@ internal static class CanonicalInteger
         return digits + (magnitude >= PowersOfTen[digits] ? 1 : 0) + (value < 0 ? 1 : 0);
     }
 
-    /// <summary>Writes a number and returns the count of characters. <paramref name="target"/> has room for it.</summary>
+    /// <summary>Writes an integer in decimal and returns the number of characters written. <paramref name="target"/> must be large enough.</summary>
     public static int Write(long value, Span<byte> target)
     {
         var fits = Utf8Formatter.TryFormat(value, target, out var length);

@@ -19,7 +19,7 @@ public readonly ref struct CollectionElement
         _text = text;
     }
 
-    /// <summary>Creates an element that holds an integer.</summary>
+    /// <summary>Creates a collection element that holds an integer.</summary>
     public CollectionElement(long integer)
     {
         _integer = integer;

@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values;
 /// </summary>
 public sealed class EncodingLimits
 {
-    /// <summary>The default of <see cref="ListPlainLength"/>.</summary>
+    /// <summary>The default size in bytes from which a list element is dumped as a quicklist node of its own (<see cref="ListPlainLength"/>).</summary>
     public const long ListPlainLengthDefault = 1L << 30;
 
     /// <summary><c>hash-max-listpack-entries</c>: the most fields of a compact hash.</summary>

@@ -10,32 +10,32 @@ namespace AkkaKv.Keyspace.Values;
 /// </summary>
 internal readonly unsafe struct ValueLocation(DatabaseContents contents, HashTablePosition slot)
 {
-    // As Redis's sds: a string that grows gets twice what it needs, but at most a megabyte more.
+    // The maximum spare capacity of a growing string. As in Redis's sds, the string is allocated twice the size it needs, but at most one megabyte extra.
     private const int MaxHeadroom = 1024 * 1024;
 
     // A value with at most this many bytes of capacity always shrinks in place. A larger one does so only if it still fills at least half of its capacity.
     private const int NegligibleRoom = 128;
 
-    // A listpack or other compactly encoded value that outgrows the slab allocator's largest block gets spare capacity equal to its length divided by this
-    // number.
+    // The divisor for the spare capacity of a listpack or other compactly encoded value: one that outgrows the slab allocator's largest block gets length /
+    // divisor extra bytes.
     private const int PackedHeadroomShare = 8;
 
     /// <summary>The memory block that currently stores the key.</summary>
     public EntryBlock Block => slot.Entry;
 
-    /// <summary>The current entry of the value's key.</summary>
+    /// <summary>The current keyspace entry that holds this value and its key.</summary>
     public KeyValueEntry Entry => new(slot);
 
-    /// <summary>The heap from which a structured value allocates its blocks.</summary>
+    /// <summary>The native heap from which a large value's data structure allocates its memory.</summary>
     public NativeHeap Heap => contents.Heap;
 
-    /// <summary>Frees large values incrementally.</summary>
+    /// <summary>The reclaimer that frees the memory of large values incrementally.</summary>
     public ValueReclaimer Reclaimer => contents.Reclaimer;
 
     /// <summary>The hash function for the tables of large values.</summary>
     public KeyHasher Hasher => contents.Hasher;
 
-    /// <summary>The limits of compact encodings.</summary>
+    /// <summary>The size limits up to which values keep a compact encoding.</summary>
     public EncodingLimits Limits => contents.Limits;
 
     /// <summary>The index of hashes with expiring fields.</summary>
@@ -59,8 +59,8 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, HashTab
     public void BeginChange() => contents.Marks.BeforeChange(Block);
 
     /// <summary>
-    /// Resizes the value to <paramref name="length"/> bytes and returns it. Existing bytes are kept up to that length; added bytes are undefined. Strings get
-    /// spare capacity as in Redis; packed values get only the allocator's rounding.
+    /// Resizes the value to <paramref name="length"/> bytes and returns it. Existing bytes are kept up to that length; added bytes are undefined. A growing
+    /// string gets spare capacity as in Redis. A compactly encoded value gets an extra eighth only once it outgrows the slab allocator's largest block.
     /// </summary>
     public Span<byte> Resize(int length)
     {
@@ -154,7 +154,7 @@ internal readonly unsafe struct ValueLocation(DatabaseContents contents, HashTab
         }
     }
 
-    /// <summary>Whether a value that shrinks to this length should keep its current block, because little room would be wasted.</summary>
+    /// <summary>Whether a value that shrinks to the given length should stay in its current memory block, because little space would be wasted.</summary>
     public static bool IsWorthKeeping(EntryBlock entry, int length)
     {
         var room = entry.ValueCapacity;

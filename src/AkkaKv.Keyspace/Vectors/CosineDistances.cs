@@ -26,7 +26,8 @@ internal static unsafe class CosineDistances
             float dot = Dot((sbyte*)left, (sbyte*)right, format.Dimensions);
             var scale = leftRange / VectorFormat.Q8Max * (rightRange / VectorFormat.Q8Max);
 
-            // Round as Redis does: once (fused multiply-add) for vectors long enough for its SIMD code, and twice for shorter ones.
+            // Round the cosine distance as Redis does: once, with a fused multiply-add, for vectors long enough for Redis's SIMD code; after both the
+            // multiplication and the subtraction for shorter vectors.
             distance = format.Dimensions >= Vector256<sbyte>.Count ? MathF.FusedMultiplyAdd(-dot, scale, 1) : 1 - (dot * scale);
             distance = distance < 0 ? 0 : distance > Farthest ? Farthest : distance;
         }

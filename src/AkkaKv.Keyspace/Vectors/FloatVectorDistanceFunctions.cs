@@ -9,7 +9,7 @@ namespace AkkaKv.Keyspace.Vectors;
 /// </summary>
 internal enum FloatDistanceKind : byte
 {
-    /// <summary>None of these distance functions is used, because the vectors belong to a vector set and not to a search index.</summary>
+    /// <summary>No search index distance function applies, because the vectors belong to a vector set.</summary>
     None,
     Product16,
     Product32,
@@ -20,8 +20,8 @@ internal enum FloatDistanceKind : byte
 }
 
 /// <summary>
-/// Computes the distances of a search index's vectors: 1 minus the inner product, or the sum of squared differences. Sums have 64 bits for components of 64
-/// bits and 32 bits otherwise, as in Redis. Their order is fixed, so that every processor gives the same bits.
+/// Computes distances between a search index's vectors: 1 minus the inner product, or the sum of squared differences. As in Redis, sums use double precision
+/// for 64-bit components and single precision otherwise. The order of the additions is fixed, so that every processor gives exactly the same result.
 /// </summary>
 internal static unsafe class FloatVectorDistanceFunctions
 {

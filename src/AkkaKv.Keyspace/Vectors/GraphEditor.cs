@@ -18,8 +18,8 @@ internal readonly unsafe struct GraphEditor(HnswGraphHeader* graph, NativeHeap h
     public static int LevelOf(ulong hash) => Math.Min(BitOperations.TrailingZeroCount(hash) / BitsPerLevel, HnswGraphHeader.LevelMax);
 
     /// <summary>
-    /// Allocates an HNSW graph node without adding it to the graph; the caller fills in its vector. Inserting the node later cannot run out of memory. The link
-    /// counts reserve extra room for a node loaded from a file, which may have more links than a new node.
+    /// Allocates an HNSW graph node without adding it to the graph; the caller fills in its vector. Inserting the node later cannot run out of memory.
+    /// <c>baseLinks</c> and <c>upperLinks</c> reserve extra room for a node loaded from a file, which may have more links than a new node.
     /// </summary>
     public GraphNode* Allocate(int level, int baseLinks = 0, int upperLinks = 0)
     {
@@ -129,8 +129,8 @@ internal readonly unsafe struct GraphEditor(HnswGraphHeader* graph, NativeHeap h
     }
 
     /// <summary>
-    /// Completes a deep copy of a graph, whose top-level struct starts as a bytewise copy of <paramref name="source"/>, by copying the nodes. If memory runs
-    /// out, <see cref="FreeSome"/> frees the nodes copied so far.
+    /// Makes this HNSW graph, so far a shallow copy of <paramref name="source"/>, a deep copy by copying all its nodes. If memory runs out, call
+    /// <see cref="FreeSome"/> to free the nodes copied so far.
     /// </summary>
     public void CopyFrom(HnswGraphHeader* source)
     {

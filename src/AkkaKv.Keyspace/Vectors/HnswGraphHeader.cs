@@ -50,8 +50,8 @@ internal unsafe struct HnswGraphHeader
     public readonly Span<byte> VectorOf(GraphNode* node) => new(node->Vector, Format.Bytes);
 
     /// <summary>
-    /// Restores a saved link between two graph nodes. The link is dropped if either node has no room, which happens only if the file has more than
-    /// <see cref="LinksMax"/> links for one node.
+    /// Restores a link between two nodes of an HNSW graph that is loaded from a file. The link is dropped if either node has no room, which happens only if the
+    /// file has more than <see cref="LinksMax"/> links for one node.
     /// </summary>
     public readonly void ConnectIfRoom(GraphNode* left, GraphNode* right, int layer)
     {

@@ -106,8 +106,8 @@ internal readonly unsafe struct HnswNeighborSelector(HnswGraphHeader* graph, int
     }
 
     /// <summary>
-    /// Selects those of the given graph nodes that are not yet linked to this node, writes them as sorted <see cref="PackedNeighborCandidate"/>s, and returns
-    /// their number.
+    /// Finds the HNSW graph nodes in <paramref name="others"/> that are not yet linked to <paramref name="node"/>. Writes them as
+    /// <see cref="PackedNeighborCandidate"/>s sorted by distance, and returns their number.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public int RankUnlinked(GraphNode* node, ReadOnlySpan<int> others, Span<long> candidates)
@@ -132,8 +132,8 @@ internal readonly unsafe struct HnswNeighborSelector(HnswGraphHeader* graph, int
         PackedNeighborCandidate.IdOf(candidate) != node->Id && !node->Links(layer).Ids.Contains(PackedNeighborCandidate.IdOf(candidate));
 
     /// <summary>
-    /// The HNSW paper's diversity heuristic (algorithm 4). A candidate is not worth a link if one of the node's nearer neighbours is closer to the candidate
-    /// than the node is, or is a copy of the candidate.
+    /// Whether a candidate is worth linking to an HNSW graph node, by the HNSW paper's diversity heuristic (algorithm 4). It is not if one of the node's nearer
+    /// neighbours is closer to the candidate than the node is, or has the same vector as the candidate.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool LeadsElsewhere(GraphNode* node, long candidate)
@@ -174,8 +174,8 @@ internal readonly unsafe struct HnswNeighborSelector(HnswGraphHeader* graph, int
     }
 
     /// <summary>
-    /// Drops a node's longest redundant link above a given distance. A link is redundant if its two nodes have a common neighbour that is no farther from
-    /// either of them than they are from each other.
+    /// Drops an HNSW graph node's longest redundant link that is longer than <paramref name="beyond"/>. A link is redundant if its two ends have a common
+    /// neighbour that is no farther from either end than the ends are from each other.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private bool TryDropDetour(GraphNode* node, float beyond)

@@ -28,7 +28,7 @@ internal sealed unsafe class IncrementalGraphSearch
 
     private readonly NeighborCandidateHeap _open = new();
 
-    // The nearest nodes found so far, stored as bitwise complements so that the farthest is on top of the min-heap.
+    // The nearest HNSW graph nodes found so far. They are stored as bitwise complements, so that the farthest of them is on top of the min-heap.
     private readonly NeighborCandidateHeap _found = new();
     private readonly GraphNodeIdSet _visited = new();
     private int _layer;
@@ -56,12 +56,12 @@ internal sealed unsafe class IncrementalGraphSearch
     /// </summary>
     public long FoundAt(int index) => ~_found.Items[^(index + 1)];
 
-    /// <summary>Starts a search for the <paramref name="ef"/> nearest nodes of a layer.</summary>
+    /// <summary>Starts a search for the <paramref name="ef"/> nodes nearest to the query vector in one layer of the HNSW graph.</summary>
     /// <param name="start">
     /// The node where the search starts: the graph's entry point, or a node near the query. It must be in the layer; null in an empty graph.
     /// </param>
     /// <param name="layer">The graph layer to search. Only in layer 0 may the graph change during the search.</param>
-    /// <param name="ef">How many nearest nodes the search keeps.</param>
+    /// <param name="ef">How many of the nearest HNSW graph nodes the search keeps.</param>
     /// <param name="radius">
     /// The radius of a range query. The search follows the links of every graph node within this distance and passes the node to the labeler, but does not
     /// count it among the nearest nodes that it keeps.

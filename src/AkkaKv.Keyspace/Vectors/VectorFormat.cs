@@ -8,7 +8,8 @@ namespace AkkaKv.Keyspace.Vectors;
 internal readonly record struct VectorScale(float Norm, float Range);
 
 /// <summary>
-/// How the vectors of one graph are stored: normalized, then quantized. Every step rounds as in Redis, because clients and files see the bits.
+/// The storage format of the vectors in one HNSW graph: normalized, then quantized. Rounding matches Redis exactly, because the stored bits are visible to
+/// clients and in files.
 /// </summary>
 /// <param name="Dimensions">The number of components of each vector.</param>
 /// <param name="Quantization">How each vector component is stored.</param>

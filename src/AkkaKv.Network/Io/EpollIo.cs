@@ -11,11 +11,11 @@ namespace AkkaKv.Network.Io;
 /// idle connection holds no buffer.
 /// </summary>
 /// <remarks>
-/// One state variable decides which thread receives:
+/// One state variable per socket decides which thread reads from it:
 /// <code>
 /// idle ──event──► busy ──event──► signaled
 ///   ▲              │ TryWait          │ TryWait
-///   └──────────────┘                  └──► busy, the caller goes on
+///   └──────────────┘                  └──► busy, the caller reads again
 /// </code>
 /// The thread that sets it to busy does all receiving, until TryWait sets it to idle. An event that comes meanwhile is remembered as signaled.
 /// </remarks>
@@ -29,8 +29,8 @@ internal sealed unsafe class EpollIo : SocketIo
     private const int RunsMax = 16;
 
     /// <summary>
-    /// The maximum bytes passed to one send call, which the kernel copies in about half a millisecond. With a limit of 256 KB, sending a large value would cost
-    /// a third more.
+    /// The maximum bytes passed to one send call; the kernel copies this much in about half a millisecond. A lower limit of 256 KB would make sending a large
+    /// value a third more expensive.
     /// </summary>
     private const int SentAtOnceMax = 2 * 1024 * 1024;
 
@@ -131,7 +131,8 @@ internal sealed unsafe class EpollIo : SocketIo
             return Failed;
         }
 
-        // Reset the count of bytes sent without yielding to other sockets: a client that waits between requests already gives them a chance to be served.
+        // A new request has arrived, so reset the count of bytes sent without yielding. A client that pauses between requests already lets other sockets be
+        // served.
         if (received > 0)
         {
             _sentInARow = 0;
@@ -253,7 +254,7 @@ internal sealed unsafe class EpollIo : SocketIo
     {
         _sentInARow = 0;
 
-        // Set the flag before registering, so that the event cannot be missed.
+        // Set the waiting flag before registering with epoll, so that the socket's writable event cannot be missed.
         Interlocked.Exchange(ref _waitsForRoom, 1);
         return _loop.AddWriting(descriptor) ? Pending : Failed;
     }

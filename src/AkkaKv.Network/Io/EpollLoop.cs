@@ -76,7 +76,7 @@ public sealed unsafe class EpollLoop
     /// <inheritdoc cref="INetwork.HasEventsLeft"/>
     internal static bool HasEventsLeft => _round is { IsRelieved: false, HasUntold: true };
 
-    /// <summary>Whether the calling thread serves the sockets of a loop.</summary>
+    /// <summary>Whether the calling thread currently runs an epoll loop.</summary>
     internal static bool IsThisThread => _round is { IsRelieved: false };
 
     /// <summary>

@@ -18,7 +18,7 @@ internal interface ISocketIoOwner
     /// <summary>Called with the result of a pending send.</summary>
     void OnSent(int result);
 
-    /// <summary>The peer has ended its stream while no receive is running. Called once.</summary>
+    /// <summary>Called once if the peer closes its side of the connection while no receive is in progress.</summary>
     void OnPeerEnded();
 
     /// <summary>Closes the connection, because the socket has become unusable.</summary>

@@ -29,7 +29,7 @@ internal static unsafe partial class LinuxCalls
     /// <summary>The size of an epoll event: four bytes of flags, then eight of user data, aligned except on x64.</summary>
     public static int EventSize { get; } = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 12 : 16;
 
-    /// <summary>The offset of the user data in an event.</summary>
+    /// <summary>The offset of the user data in an epoll event struct.</summary>
     public static int EventDataAt => EventSize - sizeof(ulong);
 
     [LibraryImport("libc", EntryPoint = "epoll_create1")]

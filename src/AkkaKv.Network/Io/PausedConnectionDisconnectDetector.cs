@@ -3,8 +3,8 @@ using System.Net.Sockets;
 namespace AkkaKv.Network.Io;
 
 /// <summary>
-/// Receives while the connection is paused, on systems that report the end of a stream only to a receive. This detects a client that disconnects while its
-/// command is blocked. Data before the end is kept for the connection.
+/// Reads ahead from a paused connection's socket, to detect a client that disconnects while its command is blocked. This is needed on operating systems that
+/// report a disconnect only to a receive call. Any data read is buffered for the connection.
 /// </summary>
 internal sealed class PausedConnectionDisconnectDetector
 {
@@ -174,7 +174,9 @@ internal sealed class PausedConnectionDisconnectDetector
         return count;
     }
 
-    /// <summary>Whether the stream is still open and the buffer has room. Call it only while no receive is pending.</summary>
+    /// <summary>
+    /// Whether another socket receive may start: the peer has not disconnected, and the buffer has room. Must not be called while a receive is pending.
+    /// </summary>
     private bool MayReceive()
     {
         if (_last is not null)

@@ -9,7 +9,7 @@ namespace AkkaKv.Network.Io;
 /// </summary>
 internal abstract class SocketIo
 {
-    /// <summary>The result of an operation that completes later. Its buffers must not be touched until then.</summary>
+    /// <summary>The result code of a send or receive that will complete later. The operation's buffers must not be touched until then.</summary>
     public const int Pending = -1;
 
     /// <summary>The result code of a receive when the socket has no data. The caller must then call <see cref="TryWait"/>.</summary>
@@ -58,7 +58,8 @@ internal abstract class SocketIo
     public abstract bool Start();
 
     /// <summary>
-    /// Suspends receiving until input arrives, and then notifies the owner. False if input has already arrived: the caller goes on receiving.
+    /// Asks for the socket's owner to be notified when input arrives. Returns false if input has already arrived, in which case the caller must keep receiving
+    /// instead.
     /// </summary>
     public abstract bool TryWait();
 

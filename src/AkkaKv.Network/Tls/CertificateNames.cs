@@ -7,7 +7,7 @@ namespace AkkaKv.Network.Tls;
 /// <summary>The field of a client's certificate that names its user (tls-auth-clients-user).</summary>
 public enum CertificateUserNameField
 {
-    /// <summary>Certificates are not used for login.</summary>
+    /// <summary>Client certificates are not used to log users in.</summary>
     Off,
 
     /// <summary>The user name is the first common name of the certificate's subject.</summary>
@@ -25,7 +25,7 @@ internal static class CertificateNames
     private const string CommonName = "2.5.4.3";
     private const string AlternativeNames = "2.5.29.17";
 
-    /// <summary>GeneralName's uniformResourceIdentifier (RFC 5280).</summary>
+    /// <summary>The ASN.1 tag of a URI among a certificate's subject alternative names (uniformResourceIdentifier in RFC 5280).</summary>
     private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
 
     /// <summary>Returns the user names in a certificate's field, in the certificate's order; none if the field is missing or malformed.</summary>

@@ -4,7 +4,7 @@ namespace AkkaKv.Network.Tls;
 
 /// <summary>A TLS private key's password that is read from a password file.</summary>
 /// <param name="secret">The password file's current content.</param>
-/// <param name="atStart">The password file's content when the settings were read.</param>
+/// <param name="atStart">The content that the password file had when the settings were loaded.</param>
 public sealed class KeyPasswordSource(RotatingSecret secret, string atStart)
 {
     /// <summary>

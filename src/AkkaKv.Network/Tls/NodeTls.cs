@@ -34,7 +34,7 @@ public static class NodeTls
     /// The accepting side's handshake. It completes even for an untrusted peer, so that the caller can send the reason for the refusal; the caller must then
     /// close the connection.
     /// </summary>
-    /// <returns>The connection, and why the peer is refused; null if it is trusted.</returns>
+    /// <returns>The TLS stream and the reason for refusing the peer. The reason is null if the peer is trusted.</returns>
     /// <inheritdoc cref="ConnectAsync"/>
     public static async Task<(Stream Stream, string? Refusal)> AcceptAsync(Stream connection, TlsContext context, CancellationToken cancellation)
     {

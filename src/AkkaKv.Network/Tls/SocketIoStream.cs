@@ -11,7 +11,7 @@ namespace AkkaKv.Network.Tls;
 /// buffer. One read and one write at a time; continuations run on the thread that got the socket event.
 /// </summary>
 /// <remarks>
-/// Any thread may close the connection at any moment. That ends a waiting read, but not one that is receiving, because the reader's memory is in use then.
+/// Any thread may close the connection at any moment. That ends a read that waits for data, but not one that is filling the caller's buffer.
 /// Written bytes are copied first, so a write can always be ended. The thread that sets the state back to idle completes the operation.
 /// <code>
 /// idle ──ReadAsync──► receiving ◄──► waiting ──End──► idle
@@ -238,8 +238,8 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
         _written.OnCompleted(continuation, state, token, flags);
 
     /// <summary>
-    /// Receives into the target. Returns the number of bytes, <see cref="SocketIo.Failed"/>, or <see cref="SocketIo.Pending"/> if a callback or another thread
-    /// completes the read.
+    /// Receives from the socket into the buffer of the current read. Returns the number of bytes, <see cref="SocketIo.Failed"/>, or
+    /// <see cref="SocketIo.Pending"/> if a callback or another thread completes the read.
     /// </summary>
     private int Receive()
     {

@@ -40,8 +40,8 @@ public sealed class TlsContext
     }
 
     /// <summary>
-    /// Like <see cref="Certificates"/>, but for the server and the client certificate it returns whichever certificate of the chain expires first, which may be
-    /// an intermediate one.
+    /// The certificate that expires first in each of the server chain, the client chain and the trusted authorities. Unlike in <see cref="Certificates"/>, it
+    /// may be an intermediate certificate.
     /// </summary>
     public (X509Certificate2? Server, X509Certificate2? Client, X509Certificate2? Authority) FirstToExpire
     {
@@ -52,13 +52,15 @@ public sealed class TlsContext
         }
     }
 
-    /// <summary>Raised after a <see cref="Change"/>, on its thread.</summary>
+    /// <summary>Raised after <see cref="Change"/> has applied new TLS settings, on the thread that called it.</summary>
     public event Action? SettingsChanged;
 
     /// <summary>Raised on any thread with the reason for which a client's handshake failed.</summary>
     public event Action<string>? HandshakeFailed;
 
-    /// <summary>Reloads all files, including those whose names are unchanged. After an error nothing has changed.</summary>
+    /// <summary>
+    /// Applies new TLS settings and reloads all certificate and key files, even those whose paths are unchanged. On an error, the old settings stay in effect.
+    /// </summary>
     /// <exception cref="TlsConfigurationException">A certificate, key or other TLS setting cannot be loaded.</exception>
     public void Change(TlsSettings settings)
     {
@@ -136,8 +138,8 @@ public sealed class TlsContext
             CertificateChainPolicy = TrustOnly(state.Credentials.Authorities),
             RemoteCertificateValidationCallback = state.Settings.VerifyNames ? VerifyAll : VerifyChain,
 
-            // Do not resume with a client certificate that needs intermediates: a session ticket holds none, and an AkkaKv server verifies the client again on
-            // resumption.
+            // Disable TLS session resumption if the client certificate needs intermediate certificates. An AkkaKv server verifies the client again on
+            // resumption, and the session ticket does not contain them.
             AllowTlsResume = state.Credentials.Client is not { IntermediateCertificates.Count: > 0 },
         };
     }

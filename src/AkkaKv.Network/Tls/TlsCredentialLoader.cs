@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace AkkaKv.Network.Tls;
 
-/// <summary>Loads <see cref="TlsCredentials"/> from certificate and key files; used for a single load.</summary>
+/// <summary>Loads <see cref="TlsCredentials"/> from certificate and key files. Each instance is used only once.</summary>
 internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
 {
     private const string Encrypted = "ENCRYPTED";
@@ -12,7 +12,7 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
 
     private TlsConfigurationException? _truncation;
 
-    /// <summary>Loads the files, and skips those whose setting is empty.</summary>
+    /// <summary>Loads the TLS certificate, key and CA files, skipping those that are not configured.</summary>
     /// <exception cref="TlsConfigurationException">A certificate or key file cannot be loaded.</exception>
     public TlsCredentials Load()
     {
@@ -92,7 +92,7 @@ internal sealed class TlsCredentialLoader(TlsSettings settings, TlsFiles files)
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException or IOException or UnauthorizedAccessException)
         {
-            // .NET reports a wrong password as a malformed file.
+            // Add a hint about the password, because .NET reports a wrong password for an encrypted key as a malformed file.
             var hint = isEncrypted && e is CryptographicException ? " (it is encrypted: check its password)" : "";
             throw new TlsConfigurationException(keySetting, $"the key {keyFile} cannot be used with the certificate {certFile}{hint}: {e.Message}", e);
         }

@@ -16,7 +16,7 @@ namespace AkkaKv.Network.Tls;
 /// </remarks>
 internal sealed class TlsIo : SocketIo
 {
-    /// <summary>Segments shorter than this are joined before they are encrypted, because each write costs a TLS record.</summary>
+    /// <summary>Output buffer segments shorter than this are concatenated before encryption, because each separate write produces its own TLS record.</summary>
     private const int GatherBelow = 8 * 1024;
 
     private readonly TlsSession _session;
@@ -267,7 +267,8 @@ internal sealed class TlsIo : SocketIo
     }
 
     /// <summary>
-    /// Runs the handshake on the thread pool: signing takes about as long as a thousand commands, and would delay the socket thread's other clients.
+    /// Runs the TLS handshake on the thread pool. Its signature takes about as long to compute as a thousand commands, and would delay the other clients of the
+    /// socket's thread.
     /// </summary>
     private void BeginHandshake() => ThreadPool.UnsafeQueueUserWorkItem(static io => _ = io.HandshakeAsync(), this, preferLocal: false);
 

@@ -8,7 +8,7 @@ namespace AkkaKv.Network.Tls;
 /// </summary>
 internal static class TlsReloadCheck
 {
-    /// <summary>Returns whether any certificate differs.</summary>
+    /// <summary>Validates the reloaded TLS certificates, and returns whether any of them differs from those in use.</summary>
     /// <exception cref="TlsConfigurationException">A changed certificate is not valid now, or its file is incomplete.</exception>
     public static bool Check(TlsCredentials inUse, TlsCredentials next, TlsSettings settings, DateTimeOffset now)
     {

@@ -23,7 +23,7 @@ public sealed class TlsSession : IDisposable
     /// <summary>Whether the handshake is done.</summary>
     internal bool IsEstablished { get; }
 
-    /// <summary>The encrypted stream, on the socket's side.</summary>
+    /// <summary>The socket stream below the TLS layer, which carries the encrypted bytes.</summary>
     internal SocketIoStream Encrypted { get; }
 
     /// <summary>The plaintext stream, on the application's side.</summary>
@@ -78,7 +78,7 @@ public sealed class TlsSession : IDisposable
     /// <inheritdoc/>
     public void Dispose() => Stream.Dispose();
 
-    /// <summary>The server's part of the handshake.</summary>
+    /// <summary>Performs the server side of the TLS handshake.</summary>
     internal async Task AuthenticateAsServerAsync()
     {
         var (options, field) = (_context.ServerOptions(), _context.Settings.AuthClientsUser);

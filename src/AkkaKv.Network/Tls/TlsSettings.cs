@@ -25,7 +25,7 @@ public sealed record TlsSettings
     /// <summary>The password of an encrypted key; empty: none.</summary>
     public string KeyPassword { get; init; } = "";
 
-    /// <summary>Set if <see cref="KeyPassword"/> comes from a file.</summary>
+    /// <summary>The source of <see cref="KeyPassword"/> if that password is read from a file; otherwise null.</summary>
     public KeyPasswordSource? KeyPasswordSource { get; init; }
 
     /// <summary>The certificate for outgoing links; empty: <see cref="CertFile"/>.</summary>
@@ -37,7 +37,7 @@ public sealed record TlsSettings
     /// <summary>The password of an encrypted <see cref="ClientKeyFile"/>; empty: none.</summary>
     public string ClientKeyPassword { get; init; } = "";
 
-    /// <summary>Set if <see cref="ClientKeyPassword"/> comes from a file.</summary>
+    /// <summary>The source of <see cref="ClientKeyPassword"/> if that password is read from a file; otherwise null.</summary>
     public KeyPasswordSource? ClientKeyPasswordSource { get; init; }
 
     /// <summary>The certificates of the authorities that are trusted; empty: none but those of <see cref="CaDir"/>.</summary>

@@ -7,7 +7,8 @@ using AkkaKv.Settings;
 namespace AkkaKv.Node.Certificates;
 
 /// <summary>
-/// Reloads a <see cref="TlsContext"/> when its files change, all files or none, and checks the certificates for expiry. Safe from any thread.
+/// Reloads a <see cref="TlsContext"/> when its certificate files change, and checks the certificates for expiry. A reload applies either all files or none.
+/// Safe from any thread.
 /// </summary>
 /// <param name="tls">The certificates in use.</param>
 /// <param name="passwords">The files that hold the passwords of the private keys.</param>
@@ -124,8 +125,8 @@ public sealed class CertificateReloader(TlsContext tls, IReadOnlyList<SecretFile
         log.Info("Reloaded the TLS certificates: {0}",
             string.Join(", ", _expiry.Describe(machine.Clock.UtcNow).Select(certificate => $"{certificate.Kind} valid until {certificate.ExpiresAt:u}")));
 
-        // Only warn if this node's own certificate is no longer trusted after the reload. The configured CAs may be meant only for clients, and removing a CA
-        // must take effect in any case.
+        // If the node's own certificate is no longer trusted after the reload, log a warning but keep the reload. The configured CAs may be meant only for
+        // clients, and removing a CA must always take effect.
         if (trustedItself && !tls.TrustsOwnCertificate())
         {
             log.Warning("{0} is not issued by a trusted authority, so processes with the same authorities refuse it. "

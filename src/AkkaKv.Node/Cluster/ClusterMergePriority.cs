@@ -6,10 +6,10 @@ namespace AkkaKv.Node.Cluster;
 /// clients.
 /// </param>
 /// <param name="MemberCount">The number of members in the cluster.</param>
-/// <param name="FirstAddress">The lowest address of a member, which breaks a tie.</param>
+/// <param name="FirstAddress">The lowest member address in the cluster, used as the tie-breaker when two clusters are ranked.</param>
 public sealed record ClusterMergePriority(int SentinelCount, int MemberCount, string FirstAddress)
 {
-    /// <summary>Whether this cluster ranks below the other, and so must join it.</summary>
+    /// <summary>Whether this cluster has a lower merge priority than <paramref name="other"/>, so that its nodes must join that cluster.</summary>
     public bool IsBelow(ClusterMergePriority other) =>
         SentinelCount != other.SentinelCount ? SentinelCount < other.SentinelCount
         : MemberCount != other.MemberCount ? MemberCount < other.MemberCount

@@ -10,8 +10,8 @@ namespace AkkaKv.Node.Cluster;
 internal sealed class DowningPolicy(long stableAfterMs)
 {
     /// <summary>
-    /// The factor by which a partition side without a majority of the sentinels waits longer before it removes unreachable members. It must still remove them
-    /// eventually, because the other sentinels may be dead.
+    /// How many times longer the side of a network partition that lacks a majority of the sentinels waits before it removes unreachable members. It must still
+    /// remove them eventually, because the other sentinels may be dead.
     /// </summary>
     private const int MinorityFactor = 4;
 

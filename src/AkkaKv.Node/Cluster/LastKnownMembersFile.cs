@@ -36,7 +36,7 @@ internal sealed class LastKnownMembersFile(IDisk disk, string directory)
     }
 
     /// <summary>Stores the cluster members' addresses if they have changed.</summary>
-    /// <param name="members">The members that are up, without the seed nodes.</param>
+    /// <param name="members">The addresses of the cluster members that are up, excluding the seed nodes.</param>
     /// <exception cref="IOException">The disk is full or broken.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission to write the file of former members is denied.</exception>
     public void Write(IEnumerable<HostPort> members)

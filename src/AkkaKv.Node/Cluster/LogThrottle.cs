@@ -7,7 +7,8 @@ internal sealed class LogThrottle
     public const long SilenceMs = 60_000;
 
     /// <summary>
-    /// The most distinct lines tracked. Further lines are dropped until old ones expire, so that unknown peers cannot fill the log or the memory.
+    /// The maximum number of distinct log lines that the throttle tracks. At this limit, new lines are not logged until tracked ones expire, so that unknown
+    /// peers cannot fill the log or the memory.
     /// </summary>
     private const int CountMax = 256;
 

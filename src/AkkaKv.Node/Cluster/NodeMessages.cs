@@ -13,7 +13,10 @@ public abstract record NodeMessage;
 /// </summary>
 public abstract record SentinelPushMessage : NodeMessage
 {
-    /// <summary>The sender's cluster id (see <see cref="ClusterIds"/>); empty in an answer to an announcement, and from earlier versions.</summary>
+    /// <summary>
+    /// The sending sentinel's cluster id (see <see cref="ClusterIds"/>). Empty if the message answers a node's announcement, or if the sentinel runs an earlier
+    /// version.
+    /// </summary>
     public string ClusterId { get; init; } = "";
 }
 
@@ -64,7 +67,7 @@ public sealed record ClusterSettingsReply(IReadOnlyList<byte[][]> Requests) : No
 public sealed record SlotMapRequest : NodeMessage;
 
 /// <summary>A data node's answer to <see cref="SlotMapRequest"/>.</summary>
-/// <param name="Map">The newest map that the data node has seen.</param>
+/// <param name="Map">The newest slot map that the data node has seen.</param>
 public sealed record SlotMapResponse(SlotMap Map) : NodeMessage;
 
 /// <summary>A sentinel's update about the shards. Sent to all nodes after a change, and to any node whose view differs.</summary>
@@ -79,8 +82,8 @@ public sealed record ShardLayoutUpdate(SlotMap? Map, IReadOnlyList<Shard> Shards
 /// <summary>A sentinel assigns an unassigned data node to a shard, or releases a node whose shard no longer has slots.</summary>
 /// <param name="ShardName">The name of the assigned shard; empty if the node is released.</param>
 /// <param name="Nodes">
-/// The assigned shard's nodes, master first. If the shard name is empty (a release), the list is empty too, except that a replica leaving a shard without a
-/// quorum gets the nodes that stay.
+/// The nodes of the assigned shard, master first. Empty when the node is released from its shard, except that a replica released from a shard that uses no
+/// quorum gets the list of the remaining nodes.
 /// </param>
 public sealed record ShardAssignmentNotice(string ShardName, IReadOnlyList<ShardNode> Nodes) : SentinelPushMessage;
 
@@ -175,7 +178,10 @@ public sealed record MasterChanged(string MasterName, string Host, int Port, lon
 /// <summary>Requests a sentinel's view of the cluster. The answer is a <see cref="Operations.SentinelOutlook"/> or a <see cref="SentinelView"/>.</summary>
 public sealed record SentinelViewRequest : NodeMessage
 {
-    /// <summary>The <see cref="Operations.SentinelOutlook.Version"/> that the sender can read; 0 for none. Earlier versions ignore this field.</summary>
+    /// <summary>
+    /// The version of the sentinel's reply format (<see cref="Operations.SentinelOutlook.Version"/>) that the requester can read; 0 if it cannot read that
+    /// format. Earlier AkkaKv versions ignore this field.
+    /// </summary>
     public int OutlookVersion { get; init; }
 }
 
@@ -195,7 +201,10 @@ public sealed record MembershipRequest(int Uid) : NodeMessage
 /// <param name="MemberCount">The number of nodes in the seed node's cluster.</param>
 public sealed record NotInThisClusterReply(int MemberCount) : NodeMessage
 {
-    /// <summary>The rank of the seed node's cluster, which decides which cluster joins the other; null from earlier versions.</summary>
+    /// <summary>
+    /// The merge priority of the seed node's cluster, which decides which of two separate clusters joins the other. Null if the seed node runs an earlier
+    /// version.
+    /// </summary>
     public ClusterMergePriority? Rank { get; init; }
 
     /// <summary>The Akka.Cluster uid of the seed node that sends this notice. It is set only together with <see cref="Rank"/>.</summary>

@@ -30,8 +30,9 @@ internal static class RejoinPolicy
     public static bool WasRemoved(int answers, bool isUp) => answers >= (isUp ? AnswersMin : AnswersWhileJoining);
 
     /// <summary>
-    /// Whether a node that was removed from the cluster accepts the removal and rejoins. If not, it removes the node that reported the removal, because a
-    /// partition with few sentinels must not force the rest of the cluster to restart.
+    /// Whether a node that was removed from the cluster accepts the removal and rejoins. It refuses if the side that removed it has fewer than half as many
+    /// sentinels as its own side, so that a small partition cannot force the rest of the cluster to restart. It then removes the node that reported the removal
+    /// instead.
     /// </summary>
     /// <param name="own">The cluster as this node still sees it.</param>
     /// <param name="other">The cluster that removed this node.</param>
@@ -39,8 +40,8 @@ internal static class RejoinPolicy
 
     /// <summary>Whether this node joins the other cluster, when there are two clusters and neither node is a member of the other's.</summary>
     /// <param name="answers">The number of consecutive "not a member" answers from the other node.</param>
-    /// <param name="own">The rank of this node's cluster.</param>
-    /// <param name="other">The other node's answer, which describes the other cluster.</param>
+    /// <param name="own">The priority of this node's cluster; of two clusters, the one with the lower priority joins the other.</param>
+    /// <param name="other">The other node's "not a member" reply, which describes the cluster that it belongs to.</param>
     public static bool JoinsOtherCluster(int answers, ClusterMergePriority own, NotInThisClusterReply other)
     {
         // The other node runs an earlier version, which sends no cluster rank to compare. In that case this node joins the other cluster only if it is the sole
@@ -50,8 +51,8 @@ internal static class RejoinPolicy
             return own.MemberCount == 1 && answers >= (other.MemberCount > 1 ? AnswersMin : AnswersInDoubt);
         }
 
-        // Require more "not a member" answers before switching clusters, unless this node is alone or its cluster has fewer sentinels. A node that was removed
-        // and has not noticed yet still counts all sentinels as members of its cluster.
+        // Wait for a larger number of "not a member" answers before switching clusters, unless this node is alone or its cluster has fewer sentinels. The
+        // sentinel counts can mislead: a node that was removed and has not noticed yet still counts all sentinels as members of its cluster.
         return own.IsBelow(rank) && answers >= (own.SentinelCount < rank.SentinelCount || own.MemberCount == 1 ? AnswersMin : AnswersInDoubt);
     }
 }

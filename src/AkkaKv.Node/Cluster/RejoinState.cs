@@ -15,6 +15,6 @@ public sealed class RejoinState
     /// </summary>
     public ClusterView Shards { get; set; } = ClusterView.Unknown;
 
-    /// <summary>Nodes through which to join if no seed node can be reached.</summary>
+    /// <summary>The addresses of other nodes through which this node can rejoin the cluster if no seed node can be reached.</summary>
     public IReadOnlyList<HostPort> Contacts { get; set; } = [];
 }

@@ -3,7 +3,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Cluster;
 
-/// <summary>The sentinels that a data node talks to: those among the members, and the seed nodes.</summary>
+/// <summary>The sentinels that a data node sends messages to: every cluster member with the sentinel role, plus the seed nodes.</summary>
 /// <remarks>
 /// Seed nodes are included so that a restarted data node can reach the sentinels before it rejoins the cluster. After a kill, it rejoins only when the others
 /// agree that its former process is gone. That can take ten seconds, and the node may be master long before then. A seed node that is not a sentinel drops the

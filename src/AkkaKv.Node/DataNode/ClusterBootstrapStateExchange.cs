@@ -24,7 +24,9 @@ internal sealed class ClusterBootstrapStateExchange(
 {
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long the node that bootstrapped the cluster delays its own restart, so that the others can fetch the result.</summary>
+    /// <summary>
+    /// How long the node that bootstrapped the cluster delays its own restart, so that the other nodes can first fetch the outcome of the bootstrap from it.
+    /// </summary>
     private const long RestartDelayMs = 1_500;
 
     private readonly string _secret = machine.Random.NextHex(32);

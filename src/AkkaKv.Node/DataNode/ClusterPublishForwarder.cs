@@ -3,7 +3,7 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>Carries PUBLISH between the nodes of a cluster with shards.</summary>
+/// <summary>Forwards published pub/sub messages between the nodes of a sharded cluster.</summary>
 internal sealed class ClusterPublishForwarder(DataNodeContext context, CommandEngine engine)
 {
     /// <summary>The largest message that fits in a frame between nodes, leaving room for the other fields.</summary>

@@ -23,7 +23,7 @@ internal sealed class ConfigurationRewrite
     private readonly string _usersAtStart;
     private readonly Action _usersSaved;
 
-    /// <summary>Records the settings in force at the start.</summary>
+    /// <summary>Records the settings at startup, so that CONFIG REWRITE can tell which have changed.</summary>
     public ConfigurationRewrite(IDisk disk, NodeSettings settings, CommandEngine engine, Action usersSaved)
     {
         (_disk, _settings, _engine, _usersSaved) = (disk, settings, engine, usersSaved);
@@ -125,7 +125,7 @@ internal sealed class ConfigurationRewrite
             .Select(line => line.Split(' ', 3))
             .ToDictionary(words => $"{Users}.{Text(words[1])}.rules", words => (string?)Text(words[2]));
 
-        // A user with a password file stays declared, so it can only be disabled, not deleted.
+        // An ACL user with a password file stays declared in the configuration, so a deleted one is saved as disabled ("off").
         foreach (var name in _settings.Gateway.UserPasswords.Keys)
         {
             users.TryAdd($"{Users}.{name}.rules", "off");

@@ -120,7 +120,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
                 _engine.Housekeeping.ContinueWork(_turn.NowMs);
                 break;
             case RecheckWriteLease:
-                // This message only wakes the actor: the write lease is checked before every message, so nothing more is needed.
+                // There is nothing to do for a lease recheck message: it only wakes the actor, which checks the write lease before every message.
                 break;
             case MasterNamedBySentinel heard:
                 _parts.Role.OnMasterHeard(heard);
@@ -180,7 +180,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         var isNewMap = view.Map is { } map && map.Version > (_engine.Cluster?.View.Map?.Version ?? 0);
         if (isNewMap && _fence is not null)
         {
-            // Tell the write fence the new slot map version first, before the requests that were waiting for that version resume.
+            // Give the new slot map version to the write lease check first, so that it is already known when the requests waiting for that version resume.
             _fence.SlotMapKnown = view.Map!.Version;
             _context.Shell.Keyspace.Post(RecheckWriteLease.Instance);
         }
@@ -196,8 +196,8 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         var isSurplus = _replication.Quorum.Report is { Members.Count: > 0 } report && !report.Members.Contains(report.Name);
         var isBlank = _replication.Quorum is { Report.Epoch: 0, HasKeys: false };
 
-        // In a shard without a quorum, a replica may hold the only copy of the data. It may therefore leave only while it is still connected to the master
-        // named in the release request.
+        // In a shard without a quorum, a replica may hold the only copy of the data. It may therefore leave the shard only while it is connected to the master
+        // that the request to leave names.
         var isDismissed = !_replication.Quorum.IsOn && _replication.IsMasterLinkUp && _replication.GetFacts().Master is { } master
             && request.Master == new ShardNode(master.Host, master.Port);
         return _engine.Slots.TryGiveUpAssignment(request.IsByOperator || isSurplus || isBlank || isDismissed);

@@ -17,7 +17,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>The engine's interface to the data node. Each call is delegated to the responsible part.</summary>
+/// <summary>Gives the command engine access to the data node, by delegating each call to the responsible component.</summary>
 /// <param name="context">The data node's shared settings and services.</param>
 /// <param name="persistence">Saves snapshots.</param>
 /// <param name="aof">The append-only file.</param>

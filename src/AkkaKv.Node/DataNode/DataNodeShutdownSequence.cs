@@ -73,7 +73,8 @@ internal sealed class DataNodeShutdownSequence(
             return true;
         }
 
-        // The startup loader must finish with the data directory before a restarted node uses the directory.
+        // If the data is still being loaded at startup, abandon the load and wait for it to end, so that the loader no longer uses the data directory when the
+        // node restarts.
         if (startup.Facts is not null)
         {
             startup.Abandon();
@@ -95,7 +96,7 @@ internal sealed class DataNodeShutdownSequence(
             return "its shutdown is configured as 'safe' and no other node has taken over its slots";
         }
 
-        // A second stop request means that the operator does not want to wait.
+        // Stop waiting for the replicas to catch up if the shutdown is configured as 'now', or if a forced stop request arrives during that wait.
         if (signal is { Now: true } || (request.IsForced && _replicasDeadline is not null))
         {
             _replicasDeadline = 0;

@@ -9,8 +9,8 @@ namespace AkkaKv.Node.DataNode;
 internal sealed class KeyspaceQueueDelayMeter(IMailbox keyspace, IBackgroundWorkRunner workers) : IKeyspaceWorkItem, IThreadPoolWorkItem
 {
     /// <summary>
-    /// The number of consecutive latency checks without keyspace activity after which a probe message is sent to measure the keyspace actor's delay. By
-    /// default, its periodic timer makes even an idle keyspace active once per two checks.
+    /// The keyspace actor is probed after this many consecutive latency checks in which it has handled no message. With default settings, even an idle keyspace
+    /// handles a timer message every two checks.
     /// </summary>
     private const int QuietChecksMax = 2;
 
@@ -21,10 +21,10 @@ internal sealed class KeyspaceQueueDelayMeter(IMailbox keyspace, IBackgroundWork
     private long _askedAt;
     private volatile bool _isWaiting;
 
-    /// <summary>The node's run id; empty until the first answer.</summary>
+    /// <summary>The node's run id; empty until the keyspace actor has answered the first latency probe.</summary>
     public string RunId { get; private set; } = "";
 
-    /// <summary>Whether the last check found the keyspace between two messages, with at least one message handled since the check before.</summary>
+    /// <summary>Whether the keyspace actor was idle at the last latency check, and had handled at least one message since the previous check.</summary>
     public bool IsIdle { get; private set; }
 
     /// <summary>
@@ -52,7 +52,8 @@ internal sealed class KeyspaceQueueDelayMeter(IMailbox keyspace, IBackgroundWork
             _quietLooks += lateMs > 0 ? QuietChecksMax : 1;
         }
 
-        // An idle keyspace delays no messages, so do not wake it. But if even its cron has not run, it may be starved, so probe it.
+        // Do not send a latency probe to an idle keyspace actor, because no messages are waiting for it. But if not even its periodic cron message has been
+        // handled lately, it may be starved of CPU, so probe it.
         var isBetweenTurns = _turn is { IsUnderWay: false };
         IsIdle = isBetweenTurns && _quietLooks == 0;
         if (isBetweenTurns && _quietLooks < QuietChecksMax)

@@ -22,7 +22,7 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
     /// <summary>The command engine that operates on the node's data.</summary>
     public CommandEngine Engine { get; } = engine;
 
-    /// <summary>Holds replies until their writes are durable.</summary>
+    /// <summary>The gate that delays replies to clients until their writes are durable.</summary>
     public ReplyDurabilityGate Commits { get; } = commits;
 
     /// <summary>The clients' output buffer limits.</summary>
@@ -69,9 +69,9 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
     }
 
     /// <summary>
-    /// Whether replies may acknowledge the writes of the current keyspace message. False if the lease expired meanwhile, after a slow command or a process
-    /// pause: another master may already have written, and these writes will be lost. With a quorum, <see cref="Commits"/> decides instead, and holds the
-    /// replies until the next lease.
+    /// Whether the node may acknowledge the writes that it executed while handling the current keyspace message. False if its lease expired meanwhile, during a
+    /// slow command or a process pause, because another master may have taken over and the writes would be lost. With a quorum, <see cref="Commits"/> instead
+    /// delays the replies until the next lease.
     /// </summary>
     public bool MayAnswer() => Engine.Propagation.Changes == _changesAtBegin || MayAnswerLate();
 
@@ -102,7 +102,9 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
     /// <summary>Schedules a send after the current keyspace message, for output that the connection's own requests did not cause.</summary>
     public void SendAtEnd(ClientConnection connection) => _withOutput.Add(connection);
 
-    /// <summary>Called after the keyspace has handled a message. Sends the output written for other connections, with one send each.</summary>
+    /// <summary>
+    /// Called after the keyspace has handled a message. Sends the output that clients did not cause by their own requests, with one send per connection.
+    /// </summary>
     public void End()
     {
         SendOutputs();
@@ -110,7 +112,7 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
         IsUnderWay = false;
     }
 
-    /// <summary>Sends the output written for other connections so far.</summary>
+    /// <summary>Sends the pending output that clients did not cause by their own requests, such as replies to blocked clients.</summary>
     public void SendOutputs()
     {
         if (_withOutput.Count == 0)

@@ -47,7 +47,9 @@ internal static class MigrateCommandTransfer
         });
     }
 
-    /// <summary>Whether to retry in Valkey's format: the target rejected all the hashes, at least one with "Bad data format".</summary>
+    /// <summary>
+    /// Whether MIGRATE should resend hashes in Valkey's format. It does if the target server rejected all of them, at least one with "Bad data format".
+    /// </summary>
     private static bool NeedsRetry(ValkeyMigrationRetry retry, MigrationResult first, int preliminaries) =>
         first.Failure == MigrationFailure.None
         && !first.Replies.Take(preliminaries).Any(IsError)
@@ -55,8 +57,8 @@ internal static class MigrateCommandTransfer
         && retry.Replies.Any(index => first.Replies[index].StartsWith("-ERR Bad data format", StringComparison.Ordinal));
 
     /// <summary>
-    /// MIGRATE resends hashes in Valkey's format if the target refused them. This merges the replies to that retry into those of the first attempt. Unless the
-    /// retry stored a hash or got BUSYKEY, its first error stands, so it is not deleted locally.
+    /// Merges the replies of MIGRATE's retry, which resends rejected hashes in Valkey's format, into the replies of the first attempt. A hash keeps its
+    /// original error unless the retry stored it or got BUSYKEY, so that a hash that was not transferred is not deleted locally.
     /// </summary>
     private static MigrationResult Merge(ValkeyMigrationRetry retry, MigrationResult first, MigrationResult second, int preliminaries)
     {

@@ -12,8 +12,8 @@ namespace AkkaKv.Node.DataNode;
 /// saved ones.
 /// </summary>
 /// <remarks>
-/// CONFIG REWRITE and ACL SAVE write the default user with its passwords, which then override <c>gateway.password</c>. So the node records which password was
-/// configured at the time of the save. A redis.conf is the operator's own file, and is read as Redis reads it.
+/// CONFIG REWRITE and ACL SAVE save the default user's passwords, which then override <c>gateway.password</c>. To detect a later change of that setting, the
+/// node records which password was configured when it saved. This does not apply to a redis.conf, which is read as Redis reads it.
 /// </remarks>
 internal sealed class NodePasswords(DataNodeContext context, CommandEngine engine) : IDisposable
 {
@@ -73,7 +73,10 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
         return isOutdated;
     }
 
-    /// <summary>Removes the replaced passwords from the disk, so that neither ACL LOAD nor a return to the former configuration brings them back.</summary>
+    /// <summary>
+    /// Saves the ACL users again after the configured password has changed, so that neither ACL LOAD nor reverting the configuration brings the old passwords
+    /// back.
+    /// </summary>
     public void SaveAgain()
     {
         if (HasAclFile)

@@ -10,7 +10,10 @@ namespace AkkaKv.Node.DataNode;
 /// <summary>The INFO statistics of a data node's process and sockets.</summary>
 internal sealed class ProcessStatistics(NodeSettings settings, MachineServices machine, TrafficCounters traffic, TlsContext tls)
 {
-    /// <summary>How long a usage measurement is cached. The engine asks ten times a second, and measuring costs system calls.</summary>
+    /// <summary>
+    /// How long the measured resource usage of the process is cached. The command engine asks for it ten times a second, and each measurement costs system
+    /// calls.
+    /// </summary>
     private const long UsageAgeMaxMs = 1_000;
 
     private ProcessUsage _usage;

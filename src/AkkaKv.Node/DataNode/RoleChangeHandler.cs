@@ -39,7 +39,7 @@ internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationCont
         ShowLoading();
     }
 
-    /// <summary>Checks the timeout for a sentinel's confirmation; called several times a second.</summary>
+    /// <summary>Lets this node serve as master, as configured, if no sentinel has named a master in time. Called several times a second.</summary>
     public void Cron()
     {
         if (_agreement.GiveUpWaiting(context.MonotonicMs))
@@ -54,7 +54,7 @@ internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationCont
     /// <summary>Handles a sentinel's notice that names the master.</summary>
     public void OnMasterHeard(MasterNamedBySentinel heard)
     {
-        // Ignore the master notice while loading; the sentinels repeat it.
+        // While this replica is still loading its data, ignore a sentinel's notice that it is the master. The sentinels repeat the notice.
         if (heard.IsSelf && replication.IsReplica && startup.Facts is not null)
         {
             return;
@@ -87,7 +87,7 @@ internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationCont
         }
     }
 
-    /// <summary>Applies the quorum members that the sentinels have chosen. Only that shard's master acts on the message.</summary>
+    /// <summary>Applies the sentinels' new list of a shard's quorum members. Ignored unless this node is that shard's master.</summary>
     public void OnQuorumNodes(QuorumNodesUpdate told)
     {
         if (!replication.IsReplica && told.ShardName == context.ShardName && replication.Quorum.DeclareBySentinel(told.Nodes) is { } problem)

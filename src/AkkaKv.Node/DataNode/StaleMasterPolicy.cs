@@ -2,7 +2,7 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Node.DataNode;
 
-/// <summary>A data node's reaction to a sentinel's notice of the master.</summary>
+/// <summary>What a data node does when a sentinel tells it which node is its shard's master.</summary>
 internal enum RoleDecision
 {
     /// <summary>Keep the current role: it is correct, or the sentinel's notice is stale or concerns another shard.</summary>
@@ -29,14 +29,14 @@ internal enum RoleDecision
 /// </remarks>
 /// <param name="masterName">The name under which the sentinels watch this node's master.</param>
 /// <param name="startsAsMaster">Whether the configuration makes the node a master.</param>
-/// <param name="deadline">The time at which the node stops waiting for a sentinel.</param>
+/// <param name="deadline">The time at which a node that starts as a master stops waiting for a sentinel to confirm its role.</param>
 internal sealed class StaleMasterPolicy(string masterName, bool startsAsMaster, long deadline)
 {
     private long _epoch = -1;
     private bool _isConfirmed;
     private (string Host, int Port)? _promotedFrom;
 
-    /// <summary>Whether the node still waits for a sentinel's confirmation before it serves.</summary>
+    /// <summary>Whether this node started as a master and serves no clients yet, because it is waiting for a sentinel to confirm its role.</summary>
     public bool IsPending { get; private set; } = startsAsMaster;
 
     /// <summary>
@@ -84,7 +84,9 @@ internal sealed class StaleMasterPolicy(string masterName, bool startsAsMaster, 
         return RoleDecision.Follow;
     }
 
-    /// <summary>Returns true once, when the deadline has passed without a notice from any sentinel.</summary>
+    /// <summary>
+    /// Stops waiting for a sentinel to confirm this node as master if the deadline has passed. Returns true only from the call that ends the wait.
+    /// </summary>
     public bool GiveUpWaiting(long now)
     {
         if (!IsPending || now < deadline)

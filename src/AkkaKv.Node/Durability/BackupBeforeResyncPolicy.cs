@@ -8,12 +8,17 @@ namespace AkkaKv.Node.Durability;
 /// </summary>
 /// <param name="quorum">This node's membership in the write quorum of its shard.</param>
 /// <param name="history">The node's replication history.</param>
-/// <param name="keepAside">Keeps a copy of the node's data, for the given reason. Returns an error text, or null.</param>
+/// <param name="keepAside">
+/// Saves a backup copy of the node's data; its argument is the reason for the backup. Returns an error message, or null on success.
+/// </param>
 internal sealed class BackupBeforeResyncPolicy(ShardQuorum quorum, ReplicationHistory history, Func<string, string?> keepAside)
 {
     private (ReplicationId Id, long Offset)? _keptAside;
 
-    /// <summary>Keeps a copy of the node's data, if needed, before a full resynchronisation. Returns why the data must not be replaced, or null.</summary>
+    /// <summary>
+    /// Saves a backup copy of this node's data if a full resynchronisation could lose writes. Returns null if the resynchronisation may proceed, or else the
+    /// reason why it must not.
+    /// </summary>
     /// <param name="masterId">The replication id of the master's snapshot.</param>
     /// <param name="masterEpoch">The master's epoch.</param>
     public string? KeepOwnData(ReplicationId masterId, long masterEpoch)

@@ -11,7 +11,7 @@ internal sealed class ConfiguredQuorumMembers(QuorumSettings settings)
     /// <summary>The declared quorum members' addresses, as <c>host:port</c>.</summary>
     public IReadOnlyList<string> Names { get; private set; } = [.. settings.Nodes.Select(node => node.ToString())];
 
-    /// <summary>Replaces the declared quorum members. Returns why the new list is refused, or null.</summary>
+    /// <summary>Replaces the configured list of quorum members. Returns the reason if the new list is refused, otherwise null.</summary>
     /// <param name="nodes">The members as <c>host:port</c>, separated by spaces.</param>
     /// <param name="mayLend">
     /// Whether the quorum may have one member fewer than its configured minimum, because the sentinels are swapping one of its replicas with another shard's.

@@ -17,7 +17,7 @@ internal sealed class LeadershipMonitor
 
     /// <summary>Checks the master's leadership of its quorum; call several times a second.</summary>
     /// <param name="leadership">The master's quorum leadership state; null on a replica.</param>
-    /// <param name="fence">The master's lease.</param>
+    /// <param name="fence">The write fence, which holds the master's lease and current term.</param>
     /// <param name="log">The log that receives the reasons why the master cannot serve.</param>
     /// <param name="now">The current monotonic time in milliseconds.</param>
     public void Tick(QuorumLeadership? leadership, WriteFence? fence, ILog log, long now)

@@ -23,14 +23,14 @@ internal sealed class MasterServingPermission(WriteFence? fence, ShardQuorum quo
     /// <summary>Whether the node refuses writes now.</summary>
     public bool IsRefused => _right == MasterWritePermission.Refused;
 
-    /// <summary>Called when the node has become a master or a replica, which voids any earlier lease.</summary>
+    /// <summary>Called when the node has become a master or a replica. Any write lease that it held before is no longer valid.</summary>
     public void RoleChanged(bool isMaster)
     {
         quorum.RoleChanged(isMaster);
         fence?.BeginTerm(engine().Server.Facts.RunId, isMaster, quorum.NextEpoch);
     }
 
-    /// <summary>Returns the lease, so that the next master need not wait for it to expire. This node stops writing.</summary>
+    /// <summary>Gives up this master's write lease, so that the next master need not wait for it to expire. This node stops accepting writes.</summary>
     public void ReturnLease() => fence?.BeginTerm(engine().Server.Facts.RunId, isMaster: false, epoch: 0);
 
     /// <summary>Checks the lease before each keyspace message. A process that was paused finds out here that its lease has expired.</summary>

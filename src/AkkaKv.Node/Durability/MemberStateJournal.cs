@@ -8,9 +8,9 @@ namespace AkkaKv.Node.Durability;
 /// Used only inside the keyspace actor, except <see cref="MayConfirm"/>.
 /// </summary>
 /// <remarks>
-/// The file quorum.json records whether the node has every write that it confirmed, and must be correct whenever the process or the machine stops. So a weaker
-/// claim is fsynced before the node acts on it, and a stronger claim is written only when the data files have caught up. While the file claims too much and
-/// cannot be replaced, the node confirms no writes.
+/// The file quorum.json records whether the node has every write that it confirmed, and must be correct after a crash at any moment. A change that reduces this
+/// guarantee is fsynced before the node acts on it; a change that increases it is written only after the data files have caught up. While the file guarantees
+/// too much and cannot be rewritten, the node confirms no writes.
 /// </remarks>
 /// <param name="standing">The node's quorum membership state, which is persisted in quorum.json.</param>
 /// <param name="history">The node's replication history.</param>
@@ -50,17 +50,17 @@ internal sealed class MemberStateJournal(
 
     private enum MemberStateChangeKind
     {
-        /// <summary>The node has a newer epoch announcement or replication id, so quorum.json is out of date until it is rewritten.</summary>
+        /// <summary>The node has a new replication id or has received a newer master epoch, so quorum.json is out of date until it is rewritten.</summary>
         Advances,
 
-        /// <summary>The node can now guarantee fewer of its confirmed writes than quorum.json states, so the file is wrong until it is rewritten.</summary>
+        /// <summary>The node's confirmed writes are now less safe than quorum.json says, so the file is wrong until it is rewritten.</summary>
         Weakens,
 
-        /// <summary>The node can now guarantee more of its confirmed writes than quorum.json states, so the file is safe even if it is not rewritten.</summary>
+        /// <summary>The node's confirmed writes are now safer than quorum.json says, so no harm is done if the file is not rewritten.</summary>
         Strengthens,
     }
 
-    /// <summary>Whether quorum.json is no longer true and cannot be replaced.</summary>
+    /// <summary>Whether the node must stop confirming writes, because its state file quorum.json is wrong and cannot be rewritten.</summary>
     public bool IsBlocked => _isBlocked;
 
     /// <summary>
@@ -72,7 +72,7 @@ internal sealed class MemberStateJournal(
     /// <summary>Whether quorum.json was written since this machine started.</summary>
     public bool IsSameBoot => boot.Length > 0 && _memory?.Boot == boot;
 
-    /// <summary>Why the node confirms no writes; null if the node is not blocked.</summary>
+    /// <summary>A message that explains why the node has stopped confirming writes; null if it has not stopped.</summary>
     public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
 
     /// <summary>
@@ -132,7 +132,8 @@ internal sealed class MemberStateJournal(
     /// <param name="by">The durability level of the writes that the node confirms from now on.</param>
     public void SetKept(long? offset, DurabilityLevel by)
     {
-        // A master that is still waiting to learn its role has no replication stream. It acknowledges no writes, and its data files stay as they were loaded.
+        // Record nothing while a master is still waiting to learn its role: it has no replication stream, acknowledges no writes, and leaves its data files
+        // unchanged.
         if (_current is null || !history.Buffer.IsActive)
         {
             return;
@@ -175,7 +176,7 @@ internal sealed class MemberStateJournal(
     /// </summary>
     public void Marked() => Advance(history.Offset, settlesAt: history.Offset);
 
-    /// <summary>If the node's replication id has changed, records its current quorum membership state under the new id.</summary>
+    /// <summary>If the node's replication id has changed, saves the node's quorum state to quorum.json with the new id.</summary>
     public void FollowHistory()
     {
         if (_current is { } current && history.Id != _currentId)
@@ -272,8 +273,8 @@ internal sealed class MemberStateJournal(
 
     private void Failed(string reason, bool isStillTrue)
     {
-        // A missing quorum.json guarantees nothing, so deleting it is safe. But a node with an append-only file keeps quorum.json and waits: disks often fill
-        // up together, and if all nodes of a shard deleted the file, none would count towards a majority after a restart.
+        // Deleting a quorum.json that cannot be rewritten is safe, because a missing file guarantees nothing. But a node with an append-only file keeps it and
+        // waits: disks often fill up together, and if all nodes of a shard deleted the file, none would count towards a majority after a restart.
         var isBlocked = !isStillTrue && !((_keptBy == DurabilityLevel.Memory || !file.Exists) && TryRemove());
         if (_problem is null || isBlocked != _isBlocked)
         {

@@ -5,7 +5,8 @@ namespace AkkaKv.Node.Durability;
 /// still has every write it acknowledged.
 /// </summary>
 /// <remarks>
-/// <see cref="Earlier"/> and <see cref="KeptUntil"/> are optional: older releases neither write nor read them, so the format number is the same.
+/// <see cref="Earlier"/> and <see cref="KeptUntil"/> are optional fields that older releases neither write nor read, so adding them did not change the file's
+/// format version.
 /// </remarks>
 /// <param name="Format">The version of the file format.</param>
 /// <param name="Epoch">The last epoch that a master announced in the replication stream.</param>
@@ -14,7 +15,7 @@ namespace AkkaKv.Node.Durability;
 /// <param name="History">The replication id of the node's data.</param>
 /// <param name="MarkedAt">The replication offset just after the master's last epoch announcement.</param>
 /// <param name="EndedAt">The offset at which the node shut down cleanly; null while it runs and after a crash.</param>
-/// <param name="StreamDatabase">The database that the stream had selected at shutdown. Only older releases read it.</param>
+/// <param name="StreamDatabase">The database that was selected in the replication stream at shutdown. Only older releases read this field.</param>
 /// <param name="KeptBy">The durability level of the writes that the node confirms.</param>
 /// <param name="Boot">The machine's boot id when the file was written.</param>
 /// <param name="KeptUntil">An offset that the append-only file had reached when quorum.json was written; null if unknown.</param>
@@ -38,13 +39,15 @@ internal sealed record QuorumFileContent(
 {
     public const int CurrentFormat = 1;
 
-    /// <summary>The node's newest recorded quorum state that is valid for data with the given replication id and offset; null if there is none.</summary>
+    /// <summary>
+    /// Finds the node's newest saved quorum member state that applies to data with the given replication id and offset; null if none applies.
+    /// </summary>
     public MemberStateAtEpoch? Find(string history, long offset) => (Earlier ?? [])
         .Append(new MemberStateAtEpoch(Epoch, Members, IsWhole, History, MarkedAt))
         .LastOrDefault(standing => standing is { Members: not null } && standing.History == history && offset >= standing.MarkedAt);
 }
 
-/// <summary>A node's quorum member state, valid from the point in the replication stream at which a master announced its epoch and members.</summary>
+/// <summary>A node's state as a quorum member. It applies from the replication offset at which a master announced its epoch and the quorum's members.</summary>
 /// <param name="Epoch">The epoch that the master announced in the replication stream.</param>
 /// <param name="Members">The quorum members that the master announced in the replication stream.</param>
 /// <param name="IsWhole">Whether the node still had every write that it had confirmed to a master.</param>

@@ -48,10 +48,10 @@ internal sealed class QuorumMemberDiagnostics
     }
 
     /// <summary>Explains why a new master cannot lead its quorum yet, and what the operator can do; null if enough members are connected.</summary>
-    /// <param name="self">The master's own member state.</param>
+    /// <param name="self">The state of the master itself as a member of its quorum.</param>
     /// <param name="members">The addresses of the quorum members.</param>
     /// <param name="hasPast">Whether the shard may have acknowledged writes before, which the new master must not lose.</param>
-    /// <param name="acceptLoss">The command that lets the shard continue and accept the loss of writes.</param>
+    /// <param name="acceptLoss">The sentinel command to suggest to the operator, which accepts the loss of writes so that the shard can continue.</param>
     /// <param name="nowMs">The current monotonic time in milliseconds.</param>
     public string? Explain(QuorumMemberState self, IReadOnlyList<string> members, bool hasPast, string acceptLoss, long nowMs)
     {

@@ -38,7 +38,8 @@ internal sealed class QuorumStateLogMessages(string shardName, string path)
     };
 
     /// <summary>
-    /// The warning about old data files. A node cannot distinguish an old copy of its directory from the real one, so the operator must check.
+    /// Warns that the data files were last written long ago. A node cannot tell whether its directory was restored from an old copy, so the operator must
+    /// check.
     /// </summary>
     public string OldFiles(TimeSpan age) => string.Create(
         CultureInfo.InvariantCulture,

@@ -18,7 +18,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <summary>How long requests wait for a new master to prove that it has every acknowledged write.</summary>
     private const long FirstMarkWaitMs = 5_000;
 
-    /// <summary>How long the master may lack a majority before it refuses writes without executing them.</summary>
+    /// <summary>How long the master may be without a majority of its quorum members before it rejects writes without executing them.</summary>
     private const long AbsenceMaxMs = 1_000;
 
     private readonly LeadershipMonitor _watch = new();
@@ -35,7 +35,9 @@ internal sealed class ShardQuorum : IWriteQuorumState
     private readonly MasterReplacementMonitor _replacement;
     private readonly MemberStateJournal? _journal;
 
-    /// <summary>Whether a new master keeps the present quorum members. Otherwise it adopts the members that its configuration names.</summary>
+    /// <summary>
+    /// Whether a node that becomes master keeps the shard's current quorum members, instead of adopting those named in its own configuration.
+    /// </summary>
     private readonly bool _keepsMembers;
 
     private QuorumLeadership? _leadership;
@@ -93,7 +95,10 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <summary>The replication offset after the commands executed so far.</summary>
     public long Offset => _history.Offset;
 
-    /// <summary>The offset up to which replies may be sent. Unlimited on a replica, which answers from the data that it has.</summary>
+    /// <summary>
+    /// The replication offset up to which replies to executed commands may be sent to clients. It is unlimited on a replica, which answers from whatever data
+    /// it has.
+    /// </summary>
     public long AnswerableOffset =>
         _leadership is not { } leadership ? long.MaxValue : leadership.IsServing && HoldsLease(leadership) ? leadership.CommittedOffset : -1;
 
@@ -130,7 +135,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <summary>Whether quorum.json overstates which writes this node has. If so, no more writes are committed until the file has been rewritten.</summary>
     private bool IsBlocked => _journal is { IsBlocked: true };
 
-    /// <summary>The problem that blocks this node until an operator acts; null if none is known.</summary>
+    /// <summary>Describes the quorum problem that blocks this node until an operator intervenes; null if none is known.</summary>
     private string? Problem => _journal?.Problem ?? (_leadership is { IsMarked: false } leadership && _lease is { } lease
         ? _roll.Explain(MemberState, leadership.Members, lease.HasPast, _text.AcceptLoss, Now)
         : null);
@@ -145,7 +150,10 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <param name="nodes">The members as <c>host:port</c>, separated by spaces.</param>
     public string? Declare(string nodes) => Declare(nodes, mayLend: false);
 
-    /// <summary>Sets a new list of quorum members at a sentinel's request. A member may be given up to another shard only if all members are present.</summary>
+    /// <summary>
+    /// Sets a new list of quorum members at a sentinel's request. If all current members are present, the list may be one member short of the configured
+    /// minimum, so that the sentinels can swap a replica with another shard.
+    /// </summary>
     public string? DeclareBySentinel(string nodes) =>
         Declare(nodes, mayLend: _leadership is { } leadership && leadership.CountPresent() == leadership.Members.Count);
 
@@ -229,7 +237,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
 
     /// <summary>Decides whether this master may write, given its lease and the state of the quorum.</summary>
     /// <param name="byLease">The master's permission to write, judged by its lease alone and ignoring the quorum.</param>
-    /// <param name="isReady">Whether the node has its data, and is known to be the master.</param>
+    /// <param name="isReady">Whether the node has loaded its data and is known to be the shard's master.</param>
     /// <param name="dropReplicas">
     /// A callback that disconnects the replicas, because those that connected before the master got its current lease must reconnect.
     /// </param>
@@ -343,8 +351,8 @@ internal sealed class ShardQuorum : IWriteQuorumState
     public QuorumMemberHello? Introduce() => IsOn ? MemberState.Introduce(_machine.Random.NextHex(16), _history.Offset) : null;
 
     /// <summary>
-    /// Notes a master's announcement of its epoch and quorum members that is being executed. It takes effect once it has been appended to this node's
-    /// replication stream.
+    /// Remembers the epoch and quorum members announced by the replicated command that is being executed. They take effect once that command has been appended
+    /// to this node's replication stream.
     /// </summary>
     public void BeginMark(QuorumEpochMarker mark) => _passing = mark;
 
@@ -391,8 +399,8 @@ internal sealed class ShardQuorum : IWriteQuorumState
             return;
         }
 
-        // Do not make this master's first epoch announcement after its lease has expired. A successor may already be bootstrapping the shard, and the
-        // announcement would rank this node above it, however little data this node has.
+        // A master whose lease has expired must not write its first epoch announcement to the replication stream. A successor may already be bootstrapping the
+        // shard, and the announcement would make this node look more up to date than the successor, however little data it has.
         var mayMark = leadership.IsMarked || _fence?.RemainingMs() is null or > 0;
         while (mayMark && !IsBlocked && leadership.NextMark() is { } mark)
         {
@@ -440,7 +448,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
 
         _log.Info("This master is up to date with a majority of the {0} data nodes, and leads epoch {1}", mark.Members.Count, mark.Epoch);
 
-        // Signal that the master may now write, so that the keyspace resumes the requests that were waiting for its epoch announcement.
+        // Signal that the master may now write, so that the keyspace resumes the requests that were waiting for the master to announce its epoch.
         _fence?.NotifyRightChanged();
     }
 }

@@ -23,7 +23,9 @@ internal enum StartupDataState
     /// <summary>The node has its quorum state file (quorum.json) but no data.</summary>
     NoData,
 
-    /// <summary>The data files are the node's own, but the node did not count towards a majority when it stopped.</summary>
+    /// <summary>
+    /// The data files are the ones that the node last wrote, but when it stopped, its confirmations did not count towards the quorum's majority.
+    /// </summary>
     NotReadmitted,
 
     /// <summary>The node confirmed writes that were only in memory, and did not shut down cleanly.</summary>
@@ -35,7 +37,7 @@ internal enum StartupDataState
     /// <summary>The node cannot verify that its data files are the ones that it last wrote; they may be an older copy.</summary>
     OtherFiles,
 
-    /// <summary>The node shut down cleanly with a complete append-only file, and its files were then replaced by others.</summary>
+    /// <summary>The node shut down cleanly with a complete append-only file, but its data files have been replaced since.</summary>
     Replaced,
 }
 
@@ -45,7 +47,8 @@ internal enum StartupDataState
 /// </summary>
 /// <param name="Kind">The result of comparing quorum.json with the data files.</param>
 /// <param name="MemberState">
-/// The node's state as a quorum member that quorum.json records for the loaded data's replication id and offset; null if it records none.
+/// The node's quorum membership state as of the loaded data's replication id and offset, according to quorum.json; null if that file has no record for this
+/// position.
 /// </param>
 internal sealed record StartupQuorumStateDecision(StartupDataState Kind, MemberStateAtEpoch? MemberState = null)
 {
@@ -103,8 +106,8 @@ internal sealed record StartupQuorumStateDecision(StartupDataState Kind, MemberS
             return StartupDataState.OtherFiles;
         }
 
-        // After a power loss, the node's append-only file may have lost its tail, unless it was fsynced at shutdown. A shorter file then does not mean that it
-        // was replaced.
+        // A power loss may cut off the end of the append-only file, unless it was fsynced at shutdown. In that case, a file that is shorter than expected is no
+        // sign that someone replaced it.
         var hasLostCache = memory.KeptBy == DurabilityLevel.System && (boot.Length == 0 || memory.Boot != boot);
         if (files.Offset < (memory.KeptUntil ?? memory.EndedAt) && !(hasLostCache && memory.EndedAt is null))
         {

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.Durability;
 /// The master's lease as the keyspace sees it. The keyspace reports role changes here and checks whether it may write. The lease actor renews the lease on
 /// another thread, so that a long command does not let it expire.
 /// </summary>
-/// <remarks>Lease times come from <see cref="IClock.LeaseMs"/>, which the write fence reads itself so that no other clock gets mixed in.</remarks>
+/// <remarks>This class reads the time from <see cref="IClock.LeaseMs"/> itself, so that lease deadlines are never compared with a different clock.</remarks>
 internal sealed class WriteFence(IClock clock)
 {
     private readonly Lock _gate = new();
@@ -18,8 +18,8 @@ internal sealed class WriteFence(IClock clock)
     private long _refusesFrom = long.MaxValue;
     private long _slotMapNeeded;
 
-    // The expiry time of the last lease granted before the sentinels accepted a newer slot map. That lease stays valid, because the new owner of a slot waits
-    // for it to expire.
+    // The expiry time of the last lease that was granted under an older slot map. The master may keep using that lease, because a slot's new owner waits for it
+    // to expire.
     private long _formerHeldUntil = long.MinValue;
     private long _formerSlotMapNeeded;
     private long _slotMapKnown;
@@ -49,9 +49,7 @@ internal sealed class WriteFence(IClock clock)
         }
     }
 
-    /// <summary>
-    /// The part of this master's lease that concerns the shard's quorum, such as the epoch; null if no lease with that part has been granted in this term.
-    /// </summary>
+    /// <summary>The write quorum state, such as the epoch, that came with this master's lease; null if no lease in the current term has included it.</summary>
     public QuorumLease? Quorum => Volatile.Read(ref _quorum);
 
     /// <summary>The version of the slot map that this node currently uses to serve requests; 0 if the cluster has no shards.</summary>
@@ -92,7 +90,9 @@ internal sealed class WriteFence(IClock clock)
     /// <summary>Begins a new term after a role change. Any earlier lease is void from this moment on.</summary>
     /// <param name="runId">The run id of the node's process.</param>
     /// <param name="isMaster">Whether the node is now a master.</param>
-    /// <param name="epoch">If the shard uses a quorum, an epoch that no earlier master has had, as far as this node knows; otherwise 0.</param>
+    /// <param name="epoch">
+    /// If the shard uses a write quorum, the epoch to request with the lease: one that, as far as this node knows, no earlier master has used. Otherwise 0.
+    /// </param>
     public void BeginTerm(string runId, bool isMaster, long epoch)
     {
         lock (_gate)
@@ -123,8 +123,8 @@ internal sealed class WriteFence(IClock clock)
                 Volatile.Write(ref _formerHeldUntil, _heldUntil);
             }
 
-            // Store the quorum part of the lease, which has the epoch, before the expiry time, so that a thread that sees the new expiry time also sees that
-            // epoch.
+            // Store the lease's quorum state before its expiry time, so that a thread that sees the new expiry time also sees the new epoch, which is part of
+            // that state.
             if (quorum != _quorum)
             {
                 Volatile.Write(ref _quorum, quorum);
@@ -154,7 +154,7 @@ internal sealed class WriteFence(IClock clock)
     /// <summary>How long the lease lasts if it is not renewed, milliseconds.</summary>
     public long RemainingMs() => Math.Max(0, Math.Max(0, Volatile.Read(ref _heldUntil)) - clock.LeaseMs);
 
-    /// <summary>A period in which the node keeps one role.</summary>
+    /// <summary>A term: the period between two of this node's role changes (master or replica).</summary>
     /// <param name="RunId">The run id of the node's process.</param>
     /// <param name="Term">The term's number, which grows with each role change.</param>
     /// <param name="IsMaster">Whether the node is a master in this term.</param>
@@ -162,8 +162,8 @@ internal sealed class WriteFence(IClock clock)
     internal sealed record MasterTerm(string RunId, int Term, bool IsMaster, long Epoch);
 }
 
-/// <summary>The lease of a master with a quorum.</summary>
+/// <summary>The write quorum state that comes with a master's lease, if its shard uses a quorum.</summary>
 /// <param name="Epoch">The lease's epoch, which orders the masters of the shard.</param>
-/// <param name="HasPast">Whether the shard has acknowledged writes by a quorum before.</param>
+/// <param name="HasPast">Whether the shard has ever used a quorum to acknowledge writes.</param>
 /// <param name="IsEstablished">Whether a majority of the sentinels has recorded that the shard uses a quorum.</param>
 internal sealed record QuorumLease(long Epoch, bool HasPast, bool IsEstablished);

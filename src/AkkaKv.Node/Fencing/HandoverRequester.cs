@@ -37,7 +37,7 @@ internal sealed class HandoverRequester(SentinelMailboxes sentinels, IActorWorkS
         AskNext(lease);
     }
 
-    /// <summary>Stops asking the sentinels for a successor, and calls the pending callback.</summary>
+    /// <summary>Stops asking the sentinels to replace this master, and runs the handover request's completion callback.</summary>
     public void End()
     {
         turns.CancelTimer(nameof(HandoverRequester));

@@ -21,7 +21,7 @@ internal sealed class WriteLeaseRenewer(
 
     private long Now => machine.Clock.LeaseMs;
 
-    /// <summary>Continues with the lease that the node had before it rejoined the cluster, if it had one.</summary>
+    /// <summary>Starts lease renewal. If the node held a lease before it rejoined the cluster, renewal continues from that lease.</summary>
     public void Start()
     {
         CheckDirectConnection();
@@ -111,7 +111,9 @@ internal sealed class WriteLeaseRenewer(
         }
     }
 
-    /// <summary>Asks the sentinels to let a replica take over, and calls back when that has happened or cannot be done.</summary>
+    /// <summary>
+    /// Asks the sentinels to fail this master over to a replica. Calls <paramref name="done"/> when the failover has completed or has proved impossible.
+    /// </summary>
     public void HandOver(Action done) => _successor.Begin(_lease, done);
 
     private void Ask()
@@ -173,7 +175,7 @@ internal sealed class WriteLeaseRenewer(
         machine.Workers.Run(fence.NotifyRightChanged);
     }
 
-    /// <summary>Finds out whether other nodes connect directly to a port of this process on this host, and not to a proxy or an address translator.</summary>
+    /// <summary>Checks whether the address that this node announces leads directly to this process, rather than through a proxy or NAT.</summary>
     private void CheckDirectConnection()
     {
         var gateway = settings.Gateway;

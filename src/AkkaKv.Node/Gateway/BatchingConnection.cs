@@ -22,7 +22,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     private const int DoneDuringPost = 1;
     private const int LeftToActor = 2;
 
-    /// <summary>Bytes of a request that must have arrived before a large argument gets its own buffer.</summary>
+    /// <summary>How many bytes of a request must have arrived before a separate buffer is allocated for a large argument in it.</summary>
     private const int LargePrefixBytesMin = 16 * 1024;
 
     /// <summary>
@@ -36,16 +36,16 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     private int _baton;
     private bool _isFirstBatch = true;
 
-    /// <summary>1 while a request batch waits to be executed. The thread that resets this flag executes the batch.</summary>
+    /// <summary>1 while a request batch waits to be executed, otherwise 0. The thread that changes it from 1 to 0 executes the batch.</summary>
     private int _hasBatch;
 
-    /// <summary>The requests that were parsed last.</summary>
+    /// <summary>The batch of requests most recently parsed from the client's input.</summary>
     protected RequestBatch Batch { get; } = new();
 
     /// <summary>The index of the batch's next request to execute.</summary>
     protected int NextRequest { get; set; }
 
-    /// <summary>Where the batch begins in the receive buffer.</summary>
+    /// <summary>The offset in the receive buffer at which the current request batch begins.</summary>
     protected int BatchStart { get; private set; }
 
     /// <summary>The protocol error in the bytes after the request batch; null if there is none.</summary>
@@ -71,8 +71,8 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         var status = _parser.Parse(Buffer, InputStart, InputEnd, Batch, out var consumed);
         InputStart = consumed;
 
-        // A request that exceeds the size limit for unauthenticated clients is parsed again after the preceding batch has run, because that batch may log the
-        // client in. Even an empty first batch can do so, by the client's TLS certificate.
+        // If a request exceeds the size limit for unauthenticated clients, parse it again after the requests before it have run, because they may log the
+        // client in. A client's first request also gets a second try if its TLS certificate may log it in.
         HasInputLeft = status == ParseStatus.Error && _parser.IsErrorOfUnauthenticated && (Batch.Count > 0 || (_isFirstBatch && CertifiedNames.Count > 0));
         ProtocolError = status == ParseStatus.Error && !HasInputLeft ? _parser.ErrorMessage : null;
         if (Batch.Count == 0 && ProtocolError is null && !HasInputLeft)
@@ -89,8 +89,8 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         var mayWait = session.Kind == SessionKind.Normal && _large is null && InputEnd <= GatheredBytesMax;
         if (round.Takes(mayWait))
         {
-            // Let the thread that finishes the request batch resume reading, because this thread may run another client's long script before it returns to this
-            // connection.
+            // Leave it to the thread that finishes the request batch to resume reading from the socket. The current thread may first have to run another
+            // client's long script.
             Volatile.Write(ref _baton, LeftToActor);
             Volatile.Write(ref _hasBatch, 1);
             JoinRound(mayWait);
@@ -102,7 +102,10 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         return Interlocked.CompareExchange(ref _baton, LeftToActor, Posted) == DoneDuringPost;
     }
 
-    /// <summary>Whether the client's input is within the query buffer limit. Counts a violation, because the caller then disconnects the client.</summary>
+    /// <summary>
+    /// Whether the client's input is within the query buffer limit. If it is not, counts a disconnection in the statistics, because the caller then disconnects
+    /// the client.
+    /// </summary>
     private static bool IsWithinQueryLimit(CommandEngine engine, long bytes)
     {
         if (bytes <= engine.Settings.QueryBufferLimit)
@@ -125,7 +128,8 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     protected abstract void JoinRound(bool mayWait);
 
     /// <summary>
-    /// Gets the request of a posted batch that has exactly one. Called in the keyspace; no socket thread touches a posted batch until it has been executed.
+    /// Gets the client's pending request if its batch holds exactly one. Called in the keyspace, which is safe because no socket thread touches a submitted
+    /// batch until it has been executed.
     /// </summary>
     public bool TryPeekOnlyRequest(out RequestArguments request)
     {
@@ -134,11 +138,12 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         return hasOne;
     }
 
-    /// <summary>Claims the posted batch for execution; false if it was claimed already.</summary>
+    /// <summary>Claims the client's pending request batch for execution. Returns false if it was already claimed.</summary>
     protected bool TryTakeBatch() => Interlocked.Exchange(ref _hasBatch, 0) != 0;
 
     /// <summary>
-    /// Logs the client in by its TLS certificate before the first batch runs; the session itself begins before the handshake. Called inside the keyspace actor.
+    /// Logs the client in by its TLS certificate just before its first requests run. This cannot be done when the session is created, because that precedes the
+    /// TLS handshake. Called inside the keyspace actor.
     /// </summary>
     protected void LogInByCertificate(CommandEngine engine, ClientSession session, long nowMs)
     {
@@ -163,7 +168,10 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         }
     }
 
-    /// <summary>Releases the large argument once it is no longer needed or the store owns it, so that its memory is not counted twice.</summary>
+    /// <summary>
+    /// Releases the separate buffer of a large request argument once it is no longer needed or the store has taken it over, so that its memory is not counted
+    /// twice.
+    /// </summary>
     protected void DropLarge()
     {
         if (_large is null)
@@ -215,7 +223,8 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
             return false;
         }
 
-        // Closing the connection frees the large argument's buffer, but the closing thread may have looked for the buffer before it was assigned here.
+        // If the connection was closed concurrently, free the large argument's buffer here: the closing thread may have run its cleanup before the buffer was
+        // assigned.
         if (!IsClosed)
         {
             return true;

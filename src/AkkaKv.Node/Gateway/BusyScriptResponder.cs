@@ -6,12 +6,12 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>
-/// Answers clients during a long script. The keyspace calls this class from inside the script, to take and answer the request batches that wait in its mailbox.
-/// After the script, the queued messages for those batches have nothing left to do.
+/// Answers other clients while a long script runs. It is called from inside the script, and handles the request batches that wait in the keyspace actor's
+/// mailbox. When the actor reaches those mailbox messages after the script, they do nothing.
 /// </summary>
 public sealed class BusyScriptResponder(IClock clock)
 {
-    /// <summary>The minimum interval between two scans of all connections during a long script.</summary>
+    /// <summary>The minimum interval between two checks for waiting client requests while a long script runs.</summary>
     private const long IntervalMs = 10;
 
     private readonly Lock _gate = new();
@@ -74,9 +74,8 @@ public sealed class BusyScriptResponder(IClock clock)
     }
 
     /// <summary>
-    /// Whether the client has a buffered reply that must not be sent before its write is durable, such as the reply to a blocking pop. Such a reply comes from
-    /// the same keyspace actor message as the running script, and that message's writes reach the disk and the replicas only after the message has been fully
-    /// processed.
+    /// Whether the client has a buffered reply, such as that of a blocking pop, that must not be sent until its write is durable. The write was made while the
+    /// keyspace actor handled the same message as the running script, so it reaches the disk and the replicas only when that message is finished.
     /// </summary>
     private static bool HasUnsafeOutput(ClientSession session, KeyspaceWorkContext turn) =>
         session.Output.Length > 0

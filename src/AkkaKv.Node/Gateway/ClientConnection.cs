@@ -19,7 +19,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     /// <summary>How long a batch of thousands of requests runs before it yields to other clients.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>The number of requests between two reads of the clock.</summary>
+    /// <summary>While a batch of requests is executed, the clock is read once per this many requests.</summary>
     private const int RequestsPerClockRead = 64;
 
     private readonly ClientConnectionServices _context;
@@ -30,7 +30,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     private RepliesAwaitingDurability? _held;
     private long _changesBefore;
 
-    /// <summary>Whether pending output must fail because the master was replaced; see <see cref="MarkOutputInDoubt"/>.</summary>
+    /// <summary>
+    /// Whether the client's pending replies must be turned into errors, because this master was replaced before a majority had all its writes; see
+    /// <see cref="MarkOutputInDoubt"/>.
+    /// </summary>
     private bool _isInDoubt;
 
     /// <summary>The start of the running batch in the receive buffer; -1 if no batch is running.</summary>
@@ -124,8 +127,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             }
         }
 
-        // Send replies immediately while a long script runs, without waiting for durability. They expose no data, and only the thread that is busy with the
-        // script could release them later.
+        // While a long script runs, send other clients' replies immediately, without waiting for durability. These replies expose no data, and if they were
+        // held back, only the thread that is busy with the script could send them.
         SendNow();
         EndBatch(isAfterWrite: false, isAboutData: false);
     }
@@ -241,7 +244,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         }
     }
 
-    /// <summary>Drops the held replies. Later replies are dropped too, or the client would match them to its earlier requests.</summary>
+    /// <summary>
+    /// Discards the replies that are waiting for durability, and all replies after them, which the client would otherwise match to the wrong requests.
+    /// </summary>
     private void DropHeld()
     {
         _held?.Drop();
@@ -279,7 +284,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
 
         SendGuarded(held.Output);
 
-        // Replies produced while the earlier ones were waiting for durability may now have to wait as well.
+        // The client may have further replies, produced while its earlier replies were waiting for their writes to become durable. They may now have to wait in
+        // the same way.
         if (then == RepliesAwaitingDurability.ConnectionActionAfterReplies.Close)
         {
             SendAndClose(isAfterWrite: true, isAboutData: true);
@@ -324,7 +330,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     /// Sends the session's output, unless it must wait for durability. Disconnects a client that exceeds its output buffer limit. Called inside the keyspace
     /// actor.
     /// </summary>
-    /// <param name="isAfterWrite">Whether the output comes from a batch that wrote.</param>
+    /// <param name="isAfterWrite">Whether the output holds replies to a request batch that included a write.</param>
     /// <param name="isAboutData">Whether the output may reveal data.</param>
     public void SendOutput(bool isAfterWrite, bool isAboutData)
     {
@@ -334,7 +340,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         }
     }
 
-    /// <summary>Whether the session has output that may be sent now. Output that must wait is held.</summary>
+    /// <summary>Returns whether the session has output that may be sent now. Output that must wait until its writes are durable is set aside.</summary>
     private bool PassOutput(bool isAfterWrite, bool isAboutData)
     {
         _sendsAtEnd = false;

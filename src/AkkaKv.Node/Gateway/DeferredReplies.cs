@@ -3,12 +3,12 @@ using AkkaKv.Node.DataNode;
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>
-/// Holds the connections whose replies are ready but deferred until the whole <see cref="RequestBatchGroup"/> has run. Deferred replies are flushed before any
-/// other client output and before the engine closes a connection, so that they go out in execution order. Used by the keyspace actor.
+/// Holds the connections whose replies are ready but wait until every request batch of the current <see cref="RequestBatchGroup"/> has run. To keep execution
+/// order, these replies are sent before any other client output and before the engine closes a connection. Used by the keyspace actor.
 /// </summary>
 internal sealed class DeferredReplies
 {
-    /// <summary>The most output that is deferred. Longer output is sent at once, while it is still in the CPU caches.</summary>
+    /// <summary>The maximum size in bytes of a connection's deferred replies. Larger output is sent at once, while it is still in the CPU caches.</summary>
     public const int BytesMax = 16 * 1024;
 
     private readonly Queue<(ClientConnection Connection, bool NeedsLease)> _unsent = new();

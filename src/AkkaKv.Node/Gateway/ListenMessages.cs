@@ -9,7 +9,9 @@ public sealed record OpenPortsRequest
     public static OpenPortsRequest Instance { get; } = new();
 }
 
-/// <summary>Notifies the gateway that the node has loaded its data. The gateway answers with the same message.</summary>
+/// <summary>
+/// Notifies the gateway (the data node's client port) that the node has loaded its data. The gateway acknowledges by sending this message back.
+/// </summary>
 public sealed record DataLoaded
 {
     /// <summary>The shared instance of the <see cref="DataLoaded"/> message.</summary>

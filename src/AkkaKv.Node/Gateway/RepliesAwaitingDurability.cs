@@ -3,12 +3,12 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>
-/// Replies of one connection that wait until the writes they depend on are durable. The connection receives nothing meanwhile, so it has at most one such
-/// group.
+/// One client connection's replies that wait until the writes they depend on are durable. The connection reads no new requests meanwhile, so it has at most one
+/// batch of waiting replies.
 /// </summary>
 internal sealed class RepliesAwaitingDurability
 {
-    /// <summary>The connection's next step after the held replies are sent.</summary>
+    /// <summary>What a client connection does next, once the replies that were waiting for durability have been sent.</summary>
     internal enum ConnectionActionAfterReplies
     {
         /// <summary>Continue executing the rest of the client's batch of requests.</summary>

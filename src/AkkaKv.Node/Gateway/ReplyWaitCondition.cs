@@ -3,7 +3,7 @@ namespace AkkaKv.Node.Gateway;
 /// <summary>The condition that a reply waits for before it is sent.</summary>
 internal enum ReplyWaitCondition
 {
-    /// <summary>The reply waits for the commit of the data that its batch has read or written.</summary>
+    /// <summary>The reply is sent once the data that its batch of requests has read or written is committed.</summary>
     ByBatch,
 
     /// <summary>The reply is sent without waiting for an fsync or a majority, unless a request in the same batch has read or written data.</summary>

@@ -8,12 +8,12 @@ using AkkaKv.Node.DataNode;
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>
-/// Batches that several clients sent at the same time, as one message to the keyspace. All are received, then all are executed, then all are answered. This
-/// lets their keys be prefetched together, and no system call evicts the engine's code from the CPU caches between two commands.
+/// Groups request batches that several clients sent at the same time into one message to the keyspace actor. All batches are received, then all executed, then
+/// all answered, so that their keys can be prefetched together and no system call evicts the engine's code from the CPU caches between two commands.
 /// </summary>
 /// <remarks>
-/// Each batch is still executed like a separate keyspace message, and its replies pass the same checks. The group never waits for input: it includes only
-/// sockets that were already reported as readable.
+/// Each request batch in a group is still executed as if it were a separate message to the keyspace actor, and its replies pass the same checks. A group never
+/// waits for more input: it includes only sockets that were already reported as readable.
 /// </remarks>
 internal sealed class RequestBatchGroup
 {
@@ -34,7 +34,7 @@ internal sealed class RequestBatchGroup
     private readonly IMailbox _keyspace;
     private readonly Action _post;
 
-    // The lock that the keyspace shares with the socket threads.
+    // Guards the queue of arrived request batches, which the socket threads fill and the keyspace actor drains.
     private readonly Lock _gate = new();
     private readonly Queue<ClientConnection> _arrived = new();
     private volatile int _unpostedRequests;
@@ -51,7 +51,7 @@ internal sealed class RequestBatchGroup
     /// Whether a request batch that the calling thread has just parsed must be grouped with other clients' batches. It must not overtake batches that already
     /// wait in a group.
     /// </summary>
-    /// <param name="mayWait">Whether the request batch may wait while other sockets are read.</param>
+    /// <param name="mayWait">Whether executing the request batch may be delayed until other clients' sockets have been read.</param>
     public bool Takes(bool mayWait) => _unpostedRequests > 0 || (mayWait && _network.HasEventsLeft);
 
     /// <summary>
@@ -113,8 +113,8 @@ internal sealed class RequestBatchGroup
     }
 
     /// <summary>
-    /// Whether request batches are waiting and the keyspace was already notified of all of them. Otherwise any waiting batches are left to the notification
-    /// that a socket thread has yet to send.
+    /// Whether request batches are waiting and the keyspace actor has already been notified of all of them. If false, either none is waiting or a socket thread
+    /// will still send a notification.
     /// </summary>
     private bool HasPostedBatches()
     {

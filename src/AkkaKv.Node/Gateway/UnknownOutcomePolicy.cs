@@ -7,8 +7,9 @@ namespace AkkaKv.Node.Gateway;
 
 /// <summary>Decides how a client learns that the outcome of its writes is unknown: by an error, or by a disconnect.</summary>
 /// <remarks>
-/// Client libraries resend their requests after a disconnect, so a request batch that must not run twice always gets errors. If the batch is safe to repeat,
-/// the client is disconnected instead after EXEC or a blocking command (job workers exit on such an error), or when its connection is about to end anyway.
+/// Client libraries resend their requests after a disconnect, so a request batch that must not run twice always gets errors. A batch that is safe to repeat
+/// gets a disconnect instead in two cases: it ends with EXEC or a blocking command, where an error would make a job worker exit; or its connection is about to
+/// close anyway.
 /// </remarks>
 internal static class UnknownOutcomePolicy
 {
@@ -23,8 +24,8 @@ internal static class UnknownOutcomePolicy
         && (last.Has(CommandFlags.Blocking) || last.Name == "exec" || (endsAnyway && !session.IsRouted && requestCount == 1 && last.MayRevealData));
 
     /// <summary>
-    /// Replaces a batch's replies with errors, when the lease expired between its writes and its replies in a shard without a quorum. Returns false if the
-    /// client must be disconnected instead.
+    /// Replaces a request batch's replies with errors because the master's lease expired after the writes were executed but before the replies were sent. Used
+    /// in shards without a quorum. Returns false if the client must be disconnected instead.
     /// </summary>
     public static bool TryFailWithoutLease(ClientSession session, OutputBuffer replies) =>
         session is { Kind: SessionKind.Normal, Effects: RequestRetrySafety.Unrepeatable, IsSubscribed: false, IsMonitor: false }

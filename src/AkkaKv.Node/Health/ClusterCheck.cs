@@ -12,7 +12,7 @@ internal sealed class ClusterCheck(HealthCheckInput facts, ObservedCluster clust
         ? [.. FindMissingSlots(view), .. FindMissingVotes(), .. CheckSentinels()]
         : [DescribeNoSentinel() with { Shard = cluster.Shards.Count > 0 ? cluster.Shards[0].Name : null }];
 
-    /// <summary>Checks the process that answers the status request.</summary>
+    /// <summary>Runs the health checks on the local process, which is answering the status request.</summary>
     /// <param name="isDown">Whether a cluster outage has already been found. If so, a router's failure to reach the masters is not reported separately.</param>
     public IEnumerable<HealthFinding> CheckOwn(bool isDown)
     {

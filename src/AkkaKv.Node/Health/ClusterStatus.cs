@@ -11,7 +11,7 @@ public enum HealthLevel
     /// <summary>The cluster or shard is serving, but something has failed or is unknown, or the next failure would cause an outage.</summary>
     Degraded,
 
-    /// <summary>Some keys cannot be read or written.</summary>
+    /// <summary>The cluster or shard has an outage: some keys cannot be read or written.</summary>
     Down,
 }
 
@@ -24,7 +24,7 @@ public enum ProblemSeverity
     /// <summary>The problem makes the cluster degraded.</summary>
     Degraded,
 
-    /// <summary>The problem is an outage.</summary>
+    /// <summary>The health problem causes an outage, so the cluster's health level is Down.</summary>
     Down,
 }
 
@@ -34,14 +34,16 @@ public enum ProcessState
     /// <summary>The process works normally.</summary>
     Ok,
 
-    /// <summary>The process answers, but does not have all data yet.</summary>
+    /// <summary>The node responds, but is still synchronising its data.</summary>
     Syncing,
 
     /// <summary>The process does not answer.</summary>
     Down,
 }
 
-/// <summary>The document of <c>GET /status</c> and <c>akkakv status --json</c>; docs/monitoring.md explains its fields. Nothing secret is in it.</summary>
+/// <summary>
+/// The cluster status report that <c>GET /status</c> and <c>akkakv status --json</c> return. It contains no secrets; docs/monitoring.md explains its fields.
+/// </summary>
 public sealed record ClusterStatus(
     HealthLevel Health, string Summary, string Node, string Version, long TimeMs, HealthProblem[] Problems, SizeAndLoadFigures Totals, ZoneStatus[] Zones,
     ShardStatus[] Shards,
@@ -64,7 +66,7 @@ public sealed record ClusterStatus(
 /// <summary>A current health problem and advice on fixing it. The suggested shell command has one line for each affected process.</summary>
 public sealed record HealthProblem(string Kind, ProblemSeverity Severity, string[] Shards, string Text, string Advice, string? Command)
 {
-    /// <summary>The opening words of the health problem's description. They name no process, so they can be shown in a redacted status.</summary>
+    /// <summary>The first words of the health problem's description. They do not identify any process, so a redacted status report can show them.</summary>
     [JsonIgnore]
     internal string Headline { get; init; } = "";
 }
@@ -97,7 +99,7 @@ public sealed record SentinelStatus(string Name, string Address, string Zone, Pr
 /// <summary>A running slot move between two shards.</summary>
 public sealed record MoveStatus(string From, string To, int[][] Slots);
 
-/// <summary>A failover, or a shard's latest failed attempt together with the number of attempts.</summary>
+/// <summary>An entry in the cluster status for a failover. A shard's failed attempts share one entry, which shows the latest attempt and their count.</summary>
 public sealed record FailoverStatus(
     string Shard, string From, string? To, bool Manual, string Outcome, long Epoch, long AgoMs, int Count, Operations.StepOutlook[] Steps);
 

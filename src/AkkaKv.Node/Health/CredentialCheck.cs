@@ -16,7 +16,7 @@ internal static class CredentialCheck
         return Run(new CredentialOutlook(info["certificate_expires_soon"] == "1" || seconds == 0, seconds ?? 0, info["credential_reload_failed"] == "1"));
     }
 
-    /// <summary>Finds certificate and secret file problems of a sentinel or a router.</summary>
+    /// <summary>Finds problems with the certificates and secret files of a sentinel or a router.</summary>
     public static IEnumerable<HealthFinding> Run(CredentialOutlook certificates, string process) =>
         Run(certificates).Select(finding => finding with { Subject = finding.Subject is { } detail ? $"{process} ({detail})" : process });
 

@@ -2,7 +2,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Node.Health;
 
-/// <summary>Finds the problems of one data node.</summary>
+/// <summary>Runs the health checks on one data node, such as those for replication, disk and memory.</summary>
 internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard, ObservedCluster cluster)
 {
     /// <summary>The share of maxmemory that counts as full. Client buffers fluctuate, so a node that refuses writes can appear just below its limit.</summary>
@@ -111,8 +111,8 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
     }
 
     /// <summary>
-    /// Finds a node whose masterauth is not a password that the node itself accepts. Open links survive a password change, so nothing else reveals the mismatch
-    /// before the next failover.
+    /// Detects a node whose masterauth is not a password that the node itself accepts. Established replication connections survive a password change, so
+    /// nothing else reveals the mismatch before the next failover.
     /// </summary>
     private HealthFinding? FindLoginMismatch() => shard.IsWatched && Info["masterauth_mismatch"] == "1"
         ? new("login_mismatch", ProblemSeverity.Degraded, "A data node's masterauth is not a password that it accepts itself, so replication may fail after a "
@@ -131,7 +131,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             return Describe("quorum.json", stopsWrites: true, retry: null);
         }
 
-        // INFO does not show the settings that decide whether a failed save stops writes, so infer it from whether MISCONF errors have occurred.
+        // INFO does not show whether the node is configured to refuse writes after a failed save, so infer that from whether it has returned MISCONF errors.
         if (Info["rdb_last_bgsave_status"] == "err")
         {
             return Describe("RDB file", stopsWrites: Info["errorstat_MISCONF"].Length > 0, Cli("bgsave"));

@@ -36,7 +36,7 @@ internal sealed class ObservedCluster
 
     public IReadOnlyList<ObservedSentinel> Sentinels { get; }
 
-    /// <summary>The address of a running sentinel, for suggested commands.</summary>
+    /// <summary>The address of a running sentinel, for use in the commands that health checks suggest to the operator.</summary>
     public string? SentinelAddress => Sentinels.FirstOrDefault(sentinel => sentinel.IsUp)?.Process.Address;
 
     /// <summary>The sentinels that vote on a shard, including those that are down.</summary>
@@ -57,8 +57,8 @@ internal sealed class ObservedCluster
     private static string KeyOf(PeerOutlook peer) => peer.Id ?? peer.Address;
 
     /// <summary>
-    /// Chooses which sentinel's view of a shard to report. Among the views with the newest master it takes the median by health (of two views, the worse), so
-    /// that one isolated sentinel does not make the shard look dead.
+    /// Chooses which sentinel's report on a shard to show. The reports that name the newest master are sorted by how healthy the shard looks, and the median is
+    /// taken (of two reports, the worse). This keeps one isolated sentinel from making the shard look dead.
     /// </summary>
     private ObservedShard Choose(IEnumerable<MasterOutlook> views)
     {

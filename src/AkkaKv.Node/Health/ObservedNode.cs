@@ -14,8 +14,8 @@ internal sealed class ObservedNode
     private const long InfoAgeMaxMs = 5_000;
 
     /// <summary>
-    /// A node that is marked as down still counts as responsive if its last INFO reply is no older than this. Examples are a deposed master, or a master with a
-    /// failing disk.
+    /// A node that is marked as down, such as a deposed master or one with a failing disk, still counts as responsive if its last INFO reply is at most this
+    /// many milliseconds old.
     /// </summary>
     private const long JustHeardMs = 1_000;
 
@@ -59,10 +59,10 @@ internal sealed class ObservedNode
     /// <summary>The zone that the node last reported, however long ago.</summary>
     public string Zone { get; }
 
-    /// <summary>The node's last quorum report, however old.</summary>
+    /// <summary>The state of its shard's write quorum as the node last reported it in INFO, however long ago.</summary>
     public QuorumReport? Quorum { get; }
 
-    /// <summary>The node's name in its quorum.</summary>
+    /// <summary>The name by which the node is listed in its shard's write quorum; its address if it has reported none.</summary>
     public string MemberName => Quorum?.Name ?? Address;
 
     public bool IsLoading => Info["loading"] == "1";
@@ -79,7 +79,7 @@ internal sealed class ObservedNode
             ? ProcessState.Syncing
         : ProcessState.Ok;
 
-    /// <summary>The lines of an INFO that a diagnosis reads.</summary>
+    /// <summary>Reduces an INFO reply to the lines that the cluster health checks use.</summary>
     public static string Excerpt(string info) => string.Join("\r\n", info.Split("\r\n").Where(line =>
         line.IndexOf(':') is > 0 and var colon
             && (Fields.Contains(line[..colon]) || Array.Exists(FieldPrefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal)))));

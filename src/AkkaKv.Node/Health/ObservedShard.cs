@@ -55,7 +55,7 @@ internal sealed class ObservedShard
     /// <summary>Whether clients depend on the shard. A shard that is joining or leaving has no slots.</summary>
     public bool IsInUse => Slots is not [];
 
-    /// <summary>How many members the master is in contact with, including itself; null if it does not report that.</summary>
+    /// <summary>The number of quorum members that the master is in contact with, including itself; null if the master does not report it.</summary>
     public int? Present => int.TryParse(Master.Info["quorum_nodes_present"].Split('/')[0], out var present) ? present : null;
 
     /// <summary>Parses space-separated slot ranges.</summary>
@@ -112,8 +112,8 @@ internal sealed class ObservedShard
     }
 
     /// <summary>
-    /// The replica's lag in bytes. The master's INFO gives its own offset and the replica's confirmed offset at the same instant. Without a quorum, replicas
-    /// confirm only once a second, so the offset from the replica's own INFO is used if it is larger.
+    /// Returns a replica's lag in bytes, from its master's INFO, which gives both nodes' offsets at the same instant. The offset in the replica's own INFO is
+    /// used if it is larger, because without a quorum a replica reports its offset to the master only once a second.
     /// </summary>
     private long? LagOf(ObservedNode node) =>
         node.State == ProcessState.Down ? null

@@ -80,8 +80,8 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             };
         }
 
-        // Do not report data loss if the master is serving, because it brings the other quorum members up to date. Count a node that is still loading as
-        // intact, because it may turn out to have all writes.
+        // Do not report data loss while the master is serving, because it brings the other quorum members up to date. A node that is still loading counts as
+        // having all writes, because it may turn out to have them.
         var whole = running.Count(node => node.Quorum is { IsWhole: true } or { IsLoading: true });
         if (!shard.Seen.HasPast || whole >= shard.Majority || Master.Info["quorum_serving"] == "1")
         {
@@ -130,8 +130,8 @@ internal sealed class ShardCheck(ObservedShard shard, ObservedCluster cluster)
             return new("no_failover", ProblemSeverity.Degraded, "The master reaches only a bare majority of its data nodes", "Check the network between them.");
         }
 
-        // Report the case in which a sentinel says that a failover would lack votes although enough sentinels are running, for example because all of them
-        // answer this node but cannot reach each other.
+        // Report a problem if enough sentinels are running but one of them says that a failover would not get enough votes. This happens, for example, when
+        // they all answer this node but cannot reach each other.
         return shard.Seen.QuorumProblem.Length > 0 && cluster.CountSpareVotes(shard) >= 0
             ? new("no_failover", ProblemSeverity.Degraded, "The sentinels say that they could not replace the master",
                 "Check the network between them. The command shows their reason.")

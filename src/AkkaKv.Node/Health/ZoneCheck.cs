@@ -50,7 +50,7 @@ internal sealed class ZoneCheck
             yield break;
         }
 
-        // Do not report a zone risk for a shard that the loss of a single process would stop; another health finding already covers that shard.
+        // Do not warn that a zone outage would stop a shard if the failure of a single process would already stop it. Another health finding reports that case.
         foreach (var (shard, zone, byData, bySentinels) in _risks)
         {
             if (byData && shard.Master.State == ProcessState.Ok && shard.Survives(node => node.IsMaster) && shard.KeepsMinReplicasWithoutAnyOne())

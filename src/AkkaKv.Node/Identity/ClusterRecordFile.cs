@@ -14,19 +14,19 @@ namespace AkkaKv.Node.Identity;
 /// <param name="directory">The directory that holds cluster.json.</param>
 internal sealed class ClusterRecordFile(IDisk disk, string directory)
 {
-    /// <summary>The name of the cluster record's file.</summary>
+    /// <summary>The name of the file that stores the cluster id and the slot map.</summary>
     public const string Name = "cluster.json";
 
     private readonly StateFile _file = new(disk, directory, Name);
 
-    /// <summary>The path of the cluster record's file.</summary>
+    /// <summary>The path of cluster.json, the file that stores the cluster id and the slot map.</summary>
     public string FilePath => _file.FilePath;
 
-    /// <summary>Reads the cluster record from cluster.json.</summary>
+    /// <summary>Reads the saved cluster id and slot map from cluster.json.</summary>
     /// <param name="membership">
-    /// The manually created cluster that redis-cli has added this node to, if any. The cluster id is derived from that cluster's random secret, which never
-    /// changes. A stored record with a different id is stale: it predates the operator's removal of the node's cluster-config-file, which is how a new cluster
-    /// is formed in Redis.
+    /// This node's membership in a cluster created manually with redis-cli; null if it has none. The cluster id is derived from that cluster's random secret,
+    /// which never changes. A different id in cluster.json is stale: the operator has since removed the node's cluster-config-file to form a new cluster, as in
+    /// Redis.
     /// </param>
     /// <exception cref="NodeStartException">The file cluster.json is damaged or cannot be read.</exception>
     public ClusterRecord Read(ClusterMembership? membership)
@@ -51,7 +51,7 @@ internal sealed class ClusterRecordFile(IDisk disk, string directory)
         }
     }
 
-    /// <summary>Replaces the cluster record durably. Returns an error text, or null.</summary>
+    /// <summary>Durably replaces the contents of cluster.json. Returns an error message, or null on success.</summary>
     public string? Write(ClusterRecord record)
     {
         try

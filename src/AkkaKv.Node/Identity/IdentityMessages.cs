@@ -16,7 +16,9 @@ internal sealed record OtherClusterNodes(ImmutableHashSet<HostPort> Addresses)
     /// <summary>Whether the process at this address belongs to another cluster.</summary>
     public bool Has(HostPort address) => !Addresses.IsEmpty && Addresses.Contains(address);
 
-    /// <summary>Returns this set of other clusters' nodes with the given address added or removed, leaving the original unchanged.</summary>
+    /// <summary>
+    /// Returns an updated set of the nodes that belong to other clusters, with the given address added or removed. The original set is not modified.
+    /// </summary>
     public OtherClusterNodes With(HostPort address, bool isForeign) =>
         Has(address) == isForeign ? this : new(isForeign ? Addresses.Add(address) : Addresses.Remove(address));
 }
@@ -27,7 +29,7 @@ internal sealed record OtherClusterNodes(ImmutableHashSet<HostPort> Addresses)
 /// </summary>
 /// <param name="ClusterId">The cluster id that this node reports as its own; see <see cref="Slots.ClusterIds"/>.</param>
 /// <param name="DurableMapVersion">The version of the slot map on this node's disk.</param>
-/// <param name="Foreign">The processes whose messages must be dropped.</param>
+/// <param name="Foreign">The nodes of other clusters, whose messages must be dropped.</param>
 internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, OtherClusterNodes Foreign) : IKeyspaceWorkItem
 {
     /// <inheritdoc/>

@@ -53,7 +53,7 @@ internal sealed class PersistedClusterState
     /// <summary>Raised when a write of cluster.json has ended.</summary>
     public event Action? Saved;
 
-    /// <summary>The current cluster record, which may not be on disk yet.</summary>
+    /// <summary>The current cluster id and slot map, which may not have been written to cluster.json yet.</summary>
     public ClusterRecord Record { get; private set; }
 
     /// <summary>
@@ -67,7 +67,10 @@ internal sealed class PersistedClusterState
     /// <summary>Whether the cluster id has yet to be learned.</summary>
     public bool IsPending => Record.ClusterId == ClusterIds.Pending;
 
-    /// <summary>Whether a node with these settings keeps a cluster record. A router does not, because it has no directory.</summary>
+    /// <summary>
+    /// Whether a node with these settings saves the cluster id in cluster.json. Data nodes and sentinels do; a node that is only a router has no state
+    /// directory.
+    /// </summary>
     public static bool IsKeptBy([NotNullWhen(true)] NodeSettings? settings) =>
         settings is not null && (settings.Has(RoleSet.Data) || settings.Has(RoleSet.Sentinel));
 
@@ -78,7 +81,10 @@ internal sealed class PersistedClusterState
     public NodeAnnouncement Describe(NodeAnnouncement self) =>
         self with { ClusterId = Record.ClusterId, Witness = _witness is null ? null : _witness with { MapVersion = Record.Map?.Version ?? 0 } };
 
-    /// <summary>Handles another process's announcement.</summary>
+    /// <summary>
+    /// Handles another node's announcement: uses it to learn the cluster id if that is still unknown, and records whether the sender belongs to a different
+    /// cluster.
+    /// </summary>
     public void OnAnnouncement(NodeAnnouncement other, HostPort address, long now)
     {
         if (IsPending)
@@ -101,7 +107,7 @@ internal sealed class PersistedClusterState
         }
     }
 
-    /// <summary>Stops treating an address as another cluster's, because the process there has left or was replaced.</summary>
+    /// <summary>Forgets that the process at an address belongs to another cluster, because that process has left or was replaced.</summary>
     public void Forget(HostPort address) => Foreign = Foreign.With(address, isForeign: false);
 
     /// <summary>Learns or creates the cluster id if it is not known yet, and retries a failed write of cluster.json. Called every second.</summary>
@@ -137,7 +143,7 @@ internal sealed class PersistedClusterState
 
         if (Record.Map is { } known && !map.Follows(known))
         {
-            // Do not warn about a sentinel that is just one version behind.
+            // Do not log a warning if the sentinel's slot map is only one version behind this node's.
             if (_refusedVersion != map.Version && (map.Version != known.Version - 1 || !known.Follows(map)))
             {
                 _log.Warning(

@@ -1,7 +1,7 @@
 namespace AkkaKv.Node.LifeCycle;
 
 /// <summary>
-/// The actor system through which a node is a member of its cluster, as <see cref="RejoinLoop"/> sees it. Callbacks run on the life cycle's queue.
+/// The operations that <see cref="RejoinLoop"/> needs on the node's cluster actor system. Callbacks run on the work queue of the node's life cycle.
 /// </summary>
 internal interface IClusterActorSystem
 {

@@ -11,8 +11,8 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     private static readonly TimeSpan SaveTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>
-    /// How long the node keeps running after a handover. Routers learn of the successor a moment later, and requests that they still send would otherwise have
-    /// an unknown outcome.
+    /// How long a stopping master keeps running after it has handed over its role. Routers learn of the new master slightly later, and requests that they send
+    /// in the meantime would otherwise have an unknown outcome.
     /// </summary>
     private static readonly TimeSpan HandoverGrace = TimeSpan.FromMilliseconds(500);
 

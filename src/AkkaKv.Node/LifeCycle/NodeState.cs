@@ -31,16 +31,21 @@ public enum NodeState
     /// <summary>After a stop signal, the node waits until any data held only by its shard have been moved to other nodes.</summary>
     Leaving,
 
-    /// <summary>After a signal, a master lets a replica take over.</summary>
+    /// <summary>The shutdown phase, after a stop signal, in which a master hands its role to a replica.</summary>
     HandingOver,
 
-    /// <summary>After a signal, the node saves its data. If saving fails, the node keeps serving.</summary>
+    /// <summary>The shutdown phase, after a stop signal, in which the node saves its data. If saving fails, the node keeps serving.</summary>
     Saving,
 
-    /// <summary>The stop can no longer be refused. The router answers pending requests and closes its client connections.</summary>
+    /// <summary>
+    /// The shutdown phase in which the router answers pending requests and closes its client connections. From this phase on, the shutdown cannot be cancelled.
+    /// </summary>
     Draining,
 
-    /// <summary>The shutdown can no longer be called off. A node that is still master hands its role to a replica, if it has a suitable one.</summary>
+    /// <summary>
+    /// The late phase of shutdown in which a node that is still master hands its role to a suitable replica, if it has one. The shutdown can no longer be
+    /// cancelled.
+    /// </summary>
     FinalHandover,
 
     /// <summary>

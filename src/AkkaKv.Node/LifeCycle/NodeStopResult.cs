@@ -8,7 +8,7 @@ public sealed record NodeStopResult
     /// <summary>The new shard assignment with which the node must restart.</summary>
     public ShardAssignmentChange? AssignmentChange { get; init; }
 
-    /// <summary>Set if the node must restart because it was added to a manually created cluster; identifies that cluster.</summary>
+    /// <summary>The manually created cluster that the node was added to, if the node must restart to join it; otherwise null.</summary>
     public ClusterMembership? Membership { get; init; }
 
     /// <summary>Why data were lost when the node stopped; null if none were.</summary>

@@ -9,8 +9,8 @@ namespace AkkaKv.Node.LifeCycle;
 internal static class OpenFileLimit
 {
     /// <summary>
-    /// Descriptors not available to clients. .NET keeps two per assembly, about 110 in a small node; the rest are for files, replicas, sentinels and the other
-    /// uses for which Redis reserves 32.
+    /// The number of file descriptors reserved for uses other than clients. .NET keeps two open per assembly, about 110 in a small node. The rest are for
+    /// files, replicas, sentinels and the like, for which Redis reserves 32.
     /// </summary>
     public const int Reserved = 256;
 

@@ -7,9 +7,9 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Node.Moves;
 
 /// <summary>
-/// Runs one CLUSTER MIGRATION IMPORT on the target shard: asks the source shard to start a slot move, then polls the move's status. This object only observes
-/// the move, so no data is lost if the object is. The source's result is final only once the move is gone from this node's slot map, because the sentinels may
-/// complete a move whose source has failed.
+/// Runs one CLUSTER MIGRATION IMPORT on the target shard: asks the source shard to start a slot move, then polls its status. This object only observes the
+/// move, so losing it loses no data. The result that the source reports is final only once the move has left this node's slot map, because the sentinels may
+/// still complete a move whose source has failed.
 /// </summary>
 internal sealed class ImportRequest
 {

@@ -23,7 +23,7 @@ internal sealed class MoveLinkReplyTracker
     /// </summary>
     public long Count => Volatile.Read(ref _count);
 
-    /// <summary>The reply selected by <see cref="Keep"/>, as RESP, once it has arrived.</summary>
+    /// <summary>The RESP text of the reply that <see cref="Keep"/> asked to save. Read it only after that reply has arrived.</summary>
     public string Kept
     {
         get
@@ -35,7 +35,9 @@ internal sealed class MoveLinkReplyTracker
         }
     }
 
-    /// <summary>Declares how many of the first replies answer AUTH commands, of which only one has to succeed.</summary>
+    /// <summary>
+    /// Declares that the first replies on the connection, as many as the given count, are replies to AUTH commands. Only one of those logins has to succeed.
+    /// </summary>
     public void ExpectLogins(int count)
     {
         lock (_lock)

@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>How a move of slots ends.</summary>
+/// <summary>The outcome of a slot move: it succeeded, failed or was cancelled.</summary>
 /// <param name="Reason">Why the slots have not moved, for operators; empty if they have.</param>
 internal abstract record MoveOutcome(string Reason)
 {

@@ -1,6 +1,8 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Decides when a move is retried and when it is abandoned. An attempt that gets no further than an earlier one does not count as progress.</summary>
+/// <summary>
+/// Decides when a slot move is retried and when it is abandoned. A retry counts as progress only if it gets further than all earlier attempts.
+/// </summary>
 /// <remarks>All timestamps used to track a slot move's progress are milliseconds of the monotonic clock.</remarks>
 /// <param name="startedAt">When the slot move began, in monotonic milliseconds.</param>
 internal sealed class MoveProgress(long startedAt)
@@ -26,7 +28,8 @@ internal sealed class MoveProgress(long startedAt)
     public void Worked(long now) => ActiveAt = now;
 
     /// <summary>
-    /// Records how far a slot transfer attempt has come. A later stage counts as progress, and so does a larger amount within the same stage.
+    /// Records how far the current attempt at a slot move has got. Reaching a later stage counts as progress, and so does a larger <paramref name="amount"/>
+    /// within the same stage.
     /// </summary>
     public void Reached(int stage, long amount, long now)
     {

@@ -1,8 +1,8 @@
 namespace AkkaKv.Node.Moves;
 
 /// <summary>
-/// Ties a slot move to the source master's term. Only a serving master is known to have every acknowledged write, and only within one term is it certain that
-/// no other master has accepted writes since the copy began.
+/// Lets a slot move proceed only while its source master is serving, and is still in the term in which the move began. Only a serving master is known to have
+/// every acknowledged write, and a new term means that another master may have accepted writes in between.
 /// </summary>
 /// <remarks>All timestamps passed to this class are milliseconds of the monotonic clock.</remarks>
 internal sealed class MoveSourceTermValidator
@@ -24,7 +24,7 @@ internal sealed class MoveSourceTermValidator
     public string? Failure { get; private set; }
 
     /// <summary>Whether the slot move may proceed now. If false, the move must wait, or be abandoned if <see cref="Failure"/> is set.</summary>
-    /// <param name="servingTerm">The term in which the master serves now; null if it is not serving.</param>
+    /// <param name="servingTerm">The term in which this node is currently serving clients as master; null if it is not serving.</param>
     /// <param name="now">The current monotonic time in milliseconds.</param>
     public bool Allows(long? servingTerm, long now)
     {

@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Classifies the errors of a move's target as permanent or transient, such as those during a failover.</summary>
+/// <summary>Classifies the errors from a slot move's target node as permanent or transient. An error during a failover, for example, is transient.</summary>
 internal static class MoveTargetErrorClassifier
 {
     private const string LoginAdvice = "check masteruser and masterauth at this node";
@@ -18,6 +18,6 @@ internal static class MoveTargetErrorClassifier
         ("ERR DB index", "the target needs as many databases as this node"),
     ];
 
-    /// <summary>The advice for an operator if the error is permanent; null if it may be transient.</summary>
+    /// <summary>Returns advice for the operator if an error from a slot move's target is permanent; null if the error may be transient.</summary>
     public static string? AdviceFor(string error) => Array.Find(Permanent, known => error.StartsWith(known.Prefix, StringComparison.Ordinal)).Advice;
 }

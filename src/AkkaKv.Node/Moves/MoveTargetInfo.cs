@@ -3,11 +3,11 @@ using System.Globalization;
 namespace AkkaKv.Node.Moves;
 
 /// <summary>The target's free memory and quorum mode, read from its INFO before a slot move copies anything.</summary>
-/// <param name="RoomBytes">The bytes that the target can take before it refuses writes; null if it has no limit.</param>
+/// <param name="RoomBytes">How many more bytes the slot move's target can store before it refuses writes; null if it has no memory limit.</param>
 /// <param name="HasQuorum">Whether a reply from the target means that a majority of its shard has the write.</param>
 internal sealed record MoveTargetInfo(long? RoomBytes, bool HasQuorum)
 {
-    /// <summary>Reads the reply to <c>INFO memory replication keyspace</c>.</summary>
+    /// <summary>Parses the slot move target's reply to <c>INFO memory replication keyspace</c>.</summary>
     public static MoveTargetInfo Read(string info)
     {
         var fields = new Dictionary<string, string>(StringComparer.Ordinal);

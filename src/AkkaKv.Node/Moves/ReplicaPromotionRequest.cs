@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Moves;
 /// <summary>Lets a replica request its own promotion: it opens a separate connection to its master and sends <c>FAILOVER TO</c> with its own address.</summary>
 internal static class ReplicaPromotionRequest
 {
-    /// <summary>How long the master waits for this node to catch up before it resumes serving.</summary>
+    /// <summary>How long a master waits for the replica that has requested a handover to catch up, before it gives up and resumes serving.</summary>
     private const int HandoverMaxMs = 10_000;
 
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(10);

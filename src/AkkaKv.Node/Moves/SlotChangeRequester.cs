@@ -3,7 +3,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Asks the sentinels to begin, complete or cancel one move. A request that has had no effect in time goes to the next sentinel.</summary>
+/// <summary>
+/// Asks the sentinels to begin, complete or cancel one slot move. If a request has no effect within a timeout, it is sent to the next sentinel.
+/// </summary>
 internal sealed class SlotChangeRequester(SlotMoveServices host, SlotMove move)
 {
     /// <summary>The time that a sentinel is given to make a requested slot map change before the request goes to the next sentinel.</summary>
@@ -19,8 +21,8 @@ internal sealed class SlotChangeRequester(SlotMoveServices host, SlotMove move)
     /// <summary>Asks a sentinel to begin, complete or cancel the slot move, based on the newest slot map version that this node knows.</summary>
     public void Ask(SlotChangeKind kind)
     {
-        // Move on to the next sentinel only if the request has timed out. The sentinel that made the last slot map change needs one consensus round fewer for
-        // the next.
+        // Switch to the next sentinel only if the request has timed out, because the sentinel that made the last slot map change can make the next change with
+        // one consensus round fewer.
         if (kind == _kind && IsDue)
         {
             _sentinel++;

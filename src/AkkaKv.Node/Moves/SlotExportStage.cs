@@ -14,7 +14,7 @@ internal enum SlotExportStage
     /// <summary>The source connects to the slot move's target, or waits before it tries again.</summary>
     Connecting,
 
-    /// <summary>The slot move's target removes keys left by an earlier attempt.</summary>
+    /// <summary>The target shard of a slot move deletes the keys left by an earlier attempt at the move.</summary>
     Clearing,
 
     /// <summary>The source asks the slot move's target whether it is able to serve clients, and how much free memory it has.</summary>

@@ -6,12 +6,13 @@ namespace AkkaKv.Node.Moves;
 /// The state machine of a slot move at its source. It does no I/O; <see cref="SlotTransfer"/> and <see cref="SlotTransferAttempt"/> drive it.
 /// </summary>
 /// <remarks>
+/// The stages of a slot move at its source shard:
 /// <code>
 /// Starting → Announcing → Connecting → Clearing → Checking → [Measuring] → Copying → Following ⇄ [AwaitingReplica] → HandingOver → Deciding → Over
 ///
 /// Connecting … HandingOver → Connecting   an attempt has failed
-/// Connecting … Deciding    → Cancelling   the move is given up while the slot map has it
-/// any stage                → Over         the slot map has decided, or this node is no longer a master
+/// Connecting … Deciding    → Cancelling   the move is given up, but the slot map still lists it
+/// any stage                → Over         the slot map no longer lists the move, or this node is no longer a master
 /// </code>
 /// Time is monotonic milliseconds.
 /// </remarks>
@@ -21,7 +22,7 @@ internal sealed class SlotExportStateMachine(long startedAt)
     /// <summary>The slot move's current stage.</summary>
     public SlotExportStage Stage { get; private set; }
 
-    /// <summary>Decides when the slot move is retried, and when it is abandoned.</summary>
+    /// <summary>Tracks the slot move's progress, and decides when to retry the move and when to abandon it.</summary>
     public MoveProgress Progress { get; } = new(startedAt);
 
     /// <summary>
@@ -33,7 +34,7 @@ internal sealed class SlotExportStateMachine(long startedAt)
     /// <summary>The last problem that the slot move ran into; empty if there was none.</summary>
     public string Problem { get; set; } = "";
 
-    /// <summary>The state's name in CLUSTER GETSLOTMIGRATIONS, the same as in Valkey.</summary>
+    /// <summary>The name of the slot move's state as CLUSTER GETSLOTMIGRATIONS shows it. The names match Valkey's.</summary>
     public string Name => Stage switch
     {
         < Copying => "connecting",
@@ -45,7 +46,7 @@ internal sealed class SlotExportStateMachine(long startedAt)
         _ => Outcome switch { MoveOutcome.MoveSucceeded => "success", MoveOutcome.MoveCancelled => "cancelled", _ => "failed" },
     };
 
-    /// <summary>Advances the slot move to a stage on the way to the handover.</summary>
+    /// <summary>Advances the slot move to the given stage, which must be a valid next stage towards handing the slots over to the target shard.</summary>
     /// <exception cref="InvalidOperationException">The slot move cannot go from its current stage to the requested stage.</exception>
     public void Enter(SlotExportStage next, long now) => Go(next, now, isLegal: next switch
     {

@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>The state of a slot move that outlives one attempt, for later attempts and the move's report. Time is monotonic milliseconds.</summary>
+/// <summary>The state that a slot move keeps across its attempts, for retries and for the move's report. Times are in monotonic milliseconds.</summary>
 internal sealed class SlotMoveRetryState
 {
     /// <summary>Whether the slot move's target has refused MSET, which may be renamed on that server or forbidden for this node's ACL user.</summary>
@@ -9,7 +9,7 @@ internal sealed class SlotMoveRetryState
     /// <summary>Whether the slot move's target has accepted this node's login and had enough memory for the keys.</summary>
     public bool HasPassedChecks { get; set; }
 
-    /// <summary>The earliest time at which the moving slots may be handed to the target.</summary>
+    /// <summary>The earliest time at which a slot move may hand its slots over to the target shard.</summary>
     public long HandOverFrom { get; set; }
 
     /// <summary>When the source last began pausing client requests for the moving slots, in order to hand the slots over to the target.</summary>

@@ -12,14 +12,14 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Moves;
 
 /// <summary>
-/// Sends a slot move's data to the target over one connection: the definitions that all shards share, a snapshot of the keys, then every later write. Used only
-/// inside the keyspace actor.
+/// Sends a slot move's data to the target shard over one connection: first the scripts, functions, users, settings and search indexes, then a snapshot of the
+/// keys, then every later write. Used only inside the keyspace actor.
 /// </summary>
 internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveLink link)
 {
     /// <summary>
-    /// Two limits on the commands that a slot move's target has not answered yet: one applies while keys are copied, and the other decides when the target
-    /// counts as caught up.
+    /// Limits on the number of commands that a slot move's target has not answered yet. The first applies while keys are copied; the second decides when the
+    /// target counts as caught up.
     /// </summary>
     private const long UnansweredMax = 100_000;
     private const long UnansweredMaxAtEnd = 500;
@@ -105,9 +105,8 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     }
 
     /// <summary>
-    /// Sends the slot move's target a write that changes nothing, as a probe. Only a serving master accepts it, and in a shard with a quorum the reply proves
-    /// that a majority has everything sent before. The probe is needed because the reply to IMPORTSLOTS proves neither, and empty slots produce no other
-    /// command.
+    /// Sends the slot move's target a no-op write as a probe. A successful reply proves that the target is a serving master and, in a shard with a quorum, that
+    /// a majority has everything sent so far. The reply to IMPORTSLOTS proves neither, and a move of empty slots sends no other command.
     /// </summary>
     public void SendProbe() => Send("DEL", _probeKey ??= FindProbeKey());
 
@@ -138,7 +137,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
             isMoving.AsSpan(first, last - first + 1).Fill(true);
         }
 
-        // With import-mode on, data are being copied in from an external server, which may still extend the TTL of a key that has expired on this node.
+        // With import-mode on, expired keys are moved too: data is being copied in from an external server, which may still extend their TTLs.
         var expiredAtMs = host.Engine.Settings.ImportMode ? long.MinValue : host.NowMs;
         _dump = new SnapshotCommandDump(snapshot, key => isMoving[KeySlot.Of(key)], expiredAtMs, host.Machine.Clock, host.Machine.Workers)
         {
@@ -250,8 +249,8 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     }
 
     /// <summary>
-    /// Sends the search index definitions to the slot move's target. The target applies them only if it owns no slots, in which case it has already dropped its
-    /// own indexes. They are always sent, so that a target running an earlier release refuses the move instead of taking keys that it would not index.
+    /// Sends the search index definitions to the slot move's target. The target applies them only if it owns no slots, and so has dropped its own indexes.
+    /// Other targets get them too, so that a target running an earlier release refuses the move instead of accepting keys that it would not index.
     /// </summary>
     private void SendIndexes()
     {

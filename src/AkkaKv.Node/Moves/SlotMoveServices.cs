@@ -33,7 +33,9 @@ internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine en
     /// <summary>This node's membership in the write quorum of its shard.</summary>
     public ShardQuorum Quorum => replication.Quorum;
 
-    /// <summary>The term in which this node serves as master, always 0 without a quorum; null if it is not serving now.</summary>
+    /// <summary>
+    /// The epoch in which this node serves as master: 0 if the shard does not use quorum writes, and null if the node is not serving as master now.
+    /// </summary>
     public long? ServingTerm =>
         Engine.Replication.IsReplica || Engine.Replication.IsFenced || Engine.Pause.AwaitsLease || Engine.Server.Loading is not null ? null
         : !Quorum.IsOn ? 0

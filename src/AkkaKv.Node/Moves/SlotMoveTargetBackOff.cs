@@ -11,7 +11,7 @@ internal sealed class SlotMoveTargetBackOff
 
     private readonly Dictionary<string, (long DelayMs, long Until)> _failed = new(StringComparer.Ordinal);
 
-    /// <summary>Whether an automatic move to the shard may begin.</summary>
+    /// <summary>Whether an automatic slot move to the shard may begin, that is, the shard is not in a back-off period after a failed move.</summary>
     public bool Allows(string shardName, long now) => !_failed.TryGetValue(shardName, out var failed) || now >= failed.Until;
 
     /// <summary>Records that a slot move to the shard has failed, which delays the next automatic move.</summary>

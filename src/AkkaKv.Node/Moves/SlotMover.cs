@@ -28,7 +28,7 @@ internal sealed class SlotMover
         Tasks = new SlotMigrationTaskList(host, this);
     }
 
-    /// <summary>The tasks of CLUSTER MIGRATION.</summary>
+    /// <summary>The slot migration tasks that the CLUSTER MIGRATION command manages.</summary>
     public SlotMigrationTaskList Tasks { get; }
 
     /// <summary>The queued slot moves, newest first.</summary>
@@ -48,7 +48,10 @@ internal sealed class SlotMover
     /// <summary>The current slot map version if this node is serving as master and has no slot move in progress; otherwise null.</summary>
     private long? IdleMapVersion => _host.ServingTerm is null || Current is not null ? null : Cluster.View.Map?.Version;
 
-    /// <summary>The error if this master cannot move slots; null if it can, or if a move can wait for a lease that is about to arrive.</summary>
+    /// <summary>
+    /// The error reply for a request to move slots while this master is fenced; null if it may move slots, or if the move can wait for a lease that is about to
+    /// be granted.
+    /// </summary>
     public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {MoveSourceTermValidator.NotServing}" : null;
 
     /// <summary>Whether a slot is moving or queued to move.</summary>
@@ -114,7 +117,7 @@ internal sealed class SlotMover
         return null;
     }
 
-    /// <summary>Asks this node's master to hand over its role.</summary>
+    /// <summary>Asks this replica's master to hand over the master role to it, with FAILOVER TO.</summary>
     public void AskForRole(ShardNode master) => ReplicaPromotionRequest.Send(_host, master, Cluster.Self);
 
     /// <summary>Moves some of this master's slots to another shard, as the sentinels request for rebalancing.</summary>

@@ -21,7 +21,8 @@ internal sealed class SlotTransfer
     private const long FindTargetAgainAfterMs = 100;
 
     /// <summary>
-    /// How many milliseconds before the moving slots change owner the routers are warned. From then on, they keep a copy of each request until it is answered.
+    /// How many milliseconds in advance the routers are warned that slots will change owner. Once warned, they keep a copy of each request until it is
+    /// answered.
     /// </summary>
     private const long NoticeMs = 400;
 
@@ -85,8 +86,8 @@ internal sealed class SlotTransfer
             return false;
         }
 
-        // Only schedule the cancellation. It resumes the client requests that were paused for the slot move, and those must not run inside the operator's
-        // cancel command.
+        // Cancel the slot move later, not here: cancelling resumes the client requests that were paused for the move, and they must not run inside the
+        // operator's cancel command.
         _isCancelWanted = true;
         _pacer.TickAfter(0);
         return true;
@@ -97,7 +98,7 @@ internal sealed class SlotTransfer
         End(new MoveOutcome.MoveFailed(
             $"this node is no longer the master of its shard{(Stage == Deciding ? "; the sentinels may still complete the move, see CLUSTER SHARDS" : "")}"));
 
-    /// <summary>Handles a newer slot map.</summary>
+    /// <summary>Advances or ends the slot move according to a newer slot map.</summary>
     public void OnMap(SlotMap map)
     {
         var isUnderWay = map.Moves.Contains(Move);
@@ -130,7 +131,7 @@ internal sealed class SlotTransfer
         }
     }
 
-    /// <summary>Checks the timeouts and advances the move. Called several times a second.</summary>
+    /// <summary>Checks the slot move's timeouts and advances the move. Called several times a second.</summary>
     public void Tick()
     {
         if (Stage == Over || (Stage != Cancelling && !MayContinue()))

@@ -14,7 +14,10 @@ internal sealed class SlotTransferAttempt
     private const long StartAgainAfterMs = 10;
     private const long SnapshotAgainAfterMs = 100;
 
-    /// <summary>During a slot move, how long the target's replica may catch up before client writes are paused again to wait for it.</summary>
+    /// <summary>
+    /// If no replica of a slot move's target shard confirms the keys in time, client writes resume for this long before they are paused for another attempt at
+    /// the handover.
+    /// </summary>
     private const long ReplicaRestMs = 1_000;
 
     /// <summary>How long the target gets to catch up before writers are throttled, so that the slot move ends however fast the writers are.</summary>
@@ -254,7 +257,7 @@ internal sealed class SlotTransferAttempt
         }
         else if (Now - _catchUpSince >= CatchUpMs)
         {
-            // Clients write faster than the slot move's target can catch up. Throttle them by pausing their requests during every second interval.
+            // Clients write too fast for the slot move's target shard to catch up. Throttle them by alternately pausing and resuming their requests.
             _host.HoldRequests(!_host.Cluster.IsHolding);
             _pacer.TickAfter(ThrottleMs);
         }
@@ -268,8 +271,8 @@ internal sealed class SlotTransferAttempt
         _history.HeldSince = Now;
         _feed.SendRest();
 
-        // With a quorum, the target's replies prove that a majority has all data. Without a quorum, a replica of the target must confirm the data, if the
-        // target has a replica.
+        // Before the slots are handed over, make sure that the target shard has replicated their data. With a quorum, its replies already prove that; without
+        // one, WAIT for one of its replicas, if any is up.
         if (!_target.HasQuorum && _host.Cluster.View.Find(_move.To)?.Replicas.Any(replica => !replica.IsDown) == true)
         {
             _feed.Ask("WAIT", "1", "500");

@@ -2,7 +2,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Rebalancing on the master that gives slots away: picks the slots that make up the share of its load that the sentinels want moved.</summary>
+/// <summary>
+/// The source master's part of rebalancing. The sentinels ask it to move a fraction of its load to another shard, and it picks the hash slots to move.
+/// </summary>
 /// <param name="host">The data node's services for slot moves.</param>
 /// <param name="move">Begins to move slots to a shard.</param>
 internal sealed class SourceShardRebalancer(SlotMoveServices host, Action<IReadOnlyList<SlotRange>, string> move)
@@ -10,7 +12,7 @@ internal sealed class SourceShardRebalancer(SlotMoveServices host, Action<IReadO
     /// <summary>The minimum period over which commands are counted per hash slot, to measure each slot's load before choosing slots to move.</summary>
     private const long SurveyMs = 2_000;
 
-    /// <summary>How long the sentinels skip a shard that found no slots to move.</summary>
+    /// <summary>How long rebalancing skips a shard after its master found no hash slots that it could move.</summary>
     private const long IndivisibleMs = 300_000;
 
     private (RebalanceMove Share, ShardLoadWeights Weights, long MapVersion, long DueAt)? _surveyed;

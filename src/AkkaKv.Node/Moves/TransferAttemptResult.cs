@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Moves;
 
-/// <summary>How a <see cref="SlotTransferAttempt"/> ends.</summary>
+/// <summary>The outcome of one <see cref="SlotTransferAttempt"/>, an attempt to copy the keys of moving hash slots to the target shard.</summary>
 internal abstract record TransferAttemptResult
 {
     /// <summary>The target shard of the slot move has confirmed all keys and writes, and the source has paused client requests for the moving slots.</summary>

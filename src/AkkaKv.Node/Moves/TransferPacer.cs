@@ -2,7 +2,7 @@ using AkkaKv.Node.DataNode;
 
 namespace AkkaKv.Node.Moves;
 
-/// <summary>Schedules a slot move's steps on the keyspace, leaving time for clients between two chunks of copied keys.</summary>
+/// <summary>Schedules a slot move's work on the keyspace thread, and leaves time for client requests between chunks of copied keys.</summary>
 /// <param name="host">The data node's services for slot moves.</param>
 /// <param name="state">The slot move's state at its source.</param>
 /// <param name="step">Advances the current slot transfer attempt.</param>
@@ -10,8 +10,8 @@ namespace AkkaKv.Node.Moves;
 internal sealed class TransferPacer(SlotMoveServices host, SlotExportStateMachine state, Action step, Action tick) : IKeyspaceWorkItem, IThreadPoolWorkItem
 {
     /// <summary>
-    /// The pause between two pieces of a key copy, about as long as one piece takes. On a small machine, two masters copying at full speed would leave no
-    /// processor time for clients.
+    /// The pause between two chunks of keys that a slot move copies, about as long as one chunk takes. Without it, two masters copying at full speed would
+    /// leave a small machine no CPU time for clients.
     /// </summary>
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(1);
 
@@ -22,8 +22,8 @@ internal sealed class TransferPacer(SlotMoveServices host, SlotExportStateMachin
 
     /// <summary>Asks the keyspace to run the slot move's next step. Safe from any thread.</summary>
     /// <remarks>
-    /// The message to the keyspace is posted from a worker thread. The posting thread may end up running everything in the keyspace's mailbox, which would keep
-    /// a socket thread from serving its other clients.
+    /// The request is posted to the keyspace actor from a worker thread, because the thread that posts a message may end up processing the actor's whole
+    /// mailbox. A socket thread that did so could not serve its other clients meanwhile.
     /// </remarks>
     public void RequestTurn()
     {
@@ -42,10 +42,12 @@ internal sealed class TransferPacer(SlotMoveServices host, SlotExportStateMachin
         }
     }
 
-    /// <summary>Schedules a check of the slot move for a timeout that ends before the next cron. Replaces the previously scheduled check.</summary>
+    /// <summary>
+    /// Schedules a timeout check of the slot move, for a timeout that expires before the next periodic tick. It replaces any previously scheduled check.
+    /// </summary>
     /// <remarks>
-    /// A check that finds the slot move still waiting schedules the next check. If earlier timers were not cancelled, every write and every periodic tick would
-    /// add one more timer that keeps repeating while the move waits.
+    /// While a slot move is waiting, each timeout check schedules the next one. If earlier timers were not cancelled, every write and every periodic tick would
+    /// start another such chain of timers.
     /// </remarks>
     public void TickAfter(long delayMs)
     {

@@ -8,7 +8,10 @@ namespace AkkaKv.Node.Operations;
 /// <summary>A node's current state, for metrics, health checks and the status page. It has one part per role.</summary>
 public sealed record NodeReport
 {
-    /// <summary>The roles that did not answer in time, because the node has only begun to start or a long script blocks it.</summary>
+    /// <summary>
+    /// The node's roles (data, sentinel, router) that did not answer the status query in time, because the node is still starting or is blocked by a long
+    /// script.
+    /// </summary>
     public RoleSet Silent { get; init; }
 
     /// <summary>Whether a changed secret file is unusable, so that the previous value is still in force.</summary>

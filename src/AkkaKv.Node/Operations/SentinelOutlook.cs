@@ -127,7 +127,10 @@ public sealed record MasterOutlook(
 /// <summary>A data node, whose state is <c>ok</c>, <c>behind</c> or <c>down</c>.</summary>
 public sealed record InstanceOutlook(string Address, bool IsMaster, string State, long Offset)
 {
-    /// <summary>An excerpt of the node's last INFO; empty if it has never answered, null if the view has no such details.</summary>
+    /// <summary>
+    /// An excerpt of the data node's last INFO reply to the sentinel; empty if the node has never answered, null if the sentinel's report does not include INFO
+    /// excerpts.
+    /// </summary>
     public string? Info { get; init; }
 
     /// <summary>The age of the data node's last INFO, in milliseconds.</summary>
@@ -159,7 +162,10 @@ public sealed record ProcessOutlook(string Id, string Name, string Address, stri
 /// <summary>A running slot move between two shards.</summary>
 public sealed record MoveOutlook(string From, string To, string Slots);
 
-/// <summary>The expiry of a process's most urgent certificate, and whether reloading changed files has failed.</summary>
+/// <summary>
+/// Whether one of a process's TLS certificates expires soon and how long the first such certificate has left, and whether reloading changed certificate or
+/// secret files has failed.
+/// </summary>
 public sealed record CredentialOutlook(bool ExpiresSoon, long SecondsLeft, bool HasReloadFailed)
 {
     internal static CredentialOutlook Fine => new(false, 0, false);

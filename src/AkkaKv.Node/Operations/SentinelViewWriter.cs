@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Operations;
 /// <summary>Writes one sentinel's view as the JSON of <c>/topology</c>.</summary>
 internal static class SentinelViewWriter
 {
-    /// <summary>The most failovers shown per master.</summary>
+    /// <summary>The maximum number of failovers that <c>/topology</c> lists for each master.</summary>
     private const int FailoversMax = 10;
 
     /// <summary>Serialises a sentinel's view of the cluster as JSON.</summary>

@@ -133,8 +133,8 @@ internal sealed class RespCall : IReplyListener
             first = TakeNextOutput();
         }
 
-        // Send before starting the timer and the receive, so that an already closed peer, or a short timeout on a busy machine, is reported as a failure to
-        // receive rather than to send.
+        // Send the request before starting the timeout timer and the receive. If the peer has already closed the connection, or a short timeout expires on a
+        // busy machine, the error is then reported as a receive failure and not as a send failure.
         connection.Send(first);
         if (_request.TimeoutKind == RequestTimeoutScope.AfterConnecting)
         {

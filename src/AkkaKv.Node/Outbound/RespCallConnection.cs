@@ -13,7 +13,7 @@ internal interface IReplyListener
     void OnClosed();
 }
 
-/// <summary>The connection of a <see cref="RespCall"/>. It cuts its input into replies.</summary>
+/// <summary>The connection over which a <see cref="RespCall"/> talks to another server. It splits the received bytes into complete replies.</summary>
 /// <param name="socket">The socket connected to the other server.</param>
 /// <param name="traffic">Counts the bytes sent and received on the connection.</param>
 /// <param name="lineLengthMax">

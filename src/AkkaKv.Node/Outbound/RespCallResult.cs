@@ -31,7 +31,7 @@ internal enum RespCallStage
     /// <summary>The login and setup commands, such as SELECT, are being exchanged.</summary>
     Preamble,
 
-    /// <summary>The other server has answered a login or setup command with an error, which ends the call.</summary>
+    /// <summary>The remote server has answered a login or setup command with an error, so the request is abandoned.</summary>
     Refused,
 
     /// <summary>The commands are being sent to the other server.</summary>

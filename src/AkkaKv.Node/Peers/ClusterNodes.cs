@@ -19,7 +19,7 @@ internal sealed class ClusterNodes
     /// <summary>Whether a node is a member of the cluster.</summary>
     public bool Has(HostPort node) => _nodes.ContainsKey(node);
 
-    /// <summary>The shard that a node has announced; null if it has not.</summary>
+    /// <summary>The name of the shard that a node has announced it belongs to; null if it has announced none.</summary>
     public string? ShardOf(HostPort node) => _shards.GetValueOrDefault(node);
 
     /// <summary>Records the shard that a node has announced.</summary>

@@ -12,7 +12,7 @@ namespace AkkaKv.Node.Peers;
 /// <param name="local">The actors of this node.</param>
 /// <param name="members">The other nodes of the cluster.</param>
 /// <param name="messenger">Sends messages to the other nodes.</param>
-/// <param name="memory">The node's persistent cluster record; null for a router.</param>
+/// <param name="memory">The cluster state that the node keeps on disk, such as the cluster id; null for a router.</param>
 /// <param name="rejoin">Holds the node's view of the shards.</param>
 /// <param name="clock">The node's clock.</param>
 internal sealed class NodeAnnouncer(
@@ -113,7 +113,7 @@ internal sealed class NodeAnnouncer(
             memory.Tick(rejoin.Shards.Map is not null, clock.MonotonicMs);
             PublishRecord();
 
-            // Send the cluster record again, because the sentinel's actor may have been restarted.
+            // Send the node's saved cluster state to the sentinel in this process again, because the sentinel's actor may have been restarted.
             local.Sentinel?.Post(memory.Update);
         }
 

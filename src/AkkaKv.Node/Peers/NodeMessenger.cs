@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Peers;
 
-/// <summary>Sends messages to the other nodes, chosen by role or by shard. A node of another cluster gets only announcements.</summary>
+/// <summary>
+/// Sends messages to other nodes, selected by role or by shard. A node that belongs to another cluster is sent only the messages in which this node announces
+/// itself.
+/// </summary>
 internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, PersistedClusterState? memory)
 {
     /// <summary>Whether the given node has announced a cluster id that differs from this node's.</summary>
@@ -48,9 +51,9 @@ internal sealed class NodeMessenger(IClusterLinks links, ClusterNodes members, P
     }
 
     /// <summary>
-    /// The other sentinels among the cluster members or, if there are none, the seed nodes, which may be sentinels. The fallback matters to a restarted master:
-    /// it gets its lease from the seed nodes before it is a member again, but cannot serve the slots of an interrupted slot move until a sentinel has cancelled
-    /// that move.
+    /// Returns the other sentinels among the cluster members or, if there are none, the seed nodes, which may be sentinels. A restarted master needs this
+    /// fallback: it gets its lease before it has rejoined the cluster, but cannot serve the slots of an interrupted slot move until a sentinel has cancelled
+    /// the move.
     /// </summary>
     public List<HostPort> FindSentinels() => members.With(RoleNames.Sentinel).Any()
         ? [.. members.With(RoleNames.Sentinel)]

@@ -1,8 +1,8 @@
 namespace AkkaKv.Node.Peers;
 
 /// <summary>
-/// Limits the published messages in flight to one other node, which remoting would otherwise queue without limit. A probe follows the messages, and its answer
-/// confirms that all earlier ones have arrived or are lost. Messages beyond the limit are dropped, since PUBLISH promises at-most-once delivery.
+/// Limits the pub/sub messages in flight to one other node, which Akka remoting would otherwise queue without limit. A probe is sent after the messages, and
+/// its answer confirms that they are no longer in flight. Messages beyond the limit are dropped, since PUBLISH promises only at-most-once delivery.
 /// </summary>
 internal sealed class PublishFlowControl
 {
@@ -19,7 +19,10 @@ internal sealed class PublishFlowControl
     private long _confirmed;
     private long _dropped;
 
-    /// <summary>Whether a published message of this size may be sent to the node; if so, the message is counted.</summary>
+    /// <summary>
+    /// Whether flow control allows a pub/sub message to be sent to the peer node. If so, the message's bytes are counted as in flight; otherwise it is counted
+    /// as dropped.
+    /// </summary>
     public bool TrySend(int bytes)
     {
         if (_sent - _confirmed >= BytesMax)
@@ -32,8 +35,14 @@ internal sealed class PublishFlowControl
         return true;
     }
 
-    /// <summary>If a flow control probe is due, returns the total bytes of published messages sent so far, which the probe carries; otherwise null.</summary>
-    /// <param name="again">Whether to repeat a probe that may have been lost. A probe is then due whenever enough bytes are unconfirmed.</param>
+    /// <summary>
+    /// Decides whether a pub/sub flow control probe is due to be sent to the peer node. If so, returns the value for the probe to carry: the total bytes of
+    /// published messages sent so far. Otherwise returns null.
+    /// </summary>
+    /// <param name="again">
+    /// Whether to repeat a flow control probe that may have been lost. If true, a probe is due whenever enough bytes are unconfirmed, even if an earlier probe
+    /// already covered them.
+    /// </param>
     public long? TakeProbe(bool again) => _sent - (again ? _confirmed : _probed) >= ProbeEveryBytes ? _probed = _sent : null;
 
     /// <summary>

@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Peers;
 /// <param name="members">The other nodes of the cluster.</param>
 /// <param name="messenger">Identifies the nodes that belong to other clusters.</param>
 /// <param name="createProbe">
-/// Creates a flow control probe for a given byte position in the forwarded pub/sub messages. The receiving node echoes that position.
+/// Creates the flow control probe that asks another node to confirm the forwarded pub/sub messages up to a given byte position.
 /// </param>
 /// <param name="warnOfDrops">Called every second with the number of messages dropped for a node, if any were.</param>
 internal sealed class PublishRelay(

@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Peers;
 /// <summary>Passes the sentinels' updates about shards and masters to this node's keyspace and router.</summary>
 /// <param name="self">This node's announcement, with its roles and address.</param>
 /// <param name="local">The actors of this node.</param>
-/// <param name="memory">Refuses slot maps that contradict the node's own; null for a router.</param>
+/// <param name="memory">The node's persisted cluster state, used to reject slot maps that contradict it; null on a router.</param>
 /// <param name="rejoin">Stores what this node currently knows about the shards and the slot map.</param>
 /// <param name="settings">
 /// Fetches the cluster's users and settings from other data nodes when this node gets its first slot map; null if this is not a data node.

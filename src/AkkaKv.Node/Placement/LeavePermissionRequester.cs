@@ -71,7 +71,7 @@ internal sealed class LeavePermissionRequester(
         }
     }
 
-    /// <summary>Handles the answer of another shard's node that it keeps running.</summary>
+    /// <summary>Called when a data node of another shard answers this stopping node that it will keep running.</summary>
     public void OnDataNodeAnswered() => _wait?.HearOtherShard(Now);
 
     /// <summary>Handles a sentinel's verdict on whether this node may stop.</summary>
@@ -85,7 +85,7 @@ internal sealed class LeavePermissionRequester(
         wait.HearSentinel(Now);
         if (verdict == NodeStopDecision.GoAndRelease)
         {
-            // Ask the keyspace to confirm that no data is lost if this node leaves its shard. The keyspace sends its answer to <c>ShardAssignment</c>.
+            // Ask the keyspace to confirm that no data is lost if this node leaves its shard. The keyspace sends its answer to ShardAssignment.
             keyspace.Post(new ReleaseAssignment(IsByOperator: false));
         }
         else if (verdict != NodeStopDecision.Stay)

@@ -13,7 +13,8 @@ internal sealed record ManualShardAssignment(ShardAssignmentNotice Assignment);
 internal sealed record VerifiedShardAssignment(ShardAssignmentNotice Assignment);
 
 /// <summary>
-/// Asks whether a stopping node may leave. Answered with a <see cref="NodeStopDecision"/> once it may; never with <see cref="NodeStopDecision.Stay"/>.
+/// Asks for permission for a stopping node to leave the cluster. The <see cref="NodeStopDecision"/> is sent only once the node may leave, so it is never
+/// <see cref="NodeStopDecision.Stay"/>.
 /// </summary>
 /// <param name="SinceMs">When the stop was requested, by <see cref="IClock.MonotonicMs"/>.</param>
 internal sealed record AwaitLeavePermission(long SinceMs);

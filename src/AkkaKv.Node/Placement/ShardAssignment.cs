@@ -10,14 +10,14 @@ namespace AkkaKv.Node.Placement;
 /// <param name="isSpare">Whether the node has no shard now.</param>
 /// <param name="departure">Shows whether the node is stopping; a stopping node accepts no assignment from the sentinels.</param>
 /// <param name="keyspace">
-/// The keyspace's mailbox. Only the keyspace knows for certain that leaving the shard loses nothing: slots may be arriving at this moment.
+/// The keyspace actor's mailbox. Only the keyspace can confirm that leaving the shard loses no data, because a slot import may be in progress.
 /// </param>
 /// <param name="turns">Schedules timers that run inside the owning actor.</param>
 /// <param name="changed">Called when the node's shard assignment has changed, to restart the node with the new one.</param>
 internal sealed class ShardAssignment(
     bool isSpare, LeavePermissionRequester departure, IMailbox keyspace, IActorWorkScheduler turns, Action<ShardAssignmentChange> changed)
 {
-    /// <summary>Time for the user to get the command's reply before the node restarts.</summary>
+    /// <summary>The delay before a node restarts with a manually chosen shard assignment, so that the operator first gets the command's reply.</summary>
     private static readonly TimeSpan ReplyTime = TimeSpan.FromMilliseconds(200);
 
     private ShardAssignmentNotice? _assignment;

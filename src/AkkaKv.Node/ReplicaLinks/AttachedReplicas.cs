@@ -89,7 +89,7 @@ internal sealed class AttachedReplicas
     /// <summary>How many observers of the replication stream are attached.</summary>
     public int ObserverCount => _replicas.Count - Roster.Count;
 
-    /// <summary>The attached replicas as INFO shows them, without observers.</summary>
+    /// <summary>The attached replicas that INFO lists. Clients that only observe the replication stream are left out.</summary>
     public AttachedReplicaList Roster { get; } = new();
 
     /// <summary>The number of full resynchronisations that replicas have requested.</summary>
@@ -320,8 +320,8 @@ internal sealed class AttachedReplicas
     }
 
     /// <summary>
-    /// Starts sending the unsent part of the replication stream to its observers (readers that are not replicas). Observers need the stream only at a backup
-    /// checkpoint, so between checkpoints this is called only for large chunks, which saves the master a send after every keyspace message.
+    /// Starts sending the pending replication stream to observers (readers that are not replicas). They need it only at backup checkpoints, so in between the
+    /// master calls this only once a lot has accumulated, which avoids a send after every keyspace message.
     /// </summary>
     public void WakeObservers()
     {

@@ -18,10 +18,10 @@ internal sealed class FailedReplicatedCommandCounter(ReplicationContext context)
     private long _unsaid;
     private long _saidAtMs = long.MinValue / 2;
 
-    /// <summary>Whether a command from the master has failed since the last full resynchronisation.</summary>
+    /// <summary>Whether a command replicated from the master has failed on this replica since the last full resynchronisation.</summary>
     public bool Any => _count > 0;
 
-    /// <summary>Counts a failed command, and logs it unless one was logged recently.</summary>
+    /// <summary>Counts a command from the master that failed on this replica, and logs it unless another failure was logged recently.</summary>
     public void Add(in RequestArguments request, ReplyWriter reply, long nowMs)
     {
         _count++;

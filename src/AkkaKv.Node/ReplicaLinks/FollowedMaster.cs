@@ -177,7 +177,7 @@ internal sealed class FollowedMaster
         return view.State == UpstreamState.Streaming ? view with { State = UpstreamState.Loading } : view;
     }
 
-    /// <summary>Stores the link's state for INFO. Called by the link's actor.</summary>
+    /// <summary>Stores the state of the replication link to the master, for INFO. Called by the actor that connects to the master.</summary>
     public void PublishView(int generation, MasterLinkStatus view)
     {
         Volatile.Write(ref _view, view);
@@ -222,8 +222,8 @@ internal sealed class FollowedMaster
     }
 
     /// <summary>
-    /// Creates a store for the master's snapshot, configured like the node's own. It keeps the node's hash seed unless the snapshot has one. Called by the
-    /// link's actor.
+    /// Prepares to load the master's snapshot into a new store that is configured like this node's own. The store uses this node's hash seed unless the
+    /// snapshot has one. Called by the actor that connects to the master.
     /// </summary>
     public SnapshotLoad BeginLoad(UpstreamEffect.BeginSnapshotLoad begin)
     {

@@ -41,7 +41,7 @@ internal sealed class FullSyncCoordinator(
         Perform();
     }
 
-    /// <summary>Called when a replica can take the next piece of its snapshot.</summary>
+    /// <summary>Called when a replica is ready to receive the next chunk of its snapshot.</summary>
     public void Ready(SharedReplicaLinkState feed)
     {
         _queue.Ready(Now, feed.Number, _outbox);
@@ -123,7 +123,10 @@ internal sealed class FullSyncCoordinator(
         }
     }
 
-    /// <summary>Takes a snapshot of the whole keyspace at the current offset. The stream continues from there with a new SELECT.</summary>
+    /// <summary>
+    /// Takes a snapshot of the whole keyspace at the current replication offset, for a full resynchronisation. The replication stream after that offset starts
+    /// with a SELECT.
+    /// </summary>
     private void Begin(IReadOnlyList<long> numbers)
     {
         var engine = context.Engine;
@@ -133,8 +136,8 @@ internal sealed class FullSyncCoordinator(
             return;
         }
 
-        // A replica that asks for a filtered snapshot (REPLCONF rdb-filter-only) never shares it with others, so only the first replica's handshake needs
-        // checking for a filter.
+        // Check only the first replica's handshake for a snapshot filter (REPLCONF rdb-filter-only), because a filtered snapshot is never shared with other
+        // replicas.
         var handshake = replicas.Find(numbers[0])?.Feed.Session.Handshake;
         var isForValkey = numbers.Any(number => replicas.Find(number)?.Feed.Dialect == ReceiverFormatSupport.Valkey9);
         if (handshake is { ExcludesData: true })

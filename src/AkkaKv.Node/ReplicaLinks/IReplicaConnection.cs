@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>The connection of a replica, as the actor that feeds it sees it. Every member may be used from any thread.</summary>
+/// <summary>A replica's connection, as used by the actor that sends it the replication stream. Thread-safe.</summary>
 internal interface IReplicaConnection
 {
     /// <summary>The address that the replica connects from.</summary>
@@ -28,7 +28,7 @@ internal interface IReplicaConnection
     /// <summary>Raised on the sending thread whenever all queued bytes have been sent.</summary>
     event Action? Drained;
 
-    /// <summary>Accounts the connection's buffer memory to <paramref name="other"/> from now on, so that it no longer counts as client memory.</summary>
+    /// <summary>From now on, counts the replica connection's buffer memory in <paramref name="other"/> instead of as client memory.</summary>
     void CountMemoryIn(TrafficCounters other);
 
     /// <summary>Queues everything in <paramref name="output"/> for the replica, and empties that buffer.</summary>

@@ -13,9 +13,9 @@ internal interface IReplicationActors
     IReplicaMailbox StartReplica(string name, Func<IReplicationLinkActor, ReplicationStreamSender> createCore);
 }
 
-/// <summary>The actor that feeds a replica, as the keyspace sees it.</summary>
+/// <summary>The keyspace's handle to the actor that sends the replication stream to one replica.</summary>
 internal interface IReplicaMailbox : IMailbox
 {
-    /// <summary>Stops the actor, which closes the replica's connection.</summary>
+    /// <summary>Stops the actor that sends the replication stream to the replica, and thereby closes the replica's connection.</summary>
     void Stop();
 }

@@ -40,8 +40,8 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     }
 
     /// <summary>
-    /// Logs that a Redis replica could not be probed for the commands that it supports. A refused replica reconnects every second, so this is logged only as
-    /// often as its refusal.
+    /// Logs that a Redis replica could not be asked which commands it supports. The warning is rate-limited like the one about refusing a replica, because a
+    /// refused replica reconnects every second.
     /// </summary>
     public void LogAssumedDialect(SharedReplicaLinkState feed)
     {
@@ -115,8 +115,8 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     }
 
     /// <summary>
-    /// Finds a key that the replica's server version cannot store. Hashes with expiring fields are found through the database's expiry index. Other such keys,
-    /// like streams, are found only during a snapshot, so only the last one found is rechecked here.
+    /// Finds a key that the replica's server version cannot store. Hashes with expiring fields are looked up in the database's expiry index. Other unsupported
+    /// keys, such as streams, are discovered only while a snapshot is written, so this only checks whether the last one discovered still exists.
     /// </summary>
     private IncompatibleKey? FindObstacle(ReceiverFormatSupport dialect, IncompatibleKey? last)
     {

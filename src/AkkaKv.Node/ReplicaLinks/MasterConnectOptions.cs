@@ -19,7 +19,9 @@ internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings
     /// <summary>The master that the configuration names; null: none.</summary>
     public HostPort? ConfiguredMaster { get; } = settings.Replication.ReplicaOf;
 
-    /// <summary>The master that an operator has named. It may belong to another cluster, as when data are copied from one to the other.</summary>
+    /// <summary>
+    /// The master that an operator has told this node to replicate from. It may belong to another cluster, for example when data is copied between clusters.
+    /// </summary>
     public (string Host, int Port)? ChosenByOperator { get; set; }
 
     /// <summary>The certificates for connections to other servers (tls-replication); null: no TLS.</summary>

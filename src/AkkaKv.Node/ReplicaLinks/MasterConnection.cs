@@ -8,8 +8,9 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// so the buffer always has exactly one owner.
 /// </summary>
 /// <remarks>
-/// The replication link's actor, and with it the keyspace, runs inline on the thread that posts to it. Threads that serve clients may do this for the command
-/// stream, but a snapshot is loaded by a worker. Other socket threads carry cluster messages, and must not wait for a long command.
+/// The replication link's actor, and with it the keyspace, runs inline on whichever thread posts a message to it. A socket thread that serves clients may
+/// therefore run the master's commands, but snapshots are loaded on a worker thread. The other socket threads carry cluster messages and must not be blocked by
+/// a long command.
 /// </remarks>
 internal sealed class MasterConnection : TcpConnection
 {
@@ -56,7 +57,7 @@ internal sealed class MasterConnection : TcpConnection
         Volatile.Write(ref _isResuming, 1);
         ContinueReceiving();
 
-        // If input from the master arrived during the call above, notify the link's actor now, on this thread.
+        // If data from the master arrived synchronously while receiving was being resumed, notify the replication link's actor now, on this thread.
         if (Interlocked.Exchange(ref _isResuming, 0) == 0)
         {
             _announce();

@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>A work item that the link to the master posts to the keyspace actor.</summary>
+/// <summary>A work item that a replica's replication link sends to the keyspace actor.</summary>
 internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int generation) : IKeyspaceWorkItem
 {
     protected FollowedMaster Master { get; } = master;
@@ -39,7 +39,7 @@ internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int genera
         public override void Execute(KeyspaceWorkContext turn) => Master.AnswerFailover(Generation, accepted);
     }
 
-    /// <summary>The link to the master has gone up or down.</summary>
+    /// <summary>Tells the keyspace actor that the replica's link to its master has gone up or down.</summary>
     internal sealed class MasterLinkStateChanged(FollowedMaster master, int generation, bool isUp) : MasterLinkKeyspaceWork(master, generation)
     {
         public override void Execute(KeyspaceWorkContext turn) => Master.ChangeLink(Generation, isUp, turn.NowMs);

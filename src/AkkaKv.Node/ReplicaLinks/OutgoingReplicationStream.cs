@@ -26,7 +26,7 @@ internal sealed class OutgoingReplicationStream(
     /// <summary>Whether this master has ended its replication stream for a shutdown, and some replica has not yet confirmed all of it.</summary>
     public bool HasLaggingReplica => _end is { } end && !master.IsFollowing && !replicas.Roster.HaveAll(end);
 
-    /// <summary>Schedules a REPLCONF GETACK to the replicas for the end of the current keyspace message.</summary>
+    /// <summary>Schedules a REPLCONF GETACK, to be sent to the replicas when the keyspace actor has finished handling its current message.</summary>
     public void RequestAcknowledgements() => _acksWanted = true;
 
     /// <summary>Appends the pending REPLCONF GETACK; see <see cref="WantsAcknowledgements"/>.</summary>
@@ -89,7 +89,7 @@ internal sealed class OutgoingReplicationStream(
         replicas.DropAll();
     }
 
-    /// <summary>To be called several times a second while the offset may move: pings the replicas and trims the backlog.</summary>
+    /// <summary>Pings the replicas and trims the replication backlog. Call it several times a second while the replication offset may advance.</summary>
     public void Cron()
     {
         var now = context.MonotonicMs;

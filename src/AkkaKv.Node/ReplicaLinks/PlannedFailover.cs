@@ -62,8 +62,8 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
     }
 
     /// <summary>
-    /// Whether the master may append a REPLCONF GETACK to the replication stream, which advances the offset. A planned failover allows just one, at its start,
-    /// to avoid waiting up to a second for the replicas' periodic confirmations.
+    /// Whether the master may append REPLCONF GETACK to the replication stream, which advances the offset. During a planned failover only one is allowed, at
+    /// the start, so that the master need not wait up to a second for the replicas' next periodic ACK.
     /// </summary>
     public bool MayAskForConfirmation()
     {

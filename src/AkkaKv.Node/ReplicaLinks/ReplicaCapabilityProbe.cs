@@ -9,10 +9,10 @@ namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>Determines which commands and data types a replica understands.</summary>
 /// <remarks>
-/// AkkaKv and Valkey replicas state their capabilities in the handshake. Redis does not: 7.0 and 7.4 send the same handshake, and so do 8.0 and 8.8. So a Redis
-/// replica is probed on its own port with argument-less commands, which it rejects as unknown or as incomplete before it asks for a password. Only the host
-/// that has connected is probed, never an address that it has announced. If probing fails, the oldest version with that handshake is assumed, because refusing
-/// a replica shows in both servers' logs, while a command that it skips shows in neither.
+/// AkkaKv and Valkey replicas state their capabilities in the handshake. Redis does not: 7.0 and 7.4 send the same handshake, and so do 8.0 and 8.8. A Redis
+/// replica is therefore probed on its own port with commands that lack their arguments; it rejects each as unknown or as incomplete before it asks for a
+/// password. The probe goes only to the host that connected, never to an address that the replica announced. If probing fails, the oldest version with that
+/// handshake is assumed. That is the safer error: a refused replica appears in both servers' logs, whereas a command that a replica skips appears in neither.
 /// </remarks>
 internal static class ReplicaCapabilityProbe
 {
@@ -80,8 +80,8 @@ internal static class ReplicaCapabilityProbe
             : null;
 
     /// <summary>
-    /// Whether the probed server could be a Redis replica: it must not know DELIFEQ, which no Redis has, and must refuse WAIT, which only a master executes.
-    /// Behind a tunnel, the replica's port may lead to a different server, even to this node.
+    /// Whether the server that answered the capability probe could be a Redis replica: it must not know DELIFEQ, which Redis lacks, and must refuse WAIT, which
+    /// only masters execute. The check is needed because, behind a tunnel, the replica's port may lead to a different server, even to this node.
     /// </summary>
     private static bool MayBeRedisReplica(ReadOnlySpan<byte> foreign, ReadOnlySpan<byte> wait) => Knows(foreign) == false && wait.StartsWith("-"u8);
 

@@ -18,7 +18,7 @@ internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspa
         public override void Execute(KeyspaceWorkContext turn) => Replicas.ChangeState(feed, state);
     }
 
-    /// <summary>Requests the next piece of a replica's snapshot, because the connection can take more.</summary>
+    /// <summary>Asks the keyspace actor for the next chunk of the snapshot being sent to a replica, because the connection has room for more data.</summary>
     internal sealed class SnapshotChunkRequest(AttachedReplicas replicas, SharedReplicaLinkState feed) : ReplicaKeyspaceWork(replicas)
     {
         public override void Execute(KeyspaceWorkContext turn) => Replicas.SyncsOf(feed).Ready(feed);

@@ -4,7 +4,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Applies CONFIG SET to the parts of replication. Used only inside the keyspace actor.</summary>
+/// <summary>Applies settings changed by CONFIG SET to the node's replication components. Used only inside the keyspace actor.</summary>
 internal sealed class ReplicationConfigApplier(
     ReplicationHistory history, ReplicationStreamMaintenance upkeep, AttachedReplicas replicas, FollowedMaster master, MasterConnectOptions access,
     ShardQuorum quorum)

@@ -39,7 +39,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     /// <param name="settings">The node's settings.</param>
     /// <param name="inForce">The current settings, including changes by CONFIG SET.</param>
-    /// <param name="tls">The certificates of the node's links.</param>
+    /// <param name="tls">The TLS certificates for the node's connections to other nodes.</param>
     /// <param name="traffic">Counts the node's bytes, those from its master included.</param>
     /// <param name="fence">The lease by which this node writes as a master; null: it needs none.</param>
     /// <param name="context">The data node's services that replication uses.</param>

@@ -7,7 +7,10 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>Makes the node a master or a replica, and changes its history, links and right to write accordingly. Used only inside the keyspace actor.</summary>
+/// <summary>
+/// Makes the node a master or a replica, and updates its replication id, replication connections and permission to write accordingly. Used only inside the
+/// keyspace actor.
+/// </summary>
 internal sealed class ReplicationRole(
     ReplicationContext context, ReplicationHistory history, FollowedMaster master, AttachedReplicas replicas, MasterConnectOptions access,
     MasterServingPermission right, IReplicationListener listener)
@@ -36,7 +39,7 @@ internal sealed class ReplicationRole(
         }
     }
 
-    /// <summary>Lets the link to the master begin, now that the node has loaded its data.</summary>
+    /// <summary>Allows this node, if it is a replica, to connect to its master, now that the node has loaded its data.</summary>
     public void Release()
     {
         _isReleased = true;
@@ -44,8 +47,8 @@ internal sealed class ReplicationRole(
     }
 
     /// <summary>
-    /// Restores the replication id and offset of the loaded data; without an id they begin a new history. A replica asks its master to resync from there. A
-    /// master keeps the id until <see cref="ConfirmMaster"/>, because it may still be ordered to follow another node.
+    /// Restores the replication id and offset that were saved with the loaded data, or generates a new id if none was saved. A replica asks its master to
+    /// resync from this position. A master keeps the id until <see cref="ConfirmMaster"/> is called, because it may still be told to become a replica.
     /// </summary>
     public void Restore(ReplicationId? id, long offset, int streamDatabase)
     {
@@ -60,7 +63,8 @@ internal sealed class ReplicationRole(
     }
 
     /// <summary>
-    /// Confirms this node as the master. A restored history goes on under a new id, so that replicas with a prefix of that history can resync partially.
+    /// Confirms this node as the master. If it restored a replication id from its data files, it switches to a new id and keeps the old one as its secondary
+    /// id, so that replicas that are not ahead of it can resync partially.
     /// </summary>
     public void ConfirmMaster()
     {
@@ -75,7 +79,7 @@ internal sealed class ReplicationRole(
         context.Engine.Propagation.ForgetSelectedDatabase();
     }
 
-    /// <summary>Finds out whether this master may write now.</summary>
+    /// <summary>Re-evaluates whether this node may currently accept writes as a master.</summary>
     public void RefreshWriteRight() => right.Refresh(IsReplica, _isReleased && !_isRestored);
 
     /// <summary>
@@ -118,8 +122,8 @@ internal sealed class ReplicationRole(
             "MASTER MODE enabled. New replication ID is {0}, the old one {1} is valid up to offset {2}", history.Id, history.SecondId, history.SecondOffset);
         if (master.Session.Failed.Any)
         {
-            // This node failed to execute some commands of its former master, but other replicas did execute them. Force a full resynchronisation, because
-            // after a partial one their data would differ from this new master's.
+            // This newly promoted master failed to execute some commands of its former master that the other replicas did execute. Force those replicas into a
+            // full resynchronisation, because after a partial one their data would differ from this node's.
             context.Log.Warning(
                 "This node could not execute all commands of its former master. Its data is now authoritative, and its replicas get a full resynchronisation");
             master.Session.Failed.Forget();
@@ -132,12 +136,14 @@ internal sealed class ReplicationRole(
     }
 
     /// <summary>
-    /// Makes the engine recheck its blocked clients after the current keyspace message. It cannot do so within a command, because those clients execute
-    /// commands.
+    /// Requests a recheck of the blocked clients once the keyspace actor has handled its current message. The recheck cannot run inside a command, because
+    /// unblocked clients execute commands themselves.
     /// </summary>
     public void NoteChange() => _hasChanged = true;
 
-    /// <summary>Whether <see cref="NoteChange"/> has asked for a recheck of the blocked clients since the last call.</summary>
+    /// <summary>
+    /// Whether <see cref="NoteChange"/> has requested a recheck of the blocked clients since this method was last called. Clears the request.
+    /// </summary>
     public bool TakeChange()
     {
         var hasChanged = _hasChanged;

@@ -5,19 +5,19 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>
-/// Sends one attached replica the snapshot, if it needs one, and then the stream from its offset. It runs outside the keyspace. It requests the next piece of
-/// the snapshot only when the socket can take more, and queues more of the stream only when the last piece is sent. So a slow or stalled replica delays no
-/// other.
+/// Sends one replica a snapshot, if it needs one, and then the replication stream from the replica's offset. It runs outside the keyspace actor, requests the
+/// next snapshot chunk only when the socket can take more, and queues more of the stream only when the previous chunk has been sent. A slow or stalled replica
+/// therefore delays no other.
 /// </summary>
 internal sealed class ReplicationStreamSender
 {
     /// <summary>The most bytes handed to the replica's connection at a time.</summary>
     private const int PieceMax = 256 * 1024;
 
-    /// <summary>While at least this many bytes are unsent, no more of the snapshot is requested.</summary>
+    /// <summary>No more snapshot chunks are requested while the replica's connection has at least this many unsent bytes.</summary>
     private const int UnsentMax = 4 * 1024 * 1024;
 
-    /// <summary>The lock that excludes <see cref="TrySendHere"/> while the replica's actor handles a message.</summary>
+    /// <summary>The lock that keeps <see cref="TrySendHere"/> from running while the actor that feeds the replica is handling a message.</summary>
     private readonly Lock _gate = new();
     private readonly MachineServices _machine;
     private readonly SharedReplicaLinkState _feed;
@@ -40,7 +40,9 @@ internal sealed class ReplicationStreamSender
     private long _takenBefore;
 
     /// <param name="feed">The replica's state, shared with the keyspace.</param>
-    /// <param name="replicas">The keyspace's list of attached replicas, which is reached only by messages.</param>
+    /// <param name="replicas">
+    /// The master's list of attached replicas. It belongs to the keyspace actor, so it may be accessed only by sending that actor a message.
+    /// </param>
     /// <param name="directory">The directory for temporary files.</param>
     /// <param name="context">The data node's services that replication uses.</param>
     /// <param name="actor">The actor that runs the replica's feeder.</param>
@@ -167,7 +169,10 @@ internal sealed class ReplicationStreamSender
         Pump();
     }
 
-    /// <summary>A replica that does not support the EOF marker needs the length first, so its snapshot is sent only when it is complete.</summary>
+    /// <summary>
+    /// Starts the snapshot for a replica. A replica that does not support the EOF marker needs the snapshot's length in advance, so its snapshot is written to
+    /// a temporary file first.
+    /// </summary>
     private void BeginSnapshot()
     {
         if (_feed.Session.Handshake.UnderstandsEndMark)
@@ -249,7 +254,10 @@ internal sealed class ReplicationStreamSender
     /// <summary>Whether the connection can take more of the snapshot. If not, <see cref="ReplicaMessage.SendQueueDrained"/> follows when it can.</summary>
     private bool TakesMore() => _feed.Connection.UnsentBytes < UnsentMax || !WaitsForNetwork();
 
-    /// <summary>Runs an operation on the spooled snapshot. On a disk error it closes the connection and returns false; the replica must reconnect.</summary>
+    /// <summary>
+    /// Runs an operation on the temporary file that buffers a replica's snapshot. On a disk error, closes the connection and returns false; the replica must
+    /// then reconnect.
+    /// </summary>
     private bool TrySpool(Action act)
     {
         try
@@ -410,7 +418,9 @@ internal sealed class ReplicationStreamSender
         return true;
     }
 
-    /// <summary>Whether some bytes for the replica are still unsent. If so, <see cref="ReplicaMessage.SendQueueDrained"/> follows.</summary>
+    /// <summary>
+    /// Whether some bytes for the replica are still unsent. If so, a <see cref="ReplicaMessage.SendQueueDrained"/> message arrives once they are sent.
+    /// </summary>
     private bool WaitsForNetwork()
     {
         if (_feed.Connection.UnsentBytes == 0)

@@ -134,7 +134,7 @@ internal sealed class ReplicationStreamSession(
         giveUp("a command from the master ran out of memory: this replica needs a full resynchronisation");
     }
 
-    /// <summary>The master's stream asks for a confirmation (REPLCONF GETACK).</summary>
+    /// <summary>Records that the master has asked this replica to confirm its replication offset (REPLCONF GETACK).</summary>
     public void RequestAck() => _ackRequested = _isExecuting;
 
     void ISessionHost.OutputReady()

@@ -6,8 +6,8 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>
-/// The state of one attached replica, shared by the keyspace and the replica's actor. Only the actor uses the session, and the keyspace releases the
-/// replication stream cursor; both use the other members.
+/// The master's state for one attached replica, shared by the keyspace actor and the actor that serves the replica. Only the replica's actor uses the session,
+/// and the keyspace releases the replication stream cursor. Both actors use the other members.
 /// </summary>
 internal sealed class SharedReplicaLinkState(long number, IReplicaConnection connection, ReplicaSession session, string endMark, TrafficCounters traffic)
 {
@@ -28,7 +28,7 @@ internal sealed class SharedReplicaLinkState(long number, IReplicaConnection con
     /// </summary>
     public ReplicationCursor? Cursor { get; set; }
 
-    /// <summary>The address and port under which the replica is known.</summary>
+    /// <summary>The replica's address and port, which serve as its name.</summary>
     public required string Name { get; init; }
 
     /// <summary>How log lines name the other end of the connection. Backups and copies use the replication protocol, but are not replicas.</summary>
@@ -50,8 +50,8 @@ internal sealed class SharedReplicaLinkState(long number, IReplicaConnection con
     }
 
     /// <summary>
-    /// Records when a replica last confirmed its offset. During normal streaming the replica's actor needs that only as a sign of life, so it can read the time
-    /// at its next timer tick.
+    /// Records the time of a replica's latest REPLCONF ACK. During normal streaming, the actor that serves the replica needs it only as a sign of life, so that
+    /// actor is not woken and reads the time at its next timer tick.
     /// </summary>
     public void NoteAck(long nowMs) => Volatile.Write(ref _ackedAtMs, nowMs);
 
@@ -96,6 +96,8 @@ internal sealed class SharedReplicaLinkState(long number, IReplicaConnection con
 
 /// <summary>A PSYNC that waits until it is known which commands and data types the replica supports.</summary>
 /// <param name="Asked">The replica's replication id; none if it has no history.</param>
-/// <param name="Offset">The replica's offset.</param>
-/// <param name="IsTakeover">Whether the replica has handed its master role to this node, and would take the role back after an error.</param>
+/// <param name="Offset">The replication offset from which the replica asks to continue.</param>
+/// <param name="IsTakeover">
+/// Whether the replica is a former master that is handing its role over to this node, and would become master again if its PSYNC got an error.
+/// </param>
 internal sealed record PendingPsync(ReplicationId Asked, long Offset, bool IsTakeover);

@@ -6,7 +6,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
 
-/// <summary>A snapshot from the master that is being loaded beside the node's data.</summary>
+/// <summary>Loads a master's snapshot into a separate store, leaving the replica's current data untouched.</summary>
 internal sealed class SnapshotLoad : IDisposable
 {
     private readonly RdbKeyspaceLoader _loader;
@@ -38,7 +38,7 @@ internal sealed class SnapshotLoad : IDisposable
     /// <summary>The members of the master's quorum at the moment of the snapshot; empty if it does not name any.</summary>
     public IReadOnlyList<string> QuorumMembers => _loader.QuorumMembers;
 
-    /// <summary>The texts of the master's libraries of functions.</summary>
+    /// <summary>The source code of the function libraries in the master's snapshot.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries => _loader.FunctionLibraries;
 
     /// <summary>The master's search indexes, once the snapshot is complete.</summary>

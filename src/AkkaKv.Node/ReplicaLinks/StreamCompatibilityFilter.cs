@@ -42,7 +42,8 @@ internal sealed class StreamCompatibilityFilter(ReceiverFormatSupport dialect)
     private long _left;
 
     /// <summary>
-    /// The key of the first command that the replica cannot understand, at which its replication stream must end; null if no such command was found.
+    /// The key in the first replicated command that the replica cannot understand; null if there was no such command. The replica's stream must end before that
+    /// command.
     /// </summary>
     public IncompatibleKey? Obstacle { get; private set; }
 
@@ -157,7 +158,9 @@ internal sealed class StreamCompatibilityFilter(ReceiverFormatSupport dialect)
         (_index, _wordLength) = (_index + 1, 0);
     }
 
-    /// <summary>Checks a RESTORE payload by its type, which is in its first bytes, and by the low byte of the version in its footer.</summary>
+    /// <summary>
+    /// Checks that the replica can read a RESTORE payload, judging by the RDB type in its first bytes and the low byte of the RDB version in its footer.
+    /// </summary>
     private void ReadPayload(ReadOnlySpan<byte> content, long offset)
     {
         var versionAt = _length - FooterLength - offset;

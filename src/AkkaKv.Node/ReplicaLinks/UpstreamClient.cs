@@ -10,7 +10,7 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// A replica's connection to its master. It owns the socket and runs the <see cref="UpstreamLink"/> state machine. It passes replicated commands to the
 /// keyspace in batches; it loads a snapshot itself, and passes it to the keyspace once it is complete.
 /// </summary>
-/// <param name="master">The keyspace's side of the link to the master.</param>
+/// <param name="master">The object that represents this replica's master inside the keyspace actor.</param>
 /// <param name="access">Provides the TLS certificates for each connection to the master.</param>
 /// <param name="traffic">Counts the bytes of the link to the master.</param>
 /// <param name="context">The data node's services that replication uses.</param>
@@ -194,7 +194,7 @@ internal sealed class UpstreamClient(
 
         Step(UpstreamInput.SnapshotLoadCompleted.Instance);
 
-        // During a receive, the buffer belongs to the socket's thread.
+        // Process the buffered bytes only if no receive is in progress, because the socket's thread owns the buffer during a receive.
         if (_connection is { } connection && !_isReceiving)
         {
             Advance(connection);
@@ -406,7 +406,7 @@ internal sealed class UpstreamClient(
         _load = null;
     }
 
-    /// <summary>Abandons the snapshot if loading reported a problem. Returns true in that case.</summary>
+    /// <summary>If <paramref name="problem"/> is not null, abandons loading the master's snapshot and returns true.</summary>
     private bool Check(string? problem)
     {
         if (problem is null)
@@ -433,7 +433,7 @@ internal sealed class UpstreamClient(
         actor.StartTimer(UpstreamMessage.MasterLinkTimerTick.Instance, TimeSpan.FromMilliseconds(Math.Max(0, deadline - Now)));
     }
 
-    /// <summary>Publishes the link's state for INFO: at once after a change, otherwise only periodically.</summary>
+    /// <summary>Publishes the state of the replica's link to its master for INFO: at once after a change, otherwise only periodically.</summary>
     private void ShowView(bool hasChanged)
     {
         if (!hasChanged && Now - _viewedAt < ViewPeriod.TotalMilliseconds)

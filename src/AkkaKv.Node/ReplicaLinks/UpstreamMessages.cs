@@ -5,8 +5,8 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>
-/// A message to the actor of the link to the master. A generation is the period in which one master is followed. Both sides ignore messages from an earlier
-/// generation.
+/// A message to the actor that runs a replica's link to its master. The generation number identifies one period of following a master; the link and the
+/// keyspace both ignore messages from an earlier generation.
 /// </summary>
 internal abstract record UpstreamMessage
 {
@@ -17,13 +17,13 @@ internal abstract record UpstreamMessage
     /// <summary>Makes the replication link follow the given master from now on.</summary>
     internal sealed record StartFollowingMaster(int Generation, UpstreamSettings Settings) : UpstreamMessage;
 
-    /// <summary>Gives the link to the master its changed settings.</summary>
+    /// <summary>Passes updated settings to a replica's link to its master.</summary>
     internal sealed record ChangeLinkSettings(int Generation, UpstreamSettings Settings) : UpstreamMessage;
 
     /// <summary>Makes the link to the master retry now, because a setting that made it fail may have changed.</summary>
     internal sealed record RetryConnectNow(int Generation) : UpstreamMessage;
 
-    /// <summary>Ends the link's delay before it reconnects, because REPLICAOF has named the same master again.</summary>
+    /// <summary>Tells the replication link to reconnect without waiting out its backoff delay, because REPLICAOF has named the same master again.</summary>
     internal sealed record EndReconnectBackoff(int Generation) : UpstreamMessage;
 
     /// <summary>Makes the replication link stop following the master.</summary>
@@ -32,7 +32,10 @@ internal abstract record UpstreamMessage
         public static readonly StopFollowingMaster Instance = new();
     }
 
-    /// <summary>Gives the link to the master the position to resync from, after all received commands are applied.</summary>
+    /// <summary>
+    /// Tells a replica's link to its master which replication id and offset to resync from. It is sent after the keyspace has applied all commands received so
+    /// far.
+    /// </summary>
     internal sealed record ResyncPosition(int Generation, ReplicationId Id, long Offset, QuorumMemberHello? Member) : UpstreamMessage;
 
     /// <summary>The result of an attempt to connect to the master: a socket, or the reason for the failure.</summary>
@@ -61,7 +64,7 @@ internal abstract record UpstreamMessage
     /// <summary>Tells the replication link to close its connection to the master, because the keyspace can no longer use that connection.</summary>
     internal sealed record DropMasterConnection(int Generation, string Reason) : UpstreamMessage;
 
-    /// <summary>The timer message of the actor of the link to the master.</summary>
+    /// <summary>The timer tick for the actor that runs a replica's link to its master.</summary>
     internal sealed record MasterLinkTimerTick : UpstreamMessage
     {
         public static readonly MasterLinkTimerTick Instance = new();

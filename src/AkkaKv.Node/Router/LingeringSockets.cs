@@ -5,7 +5,7 @@ namespace AkkaKv.Node.Router;
 /// loop.
 /// </summary>
 /// <remarks>
-/// A client whose connection lingers does not know that the connection is ending, and may keep sending. A closed socket would answer with a reset, and drop the
+/// A client does not know that the router is about to close its connection, and may keep sending. A closed socket would answer with a TCP reset, and drop the
 /// replies still in the kernel's buffer.
 /// </remarks>
 internal sealed class LingeringSockets

@@ -30,8 +30,8 @@ internal sealed class OnDemandTimer(IMailbox router, TimeSpan interval, Func<boo
 
         Interlocked.Exchange(ref _isRunning, 0);
 
-        // Run the periodic work once more. A request for it during the previous run saw the timer as still running and did not restart it, so that request
-        // would be lost.
+        // Run the periodic work once more. Another thread may have requested it just before the timer was marked as stopped, and that request would otherwise
+        // be lost.
         if (work())
         {
             Request();

@@ -13,7 +13,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Router;
 
-/// <summary>Accepts a router's clients and passes the masters' addresses to its loops. Its public members run on the router's actor.</summary>
+/// <summary>
+/// Accepts a router's client connections, and passes the masters' addresses to the router's per-thread event loops. Its public members run on the router's
+/// actor.
+/// </summary>
 internal sealed class RouterCore
 {
     private const int Backlog = 511;
@@ -32,7 +35,7 @@ internal sealed class RouterCore
 
     /// <summary>Creates a router whose ports are still closed.</summary>
     /// <param name="settings">The router's settings.</param>
-    /// <param name="tls">The certificates of the router's port and links.</param>
+    /// <param name="tls">The TLS certificates for the router's client port and for its outgoing connections.</param>
     /// <param name="hasShards">Whether several masters share the keys.</param>
     /// <param name="secret">The cluster's secret; empty if it has none.</param>
     /// <param name="machine">The router's clock and network.</param>
@@ -150,7 +153,8 @@ internal sealed class RouterCore
 
         var named = new MasterAddress(change.Host, change.Port, change.ConfigEpoch);
 
-        // One master may be reported by host name (over Akka.Cluster) and by IP address (over RESP), so check whether the two are the same host.
+        // The same master may be reported by host name (over Akka.Cluster) and by IP address (over RESP). If only the host differs from the known master's
+        // address, check whether both refer to the same host.
         if (_choice.Current is { } known && known != named && known with { Host = named.Host } == named)
         {
             _context.Machine.Network.AreSameHost(

@@ -25,8 +25,8 @@ internal sealed record RouterContext(MachineServices Machine, IMailbox Router, T
 internal sealed class RouterLoopHost : IRouterHost
 {
     /// <summary>
-    /// The TCP keepalive time of connections to masters. A machine that loses power does not close its connections. If its node comes back as master, only a
-    /// keepalive probe ends the connections on which the router is just waiting.
+    /// The TCP keepalive time of the router's connections to masters. A machine that loses power does not close its connections. If it comes back as master,
+    /// only a keepalive probe reveals that a connection on which the router sends nothing is dead.
     /// </summary>
     private const int KeepaliveSeconds = 10;
 
@@ -118,8 +118,9 @@ internal sealed class RouterLoopHost : IRouterHost
 
     void IRouterHost.Connect(MasterAddress master, RouterEndpoint endpoint, IRouterSocket? beside)
     {
-        // The threads that serve client sockets can also serve this outgoing socket only if it is opened by a blocking connect. Such a connect is quick when we
-        // already have a connection to the same IP address. It is not used with TLS, which needs the host name to check the certificate.
+        // Open the socket to the master with a blocking connect where possible, because only then can the I/O threads of the client sockets serve it too.
+        // Blocking is brief if we already have a connection to the same IP address. TLS rules this out, because it needs the host name to check the
+        // certificate.
         var request = beside is RouterSocket open && _context.LinkTls is null
             ? new ConnectRequest(open.RemoteEndPoint.Address.ToString(), master.Port) { SharesAcceptedThreads = true }
             : new ConnectRequest(master.Host, master.Port, _context.LinkTls);

@@ -4,7 +4,7 @@ using AkkaKv.Routing;
 
 namespace AkkaKv.Node.Router;
 
-/// <summary>A connection of the router, to a client or to a master. It passes its events to an endpoint of its loop.</summary>
+/// <summary>A router's TCP connection to a client or a master. It passes socket events to its <c>RouterEndpoint</c> on the router's event loop.</summary>
 internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traffic, RouterLoopHost host, RouterEndpoint endpoint)
     : TcpConnection(socket, traffic), IRouterSocket
 {

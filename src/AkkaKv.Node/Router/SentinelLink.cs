@@ -10,7 +10,10 @@ namespace AkkaKv.Node.Router;
 /// <param name="masterName">The name of the master whose address is requested from the sentinel.</param>
 /// <param name="tls">The certificates for the connection to the sentinel; null without TLS.</param>
 /// <param name="network">The network on which the connections to the sentinel are opened.</param>
-/// <param name="self">The link's actor, which receives the sentinel's answers, <see cref="SentinelReached"/> and <see cref="SentinelLost"/>.</param>
+/// <param name="self">
+/// The actor that owns this link to a sentinel. It receives the sentinel's answers and the <see cref="SentinelReached"/> and <see cref="SentinelLost"/>
+/// messages.
+/// </param>
 /// <param name="log">The log of the link to the sentinel.</param>
 internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsContext? tls, INetwork network, IMailbox self, ILog log)
 {
@@ -33,7 +36,7 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
     /// <summary>Asks the sentinel for the master's address again.</summary>
     public void Poll() => _subscription?.Ask();
 
-    /// <summary>Logs a lost connection, but not every failed attempt during an outage.</summary>
+    /// <summary>Logs that a sentinel has become unreachable, without repeating the message for every failed reconnection attempt.</summary>
     public void OnLost(SentinelLost lost)
     {
         if (_wasReachable)
@@ -81,5 +84,5 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
 /// <summary>To a sentinel link's actor: the connection is established.</summary>
 internal sealed record SentinelReached;
 
-/// <summary>To a sentinel link's actor: the connection has ended, or could not be made.</summary>
+/// <summary>Tells the actor of a router's link to a sentinel that the connection has ended or could not be established.</summary>
 internal sealed record SentinelLost(string Reason, bool WasConnected);

@@ -29,8 +29,8 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     }
 
     /// <summary>
-    /// Queries the epoch first and the address second, because between a promotion and the end of its failover SENTINEL MASTER still shows the old master's
-    /// address with the new epoch. Safe from any thread.
+    /// Asks the sentinel for the master's epoch and then for its address. The address needs a second command because, between a promotion and the end of its
+    /// failover, SENTINEL MASTER shows the old master's address with the new epoch. Safe to call from any thread.
     /// </summary>
     public void Ask() => SendRequests(["SENTINEL", "MASTER", masterName], ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", masterName]);
 
@@ -99,9 +99,9 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     }
 
     /// <summary>
-    /// Whether the address from GET-MASTER-ADDR-BY-NAME belongs to the epoch from SENTINEL MASTER, which shows a new epoch before the sentinel has saved and
-    /// reports the new address. Normally both commands must show the same address. While the sentinel leads a failover, SENTINEL MASTER still shows the old
-    /// master, so the addresses must differ.
+    /// Whether the master address from GET-MASTER-ADDR-BY-NAME belongs to the epoch from SENTINEL MASTER. The check is needed because a sentinel shows a new
+    /// epoch at once, but the new address only after saving it. Normally both commands must show the same address. While the sentinel leads a failover they
+    /// must differ, because SENTINEL MASTER still shows the old master.
     /// </summary>
     private bool BelongsToEpoch(string host, string port)
     {

@@ -5,8 +5,8 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.Saving;
 
 /// <summary>
-/// One BGSAVE. It serialises pieces of the RDB inside the keyspace actor, between requests, and another thread writes them. It posts itself to the keyspace to
-/// continue.
+/// One BGSAVE. It serialises the RDB in chunks inside the keyspace actor, between requests, and another thread writes the chunks to the file. It schedules each
+/// next chunk by posting itself to the keyspace actor.
 /// </summary>
 internal sealed class BackgroundSave : IKeyspaceWorkItem
 {
@@ -55,7 +55,7 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
         GoOn();
     }
 
-    /// <summary>Discards a save that was never started.</summary>
+    /// <summary>Discards a background save that was created but never started.</summary>
     public void Drop()
     {
         IsCancelled = true;
@@ -82,7 +82,8 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
     /// <inheritdoc/>
     public void Execute(KeyspaceWorkContext turn)
     {
-        // Ignore a duplicate call: abandoning the background save posts it to the keyspace again, even if it is already queued.
+        // The background save may run again after its cleanup has finished, because abandoning it posts it to the keyspace actor even if it is already queued.
+        // Ignore that extra run.
         if (_isCleared)
         {
             return;

@@ -50,7 +50,7 @@ internal sealed class DamagedFileHandler(
                 return;
             }
 
-            // The other members' answers arrive on a network thread, which must not wait for the disk.
+            // Move the damaged files on a worker thread, because this callback runs on a network thread, which must not block on the disk.
             machine.Workers.RunLong("loader", () => done(Move(damage)));
         }
     }

@@ -24,6 +24,6 @@ internal interface ISaveAndLoadHost
     /// <summary>The replication position to record in the append-only file; null if the shard does not use a quorum.</summary>
     AofPosition? GetAofPosition();
 
-    /// <summary>The replication position to store in an RDB file; null if there is none.</summary>
+    /// <summary>The replication id and offset to store in an RDB file; null if the node has none to store.</summary>
     RdbReplicationPosition? GetHistory();
 }

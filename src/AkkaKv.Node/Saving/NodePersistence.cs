@@ -72,7 +72,7 @@ internal sealed class NodePersistence
     /// <summary>Whether writes are refused because the last save failed and <c>stop-writes-on-bgsave-error</c> is on.</summary>
     public bool RefusesWrites => !_lastSaveOk && _stopWritesOnError && _savePoints.Count > 0;
 
-    /// <summary>The state of saving, for INFO.</summary>
+    /// <summary>The status of RDB saving, as reported by INFO.</summary>
     public RdbSaveInfo Facts => new()
     {
         LastSaveSeconds = _lastSaveSeconds,
@@ -245,7 +245,7 @@ internal sealed class NodePersistence
             return;
         }
 
-        // If writes are being refused because a save failed, retry the save now: the next <c>save</c> rule might not trigger for an hour, or ever.
+        // If writes are being refused because a save failed, retry the save now: the next save rule might not trigger for an hour, or ever.
         if (_isScheduled || RefusesWrites)
         {
             Begin();
@@ -304,7 +304,7 @@ internal sealed class NodePersistence
         _lastTryAt = _clock.Nanoseconds;
         if (Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
         {
-            // Too many snapshots are running. A scheduled save begins when one of them has ended.
+            // The background save cannot start, because too many snapshots are in progress. A scheduled save will start once one of them ends.
             return false;
         }
 

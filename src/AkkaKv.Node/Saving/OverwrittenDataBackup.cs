@@ -13,9 +13,9 @@ internal static class OverwrittenDataBackup
     /// Preserves the node's data files in a separate directory, with a new snapshot if no append-only file has the data. Returns an error text, or null.
     /// </summary>
     /// <param name="disk">The node's disk.</param>
-    /// <param name="persistence">The node's RDB file.</param>
+    /// <param name="persistence">The component that saves the node's RDB file and sets its data files aside.</param>
     /// <param name="aof">The node's append-only file.</param>
-    /// <param name="reason">Why the data are kept aside, as a clause for the log.</param>
+    /// <param name="reason">Why a copy of the node's data is kept, worded as a clause for the log message.</param>
     public static string? Keep(IDisk disk, NodePersistence persistence, NodeAof aof, string reason)
     {
         if (aof.IsComplete && aof.Flush() is null)

@@ -26,7 +26,7 @@ internal sealed class RdbFileLoad : IStartupDataLoader
     /// <param name="machine">The node's clock and disk.</param>
     /// <param name="file">The RDB file to load, which must exist.</param>
     /// <param name="store">The empty store to load into.</param>
-    /// <param name="use">Converts the file's LRU or LFU data into access clocks.</param>
+    /// <param name="use">Converts the LRU idle times or LFU counters in the RDB file to the per-key values that eviction uses.</param>
     /// <param name="verifyChecksum">Whether a wrong checksum is an error.</param>
     /// <param name="dropExpired">
     /// Whether to skip expired keys, as a master does. Expired keys are still loaded if the file records a replication id and offset.
@@ -60,7 +60,7 @@ internal sealed class RdbFileLoad : IStartupDataLoader
     /// <summary>The names of the Redis modules whose data in the RDB file were not loaded.</summary>
     public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
 
-    /// <summary>The replication history that the data belong to, if the file says so.</summary>
+    /// <summary>The replication id, offset and selected database that the RDB file records for its data; null if it records no valid id and offset.</summary>
     public (ReplicationId Id, long Offset, int StreamDatabase)? History =>
         _loader.ReplicationId is { } text && _loader.ReplicationOffset >= 0
         && ReplicationId.TryParse(System.Text.Encoding.Latin1.GetBytes(text), out var id) && !id.IsNone

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>The loading half of DEBUG RELOAD. It blocks the keyspace.</summary>
+/// <summary>Loads the RDB file for DEBUG RELOAD. No other command runs meanwhile.</summary>
 internal static class RdbReload
 {
     /// <summary>Loads the RDB file instead of the engine's data, or in addition to them. Returns the error reply, or null.</summary>

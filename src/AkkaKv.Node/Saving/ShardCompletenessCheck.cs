@@ -2,7 +2,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Saving;
 
-/// <summary>What a starting data node knows about its own shard. The member list is left out, because it may be out of date.</summary>
+/// <summary>
+/// The cluster id, shard name and master that a data node knows at startup. The shard's member list is left out, because it may be out of date.
+/// </summary>
 /// <param name="ClusterId">The cluster id that the node reports.</param>
 /// <param name="Name">The shard's name.</param>
 /// <param name="Master">The master that the node is to follow, as <c>host:port</c>; null: none.</param>
@@ -12,8 +14,8 @@ internal sealed record StartingNodeShardIdentity(string ClusterId, string Name, 
 internal static class ShardCompletenessCheck
 {
     /// <summary>
-    /// Whether the shard has every acknowledged write without this node. That holds if a master serves, or if a majority of all members has kept every write
-    /// that it confirmed: each acknowledged write is then on one of those members.
+    /// Whether the shard's other members have every acknowledged write without this node. They do if one of them is a serving master, or if members that have
+    /// lost none of their confirmed writes form a majority of the shard, since each acknowledged write is then on at least one of them.
     /// </summary>
     /// <param name="self">This node's name among the members.</param>
     /// <param name="memberCount">How many members the shard has, this node included.</param>

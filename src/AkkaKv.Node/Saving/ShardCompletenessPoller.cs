@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Saving;
 /// </summary>
 /// <param name="machine">The node's clock, timers and network.</param>
 /// <param name="own">This node's name and the members of its shard's quorum.</param>
-/// <param name="shard">Returns the current facts about the shard, on any thread.</param>
+/// <param name="shard">Returns this node's current cluster id, shard name and master. May be called on any thread.</param>
 /// <param name="others">Asks one quorum member for its replication state.</param>
 /// <param name="done">Called once, on any thread, with whether the other nodes have every acknowledged write.</param>
 /// <param name="cancellation">Stops asking the other quorum members before the next round.</param>

@@ -46,7 +46,7 @@ internal sealed class SnapshotBeforeFlush(MachineServices machine, ILog log)
 
             disk.Move(temporary, path, overwrite: true);
 
-            // The temporary name may still exist, because a rename does nothing if both names are hard links to the same file.
+            // Delete the temporary file even after renaming it, because a rename does nothing if the old and new names are hard links to the same file.
             disk.Delete(temporary);
             _keptAtMs = machine.Clock.MonotonicMs;
             log.Info("The last snapshot from before the flush is kept as {0}. Delete it when it is no longer needed.", path);

@@ -21,8 +21,8 @@ public sealed class FileWatcher(IDisk disk, IBackgroundWorkRunner workers) : IDi
     /// <param name="what">The name of the group of files in the log.</param>
     /// <param name="paths">Lists the files to watch; called at every poll.</param>
     /// <param name="apply">
-    /// Applies the contents on the watcher's thread, and returns an error text or null. It is also called for the initial contents, which may have changed
-    /// since the caller read them.
+    /// A callback that applies the watched files' contents, on the watcher's thread, and returns an error text or null. It is also called once at the start,
+    /// because the files may have changed since the caller read them.
     /// </param>
     /// <param name="log">Receives reload failures.</param>
     public WatchedFileGroup Watch(string what, Func<IEnumerable<string>> paths, Func<FileGroupReadResult, string?> apply, ILog log)

@@ -3,7 +3,8 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.Secrets;
 
 /// <summary>
-/// One group of files of a <see cref="FileWatcher"/>. Contents are applied only when two consecutive reads agree, so a half-finished change is never applied.
+/// A group of files that a <see cref="FileWatcher"/> reloads together. New contents are applied only when two consecutive reads agree, so that a half-written
+/// change is never applied.
 /// </summary>
 public sealed class WatchedFileGroup : IDisposable
 {

@@ -13,7 +13,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="settings">The sentinel's settings.</param>
 /// <param name="profile">The sentinel's options.</param>
 /// <param name="masters">The masters that the sentinel watches.</param>
-/// <param name="assignments">The shard assignments; null if the shards are declared.</param>
+/// <param name="assignments">The component that assigns data nodes to shards; null if the configuration lists the shards.</param>
 /// <param name="log">The sentinel's log.</param>
 internal sealed class ClusterScaleOutCoordinator(
     NodeSettings settings, SentinelIdentityAndSettings profile, WatchedMasters masters, ShardAssignerHost? assignments, ILog log)
@@ -36,9 +36,9 @@ internal sealed class ClusterScaleOutCoordinator(
     public bool HasShard(string masterName) => _joined.Contains(masterName) || _declared.Contains(masterName);
 
     /// <summary>
-    /// Handles a node's announcement of its shard. A restarted sentinel may watch masters without knowing that they are shards; this returns the masters that
-    /// it now recognises as shards. They are the master that the node names and, if shards are not declared in the configuration, the masters of shards that
-    /// the sentinels created. Such a shard may have been removed meanwhile, and would otherwise be watched forever.
+    /// Handles a node's announcement of its shard, and returns the watched masters that this sentinel now recognises as shards (after a restart it may not know
+    /// which are). These are the master that the node names and, unless the configuration lists the shards, the masters of shards that the sentinels created.
+    /// The latter are included because a shard that has since been removed would otherwise be watched forever.
     /// </summary>
     public IReadOnlyList<MasterSummary> Hear(NodeAnnouncement announcement, ClusterView view)
     {
@@ -137,9 +137,9 @@ internal sealed class ClusterScaleOutCoordinator(
     }
 
     /// <summary>
-    /// Handles a replica's report about a shard that owns slots but has no known master. This can happen after the sentinels have lost their state, when the
-    /// replicas follow a dead master or each other. The sentinel then watches one of the followed nodes as the master, so that a failover can replace it. All
-    /// sentinels pick the one with the smallest address.
+    /// Handles a replica's report about a shard that owns slots but has no known master. That can happen after the sentinels have lost their state, if the
+    /// replicas follow a dead master or each other. Of the nodes that the replicas follow, every sentinel then watches the one with the smallest address as the
+    /// master, so that a failover can replace it.
     /// </summary>
     private void HearReplica(DataNodeStatus status, ClusterView view, long now)
     {

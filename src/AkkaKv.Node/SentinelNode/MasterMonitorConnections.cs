@@ -8,7 +8,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.SentinelNode;
 
-/// <summary>A monitor's RESP connections, keyed by its link numbers. Translates their events into monitor inputs.</summary>
+/// <summary>
+/// The RESP connections of a sentinel's master monitor, keyed by the numbers that the monitor gave them. Converts replies and connection events into inputs for
+/// the monitor's state machine.
+/// </summary>
 /// <param name="monitor">The monitor's actor.</param>
 /// <param name="network">The network on which the monitor's connections are opened.</param>
 /// <param name="tls">The certificates for the monitor's connections; null without TLS.</param>
@@ -19,7 +22,7 @@ internal sealed class MasterMonitorConnections(IMailbox monitor, INetwork networ
     private readonly HashSet<int> _connecting = [];
     private readonly ActorConnector _connects = new(network);
 
-    /// <summary>Converts a reply to a monitor input.</summary>
+    /// <summary>Converts a RESP reply from a monitored server into an input for the sentinel's master monitor.</summary>
     public static SentinelInput Translate(MonitorLinkReply reply)
     {
         if (reply.Tag == SentCommandPurpose.Opinion && reply.Value is { Kind: RespKind.Array, Items.Count: 3 } opinion)
@@ -45,7 +48,7 @@ internal sealed class MasterMonitorConnections(IMailbox monitor, INetwork networ
         _connects.Connect(new ConnectRequest(open.Address.Host, open.Address.Port, tls), result => monitor.Post(new MonitorConnectResult(open, result)));
     }
 
-    /// <summary>Handles the end of an attempt to connect, and returns the resulting inputs for the monitor.</summary>
+    /// <summary>Handles the result of an attempt to connect, and returns the events to pass to the sentinel's master monitor.</summary>
     public SentinelInput[] OnConnectEnded(MonitorConnectResult ended)
     {
         var (link, host, result) = (ended.Open.Link, ended.Open.Address.Host, ended.Result);

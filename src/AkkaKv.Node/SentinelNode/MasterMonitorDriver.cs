@@ -67,7 +67,7 @@ internal sealed class MasterMonitorDriver(
         Step(new LeaseMessageArrived(forwarded.Message));
     }
 
-    /// <summary>Resumes the monitor's waiting effects after its state was saved.</summary>
+    /// <summary>Called when the sentinel's state has been saved. Performs the master monitor's effects that were waiting for the save.</summary>
     public void OnPersisted(StatePersisted persisted)
     {
         if (persisted.Ticket == _awaitedTicket)
@@ -203,8 +203,8 @@ internal sealed class MasterMonitorDriver(
     }
 
     /// <summary>
-    /// Removes all queued requests to save the monitor's state and returns the newest, since one write of the newest state covers them all. Effects queued
-    /// between those requests then run after a newer state is durable, which is no different from a network delay.
+    /// Removes all queued requests to save the master monitor's state and returns the newest, because saving the newest state makes the older saves
+    /// unnecessary. Effects that were queued between those requests then run later than they would have, which is as harmless as a network delay.
     /// </summary>
     private PersistMasterState TakeNewest(PersistMasterState newest)
     {
@@ -247,7 +247,7 @@ internal sealed class MasterMonitorDriver(
 
     /// <summary>A reply to a client's command, queued so that it is sent only after the command's other effects have been performed.</summary>
     /// <param name="Answered">The monitor's reply to a client's command.</param>
-    /// <param name="IsChange">Whether the command changed state that must be saved.</param>
+    /// <param name="IsChange">Whether the client's command changed sentinel state that must be saved to disk.</param>
     /// <param name="IsVote">Whether the reply may reveal this sentinel's vote, which must be durable before it is revealed.</param>
     private sealed record QueuedCommandReply(MonitorCommandReply Answered, bool IsChange, bool IsVote);
 }

@@ -77,7 +77,7 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
         }
     }
 
-    /// <summary>Handles a change in a monitor's summary of its master.</summary>
+    /// <summary>Records the updated status summary that the sentinel's monitor of one master has sent.</summary>
     public void OnSummary(MasterSummaryChanged changed)
     {
         masters.Update(changed.Summary);

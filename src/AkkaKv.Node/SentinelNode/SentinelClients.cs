@@ -73,7 +73,7 @@ internal sealed class SentinelClients(
         }
     }
 
-    /// <summary>Handles new requests; those that need no monitor are executed at once.</summary>
+    /// <summary>Handles a sentinel client's new requests. Those that need no answer from a master's monitor actor are executed at once.</summary>
     public void OnRequests(RequestsArrived arrived)
     {
         if (!_clients.TryGetValue(arrived.Connection, out var client))
@@ -353,7 +353,8 @@ internal sealed class SentinelClients(
     private sealed record PendingMonitorRequest(ConnectedClient Client, SentinelSubcommandRoute Route)
     {
         /// <summary>
-        /// The monitors to which the client's request was sent, each with the name of its master. A master's monitor may have been replaced since.
+        /// The monitor actors to which the client's request was sent, each with the name of the master that it watches. Some of these actors may have been
+        /// replaced since.
         /// </summary>
         public Dictionary<IMailbox, string> Asked { get; } = [];
 

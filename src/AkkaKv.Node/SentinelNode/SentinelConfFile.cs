@@ -83,7 +83,9 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
             "sentinel current-epoch", [new RedisConfLine(Text(state.Masters.Select(master => master.CurrentEpoch).DefaultIfEmpty().Max()))]);
     }
 
-    /// <summary>Adds a master's lines. Every option is listed even if it has no value, so that obsolete lines are removed from the file.</summary>
+    /// <summary>
+    /// Adds the sentinel.conf lines for one monitored master. Options without a value are listed too, so that their old lines are removed from the file.
+    /// </summary>
     private static void Add(Dictionary<string, List<RedisConfLine>> lines, MasterSettings master, MasterState? known)
     {
         var address = known?.Address ?? master.Address;

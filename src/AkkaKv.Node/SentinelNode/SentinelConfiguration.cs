@@ -19,7 +19,8 @@ internal static class SentinelConfiguration
             [.. settings.Sentinel.Voters.Where(SentinelIds.Is)]);
 
     /// <summary>
-    /// The saved state with the sentinel's current id. The id is derived from its name or, where sentinels discover each other, kept from its first start.
+    /// Returns the sentinel's saved state with its id filled in. The id is derived from the node's name; if sentinels find each other by discovery, the id from
+    /// the first start is kept instead.
     /// </summary>
     /// <param name="settings">The node's settings.</param>
     /// <param name="remembered">The saved state; null at the very first start.</param>
@@ -68,7 +69,7 @@ internal static class SentinelConfiguration
             [.. known.Sentinels.Select(sentinel => new KnownSentinel(sentinel.Id, Address(sentinel.Address)))],
             null)
         {
-            // The sentinel never updates its configuration, so a master's state taken from there after a disk loss may be long out of date.
+            // The sentinel never rewrites its configuration file. So after a disk loss, the master state that it reads from that file may be far out of date.
             MayHaveForgotten = true,
             IsConfirmed = known.Sentinels.Count > 0,
         };

@@ -18,7 +18,7 @@ internal sealed class SentinelEvents(IClock clock, ILog log)
     /// <summary>For how long the sentinel has been in TILT mode; -1 if it is not.</summary>
     public long TiltSeconds => _tiltSinceMs is { } since ? (clock.SentinelMs() - since) / 1000 : -1;
 
-    /// <summary>Records an event. Returns whether it is to be published to clients.</summary>
+    /// <summary>Logs and records a sentinel event. Returns whether the event should be published to clients, which debug events are not.</summary>
     public bool Record(PublishEvent happened)
     {
         Log(happened.Level, $"{happened.Channel} {happened.Message}");

@@ -54,7 +54,8 @@ internal sealed class SentinelGlobalState(
     /// <inheritdoc/>
     public void ChangeOptions(SentinelOptions options)
     {
-        // When a restore ends, save only that fact and not the sentinel's other options, because saved options would override the configuration from then on.
+        // When a restore from backup ends, persist only the cleared AwaitsRestore flag. Persisting the sentinel's other options too would make them override
+        // its configuration from then on.
         if (profile.Options.AwaitsRestore && !options.AwaitsRestore)
         {
             profile.Options = profile.Options with { AwaitsRestore = false };

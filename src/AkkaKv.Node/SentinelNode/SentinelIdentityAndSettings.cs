@@ -10,7 +10,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>A sentinel's identity and settings that apply to all its masters. After changing a property, the caller must notify the monitors.</summary>
 internal sealed class SentinelIdentityAndSettings
 {
-    /// <summary>Builds the sentinel's initial profile from its settings and saved state.</summary>
+    /// <summary>Initialises the sentinel's identity and options from the node's settings and the sentinel's saved state.</summary>
     public SentinelIdentityAndSettings(NodeSettings settings, SentinelState state)
     {
         Settings = settings.Sentinel;

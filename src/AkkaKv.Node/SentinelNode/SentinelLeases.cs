@@ -32,8 +32,8 @@ internal sealed class SentinelLeases(SentinelIdentityAndSettings profile, Watche
     }
 
     /// <summary>
-    /// Whether a lease request comes from a new shard that this sentinel is about to watch. The answer is left to that shard's monitor, because only it can
-    /// confirm to the master that its quorum has never acknowledged a write.
+    /// Whether a lease request comes from a new shard that this sentinel is about to monitor. Such a request is not answered until the shard's monitor exists,
+    /// because only the monitor can tell the master that the shard's quorum has never acknowledged a write.
     /// </summary>
     private bool IsOfNewShard(LeaseMessage message) => hasShards && message is LeaseRequest { Epoch: > 0 };
 }

@@ -21,12 +21,12 @@ internal sealed record StateNotPersisted(string Problem);
 /// <summary>A client's SENTINEL command, passed to the monitor of the master that it concerns. Answered with <see cref="MonitorCommandReply"/>.</summary>
 internal sealed record ExecuteCommand(long Ticket, SentinelArguments Request, int RespVersion);
 
-/// <summary>A monitor's reply, encoded for the client.</summary>
+/// <summary>The encoded reply to a client's SENTINEL command, produced by the monitor of the master that the command concerns.</summary>
 internal sealed record MonitorCommandReply(long Ticket, string MasterName, byte[] Reply);
 
-/// <summary>A master's message about its lease, on its way to the monitor.</summary>
+/// <summary>Wraps a master's message about its write lease, so that the sentinel can forward it to that master's monitor.</summary>
 /// <param name="Message">The master's message about its lease.</param>
-/// <param name="Master">The master's mailbox, which gets the answer.</param>
+/// <param name="Master">The mailbox of the master that sent the lease message, to which the reply is sent.</param>
 internal sealed record LeaseMessageForwarded(LeaseMessage Message, IMailbox Master);
 
 /// <summary>Notifies the sentinel that a client has connected.</summary>
@@ -41,7 +41,7 @@ internal sealed record RequestsArrived(SentinelClientConnection Connection, IRea
 /// <summary>Notifies the sentinel that a client has disconnected.</summary>
 internal sealed record ClientDisconnected(SentinelClientConnection Connection);
 
-/// <summary>A reply arrived on the link of a monitor.</summary>
+/// <summary>Tells a master's monitor that a reply has arrived on one of its connections to the watched nodes.</summary>
 internal sealed record MonitorLinkReply(int Link, SentCommandPurpose Tag, RespValue Value);
 
 /// <summary>Tells the monitor of a master that one of its connections was closed by the peer or the network.</summary>

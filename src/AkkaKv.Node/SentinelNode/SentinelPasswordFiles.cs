@@ -12,7 +12,7 @@ internal sealed class SentinelPasswordFiles(
 {
     private readonly List<IDisposable> _subscriptions = [];
 
-    /// <summary>Applies the password files now, and after each change.</summary>
+    /// <summary>Applies the sentinel's password files now, and again whenever one of them changes.</summary>
     public void Start(NodeSettings settings, LocalCommandAccessControl port)
     {
         var sentinel = settings.Sentinel;
@@ -43,7 +43,7 @@ internal sealed class SentinelPasswordFiles(
 
     private void RefreshLogins()
     {
-        // The sentinel need not persist the passwords that it has just reread from its password files, because the next start derives the same ones.
+        // The sentinel need not persist passwords that it has just reread from its password files, because it reads those files again at its next start.
         journal.Change(profile.Logins.Refresh(journal.State, log));
         if (journal.State.Options is { } options)
         {

@@ -14,7 +14,9 @@ internal sealed class SentinelPeers(string myId, IClusterLinks links)
     /// <summary>The sentinels met so far, with the addresses of their RESP ports.</summary>
     public IEnumerable<PeerFound> Found => _addresses.Select(known => new PeerFound(known.Key, known.Value));
 
-    /// <summary>Handles a node's announcement. Returns its sentinel if it runs one whose address is new.</summary>
+    /// <summary>
+    /// Handles another node's announcement of its roles and address. Returns the sentinel that runs on that node if its address is new; otherwise null.
+    /// </summary>
     public PeerFound? Meet(NodeAnnouncement announcement, HostPort node)
     {
         if (!announcement.Roles.Contains(RoleNames.Sentinel) || announcement.Id == myId)

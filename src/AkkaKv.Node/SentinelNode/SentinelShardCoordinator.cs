@@ -89,7 +89,7 @@ internal sealed class SentinelShardCoordinator
         _assignments?.Hear(status, Slots.View, Now);
     }
 
-    /// <summary>Handles a change in a monitor's summary of its master.</summary>
+    /// <summary>Handles a master monitor's report that the state of its master has changed.</summary>
     public void Hear(MasterSummary summary)
     {
         if (_growth.HasShard(summary.Name))
@@ -101,7 +101,9 @@ internal sealed class SentinelShardCoordinator
     /// <summary>Handles a master's load report. Returns the move to request now, if any.</summary>
     public RebalanceRequest? Hear(ShardLoadReport told) => _growth.Hear(told.Load, Slots.View, Now);
 
-    /// <summary>Answers a node's request to stop. There is no answer if the shards are declared, or this sentinel cannot decide.</summary>
+    /// <summary>
+    /// Answers a data node's request for permission to shut down. Returns null if the configuration lists the shards, or if this sentinel cannot decide.
+    /// </summary>
     public LeavePermissionResponse? Hear(LeavePermissionRequest asked) =>
         _assignments?.Hear(asked, Slots.View, Now) is { } verdict ? new LeavePermissionResponse(verdict) : null;
 

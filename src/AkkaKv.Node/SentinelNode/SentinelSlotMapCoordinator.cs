@@ -100,7 +100,8 @@ internal sealed class SentinelSlotMapCoordinator(
     }
 
     /// <summary>
-    /// Handles a data node's request to change the map. A change that is no longer possible is ignored: the node will get the newer map, or ask again.
+    /// Handles a data node's request to change the slot map. A change that is no longer possible is ignored, because the node will receive the newer slot map
+    /// or ask again.
     /// </summary>
     public void Change(SlotMapChangeRequest change)
     {
@@ -163,7 +164,9 @@ internal sealed class SentinelSlotMapCoordinator(
         writer.Schedule();
     }
 
-    /// <summary>A node that is down gets no host name: a sentinel started later could not know it, and all sentinels must report the same view.</summary>
+    /// <summary>
+    /// Omit the host name of a node that is down. A sentinel started later could not learn that name, and all sentinels must report the same cluster layout.
+    /// </summary>
     private void Learn(Shard shard)
     {
         string[] hostnames = [.. shard.Nodes.Select(node => node.IsDown ? "" : _hostnames.GetValueOrDefault((node.Host, node.Port), ""))];
@@ -209,8 +212,8 @@ internal sealed class SentinelSlotMapCoordinator(
     }
 
     /// <summary>
-    /// Warms up the JIT with a dry run of the slot map change that completes a slot move. Client requests are paused during the real change, so it must be
-    /// fast.
+    /// Does a dry run of the slot map change that completes a slot move, so that the code is JIT-compiled in advance. The real change must be fast, because
+    /// client requests are paused during it.
     /// </summary>
     private static void WarmUp(SlotMap map)
     {

@@ -34,7 +34,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         return new SentinelStateJournal(file, confFile, state, machine.Workers, log);
     }
 
-    /// <summary>Changes the sentinel's state; the callback runs when the change is durable.</summary>
+    /// <summary>Replaces the sentinel's state in memory. The optional callback runs once the change has been saved to disk.</summary>
     public void Change(SentinelState next, Action? whenDurable = null)
     {
         State = next;
@@ -135,13 +135,15 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         }
         catch (Exception problem)
         {
-            // Catch everything: an exception that escapes from a worker ends the process.
+            // Catch every exception, because an unhandled one on a worker thread would terminate the process.
             write.Outcome.Set(problem.Message);
         }
     }
 
     /// <param name="State">The sentinel state being written.</param>
-    /// <param name="CallbackCount">How many of the callbacks that wait for durability are due once this write of the state file has finished.</param>
+    /// <param name="CallbackCount">
+    /// The number of callbacks, waiting for their changes to be saved, that are to run when this write of the sentinel's state file finishes.
+    /// </param>
     /// <param name="Outcome">The result of the write, set by the writing thread.</param>
     private sealed record JournalWriteInProgress(SentinelState State, int CallbackCount, JournalWriteResult Outcome);
 

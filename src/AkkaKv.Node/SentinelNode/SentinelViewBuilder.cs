@@ -12,7 +12,7 @@ internal sealed class SentinelViewBuilder(NodeSettings settings, SentinelIdentit
 {
     private readonly Dictionary<string, NodeAnnouncement> _voters = new(StringComparer.Ordinal);
 
-    /// <summary>Records the voters' zones, which they cannot report once they are down.</summary>
+    /// <summary>Remembers each voting sentinel's announcement, so that its zone can still be shown when it is down.</summary>
     public void Hear(NodeAnnouncement node)
     {
         if (profile.Voters?.Includes(node.Id) == true)

@@ -8,7 +8,7 @@ namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>Passes the data nodes' reports to <see cref="ShardAssigner"/>, and sends its shard assignments to the nodes.</summary>
 /// <param name="settings">The sentinel's settings.</param>
-/// <param name="wanted">The wanted shard size.</param>
+/// <param name="wanted">The settings that give the desired number of nodes per shard.</param>
 /// <param name="profile">The sentinel's profile, which provides the cluster id.</param>
 /// <param name="masters">The masters that the sentinel watches.</param>
 /// <param name="slots">The slot map and the shards.</param>
@@ -35,7 +35,7 @@ internal sealed class ShardAssignerHost(
     /// <inheritdoc cref="ShardAssigner.GetSpares"/>
     public IReadOnlyList<NodeWithZone> GetSpares(long now) => Assigner.GetSpares(now);
 
-    /// <summary>Handles a node's announcement, which arrives every second.</summary>
+    /// <summary>Handles the message in which a node announces its address, roles and shard to the sentinel every second.</summary>
     public void Hear(NodeAnnouncement announcement, HostPort address, long now)
     {
         if (announcement.Roles.Contains(RoleNames.Data))
@@ -75,11 +75,11 @@ internal sealed class ShardAssignerHost(
         }
     }
 
-    /// <summary>Answers a stopping node's request to leave; null if this sentinel cannot decide.</summary>
+    /// <summary>Decides whether a data node that is shutting down may leave its shard; null if this sentinel cannot decide.</summary>
     public NodeStopDecision? Hear(LeavePermissionRequest asked, ClusterView view, long now) =>
         Assigner.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
 
-    /// <summary>Describes the waiting spares and the vacancies in shards for an operator.</summary>
+    /// <summary>Describes, for an operator, the spare nodes that wait for a shard and the shards that lack nodes.</summary>
     public IEnumerable<string> Explain(ClusterView view, long now) => Assigner.Explain(view, now);
 
     void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) =>

@@ -30,7 +30,7 @@ internal sealed class WatchedMasters(
     /// <summary>The latest announced address of each master.</summary>
     public IEnumerable<AnnounceMaster> Announcements => _entries.Values.Select(entry => entry.Announcement).OfType<AnnounceMaster>();
 
-    /// <summary>The monitors, ordered by their masters' names.</summary>
+    /// <summary>The mailboxes of the actors that monitor the sentinel's masters, ordered by master name.</summary>
     public IEnumerable<IMailbox> Monitors => _entries.Values.Select(entry => entry.Monitor);
 
     /// <summary>The names of the masters that are watched or ever were.</summary>
@@ -168,7 +168,7 @@ internal sealed class WatchedMasters(
     /// <summary>Forgets the shard of a data node that has stopped reporting.</summary>
     public void Forget(HostPort node) => _shardNames.Remove(node);
 
-    /// <summary>Stores a monitor's changed summary of its master.</summary>
+    /// <summary>Stores the updated summary of a watched master, as reported by that master's monitor.</summary>
     public void Update(MasterSummary summary)
     {
         if (_entries.GetValueOrDefault(summary.Name) is { } entry)

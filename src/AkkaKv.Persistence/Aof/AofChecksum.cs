@@ -6,8 +6,8 @@ using System.Numerics;
 namespace AkkaKv.Persistence.Aof;
 
 /// <summary>
-/// The line <c>#SUM3:LENGTH:CRC:CHECK</c> in front of each block of an increment, and of a manifest. Redis skips it like any line that begins with #. LENGTH is
-/// decimal and counts the bytes after the line, CRC is their CRC-32C, and CHECK is the CRC-32C of the line's offset in the file, LENGTH and CRC.
+/// The checksum line <c>#SUM3:LENGTH:CRC:CHECK</c> that precedes each block of an incremental AOF file or an AOF manifest. Redis skips it like any line that
+/// begins with #. LENGTH is the block's size in bytes, in decimal; CRC is the block's CRC-32C; CHECK is the CRC-32C of the line's file offset, LENGTH and CRC.
 /// </summary>
 /// <remarks>
 /// The checksum line precedes its block so that a reader can tell an interrupted write (a valid line, then too few bytes) from commands appended by Redis or an

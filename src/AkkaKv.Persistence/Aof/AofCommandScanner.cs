@@ -12,12 +12,12 @@ public enum AofItemKind
     /// <summary>A line that begins with #, such as a timestamp.</summary>
     Annotation,
 
-    /// <summary>A command or annotation whose end is missing.</summary>
+    /// <summary>A command or annotation line of the append-only file that is cut off before its end.</summary>
     Incomplete,
 }
 
 /// <summary>
-/// Finds the commands in a file of commands. It checks each declared length against the limits and allocates nothing for it. The commands that it finds are
+/// Finds the commands in an append-only file. Each declared length is checked against the limits without allocating memory for it. The commands found are
 /// complete and well-formed, so the request parser reads them without an error.
 /// </summary>
 public static class AofCommandScanner

@@ -10,7 +10,8 @@ public enum AofRewriteKind
     Continued,
 
     /// <summary>
-    /// Commands executed during the rewrite go to a file that is in no manifest yet, because loading the existing files would not reproduce the current data.
+    /// Commands executed during the append-only file's rewrite are logged to a file that the manifest does not list yet, because the files that it lists do not
+    /// hold the current data.
     /// </summary>
     Fresh,
 
@@ -106,9 +107,9 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     }
 
     /// <summary>
-    /// Starts a new increment file of the append-only file, to follow <paramref name="last"/>. On failure, the manifest's last increment stays the same. On a
-    /// slow disk, this call may run after the caller's log was closed and a new base file was started. It then fails, because the old log's commands must not
-    /// follow the new base file.
+    /// Starts the next incremental append-only file after <paramref name="last"/>. On failure, the manifest's last incremental file stays the same. The call
+    /// fails if a slow disk has delayed it until a new base file has replaced the caller's files, because the caller's old commands must not follow the new
+    /// base file.
     /// </summary>
     /// <param name="last">The increment file that the caller has been appending to.</param>
     /// <exception cref="IOException">The disk is full or broken, or <paramref name="last"/> is no longer the manifest's last increment.</exception>
@@ -222,7 +223,8 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
             return;
         }
 
-        // Fsync the manifest's files: a node does so before it lists them, but an operator who copies them here does not.
+        // Fsync the files that the manifest lists. A node fsyncs its own files before listing them, but files that an operator has copied into the directory
+        // may not be on disk yet.
         var last = _manifest.Increments is [.., var increment] ? increment : null;
         DurableFiles.Sync(disk, ManifestPath);
         foreach (var file in _manifest.Loaded.Where(file => file != last))

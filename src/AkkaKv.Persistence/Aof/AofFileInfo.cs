@@ -6,7 +6,7 @@ public enum AofFileKind
     /// <summary>A base file: a snapshot of all data at one moment.</summary>
     Base,
 
-    /// <summary>An increment file: the commands executed after the base was taken.</summary>
+    /// <summary>An incremental append-only file: the commands executed after the base snapshot was taken.</summary>
     Increment,
 
     /// <summary>An obsolete base or increment file that is to be deleted.</summary>

@@ -24,10 +24,10 @@ public sealed class AofFileNames(string baseName)
     /// <summary>The name of an increment file, which holds logged commands.</summary>
     public string Increment(long sequence) => string.Create(CultureInfo.InvariantCulture, $"{baseName}.{sequence}.incr.aof");
 
-    /// <summary>The name of an increment file whose base file is not written yet.</summary>
+    /// <summary>The temporary name of an incremental AOF file whose base snapshot has not been written yet.</summary>
     public string TemporaryIncrement => $"{TemporaryPrefix}{baseName}.incr";
 
-    /// <summary>Whether the name is that of an unfinished file, which can be deleted.</summary>
+    /// <summary>Whether a file name belongs to an unfinished part of the append-only file, which can be deleted.</summary>
     public bool IsLeftover(string name) =>
         name.StartsWith(TemporaryPrefix + baseName + ".", StringComparison.Ordinal)
         || (name.StartsWith(baseName + ".", StringComparison.Ordinal) && name.EndsWith(UnfinishedBaseSuffix, StringComparison.Ordinal));

@@ -28,7 +28,8 @@ public static class AofTailCheck
             return false;
         }
 
-        // Commands that have no checksum line before them do not count as zeroed, because without that line their intended length is unknown.
+        // Report a zeroed tail only if the unreadable part of the file starts with a checksum line or with zeros. Without a checksum line, it is unknown how
+        // long the commands were meant to be.
         var rest = bytes[..file.Read(bytes, offset)];
         if (rest is not [(byte)'#' or 0, ..])
         {

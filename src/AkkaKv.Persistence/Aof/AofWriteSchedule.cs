@@ -1,6 +1,6 @@
 namespace AkkaKv.Persistence.Aof;
 
-/// <summary>The next step of the append-only file's writer.</summary>
+/// <summary>What the writer of the append-only file does next: write, fsync or wait.</summary>
 public enum AofWriterStep
 {
     /// <summary>Write the pending bytes to the append-only file.</summary>
@@ -18,7 +18,10 @@ public enum AofWriterStep
 /// </summary>
 public sealed class AofWriteSchedule
 {
-    /// <summary>How long bytes are batched before they are written, unless a caller waits for them or they reach <see cref="GatherBytesMax"/>.</summary>
+    /// <summary>
+    /// How long bytes are batched before they are written to the append-only file, unless a caller is waiting for them or they reach
+    /// <see cref="GatherBytesMax"/>.
+    /// </summary>
     public const long GatherMs = 5;
 
     /// <summary>Pending bytes are written without further delay once they reach this size.</summary>
@@ -45,7 +48,7 @@ public sealed class AofWriteSchedule
     /// </summary>
     public bool IsAwaited { get; set; }
 
-    /// <summary>An fsync runs in the background; only one runs at a time.</summary>
+    /// <summary>Whether an fsync is running in the background. Only one runs at a time.</summary>
     public bool IsFsyncing { get; set; }
 
     /// <summary>Chooses whether the append-only file's writer writes, fsyncs or waits next.</summary>
@@ -65,7 +68,8 @@ public sealed class AofWriteSchedule
             return AofWriterStep.Wait;
         }
 
-        // With appendfsync always, only the last block may be unsynced: that is how recovery tells an interrupted write from damage.
+        // With appendfsync always, fsync each block of the append-only file before writing the next. Recovery relies on only the last block being unsynced to
+        // tell an interrupted write from corruption.
         var isAlways = Policy == FsyncPolicy.Always && !IsFsyncSuspended;
         if (isAlways && hasUnsynced && !IsFsyncing)
         {

@@ -6,7 +6,10 @@ namespace AkkaKv.Persistence.Aof;
 /// <summary>Splits and quotes the words of a manifest line, with the quoting rules of redis.conf.</summary>
 internal static class ManifestTokenizer
 {
-    /// <summary>Splits a line at its blanks; false: a quote is not closed, or is followed by something else than a blank.</summary>
+    /// <summary>
+    /// Splits a line of the AOF manifest into words at whitespace. Returns false if a quote is not closed, or if a closing quote is followed by anything but
+    /// whitespace.
+    /// </summary>
     public static bool TrySplit(string line, out List<string> words)
     {
         words = [];

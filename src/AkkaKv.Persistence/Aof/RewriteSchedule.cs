@@ -47,7 +47,7 @@ public sealed class RewriteSchedule
 
     /// <summary>Records a failed rewrite of the append-only file, which delays the next attempt.</summary>
     /// <param name="nowMs">The current monotonic time in milliseconds.</param>
-    /// <param name="incrementCount">The number of increment files now in the manifest.</param>
+    /// <param name="incrementCount">The number of incremental files that the append-only file's manifest now lists.</param>
     public void Failed(long nowMs, int incrementCount)
     {
         ConsecutiveFailures++;

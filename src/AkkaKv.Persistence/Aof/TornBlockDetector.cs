@@ -7,8 +7,8 @@ namespace AkkaKv.Persistence.Aof;
 /// writes the sectors of an unsynced block in any order, and unwritten sectors read as zeros.
 /// </summary>
 /// <remarks>
-/// With <c>appendfsync always</c> a block is fsynced before the next one is written. So a hole in any block but the last may be in acknowledged writes, and
-/// counts as damage.
+/// With <c>appendfsync always</c>, each checksummed block of the append-only file is fsynced before the next is written. A missing sector in any block but the
+/// last may have held acknowledged writes, so it counts as corruption.
 /// </remarks>
 public static class TornBlockDetector
 {
@@ -47,7 +47,7 @@ public static class TornBlockDetector
             hasZeroSector |= at % SectorLength == 0 && !sector.ContainsAnyExcept((byte)0);
         }
 
-        // A zeroed sector may be part of a value, so a checksum that is off by a single flipped bit counts as damage, not as a torn write.
+        // An all-zero sector may be legitimate data. If one flipped bit explains the checksum mismatch, treat it as corruption rather than a torn write.
         return hasZeroSector && actual != expected && !DifferByOneBit(actual, expected);
     }
 
@@ -68,8 +68,8 @@ public static class TornBlockDetector
     }
 
     /// <summary>
-    /// Whether a checksum line of the append-only file is incomplete because a disk sector was never written: either the sector in which the line begins, or
-    /// the next one, in which it would end.
+    /// Whether a checksum line in the append-only file is missing or cut short because a disk sector was never written. The unwritten sector may be the line's
+    /// first or its second.
     /// </summary>
     private static bool LacksLine(IDiskFile file, long offset, ReadOnlySpan<byte> start)
     {

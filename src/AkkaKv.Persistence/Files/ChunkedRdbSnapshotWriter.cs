@@ -19,8 +19,8 @@ public sealed class ChunkedRdbSnapshotWriter(StoreSnapshot snapshot, RdbPreamble
     private const int PieceBytesMax = 1024 * 1024;
 
     /// <summary>
-    /// How often the time limit is checked: after this many bytes while writing the RDB, and after <c>StepsPerClockCheck</c> steps while cleaning up an
-    /// abandoned snapshot.
+    /// The number of RDB bytes written between two checks of whether the chunk's time limit has passed. While an abandoned snapshot is cleaned up,
+    /// <c>StepsPerClockCheck</c> sets the interval instead.
     /// </summary>
     private const int BytesPerClockCheck = 8 * 1024;
     private const int StepsPerClockCheck = 256;
@@ -37,7 +37,9 @@ public sealed class ChunkedRdbSnapshotWriter(StoreSnapshot snapshot, RdbPreamble
     /// <inheritdoc cref="StoreRdbWriter.NewerKeys"/>
     public IReadOnlyList<IncompatibleKey> NewerKeys => _dump?.NewerKeys ?? [];
 
-    /// <summary>Whether the written values need <see cref="RdbWriter.NewestFormatVersion"/>, which was not known when the header was written.</summary>
+    /// <summary>
+    /// Whether the values written so far require RDB version <see cref="RdbWriter.NewestFormatVersion"/>. The RDB header is written before that is known.
+    /// </summary>
     public bool NeedsNewestVersion => _dump is not null && _dump.HasWritten(PostRedis70ValueFeature.StreamState);
 
     /// <summary>The total number of keys in the snapshot.</summary>
@@ -52,7 +54,7 @@ public sealed class ChunkedRdbSnapshotWriter(StoreSnapshot snapshot, RdbPreamble
         var start = clock.Nanoseconds;
         while (!_dump.Continue(BytesPerClockCheck) && _output.Length < PieceBytesMax && (isUrgent || clock.Since(start) < SliceTime))
         {
-            // The body is empty because the loop's condition does the work of writing the RDB.
+            // The loop body is empty, because the call in the loop condition writes the RDB.
         }
 
         var piece = new OutputBuffer();

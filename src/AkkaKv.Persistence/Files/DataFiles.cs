@@ -37,7 +37,7 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
     /// Whether commands will still be appended to the last increment file. If so, that file is copied instead of linked, so that the preserved set does not
     /// change.
     /// </param>
-    /// <exception cref="IOException">The files could not be kept. The node's own files are untouched.</exception>
+    /// <exception cref="IOException">The data files could not be preserved in the new directory. The originals are untouched.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied.</exception>
     public string? Keep(string reason, DateTimeOffset now, bool keepsAppending)
     {

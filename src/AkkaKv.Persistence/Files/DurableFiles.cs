@@ -34,8 +34,8 @@ public static class DurableFiles
         }
         catch (IOException)
         {
-            // Write the file's contents again. After a failed fsync Linux marks the pages as clean, so the fsync at the next start would otherwise succeed
-            // without writing them.
+            // After a failed fsync, rewrite the file's contents. Linux has marked the unwritten pages as clean, so the fsync at the node's next start would
+            // otherwise succeed without writing them.
             WriteAgain(file);
             throw;
         }
@@ -107,7 +107,7 @@ public static class DurableFiles
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Ignore the failure: an undeleted file only takes space.
+            // Ignore a failure to delete the file: nothing reads it any more, so it only wastes disk space.
         }
     }
 

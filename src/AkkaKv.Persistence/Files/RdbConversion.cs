@@ -17,7 +17,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
 {
     private const int ChunkSize = 1024 * 1024;
 
-    /// <summary>Whether search indexes and other data of a search module are left out. Otherwise a file with them is refused.</summary>
+    /// <summary>Whether the RDB conversion drops search indexes and other search module data. If false, it refuses a file that contains them.</summary>
     public bool DropsIndexes { get; init; }
 
     /// <summary>
@@ -27,7 +27,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
     /// <param name="source">The path of the RDB file to convert.</param>
     /// <param name="target">The new RDB file, or the new directory of an append-only file.</param>
     /// <param name="dialect">The kind of server that will load the converted file.</param>
-    /// <param name="appendFileName">For an append-only file, that server's <c>appendfilename</c>; null for an RDB file.</param>
+    /// <param name="appendFileName">The receiving server's <c>appendfilename</c> if the output is an append-only file; null if it is an RDB file.</param>
     public string? Convert(string source, string target, ReceiverFormatSupport dialect, string? appendFileName)
     {
         try

@@ -96,8 +96,8 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
 
     /// <summary>Writes a whole RDB at once and commits it.</summary>
     /// <exception cref="OperationCanceledException">The save was cancelled. The caller must call <see cref="Discard"/>.</exception>
-    /// <exception cref="IOException">The disk is full, or broken; <see cref="Discard"/> is to be called.</exception>
-    /// <exception cref="UnauthorizedAccessException">Permission is denied; <see cref="Discard"/> is to be called.</exception>
+    /// <exception cref="IOException">The disk is full or has failed. The caller must call <see cref="Discard"/>.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission is denied. The caller must call <see cref="Discard"/>.</exception>
     public void WriteAll(ChunkedRdbSnapshotWriter dump, CancellationToken cancellation = default)
     {
         Begin();

@@ -54,7 +54,7 @@ public sealed class RdbFileWriter(IBackgroundWorkRunner workers, RdbFile file, A
         }
     }
 
-    /// <summary>Cancels the writing of the RDB file. No more pieces may be added.</summary>
+    /// <summary>Cancels the writing of the RDB file. No more data may be added afterwards.</summary>
     public void Cancel()
     {
         lock (_gate)

@@ -14,7 +14,7 @@ namespace AkkaKv.Persistence.Files;
 /// <param name="snapshot">A point-in-time snapshot of all keys.</param>
 /// <param name="isWanted">Selects the keys to write.</param>
 /// <param name="nowMs">The time in Unix milliseconds. Keys that had expired by then are left out.</param>
-/// <param name="clock">The clock that limits the time spent on each piece of output.</param>
+/// <param name="clock">The clock used to limit the time spent on writing each chunk of commands.</param>
 /// <param name="workers">The worker threads that free the snapshot.</param>
 public sealed class SnapshotCommandDump(
     StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bool> isWanted, long nowMs, IClock clock, IBackgroundWorkRunner workers)
@@ -28,7 +28,7 @@ public sealed class SnapshotCommandDump(
     private KeyCommandWriter? _commands;
     private bool _isInside;
 
-    /// <summary>Whether short strings are batched into MSET commands.</summary>
+    /// <summary>Whether keys with short string values are written in batches, as MSET commands.</summary>
     public bool GathersStrings { get; init; } = true;
 
     /// <summary>Whether the access clocks of the keys are LFU counters.</summary>
@@ -64,7 +64,10 @@ public sealed class SnapshotCommandDump(
         return piece;
     }
 
-    /// <summary>Abandons the unwritten keys, so that the snapshot preserves no more old values. <see cref="Clear"/> finishes the cleanup.</summary>
+    /// <summary>
+    /// Cancels the dump of the remaining keys, so that the snapshot stops keeping copies of changed values. Call <see cref="Clear"/> afterwards to finish the
+    /// cleanup.
+    /// </summary>
     public void Abandon() => snapshot.Abandon();
 
     /// <summary>Runs one slice of the cleanup of an abandoned or completed snapshot. Returns true when it is done and its memory is being freed.</summary>

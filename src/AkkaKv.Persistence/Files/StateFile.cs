@@ -35,7 +35,7 @@ public sealed class StateFile(IDisk disk, string directory, string name)
         disk.Move(FilePath + ".new", FilePath, overwrite: true);
     }
 
-    /// <summary>Deletes the file durably. This needs no free space.</summary>
+    /// <summary>Deletes the state file and fsyncs its directory. This works even on a full disk.</summary>
     public void Delete()
     {
         if (!disk.DirectoryExists(directory))

@@ -11,10 +11,10 @@ namespace AkkaKv.Persistence.Rdb;
 /// and when each of a stream's consumers was last seen.
 /// </summary>
 /// <remarks>
-/// A batch travels as the argument of a PING behind the commands that make its keys, so a target that does not know the format only echoes it. It is not
-/// propagated: replicas have access clocks and encodings of their own. The format is <see cref="Signature"/>, then records of a kind byte and the key. A key's
-/// record goes on with flags, string form and access clock (1, 1 and 4 bytes), a consumer's with group, name and time (8 bytes). Names have a length of 4 bytes
-/// before them; numbers are little-endian.
+/// A batch of key attributes is sent as the argument of a PING, after the commands that create its keys, so a server that does not know the format just echoes
+/// it. It is not propagated, because replicas keep their own access clocks and encodings. The format is <see cref="Signature"/> followed by records, each
+/// starting with a kind byte and the key. A key record continues with flags, string encoding and access clock (1, 1 and 4 bytes). A stream consumer record
+/// continues with the group name, consumer name and last-seen time (8 bytes). Names are prefixed with a 4-byte length; numbers are little-endian.
 /// </remarks>
 public sealed class CopiedKeyMetadataBatch
 {
@@ -34,8 +34,11 @@ public sealed class CopiedKeyMetadataBatch
     /// <summary>Whether a message is a batch of key attributes in the format that this release supports.</summary>
     public static bool IsBatch(ReadOnlySpan<byte> message) => message.StartsWith(Signature);
 
-    /// <summary>Gives the keys of a database their attributes; keys that are missing are skipped. False: the batch is malformed.</summary>
-    /// <param name="batch">A message for which <see cref="IsBatch"/> holds.</param>
+    /// <summary>
+    /// Applies a batch of key attributes, such as LRU values and encodings, to the keys of a database. Missing keys are skipped. Returns false if the batch is
+    /// malformed.
+    /// </summary>
+    /// <param name="batch">The serialised key attributes. <see cref="IsBatch"/> must return true for them.</param>
     /// <param name="database">The database that holds the batch's keys.</param>
     /// <param name="adoptClock">
     /// Converts the source node's access clock into this node's. The second argument says whether that clock is an LFU counter.

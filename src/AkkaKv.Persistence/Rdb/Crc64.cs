@@ -13,7 +13,10 @@ public static class Crc64
 
     private const int Slices = 8;
 
-    /// <summary>Slicing by eight: table k holds the effect of a byte that is followed by k zero bytes, so eight bytes take one step.</summary>
+    /// <summary>
+    /// Lookup tables for the slicing-by-8 CRC algorithm, which processes eight bytes at a time. Table k holds the CRC of each byte value followed by k zero
+    /// bytes.
+    /// </summary>
     private static readonly ulong[] Tables = BuildTables();
 
     /// <summary>Extends the checksum <paramref name="crc"/> with <paramref name="data"/> and returns the result. Pass 0 to start a new checksum.</summary>

@@ -6,9 +6,8 @@ using System.Runtime.Intrinsics.X86;
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>
-/// Computes <see cref="Crc64"/> 64 bytes at a time with carry-less multiplication. A block that is D bits earlier in the message has the weight x^D, which may
-/// be replaced by its remainder. So each block is multiplied by that remainder and added to the block D bits later, until one block is left that has the
-/// checksum of the whole.
+/// Computes <see cref="Crc64"/> 64 bytes at a time by folding with carry-less multiplication. Each 16-byte block is multiplied by x^D modulo the CRC polynomial
+/// and added to the block D bits later, which leaves the checksum unchanged. The one block that remains has the checksum of the whole input.
 /// </summary>
 /// <remarks>
 /// The method is from Gopal et al., "Fast CRC Computation for Generic Polynomials Using PCLMULQDQ Instruction" (Intel, 2009). Bits are reflected: the lowest
@@ -37,7 +36,7 @@ internal static class Crc64Folding
     {
         var blocks = MemoryMarshal.Cast<byte, Vector128<ulong>>(data);
         var taken = blocks.Length / Lanes * Lanes;
-        // The checksum so far is added to the bytes that come next, as in every reflected CRC.
+        // XOR the CRC computed so far into the first input bytes, as is usual for a bit-reflected CRC.
         var first = blocks[0] ^ Vector128.CreateScalar(crc);
         var (second, third, fourth) = (blocks[1], blocks[2], blocks[3]);
         for (var at = Lanes; at < taken; at += Lanes)

@@ -13,7 +13,7 @@ public static class DumpPayload
 {
     private const int FooterSize = sizeof(ushort) + sizeof(ulong);
 
-    /// <summary>Valkey 9's versions start at this number. Nothing else in a payload identifies the server that wrote it.</summary>
+    /// <summary>The first RDB version number that Valkey 9 uses. The version is the only sign of which server wrote a DUMP payload.</summary>
     private const int ValkeyVersion = 80;
 
     /// <summary>Creates the DUMP payload of a key's value.</summary>
@@ -44,7 +44,7 @@ public static class DumpPayload
         return buffer.WrittenMemory;
     }
 
-    /// <summary>Writes a hash without the expiries of its fields, as every server reads it.</summary>
+    /// <summary>Creates the DUMP payload of a hash without its fields' expiry times, so that any server version can read it.</summary>
     public static ReadOnlyMemory<byte> CreateHashWithoutExpiries(KeyValueEntry entry)
     {
         var buffer = new ArrayBufferWriter<byte>();
@@ -59,7 +59,7 @@ public static class DumpPayload
     public static bool IsNewerThanRedis70(ReadOnlySpan<byte> payload) =>
         BinaryPrimitives.ReadUInt16LittleEndian(payload[^FooterSize..]) > RdbWriter.FormatVersion;
 
-    /// <summary>The format version of a payload with this value type.</summary>
+    /// <summary>The RDB format version to write in a DUMP payload that holds the given value type.</summary>
     internal static byte VersionOf(byte type) =>
         (byte)(DialectCapabilities.FeatureOf(type) == PostRedis70ValueFeature.StreamState ? RdbWriter.NewestFormatVersion : RdbWriter.FormatVersion);
 

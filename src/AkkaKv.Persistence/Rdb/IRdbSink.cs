@@ -23,7 +23,7 @@ public interface IRdbSink : IRdbValueSink
     /// </summary>
     void OnResize(long keyCount, long expiringCount);
 
-    /// <summary>A prefetch hint: this key follows soon, unless the file is damaged.</summary>
+    /// <summary>A hint for prefetching: the given key will be read from the RDB soon, unless the file is damaged.</summary>
     void OnKeyAhead(ReadOnlySpan<byte> key)
     {
     }

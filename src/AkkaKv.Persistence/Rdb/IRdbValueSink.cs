@@ -74,7 +74,7 @@ public interface IRdbValueSink
     /// <param name="count">The number of entries in the stream node that are not deleted, 0 or more.</param>
     void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count);
 
-    /// <summary>The stream's metadata, which follow its nodes.</summary>
+    /// <summary>Receives the metadata of the stream being read, after all of its listpack nodes.</summary>
     void OnStreamState(in RdbStreamState state);
 
     /// <summary>Receives a consumer group of the stream being read.</summary>
@@ -112,7 +112,10 @@ public interface IRdbValueSink
     /// </summary>
     void OnStreamIdempotentId(ReadOnlySpan<byte> producer, ReadOnlySpan<byte> name, RdbStreamId entryId);
 
-    /// <summary>Receives the stream's total counts of idempotent ids recorded and of duplicates detected. Called after the ids.</summary>
+    /// <summary>
+    /// Receives a stream's counters for idempotent XADD: the total number of deduplication ids recorded, and of duplicates detected. Called after the
+    /// deduplication ids themselves.
+    /// </summary>
     void OnStreamIdempotencyCounters(ulong added, ulong duplicates);
 
     /// <summary>Ends the list, set, hash, sorted set or stream being read.</summary>

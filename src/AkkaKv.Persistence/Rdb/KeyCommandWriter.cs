@@ -13,7 +13,9 @@ namespace AkkaKv.Persistence.Rdb;
 /// <param name="output">The buffer that receives the commands.</param>
 public sealed class KeyCommandWriter(OutputBuffer output) : IValueRewriteOutput
 {
-    /// <summary>The limits on the arguments and bytes of one command that adds elements; further elements go into another command.</summary>
+    /// <summary>
+    /// The maximum argument count and size in bytes of one command that adds elements to a collection. Further elements go into the next command.
+    /// </summary>
     private const int ArgumentsMax = 512;
     private const int ElementBytesMax = 64 * 1024;
 
@@ -34,7 +36,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IValueRewriteOutput
     private int _stringCount;
     private int _database = -1;
 
-    // Rewrites the current large value as commands; null if the value is sent as one payload.
+    // The rewriter that turns the large value being written into a series of commands; null if the value is sent as a single payload.
     private IIncrementalCommandRewriter? _rewriter;
 
     /// <summary>How many commands were written.</summary>
@@ -84,8 +86,8 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IValueRewriteOutput
     public void Write(KeyValueEntry entry) => ValueTypeRegistry.Of(entry.Type).Rewrite(entry, this);
 
     /// <summary>
-    /// Writes a key, but batches short strings into one MSET, which halves the target's time. No other command may touch the key before
-    /// <see cref="FlushStrings"/>.
+    /// Writes the commands that recreate a key on another server. Short strings are batched into one MSET, which halves that server's processing time. No other
+    /// command may touch the key until <see cref="FlushStrings"/> is called.
     /// </summary>
     public void Gather(KeyValueEntry entry)
     {

@@ -12,8 +12,8 @@ public static class Lzf
     private const int ShortestCopy = 2;
 
     /// <summary>
-    /// The maximum expansion per compressed byte: a copy of 264 bytes takes three. A larger declared length is invalid, and is refused before memory is
-    /// allocated for it.
+    /// The maximum LZF compression ratio: a 3-byte back-reference expands to at most 264 bytes. A declared uncompressed length above this ratio is refused
+    /// before memory is allocated for it.
     /// </summary>
     public const int MaxExpansion = 88;
 

@@ -66,7 +66,7 @@ internal sealed class ModuleValueReader(
                 bits = (ulong)eight;
                 return isRead;
             case ModuleFieldKind.String:
-                // A Bloom or cuckoo filter saves each of its bit arrays as one string, which may be longer than a string value.
+                // This string may exceed the size limit for string values, because a Bloom or cuckoo filter saves each of its bit arrays as one string.
                 return strings.TryReadNode(ref cursor, out text);
             default:
                 throw new RdbRefusedException($"data of a module with a part of the unknown kind {number}");

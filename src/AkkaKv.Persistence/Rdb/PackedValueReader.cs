@@ -182,7 +182,8 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
         : throw new RdbRefusedException("a sorted set with a score that is not a number");
 
     /// <summary>
-    /// Whether a score is -0, which Redis wrote as text before 7.0. A compact sorted set preserves that text, but would turn the number into 0.
+    /// Whether any score in a sorted set's ziplist is -0, which Redis before 7.0 stored as text. A listpack-encoded sorted set keeps -0 only if it is loaded as
+    /// that text; loaded as a number, it would become 0.
     /// </summary>
     private bool HasNegativeZero(ReadOnlySpan<byte> ziplist, int count)
     {

@@ -4,7 +4,7 @@ namespace AkkaKv.Persistence.Rdb;
 public sealed class RdbFormatException(string problem, long offset)
     : Exception($"RDB: {problem} at offset {offset}")
 {
-    /// <summary>Where, in bytes from the beginning of the RDB, the record starts that could not be read.</summary>
+    /// <summary>The byte offset in the RDB file at which the unreadable record starts.</summary>
     public long Offset { get; } = offset;
 
     /// <summary>The description of the RDB's defect, without the offset.</summary>

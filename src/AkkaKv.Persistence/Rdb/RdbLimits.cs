@@ -9,6 +9,9 @@ public sealed record RdbLimits(int StringLengthMax = 512 * 1024 * 1024, bool Ver
 {
     public static RdbLimits Default { get; } = new();
 
-    /// <summary>Longest node of a list or stream. A node is saved as one string, and holds a whole element or entry (up to 1 GB) with its headers.</summary>
+    /// <summary>
+    /// The maximum size in bytes of one list or stream node in an RDB file. Such a node is saved as one string, which holds at least one whole element or entry
+    /// (up to 1 GB) plus headers.
+    /// </summary>
     public long NodeLengthMax => Math.Min(3L * StringLengthMax, Array.MaxLength);
 }

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>Skips a module's data one part at a time. Each part names its kind, and an end marker closes the data.</summary>
+/// <summary>Skips a Redis module's data in an RDB, one field at a time. Each field begins with its type, and an end marker follows the last field.</summary>
 internal sealed class RdbModuleDataSkipper(RdbLimits limits)
 {
     private const int ClassSize = 4;
@@ -11,10 +11,13 @@ internal sealed class RdbModuleDataSkipper(RdbLimits limits)
     private ulong _classes;
     private bool _awaitsClass;
 
-    /// <summary>Whether more parts of the current module's data are still to be read.</summary>
+    /// <summary>Whether the RDB reader is in the middle of a Redis module's data, with more fields still to read.</summary>
     public bool IsInside { get; private set; }
 
-    /// <summary>If set, collects the parts of the module's data instead of discarding them. Set it after beginning the module's data.</summary>
+    /// <summary>
+    /// If not null, this buffer receives the fields of a Redis module's RDB data, which are otherwise discarded. Set it after the module's data have been
+    /// opened for reading.
+    /// </summary>
     public RdbModuleFieldBuffer? Kept { get; set; }
 
     /// <summary>
@@ -39,7 +42,9 @@ internal sealed class RdbModuleDataSkipper(RdbLimits limits)
     /// <summary>Begins to skip the module data that form a key's value.</summary>
     public void BeginValue() => IsInside = true;
 
-    /// <summary>Reads how many classes of module metadata a key has. Each class has a name, followed by parts like other module data.</summary>
+    /// <summary>
+    /// Reads from the RDB how many module metadata entries a key has. Each entry is a metadata class name followed by fields in the usual module data format.
+    /// </summary>
     public bool TryBeginKeyMetadata(ref RdbCursor cursor)
     {
         if (!cursor.TryNumber(out _classes))
@@ -51,7 +56,7 @@ internal sealed class RdbModuleDataSkipper(RdbLimits limits)
         return true;
     }
 
-    /// <summary>Skips the next part of a module's data.</summary>
+    /// <summary>Skips the next field of a Redis module's data in the RDB.</summary>
     public bool TryContinue(ref RdbCursor cursor)
     {
         if (_awaitsClass)

@@ -1,6 +1,6 @@
 namespace AkkaKv.Persistence.Rdb;
 
-/// <summary>The record kinds of an RDB file that are not a key with its value (rdb.h of Redis 7).</summary>
+/// <summary>The RDB opcodes, which introduce every kind of record other than a key-value pair (see rdb.h in Redis 7).</summary>
 internal static class RdbOpcode
 {
     /// <summary>The RDB opcode that Redis 8.6 uses for module metadata of the next key, and Valkey uses for slots that were being imported.</summary>

@@ -148,7 +148,9 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
         output.Write(bytes);
     }
 
-    /// <summary>Writes text as an integer, but only if it reads back as the same bytes: no redundant sign, zeros or spaces.</summary>
+    /// <summary>
+    /// Writes a string in the RDB's integer encoding, but only if it would read back as the same bytes, so not with a redundant sign, leading zeros or spaces.
+    /// </summary>
     private bool TryInteger(ReadOnlySpan<byte> text)
     {
         if (text.Length is 0 or > LongestIntegerText || text[0] is not ((>= (byte)'0' and <= (byte)'9') or (byte)'-')

@@ -31,7 +31,7 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
     /// <summary>The texts of the server's libraries of functions.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries { get; init; } = [];
 
-    /// <summary>The requests that make the server's search indexes and their aliases.</summary>
+    /// <summary>The commands that recreate the server's search indexes and their aliases.</summary>
     public IReadOnlyList<byte[][]> IndexDefinitions { get; init; } = [];
 
     /// <summary>Whether this RDB is the base of an append-only file, so that commands follow it.</summary>

@@ -6,8 +6,8 @@ using AkkaKv.Persistence.Rdb.Indexes;
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>
-/// Reads an RDB from bytes as they arrive, in pieces of any size, and hands each complete record to the sink. Only the record that
-/// is still incomplete is kept, and it grows with the bytes that really came, never with a length that was only declared.
+/// Reads an RDB file from chunks of any size as they arrive, and passes each complete RDB record to the sink. Only an incomplete record is buffered. The buffer
+/// grows with the bytes actually received, never according to a length declared in the file.
 /// </summary>
 /// <remarks>Once <see cref="Feed"/> has thrown, the reader is of no further use.</remarks>
 public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
@@ -18,7 +18,9 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     /// <summary>The first RDB format version whose files end in a checksum.</summary>
     private const int ChecksumVersion = 5;
 
-    /// <summary>The buffer for an incomplete record is freed after use if it is larger than this, because such large records are rare.</summary>
+    /// <summary>
+    /// The buffer for an incomplete RDB record is freed after use if it has grown beyond this many bytes, because such large records are rare.
+    /// </summary>
     private const int LargestKeptCarry = 1 << 20;
 
     private readonly RdbLimits _limits = limits ?? RdbLimits.Default;

@@ -121,7 +121,8 @@ internal sealed class RdbStreamValueLoader
 
     public void SetIdempotencyCounters(ulong added, ulong duplicates)
     {
-        // Clear the stream's idempotency limits if it does not use them. The newer RDB stream types store limits even for a stream that has none of its own.
+        // The newer RDB stream types store idempotency limits even for a stream that never set any. Clear the loaded limits if the stream does not use
+        // idempotency.
         if (!Editor.View.Idempotency.MustBeSaved)
         {
             Editor.Producers.SetLimits(0, 0);

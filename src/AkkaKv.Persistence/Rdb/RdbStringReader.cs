@@ -12,7 +12,7 @@ internal sealed class RdbStringReader(RdbLimits limits)
     private readonly byte[] _integer = new byte[LongestIntegerText];
     private byte[] _decompressed = [];
 
-    /// <summary>Reads a string. Its declared length is checked before memory is allocated.</summary>
+    /// <summary>Reads a string from RDB data. Its declared length is checked before memory is allocated.</summary>
     /// <exception cref="RdbRefusedException">The string is too long, or damaged.</exception>
     public bool TryRead(ref RdbCursor cursor, out ReadOnlySpan<byte> value) => TryRead(ref cursor, limits.StringLengthMax, out value);
 

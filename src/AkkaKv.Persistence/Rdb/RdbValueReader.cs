@@ -9,7 +9,8 @@ namespace AkkaKv.Persistence.Rdb;
 /// a time, so that only an incomplete unit must be buffered. A unit is the header (key, type and count), an element or a node.
 /// </summary>
 /// <remarks>
-/// A method that returns false has not called the sink, and must be called again with more bytes. Damaged input throws <see cref="RdbRefusedException"/>.
+/// A read method returns false if the input is incomplete. It has then passed nothing to the sink, and must be called again with more bytes. Damaged input
+/// throws <see cref="RdbRefusedException"/>.
 /// </remarks>
 internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
 {
@@ -35,7 +36,9 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
     /// <summary>Whether an RDB value has been only partly read, so that <see cref="TryContinue"/> must be called next.</summary>
     public bool IsInside { get; private set; }
 
-    /// <summary>Keys that had a collection without elements. Old versions of Redis could write them; they are left out, as Redis does.</summary>
+    /// <summary>
+    /// The number of keys that were skipped because their collection was empty. Old versions of Redis could write such keys, and Redis skips them too.
+    /// </summary>
     public long EmptyCount { get; private set; }
 
     /// <summary>

@@ -9,7 +9,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// <summary>Writes the values of keys into an RDB, each in the format of its data type.</summary>
 /// <param name="output">The RDB output that receives the values.</param>
 /// <param name="plainLength">
-/// The length limit that decides which list elements get a node of their own; see <see cref="EncodingLimits.ListPlainLength"/>.
+/// The size threshold for storing a list element in a quicklist node of its own; see <see cref="EncodingLimits.ListPlainLength"/>.
 /// </param>
 internal sealed class RdbValueWriter(RdbOutput output, long plainLength = EncodingLimits.ListPlainLengthDefault) : IRdbValueOutput
 {

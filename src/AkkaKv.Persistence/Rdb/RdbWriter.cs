@@ -6,9 +6,9 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Persistence.Rdb;
 
 /// <summary>
-/// Writes an RDB in Redis's format, version 10 (Redis 7.0), record by record into a buffer. Order: <see cref="Header"/>, any
-/// <see cref="Aux(ReadOnlySpan{byte}, ReadOnlySpan{byte})"/>, per database <see cref="SelectDatabase"/>, <see cref="ResizeDatabase"/> and its keys,
-/// <see cref="End"/>. After <see cref="Flush"/> everything written is in the buffer, whose owner may take bytes away.
+/// Writes an RDB file of version 10 (Redis 7.0) into a buffer. Call <see cref="Header"/> first, then <see cref="Aux(ReadOnlySpan{byte}, ReadOnlySpan{byte})"/>
+/// as needed. For each database call <see cref="SelectDatabase"/> and <see cref="ResizeDatabase"/>, and write its keys. Finish with <see cref="End"/>. After
+/// <see cref="Flush"/>, all output so far is in the buffer, and the caller may consume it.
 /// </summary>
 /// <param name="output">The buffer that receives the RDB bytes.</param>
 /// <param name="checksum">If false, the checksum is written as zero, which every reader takes as "not computed" (<c>rdbchecksum</c>).</param>

@@ -49,13 +49,13 @@ public enum ReceiverFormatSupport
     CurrentWithoutSearch,
 }
 
-/// <summary>A feature of a value that Redis 7.0 does not support.</summary>
+/// <summary>A feature, added after Redis 7.0, that a server needs in order to store a given value.</summary>
 public enum PostRedis70ValueFeature
 {
     /// <summary>The value needs no feature beyond Redis 7.0.</summary>
     None,
 
-    /// <summary>Hash fields that expire.</summary>
+    /// <summary>The value is a hash in which some fields have an expiry time.</summary>
     FieldExpiry,
 
     /// <summary>Stream state that Redis 7.0 does not support: idempotent producers, their settings, or entries released by XNACK.</summary>
@@ -81,7 +81,7 @@ public sealed record IncompatibleKey(byte[] Key, PostRedis70ValueFeature Feature
 {
     private const int ShownLengthMax = 128;
 
-    /// <summary>The command or option that a replica does not support; null if the incompatibility is the key's value.</summary>
+    /// <summary>The command or option that wrote the key and that the replica is not known to support; null if the key's value itself is the problem.</summary>
     public string? Form { get; init; }
 
     /// <summary>Names the incompatible key and says why it is incompatible, in one line of ASCII.</summary>
@@ -129,13 +129,13 @@ public sealed record IncompatibleKey(byte[] Key, PostRedis70ValueFeature Feature
     }
 }
 
-/// <summary>Says which <see cref="PostRedis70ValueFeature"/> each server <see cref="ReceiverFormatSupport"/> supports.</summary>
+/// <summary>Says which features (<see cref="PostRedis70ValueFeature"/>) are supported by each kind of server (<see cref="ReceiverFormatSupport"/>).</summary>
 public static class DialectCapabilities
 {
     /// <summary>The number of bytes that identify a DUMP payload's type: the type byte, and for a module type its 64-bit id.</summary>
     public const int PayloadHeadLength = 10;
 
-    /// <summary>Whether this kind of server can hold a value with the feature.</summary>
+    /// <summary>Whether the given kind of server can store a value that needs <paramref name="feature"/>.</summary>
     public static bool Holds(this ReceiverFormatSupport dialect, PostRedis70ValueFeature feature) => feature switch
     {
         PostRedis70ValueFeature.SearchIndex => dialect == ReceiverFormatSupport.Current,
@@ -148,7 +148,7 @@ public static class DialectCapabilities
         _ => CoreHolds(dialect.Core(), feature),
     };
 
-    /// <summary>Returns the server dialect with the same support for core data types, ignoring modules, vector sets and search.</summary>
+    /// <summary>Maps a kind of server to the base kind that supports the same core data types. Modules, vector sets and search are ignored.</summary>
     public static ReceiverFormatSupport Core(this ReceiverFormatSupport dialect) => dialect switch
     {
         ReceiverFormatSupport.CurrentWithoutModules or ReceiverFormatSupport.CurrentWithoutSearch => ReceiverFormatSupport.Current,
@@ -158,7 +158,10 @@ public static class DialectCapabilities
         _ => dialect,
     };
 
-    /// <summary>The feature that a value of this RDB type needs. The type alone does not distinguish a vector set from the values of other modules.</summary>
+    /// <summary>
+    /// Returns the feature added after Redis 7.0, if any, that a server needs to load a value of the given RDB type. The RDB type alone does not distinguish a
+    /// vector set from other module types.
+    /// </summary>
     public static PostRedis70ValueFeature FeatureOf(byte rdbType) => rdbType switch
     {
         >= RdbValueType.HashMetadataOld and <= RdbValueType.HashListpackExpiry => PostRedis70ValueFeature.FieldExpiry,
@@ -167,14 +170,17 @@ public static class DialectCapabilities
         _ => PostRedis70ValueFeature.None,
     };
 
-    /// <summary>The feature that a DUMP payload needs, judging by its first <see cref="PayloadHeadLength"/> bytes.</summary>
+    /// <summary>
+    /// Returns the feature added after Redis 7.0, if any, that a server needs to load a DUMP payload. Only the payload's first <see cref="PayloadHeadLength"/>
+    /// bytes are examined.
+    /// </summary>
     public static PostRedis70ValueFeature FeatureOfPayload(ReadOnlySpan<byte> head) =>
         head is [RdbValueType.Module, _, .. { Length: sizeof(ulong) } id]
             && ValueTypeRegistry.FindModule(ModuleId.NameOf(BinaryPrimitives.ReadUInt64BigEndian(id)))?.Type == DataType.VectorSet
             ? PostRedis70ValueFeature.VectorSet
             : FeatureOf(head[0]);
 
-    /// <summary>Whether this kind of server can read a DUMP payload with these first <see cref="PayloadHeadLength"/> bytes.</summary>
+    /// <summary>Whether the given kind of server can load a DUMP payload, judging by the payload's first <see cref="PayloadHeadLength"/> bytes.</summary>
     public static bool Reads(this ReceiverFormatSupport dialect, ReadOnlySpan<byte> head) => dialect == ReceiverFormatSupport.Valkey9
         ? head[0] is <= ExpiringHashWriter.ValkeyType and not RdbValueType.Module
         : dialect.Holds(FeatureOfPayload(head));

@@ -134,7 +134,8 @@ public sealed class StoreRdbWriter
 
     private void BeginKey(int database, byte type, KeyValueEntry key)
     {
-        // Readers accept the databases' keys in any order. Keys that were modified during the snapshot are written early.
+        // The RDB may switch back and forth between databases, because keys modified during the snapshot are written early. RDB readers accept keys in any
+        // order.
         if (database != _database)
         {
             _database = database;

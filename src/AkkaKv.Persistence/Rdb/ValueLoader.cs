@@ -434,7 +434,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
 
     private static RdbRefusedException Twice(string what) => new($"a {what} that occurs twice");
 
-    /// <summary>Begins a value. Its key is created when the first content arrives and the encoding is known.</summary>
+    /// <summary>Begins loading a value from the RDB. Its key is not created until the value's first data arrive and its encoding is known.</summary>
     private void Begin(DataType type, ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts)
     {
         _isSkipped = Skips(facts);

@@ -1,8 +1,8 @@
 namespace AkkaKv.Replication;
 
 /// <summary>
-/// Master epochs are divided into fixed ranges, called generations. The sentinels jump to the next range only when a user accepts a loss of data, so an epoch
-/// of a later generation proves that consent to every node that sees it, however late. Sentinels that merely lost their state grant no such epoch.
+/// Master epochs are divided into fixed ranges, called generations. The sentinels jump to the next generation only when a user accepts a data loss, never
+/// because they have merely lost their state. Any node that sees an epoch of a later generation, however late, therefore knows that a loss was accepted.
 /// </summary>
 public static class EpochGeneration
 {
@@ -12,6 +12,6 @@ public static class EpochGeneration
     /// </summary>
     public const long Length = 1_000_000_000;
 
-    /// <summary>Whether a user accepted a loss of data between two epochs.</summary>
+    /// <summary>Whether a user accepted a data loss after the earlier of two master epochs and before the later one.</summary>
     public static bool IsLossAcceptedBetween(long earlier, long later) => later / Length > earlier / Length;
 }

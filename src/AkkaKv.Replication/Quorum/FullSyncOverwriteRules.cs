@@ -10,7 +10,8 @@ public static class FullSyncOverwriteRules
     /// <param name="master">The position of the master's snapshot. The epoch is 0 if the master leads no quorum.</param>
     public static string? Refusal(QuorumMemberHello? own, EpochAndOffset master)
     {
-        // A master that leads the quorum has every acknowledged write of earlier epochs, and every write of its own epoch.
+        // Accept the resynchronisation if the master's epoch and offset are not behind this node's. A master that leads the quorum has every acknowledged write
+        // of earlier epochs, and every write of its own epoch.
         if (own is not { HasKeys: true, Position: { Epoch: > 0 } position } || master >= position)
         {
             return null;
@@ -39,8 +40,8 @@ public static class FullSyncOverwriteRules
             return true;
         }
 
-        // The node has never received an epoch from a master, so the quorum never protected its keys. They count as at risk only if the node knows of no quorum
-        // members either.
+        // This node has never received an epoch from a master, so its keys were never protected by a quorum. Report that they may be lost only if the node does
+        // not know of any quorum members either.
         if (own.Epoch == 0)
         {
             return !own.IsOn;

@@ -11,7 +11,10 @@ internal sealed class MemberLastHeardTimes
     /// </summary>
     private const long SilenceMaxMs = 3_000;
 
-    /// <summary>A longer gap between two ticks means that this process was paused and could not receive anything.</summary>
+    /// <summary>
+    /// The most time that one interval between ticks adds to a quorum member's silence. A longer interval means that this process was paused and could not
+    /// receive anything.
+    /// </summary>
     private const long StepMaxMs = 500;
 
     private readonly Dictionary<string, long> _heardAt = new(StringComparer.Ordinal);

@@ -14,8 +14,8 @@ namespace AkkaKv.Replication;
 /// <param name="Epoch">The epoch of the master's lease, which orders the masters of the shard.</param>
 /// <param name="Members">The data nodes that are members of the quorum, each as <c>host:port</c>.</param>
 /// <param name="Readmitted">
-/// The <see cref="QuorumMemberState.Token"/> of a quorum member that may have lost writes and is now readmitted; empty if there is none. Once that member has
-/// received this epoch announcement in the replication stream, its confirmations count towards a majority again.
+/// The <see cref="QuorumMemberState.Token"/> of a quorum member that may have lost writes and is now being readmitted; empty if there is none. That member
+/// counts towards a majority again once it has received this record in the replication stream.
 /// </param>
 public sealed record QuorumEpochMarker(long Epoch, IReadOnlyList<string> Members, string Readmitted = "")
 {

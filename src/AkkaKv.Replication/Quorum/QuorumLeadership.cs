@@ -4,15 +4,15 @@ namespace AkkaKv.Replication;
 /// The master's side of the quorum protocol. It decides when the master may lead, and tracks the committed offset, which a majority of the members has reached.
 /// </summary>
 /// <remarks>
-/// A lease with a new epoch guarantees that no other master answers clients now. Every acknowledged write is on some majority of the members, so the master
-/// first collects the members' positions. If a majority that includes the master has no more data than the master, the master has every acknowledged write and
-/// appends a <see cref="QuorumEpochMarker"/> to its stream. Nothing may be appended before the mark, because the node would appear to have more data than it
-/// has. A member's position counts only if the member has seen the lease: this master answered its handshake, and it asked for the stream after that. A
-/// position sent earlier may have been overtaken by writes from the previous master.
+/// A lease with a new epoch guarantees that no other master answers clients now. Every acknowledged write is on some majority of the quorum members, so the
+/// master first collects their replication positions. If a majority, including the master, has no more data than the master, the master has every acknowledged
+/// write and appends a <see cref="QuorumEpochMarker"/> to its stream. Nothing may be appended before that marker, because the node would appear to have more
+/// data than it has. A member's position counts only if the member has seen the lease: this master answered its handshake, and the member asked for the stream
+/// after that. A position sent earlier may be stale, because the member may since have received more writes from the previous master.
 /// <para>
 /// A master bootstraps the shard when there are no acknowledged writes to preserve: at the first start, or after a user has accepted a data loss. Then every
-/// member's vote counts, even if it has lost writes, so the master must have the most data of all members that it can reach. A mark on any member proves an
-/// earlier quorum, whatever the sentinels remember.
+/// member's vote counts, even if it has lost writes, so the master must have the most data of all members that it can reach. An epoch marker on any member
+/// proves an earlier quorum, whatever the sentinels remember.
 /// </para>
 /// </remarks>
 /// <param name="standing">This node's state as a quorum member.</param>
@@ -33,7 +33,8 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     private const long NewcomerWaitMs = 15_000;
 
     /// <summary>
-    /// The number of epochs to skip when the sentinels have lost their state. They may have granted epochs that only absent members have seen.
+    /// The number of epochs that a master skips when the sentinels have lost their state, because they may have granted epochs that only unreachable quorum
+    /// members have seen.
     /// </summary>
     private const long ForgottenEpochs = 1_000;
 
@@ -82,21 +83,20 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public bool IsCutOff { get; private set; }
 
     /// <summary>
-    /// Whether the sentinels have forgotten an earlier quorum: they know of none, but a member's data have an epoch, and no user has accepted a data loss
-    /// since.
+    /// Whether the sentinels have forgotten that the shard had a quorum: they know of none, yet a member's data carry a master's epoch, and no user has
+    /// accepted a data loss since that epoch.
     /// </summary>
     public bool IsPastForgotten => Epoch > 0 && !_hasPast && NewestEpoch > 0 && !EpochGeneration.IsLossAcceptedBetween(NewestEpoch, Epoch);
 
     /// <summary>
-    /// The lowest epoch that this master must request from the sentinels, if it is ready to lead the quorum except that its current epoch may have been used
-    /// before; otherwise 0.
+    /// If this master could lead the quorum but its epoch may have been used before, the lowest new epoch that it must request from the sentinels; otherwise 0.
     /// </summary>
     public long EpochNeeded => !IsMarked && Epoch > 0 && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
     /// <summary>Whether the previous quorum members are kept, instead of the configured ones, when the shard's quorum is initialised again.</summary>
     /// <remarks>
-    /// When the sentinels choose a quorum's members, their list only says what the membership should become. Until the change is made, the sentinels still
-    /// count the current members, and reserve nodes only for the current members.
+    /// When the sentinels choose a quorum's members, the list that they send is only the desired membership. Until the master has made that change, the
+    /// sentinels still count, and reserve nodes for, only the current members.
     /// </remarks>
     public bool KeepsMembers { get; init; }
 
@@ -156,7 +156,8 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public void Declare(IReadOnlyList<string> members) => declared = members;
 
     /// <summary>
-    /// Records the master's lease. Returns true for a new epoch: another master may have led in between, so attached replicas must reconnect.
+    /// Records the master's lease. Returns true if the lease has a new epoch; attached replicas must then reconnect, because another node may have been master
+    /// since the previous lease.
     /// </summary>
     /// <param name="epoch">The lease's epoch.</param>
     /// <param name="hasPast">Whether any sentinel knows that the shard has already acknowledged writes under its quorum.</param>
@@ -221,8 +222,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     }
 
     /// <summary>
-    /// Whether a member has more data than this master. Without epochs, offsets may be of unrelated histories: a node with keys outranks an empty one, and keys
-    /// loaded without an offset (a restored file) are outranked only by data with an epoch.
+    /// Whether a quorum member has more data than this master. If neither node's data have an epoch, their offsets may come from unrelated replication
+    /// histories. Then a node with keys counts as having more than an empty one, and no offset beats keys that this master loaded without an offset, as from a
+    /// restored file.
     /// </summary>
     private bool HasMore(QuorumMemberHello member, EpochAndOffset own)
     {
@@ -248,8 +250,8 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         : Epoch > 0 && handshake.HeardInEpoch == Epoch && (IsMarked || decision.IsContinue);
 
     /// <summary>
-    /// The equivalent of <see cref="Admits"/> for a replica that serves replicas of its own. Because it may lag behind its master, it never gives a quorum
-    /// member a full resynchronisation.
+    /// Like <see cref="Admits"/>, but for a replica that has replicas of its own: whether one of them may get the chosen resynchronisation. A replica may lag
+    /// behind its master, so it never gives a quorum member a full resynchronisation.
     /// </summary>
     public static bool ReplicaAdmits(ReplicaHandshake handshake, PsyncDecision decision) => handshake.Member is null || decision.IsContinue;
 
@@ -265,7 +267,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
 
         foreach (var (former, follower) in _followers)
         {
-            // The member may have lost writes that it confirmed on its previous connection.
+            // Forget the quorum member's previous connection, because the member may have lost writes that it confirmed on that connection.
             if (follower.Name == member.Name)
             {
                 _followers.Remove(former);
@@ -290,8 +292,8 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     }
 
     /// <summary>
-    /// The record announcing this master's epoch and the quorum's members that must be appended to the replication stream now, or null. After appending it, the
-    /// caller calls <see cref="Marked"/>.
+    /// Returns the epoch marker to append to the replication stream now, or null if none is due. The marker announces this master's epoch and the quorum's
+    /// members. After appending it, the caller must call <see cref="Marked"/>.
     /// </summary>
     public QuorumEpochMarker? NextMark()
     {
@@ -314,8 +316,8 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     }
 
     /// <summary>
-    /// The member list after adding or removing one node towards the declared list. Null if the lists match, or the node to add has not caught up yet. Members
-    /// change one at a time, each after a majority has the previous change, so that any two majorities overlap.
+    /// The quorum's next member list, with one node added or removed to bring it closer to the configured list. Null if the lists already match, or the node to
+    /// add has not caught up yet. Members change one at a time, each after a majority has the previous change, so that any two majorities overlap.
     /// </summary>
     private List<string>? NextMembers()
     {
@@ -427,8 +429,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     }
 
     /// <summary>
-    /// Whether to wait for the sentinels to promote a node that has more data. They promote only nodes that a master has announced as quorum members, so unless
-    /// another node has a later announcement, waiting for a node that is not a member yet would never end.
+    /// Whether this master should keep waiting for the sentinels to promote a node that has more data. The wait is limited for a node that no master has
+    /// announced as a quorum member yet: the sentinels promote only announced members, so unless another node holds a later announcement, that wait would never
+    /// end.
     /// </summary>
     private bool IsAwaited(string superior) =>
         IsMember(superior) && (!standing.IsOn || standing.Members.Contains(superior) || !(_contact.ElapsedMs - _majoritySince >= NewcomerWaitMs));
@@ -488,10 +491,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         /// <summary>The replica's acknowledgements count towards a majority from this replication offset on.</summary>
         public long CountsFrom { get; set; }
 
-        /// <summary>The highest offset that the follower has confirmed; -1: none yet.</summary>
+        /// <summary>The highest replication offset that this replica has confirmed; -1 if it has confirmed none yet.</summary>
         public long Acked { get; set; } = -1;
 
-        /// <summary>Whether the follower has sent a confirmation since the last tick.</summary>
+        /// <summary>Whether this replica has confirmed a replication offset since the master's last periodic reachability check.</summary>
         public bool HasSpoken { get; set; }
     }
 }

@@ -15,8 +15,8 @@ public sealed record QuorumMemberHello(string Name, EpochAndOffset Position, boo
     private const string Prefix = "quorum-member:";
 
     /// <summary>
-    /// Whether the node holds any key. Only a node whose data have no epoch reports this. It is encoded as the value 2 in the handshake field for
-    /// <see cref="IsWhole"/>, which older versions read as false.
+    /// Whether the data node holds any key. It is reported only by a node whose data have no quorum epoch. In the handshake it is sent as the value 2 of the
+    /// <see cref="IsWhole"/> field, which older versions read as false.
     /// </summary>
     public bool HasKeys { get; init; }
 
@@ -25,7 +25,7 @@ public sealed record QuorumMemberHello(string Name, EpochAndOffset Position, boo
     /// <summary>Encodes the quorum member's state as a REPLCONF capability.</summary>
     public string Encode() => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Position.Epoch}:{Position.Offset}:{State}:{Token}:{Name}");
 
-    /// <summary>Parses a REPLCONF capability; null if it is not a member state.</summary>
+    /// <summary>Parses a quorum member's state from a REPLCONF capability. Returns null if the capability is of another kind or is malformed.</summary>
     public static QuorumMemberHello? TryRead(ReadOnlySpan<byte> ability)
     {
         if (!ability.StartsWith("quorum-member:"u8))

@@ -1,8 +1,8 @@
 namespace AkkaKv.Replication;
 
 /// <summary>
-/// A data node's state as a quorum member: the epoch and members that a master last announced in its replication history, and whether it still has every write
-/// that it confirmed. Only if it has does its vote count when a master determines which node has the most data.
+/// A data node's state as a quorum member: the epoch and member list last announced in its replication stream, and whether it still has every write that it
+/// confirmed. When a master determines which node has the most data, a node that may have lost confirmed writes has no vote.
 /// </summary>
 /// <remarks>
 /// A node may lose writes that it has confirmed if it is killed without an append-only file, or if it resynchronises from a server that is not proven to have
@@ -47,8 +47,8 @@ public sealed class QuorumMemberState(string name)
     public void BecomeMaster(long offset) => _offsetMax = offset;
 
     /// <summary>
-    /// Called when the node has loaded its data. If the node was configured as a master, the replication offset that it reports was frozen while it was still
-    /// empty, so that offset is now set to the loaded one.
+    /// Called when the node has loaded its data. A node configured as a master froze its reported replication offset before loading, so the frozen value is now
+    /// replaced with the offset of the loaded data.
     /// </summary>
     public void Loaded(long offset)
     {
@@ -94,7 +94,7 @@ public sealed class QuorumMemberState(string name)
         Continue();
     }
 
-    /// <summary>A full resynchronisation has replaced the node's data.</summary>
+    /// <summary>Updates the node's quorum state after a full resynchronisation has replaced its data.</summary>
     /// <param name="masterEpoch">The epoch of the master that sent the data and had every acknowledged write; 0 if the data have no such guarantee.</param>
     /// <param name="members">
     /// The quorum members recorded in the new data's replication history. Empty if the master is Redis or an earlier AkkaKv release, which do not send them.

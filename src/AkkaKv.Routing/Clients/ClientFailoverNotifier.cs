@@ -25,7 +25,9 @@ internal sealed class ClientFailoverNotifier(RoutedClient client)
         }
     }
 
-    /// <summary>After CLIENT MAINT_NOTIFICATIONS ON, client libraries extend their timeouts from FAILING_OVER until FAILED_OVER.</summary>
+    /// <summary>
+    /// Sends FAILING_OVER to a client that has turned on CLIENT MAINT_NOTIFICATIONS. Client libraries then extend their timeouts until FAILED_OVER arrives.
+    /// </summary>
     public void BeginFailover(RoutedShard shard)
     {
         if (_failingOver is not null || client.State is not { WantsNotices: true, IsResp3: true })

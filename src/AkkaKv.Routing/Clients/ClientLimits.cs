@@ -13,7 +13,7 @@ internal sealed class ClientLimits(RoutedClient client)
     /// <summary>The largest request or reply for a shared connection, in bytes; a larger one would delay the other clients.</summary>
     public const int SharedBytesMax = 32 * 1024;
 
-    /// <summary>The number of requests that every client may have in flight on shared connections.</summary>
+    /// <summary>The lower bound of a client's limit on in-flight requests over the connections to masters that all clients share.</summary>
     public const int WindowMin = 16;
 
     private const int WindowMax = 256;
@@ -53,7 +53,10 @@ internal sealed class ClientLimits(RoutedClient client)
 
     public bool HasRoomOnShared(RoutedRequest request) => client.Lanes.InFlight + request.Count <= _window;
 
-    /// <summary>Records the length of a client's reply, or of the longest reply to a group of requests.</summary>
+    /// <summary>
+    /// Adjusts the client's use of shared connections to masters according to the length of a reply. For a group of requests, the length is that of the longest
+    /// reply.
+    /// </summary>
     public void OnReply(int length, int count)
     {
         if (length > SharedBytesMax)
@@ -71,11 +74,13 @@ internal sealed class ClientLimits(RoutedClient client)
     }
 
     /// <summary>
-    /// Whether to stop reading replies from a connection. Replies that are smaller than their requests are always read, since that frees memory.
+    /// Whether the router should stop reading a master's replies on a client's dedicated connection. It keeps reading as long as the replies are smaller than
+    /// their requests, because each reply lets it free a request.
     /// </summary>
     public bool MustPause(DedicatedConnection connection)
     {
-        // Keep reading: this client is changing search index definitions on all shards, and other clients wait until its short reply has arrived.
+        // Do not pause reading replies for a client that is changing search index definitions on all shards. The reply is short, and other clients are waiting
+        // for the change to finish.
         if (client.Turn.IsInLine)
         {
             return false;

@@ -9,7 +9,7 @@ internal sealed class ClientReplyModeFilter
     private bool _isOff;
     private bool _skipsNext;
 
-    /// <summary>Whether the client is to see all replies from now on.</summary>
+    /// <summary>Whether the client receives all replies, because neither CLIENT REPLY OFF nor SKIP is in effect.</summary>
     public bool PassesAll => !_isOff && !_skipsNext;
 
     /// <summary>Applies a CLIENT REPLY command. Returns the command's reply; empty if it has none.</summary>

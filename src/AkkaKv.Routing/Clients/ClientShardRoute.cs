@@ -56,8 +56,8 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     private bool IsPausing => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
 
     /// <summary>
-    /// Whether the client's next request to this shard must wait until in-flight requests are answered. Those are the client's own, or the ones with which the
-    /// router restores the client's connection state at the master.
+    /// Whether the client's next request to this shard must wait for the replies to requests in flight: either the client's own requests, or those that the
+    /// router sent to restore the client's connection state on the master.
     /// </summary>
     public bool MustDrain(RoutedRequest request, bool mayShare) => Own is { IsChanging: true } || (InFlight > 0 && Current switch
     {
@@ -154,8 +154,8 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     }
 
     /// <summary>
-    /// Whether the master at the other end of the connection has executed all of the client's writes to this shard. If some went to a previous master, returns
-    /// false once and then forgets those writes.
+    /// Whether the master on this connection has executed all of the client's writes to the shard. If some writes went to a previous master, returns false once
+    /// and stops tracking those writes.
     /// </summary>
     public bool ConfirmHasAllWrites(MasterConnection connection)
     {
@@ -172,8 +172,8 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     {
         _isAtReplica = isReplica;
 
-        // If the client's lost connection led to a node that is still the master, a listening client has missed messages, and disconnecting the client is the
-        // only way to signal that. If that node is now a replica, it closed the connection as part of its handover, so the client stays connected.
+        // If the router's lost connection went to a node that is still the master, a client that listens for pushed messages has missed some, and disconnecting
+        // it is the only way to tell it. If the node is now a replica, it closed the connection during a planned failover, so the client stays connected.
         if (wasDismissed)
         {
             client.Dismiss(null);
@@ -186,8 +186,8 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
 
     public void OnReady(DedicatedConnection connection)
     {
-        // Disconnect a subscriber that has reconnected to a master only after the router stopped holding back requests for it, because it may have missed
-        // published messages.
+        // Disconnect a subscriber that reconnected to the master too late, when the router had already stopped delaying requests to wait for subscribers. It
+        // may have missed published messages.
         if (_lostRunId is not null && client.State.IsSubscribed && connection.IsTrusted && !shard.AwaitsSubscribers && !_isAtReplica)
         {
             client.Dismiss(RouterErrorKind.StateLost);

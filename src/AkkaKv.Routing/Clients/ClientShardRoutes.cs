@@ -103,8 +103,8 @@ internal sealed class ClientShardRoutes(RoutedClient client)
 
         client.Notices.BeginFailover(connection.Shard);
 
-        // Disconnect the client if the router cannot restore its state, because client libraries restore it when they reconnect. Cached scripts survive an
-        // announced handover, because the old master sends them to its successor.
+        // Disconnect the client if the router cannot restore its connection state, because client libraries restore that state when they reconnect. Cached
+        // scripts are not lost in a planned failover, because the old master sends them to the new one.
         var losesScripts = state.UsesScripts && !connection.IsTrusted && !(connection.HasItsId && connection.RetiredUntilMs is not null);
         if (connection.IsTunnel || state.IsMonitor || state.RedirectsTracking || (state.IsTracking && !state.IsResp3) || losesScripts)
         {

@@ -25,7 +25,7 @@ internal sealed class ClientState
     private ConnectionSharingKey? _identity;
     private bool _isBroadcast;
 
-    /// <summary>Whether a master that trusts the router has reported the client's user.</summary>
+    /// <summary>Whether the router knows the client's ACL user. Only a master that trusts the router reports the user.</summary>
     public bool IsUserKnown { get; private set; }
 
     /// <summary>The name of the client's ACL user; null if the user is not known or the client has not logged in.</summary>
@@ -62,7 +62,7 @@ internal sealed class ClientState
 
     public bool RedirectsTracking { get; private set; }
 
-    /// <summary>The argument that CLIENT CACHING takes in the present mode of tracking; null if it takes none.</summary>
+    /// <summary>The argument (YES or NO) that CLIENT CACHING accepts in the client's current tracking mode; null if the mode allows neither.</summary>
     public string? CachingWord { get; private set; }
 
     public bool IsSubscribed { get; private set; }
@@ -102,11 +102,14 @@ internal sealed class ClientState
     /// <summary>Marks the client's ACL user as unknown, for when the master does not tell the router which user the client is logged in as.</summary>
     public void ForgetUser() => (IsUserKnown, User, _identity) = (false, null, null);
 
-    /// <summary>How many confirmations answer a request that begins or ends subscriptions.</summary>
+    /// <summary>The number of confirmation messages that a master sends in reply to a subscribe or unsubscribe request.</summary>
     public int CountConfirmations(RoutedCommand command, in RequestArguments request) =>
         Math.Max(1, request.Count > 1 ? request.Count - 1 : SetOf(command).Count);
 
-    /// <summary>Records an accepted request. Returns the requests that replay it on another connection, except for a login.</summary>
+    /// <summary>
+    /// Records a request that changed the client's connection state and that a master accepted. Returns the requests that replay the change on another
+    /// connection; a login is not included.
+    /// </summary>
     public List<OwnedRequestArguments> Apply(RoutedCommand command, in RequestArguments request)
     {
         _identity = null;

@@ -142,8 +142,8 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     }
 
     /// <summary>
-    /// Replays a request that sets connection state. A master that trusts the router skips the ACL check, except for subscriptions and MONITOR, for which the
-    /// user may have lost permission.
+    /// Replays to the master a client's earlier request that sets connection state. If the master trusts the router, the ACL check is skipped, except for
+    /// subscriptions and MONITOR, for which the user may since have lost permission.
     /// </summary>
     public void Repeat(OwnedRequestArguments request, int frames = 1)
     {
@@ -152,7 +152,9 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         Require(IsTrusted && !needsRights ? RouterRequestBuilder.Routed("DO", request.View) : request, frames);
     }
 
-    /// <summary>Makes sure that the master has a script before the request that names it.</summary>
+    /// <summary>
+    /// Loads a Lua script on the master, unless this connection has already done so, ahead of a request that refers to the script by its SHA1.
+    /// </summary>
     public void Load(CachedLuaScript script)
     {
         if (!IsTrusted || !(_scripts ??= []).Add(script))

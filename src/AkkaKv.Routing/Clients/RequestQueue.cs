@@ -35,8 +35,8 @@ internal sealed class RequestQueue(RequestPool pool)
     }
 
     /// <summary>
-    /// Splits a <see cref="PipelinedRequestGroup"/> into single requests in the same state; the given instance becomes the first. Does nothing to a single
-    /// request.
+    /// Splits a <see cref="PipelinedRequestGroup"/> into individual requests, each with the group's state. The group's object is reused for the first request.
+    /// Does nothing if it holds only one request.
     /// </summary>
     public void Split(RoutedRequest group)
     {

@@ -70,7 +70,9 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public OutputBuffer Output { get; } = new();
 
-    /// <summary>Whether the client's latest input batch contains a write. All requests of that batch then use the same shared connection.</summary>
+    /// <summary>
+    /// Whether the requests most recently read from the client include a write. If so, they are all sent to the master over the same shared connection.
+    /// </summary>
     public bool HasWritesInInput { get; private set; }
 
     /// <summary>Whether the client has ended its input, or the router is stopping. A blocking command is then cancelled.</summary>
@@ -152,7 +154,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public override void OnDrained() => Schedule();
 
-    /// <summary>Schedules <see cref="Advance"/> for the loop's next flush.</summary>
+    /// <summary>Schedules a call of <see cref="Advance"/> for this client at the next flush of the router's event loop.</summary>
     public void Schedule()
     {
         if (_isDue)
@@ -250,7 +252,9 @@ internal sealed class RoutedClient : RouterEndpoint
         Limits.Cron();
     }
 
-    /// <summary>Drops a request and all later input of the client. The connection closes after the earlier replies.</summary>
+    /// <summary>
+    /// Drops the given request and everything that the client sends after it. The connection closes once the earlier requests have been answered.
+    /// </summary>
     public void EndAt(RoutedRequest? request)
     {
         Queue.RemoveFrom(request);

@@ -15,7 +15,10 @@ namespace AkkaKv.Routing.Forwarding;
 /// </remarks>
 internal sealed class ClientRequestForwarder
 {
-    /// <summary>A connection to a master may take this long to be made, even if requests are configured not to wait for a master at all.</summary>
+    /// <summary>
+    /// The minimum timeout in milliseconds for a request that waits for a connection to its master. It applies even if the router is configured not to wait at
+    /// all.
+    /// </summary>
     private const long ConnectMinMs = 100;
 
     /// <summary>The pause before resending a request that was refused twice.</summary>
@@ -55,7 +58,10 @@ internal sealed class ClientRequestForwarder
 
     public ShardRequestFanOut FanOut { get; }
 
-    /// <summary>Whether a request of the client was refused or lost. Nothing is sent until <see cref="RequestRetryHandler"/> has run.</summary>
+    /// <summary>
+    /// Whether one of the client's requests was refused by a master or lost. If so, the router forwards no more of that client's requests until
+    /// <see cref="RequestRetryHandler"/> has run.
+    /// </summary>
     public bool NeedsRecovery { get; set; }
 
     private ClientShardRoutes Lanes => _client.Lanes;
@@ -129,7 +135,8 @@ internal sealed class ClientRequestForwarder
 
     private void EndWait(RoutedRequest blocked)
     {
-        // The blocking request may not have reached its master yet, so the command that unblocks it is sent again.
+        // Repeat the command that unblocks the client at intervals, because the blocking request may not yet have reached its master when that command was
+        // first sent.
         if (_loop.NowMs >= _unblockAtMs)
         {
             _unblockAtMs = _loop.NowMs + RetryPauseMs;
@@ -365,7 +372,7 @@ internal sealed class ClientRequestForwarder
             return watching.Lane;
         }
 
-        // A script without keys runs at the same shard for every client.
+        // Send a script without keys to the first live shard, so that it runs on the same shard for every client.
         return request.Command.Rule.To == RoutingTarget.Keys && _loop.Shards.HasSlots && _loop.Shards.PickLive(0) is { } first ? Lanes.Of(first) : Lanes.Home!;
     }
 
@@ -423,7 +430,8 @@ internal sealed class ClientRequestForwarder
     {
         var sinceMs = Math.Max(request.ArrivedAtNanoseconds / 1_000_000, lane is null ? long.MinValue : lane.WaitingSinceMs ??= _loop.NowMs);
 
-        // One shard that stays down must not hold up the client's requests for the others.
+        // If this shard is down while another is up, count the request's timeout from when the shard went down. Otherwise a shard that stays down would keep
+        // delaying the client's requests to the other shards.
         if (lane is { Shard.IsUp: false } && _loop.Shards.PickLive(0) is not null)
         {
             sinceMs = Math.Min(sinceMs, lane.Shard.DownSinceMs);

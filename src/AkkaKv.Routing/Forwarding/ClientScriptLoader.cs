@@ -10,7 +10,10 @@ internal sealed class ClientScriptLoader(RoutedClient client)
 {
     private RouterScriptCache Scripts => client.Loop.Common.Scripts;
 
-    /// <summary>Whether a script request must wait for all earlier requests, because the script may publish or an earlier request may define it.</summary>
+    /// <summary>
+    /// Whether a request that runs a script must wait for the replies to the client's earlier requests, because the script may publish messages, or an earlier
+    /// request may load the script.
+    /// </summary>
     public bool MustWait(RoutedRequest request, ClientShardRoute lane)
     {
         if (client.Lanes.InFlight == lane.InFlight)
@@ -51,8 +54,8 @@ internal sealed class ClientScriptLoader(RoutedClient client)
             Scripts.Clear();
         }
 
-        // A request with no route to a shard got its reply from the router, which either produced it or merged it from several shards. If the router refused
-        // the request, no master has checked the user's permissions, so the script must not be recorded.
+        // If the request has no route to a shard, the router produced its reply itself or merged it from several shards. Do not cache the script of a request
+        // that the router refused, because no master has checked the user's permissions.
         var isUnchecked = request.Lane is null && (request.IsQueued || RouterErrors.IsError(reply));
         if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(reply) || isUnchecked)
         {

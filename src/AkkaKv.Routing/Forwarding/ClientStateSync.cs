@@ -19,12 +19,14 @@ internal sealed class ClientStateSync(RoutedClient client)
     private long _sinceMs;
     private bool _affectsMessages;
 
-    /// <summary>The state-changing request whose reply is held until the other shards have the change.</summary>
+    /// <summary>
+    /// The request that changed the client's connection state, and whose reply is delayed until the change has been replayed on the client's other shards.
+    /// </summary>
     public RoutedRequest? Pending { get; private set; }
 
     /// <summary>
-    /// Whether new push messages are delayed until the client has the reply to its pending state change. Not set when unsubscribing, because the last messages
-    /// of an ended subscription must precede the reply.
+    /// Whether new push messages are delayed until the client has the reply to a command that changed its connection state, such as SUBSCRIBE. False when
+    /// unsubscribing, because a subscription's last messages must precede that reply.
     /// </summary>
     public bool HoldsMessages { get; private set; }
 
@@ -55,7 +57,8 @@ internal sealed class ClientStateSync(RoutedClient client)
         client.State.LoginCount += mayLogIn ? 1 : 0;
         _affectsMessages |= client.State.Listens;
 
-        // The client may have logged in as another user, and this master cannot be asked which one. Forget the user name that another master reported earlier.
+        // The client may have logged in as another user, but this master does not trust the router and so will not say which. Forget the user name that another
+        // master reported earlier.
         if (mayLogIn && !origin.IsTrusted)
         {
             client.State.ForgetUser();
@@ -83,7 +86,7 @@ internal sealed class ClientStateSync(RoutedClient client)
 
         if (_asked is { State: ConnectionState.Closed })
         {
-            // Disconnect the client, because its current user is unknown.
+            // Disconnect the client: the connection to the master closed before the router could learn which user the client is now logged in as.
             client.Dismiss(RouterErrorKind.StateLost);
         }
         else if (_asked is not null || (MustWaitForShards(request) && client.Lanes.All.Exists(IsBehind)))

@@ -23,7 +23,8 @@ internal sealed class ClientTransactions(RoutedClient client)
     public long Bytes => Open?.Log.Length ?? 0;
 
     /// <summary>
-    /// Records a request in the client's transaction state, in the client's order. Returns an error if the request cannot be part of the open transaction.
+    /// Updates the client's transaction state for its next request; requests must be passed in the order in which the client sent them. Returns an error if the
+    /// request is not allowed in the open transaction.
     /// </summary>
     public RouterError? Plan(RoutedRequest request)
     {
@@ -108,7 +109,10 @@ internal sealed class ClientTransactions(RoutedClient client)
         }
     }
 
-    /// <summary>Replays the earlier commands of the request's transaction, unless the connection already has them.</summary>
+    /// <summary>
+    /// Before a request that is part of a transaction is sent to a master, replays the transaction's earlier commands on that connection, unless they are
+    /// already queued there.
+    /// </summary>
     public void Prepare(RoutedRequest request, DedicatedConnection connection)
     {
         if (request.Transaction is not { } transaction || Continues(request, connection))
@@ -213,8 +217,8 @@ internal sealed class ClientTransactions(RoutedClient client)
 
     private RouterError? FindRefusal(RoutedTransaction open, RoutedRequest request, in RequestArguments arguments)
     {
-        // In a transaction, the router accepts a subscription command only with exactly one channel or pattern. With several confirmations, even Redis's reply
-        // to EXEC is invalid RESP.
+        // Inside a transaction, the router accepts a subscription command only if it names exactly one channel or pattern. Several would each get a
+        // confirmation, which makes the reply to EXEC invalid RESP even in Redis.
         var action = request.Command.Action;
         if (action is RouterAction.ReplyMode or RouterAction.Replication || (action == RouterAction.Subscription && arguments.Count != 2))
         {

@@ -176,7 +176,7 @@ internal sealed class ReplyHandler(RoutedClient client)
     {
         while (Queue.Head is { State: RequestState.Answered } head && !client.IsGone)
         {
-            // Confirmations of subscriptions are messages, which CLIENT REPLY does not suppress.
+            // Send subscription confirmations even if CLIENT REPLY has turned replies off, because they count as pub/sub messages.
             if (!head.IsMuted || (head is { Command.Action: RouterAction.Subscription, Transaction: null } && !RouterErrors.IsError(head.Reply.Span)))
             {
                 client.Output.Write(head.Reply.Span);
@@ -238,8 +238,8 @@ internal sealed class ReplyHandler(RoutedClient client)
             return;
         }
 
-        // The master sent an error in place of the real reply to a request that may have changed the connection's state. The router no longer knows that state,
-        // so it closes the connection and recovers.
+        // The master replied with an error that hides whether the request changed the connection's state. The router no longer knows that state, so it closes
+        // its connection to the master and starts recovery.
         if (own is not null && RouterErrors.HidesReply(reply) && ConcernsConnection(request))
         {
             request.State = RequestState.Lost;
@@ -262,7 +262,8 @@ internal sealed class ReplyHandler(RoutedClient client)
             OnExecuted(connection, request, request.IsStreaming ? int.MaxValue : reply.Length);
         }
 
-        // Do not complete a transaction's request while the client's connection awaits recovery, which may still discard this reply and retry the request.
+        // If the router is about to recover this client's connections to the masters, do not complete a request that is part of a transaction: recovery may
+        // discard the reply and retry the request.
         if (client.Forwarder.NeedsRecovery && request.Transaction is not null)
         {
             request.State = RequestState.Syncing;

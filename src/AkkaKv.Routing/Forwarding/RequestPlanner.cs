@@ -18,7 +18,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
 
     public void ForgetCaching() => _hasCaching = false;
 
-    /// <summary>Plans a request, and answers it if the router refuses it.</summary>
+    /// <summary>Decides how the router handles a client's request, and replies with an error if the router refuses it.</summary>
     public void Plan(RoutedRequest request)
     {
         if (!_filter.PassesAll || _hasCaching || transactions.Open is not null || client.State.IsSubscribed)
@@ -128,7 +128,8 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactions tra
             && (!MsetexArguments.Has(request.Command.Row!) || MsetexArguments.MaySplit(client.Loop.Requests.Parse(request)));
 
     /// <summary>
-    /// Allows a client that only wants a snapshot, such as <c>redis-cli --rdb</c>. Refuses a real replica, which sends its listening port first.
+    /// Returns an error if a replica tries to sync through the router; a replica is recognised by its earlier REPLCONF listening-port. A client that only wants
+    /// a snapshot, such as <c>redis-cli --rdb</c>, is allowed.
     /// </summary>
     private RouterError? FindReplicationRefusal(RoutedRequest request)
     {

@@ -19,8 +19,8 @@ internal sealed class RequestRetryHandler(RoutedClient client)
     private const int TimesLostMax = 3;
 
     /// <summary>
-    /// If a master refuses a blocking command this long after it was sent, the master must have accepted it at first. The retry timeout then starts anew,
-    /// ignoring earlier refusals.
+    /// A blocking command that is refused at least this long after it was sent is taken to have been accepted and then unblocked by the master. Its retry
+    /// timeout starts again, ignoring earlier refusals.
     /// </summary>
     private const long AcceptedAfterMs = 500;
 
@@ -247,7 +247,8 @@ internal sealed class RequestRetryHandler(RoutedClient client)
     }
 
     /// <summary>
-    /// Answers a command inside MULTI that the master failed to queue. The router gives the reply that the next master would give, usually QUEUED.
+    /// Replies on behalf of a master that failed to queue a command inside MULTI. The reply, usually QUEUED, is the one that a master will give when the
+    /// transaction is resent.
     /// </summary>
     private void Requeue(RoutedRequest request, RoutedTransaction transaction)
     {

@@ -51,7 +51,7 @@ internal sealed class RequestSender(RoutedClient client)
         client.Queue.Split(request);
         var command = request.Command;
 
-        // Before the router queues a transaction again on a master, it waits for the outstanding replies, which show whether the transaction has already
+        // Before resending a transaction's queued commands to a master, wait for the outstanding replies, because they show whether the transaction has already
         // failed.
         if (request.Transaction is not null && client.Lanes.InFlight > 0
             && (!ClientTransactions.Continues(request, own) || request is { IsQueued: false, Transaction.IsBrokenElsewhere: true }))

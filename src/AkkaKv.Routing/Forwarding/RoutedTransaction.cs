@@ -15,7 +15,10 @@ internal sealed class WatchedKeysConnection(DedicatedConnection connection, int 
     public bool IsLost { get; set; }
 }
 
-/// <summary>A transaction from its MULTI on. Nothing of it runs before EXEC, so it can be queued again on another connection.</summary>
+/// <summary>
+/// The router's state of one client transaction, starting at MULTI. No command runs before EXEC, so the router can queue the transaction again on another
+/// connection.
+/// </summary>
 internal sealed class RoutedTransaction(WatchedKeysConnection? watch)
 {
     public WatchedKeysConnection? Watch => watch;
@@ -25,14 +28,15 @@ internal sealed class RoutedTransaction(WatchedKeysConnection? watch)
 
     public int CommandCount { get; set; }
 
-    /// <summary>The commands that change the client's state, by their index in EXEC's reply.</summary>
+    /// <summary>The transaction's commands that change the client's session state, each with the index of its result in EXEC's reply.</summary>
     public List<(int Index, OwnedRequestArguments Request)>? StateChanges { get; set; }
 
     /// <summary>The hash slot of the transaction's keys so far.</summary>
     public int Slot { get; set; } = watch?.Slot ?? RoutedRequest.NoSlot;
 
     /// <summary>
-    /// The hash slot of the first key among the transaction's commands that had already arrived at MULTI. It selects the shard until a key has been queued.
+    /// The hash slot of the first key in the commands that were pipelined after MULTI, found by looking ahead. The router uses it to choose the transaction's
+    /// shard until a command with a key has been queued.
     /// </summary>
     public int ExpectedSlot { get; set; } = RoutedRequest.NoSlot;
 
@@ -47,6 +51,9 @@ internal sealed class RoutedTransaction(WatchedKeysConnection? watch)
     /// <summary>Whether the client has read an error for one of the transaction's commands, so that EXEC must not run the transaction.</summary>
     public bool IsBroken { get; set; }
 
-    /// <summary>Whether a command of the transaction failed on an earlier connection, so that the current connection's master would not abort EXEC.</summary>
+    /// <summary>
+    /// Whether the router refused one of the transaction's commands, or a command failed on an earlier connection. The current master has not seen that error,
+    /// and so would not abort EXEC by itself.
+    /// </summary>
     public bool IsBrokenElsewhere { get; set; }
 }

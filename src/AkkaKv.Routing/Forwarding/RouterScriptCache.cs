@@ -4,7 +4,7 @@ using System.Text;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary>A script that a master has accepted.</summary>
+/// <summary>A Lua script that the router caches after a master has accepted it.</summary>
 internal sealed class CachedLuaScript(byte[] text, string digest)
 {
     public byte[] Text => text;
@@ -14,7 +14,9 @@ internal sealed class CachedLuaScript(byte[] text, string digest)
     /// <summary>Whether the script's source mentions PUBLISH or SPUBLISH.</summary>
     public bool MayPublish { get; } = Encoding.Latin1.GetString(text).Contains("publish", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>The script's node in the LRU list of EVAL scripts; null after SCRIPT LOAD, whose scripts Redis never evicts either.</summary>
+    /// <summary>
+    /// The script's entry in the LRU list of scripts cached by EVAL. Null for a script loaded with SCRIPT LOAD, which is never evicted, as in Redis.
+    /// </summary>
     public LinkedListNode<CachedLuaScript>? Use { get; set; }
 }
 

@@ -140,8 +140,8 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
             return;
         }
 
-        // Ask the client's home shard, which runs its keyless commands, first: the merged reply takes the fields that describe a single server from that
-        // shard's reply.
+        // Put the client's home shard (the one that runs its keyless commands) first, because the merged reply takes its per-server fields from that shard's
+        // reply.
         foreach (var lane in wanted.Except(parts.Select(part => part.Lane!)).OrderBy(lane => !lane.IsHome).ToArray())
         {
             AddPart(request, lane).Bytes.Write(request.Bytes.Span);
@@ -210,7 +210,8 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
             return;
         }
 
-        // SCAN skips a shard without slots, which has no keys and may be gone. If no later shard has slots, the last shard that has slots is scanned again.
+        // If the SCAN cursor points at a shard without slots, skip that shard: it has no keys and may no longer exist. If no later shard has slots, scan the
+        // last shard with slots again.
         if (!map.HasSlots(cursor.Shard))
         {
             cursor = cursor.NextShard(map) ?? cursor with { Shard = Shards.All.LastOrDefault(shard => shard.HasSlots)?.Index ?? 0, Position = 0 };

@@ -5,9 +5,10 @@ using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Forwarding;
 
-/// <summary><c>INFO akkakv_status</c>, which the router answers itself because it is needed most when no master does.</summary>
+/// <summary>Answers <c>INFO akkakv_status</c> in the router itself, because the status is needed most when no master is responding.</summary>
 /// <remarks>
-/// Only a master can check a login. Without a master the client gets the redacted status, unless the masters last reported that they need no login.
+/// Only a master can check a client's login. If no master is available, the router gives the client a redacted status, unless the masters last reported that
+/// they require no login.
 /// </remarks>
 internal static class StatusInfoResponder
 {

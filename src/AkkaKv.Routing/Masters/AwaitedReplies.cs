@@ -14,8 +14,8 @@ internal sealed class AwaitedReplies
     private readonly Queue<AwaitedReply> _sent = new();
 
     /// <summary>
-    /// When a group of pipelined requests at the head of the queue is split, its individual requests go here. Their replies are due before those of all other
-    /// requests.
+    /// The individual requests of a pipelined group that was split while it was the oldest unanswered request. The master's replies to them arrive before all
+    /// other replies.
     /// </summary>
     private readonly Queue<AwaitedReply> _members = new();
 

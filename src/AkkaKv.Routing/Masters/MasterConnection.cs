@@ -9,7 +9,7 @@ internal enum ConnectionState
 {
     Connecting,
 
-    /// <summary>The router identifies itself and finds out whether the master trusts it.</summary>
+    /// <summary>The router is identifying itself to the master, and finding out whether the master trusts it.</summary>
     Greeting,
 
     /// <summary>The router has sent the commands that set up the connection's state, and is waiting for their replies.</summary>

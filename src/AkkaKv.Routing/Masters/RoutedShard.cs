@@ -9,7 +9,8 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     public const long ReconnectMs = 40;
 
     /// <summary>
-    /// The maximum number of shared connections to one master. If every client logs in as a different user, more would only use up the master's client limit.
+    /// The maximum number of connections to one master that the router's clients share. Only clients of the same user can share one, so without a limit many
+    /// different users would use up the master's client limit.
     /// </summary>
     private const int SharedMax = 512;
 
@@ -53,10 +54,13 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public ControlConnection? Control { get; private set; }
 
-    /// <summary>The last serving state reported by the shard's current or former master.</summary>
+    /// <summary>
+    /// What the shard's master last reported about serving clients, such as whether it accepts writes. After a failover, the report may still be the former
+    /// master's.
+    /// </summary>
     public MasterServingState Condition { get; set; }
 
-    /// <summary>The master has a different secret, so the router treats it like a plain Redis server.</summary>
+    /// <summary>Whether the master has rejected the router's cluster secret. If so, the router treats it like a plain Redis server.</summary>
     public bool RejectsProof { get; private set; }
 
     /// <summary>Whether the shard has a known master that no failed connection attempt has marked as unreachable.</summary>
@@ -209,7 +213,10 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         }
     }
 
-    /// <summary>Runs the shard's timers. Returns whether further ticks are needed.</summary>
+    /// <summary>
+    /// Closes any of the router's connections to this shard that are due to be closed, and reopens the control connection when a retry is due. Returns whether
+    /// it must be called again at the next timer tick.
+    /// </summary>
     public bool Tick()
     {
         if (Master is not null && loop.NowMs - _unusedSinceMs >= LingerMs)

@@ -6,7 +6,7 @@ namespace AkkaKv.Routing.Masters;
 /// <summary>The shards and their slots. A cluster without shards is one shard that has every key.</summary>
 internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
 {
-    /// <summary>The longest time by which a slot's new owner may learn of the move later than the router does.</summary>
+    /// <summary>The longest time, in milliseconds, that a moved slot's new owner is assumed to lag behind the router in learning of the move.</summary>
     private const long ArrivalMs = 500;
 
     private readonly List<RoutedShard> _shards = [];
@@ -33,7 +33,7 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
 
     public bool IsAnyReachable => _shards.Exists(shard => shard is { HasSlots: true, IsUp: true, Control.IsUsable: true });
 
-    /// <summary>Whether every master last reported that it needs no login.</summary>
+    /// <summary>Whether all masters that own hash slots allow access without authentication, according to their latest reports.</summary>
     public bool AreOpen => _shards.Exists(shard => shard.HasSlots) && _shards.TrueForAll(shard => !shard.HasSlots || shard.Condition.IsOpen);
 
     /// <summary>The owner of a slot. An unassigned slot goes to the first shard, which replies with the error.</summary>

@@ -15,8 +15,9 @@ namespace AkkaKv.Routing.Masters;
 internal sealed record ConnectionSharingKey(string User, bool HasPassword, bool IsResp3, string Database, bool IsNoTouch);
 
 /// <summary>
-/// A connection to a master that carries the plain requests of many clients, so that the master reads and answers them in batches. Each client has logged in on
-/// a dedicated connection. Reads and writes use separate shared connections, because a write that the master holds back also holds all requests behind it.
+/// A router's connection to a master that carries the ordinary requests of many clients, so that the master can handle them in batches. Each client first logs
+/// in on its own dedicated connection. Reads and writes use separate shared connections, because a write that the master delays also delays all requests behind
+/// it.
 /// </summary>
 internal sealed class SharedConnection(RoutedShard shard, MasterAddress address, ConnectionSharingKey identity, bool carriesWrites)
     : MasterConnection(shard, address)

@@ -12,7 +12,7 @@ namespace AkkaKv.Routing.Merging;
 /// failover, because all nodes of a shard have the same cursors.
 /// </summary>
 /// <param name="Shard">The shard's index in the slot map.</param>
-/// <param name="Era">Identifies the slot map version with which the scan of the first shard started.</param>
+/// <param name="Era">A short tag for the slot map version that was current when the SCAN started on the first shard.</param>
 /// <param name="Position">The shard's own cursor.</param>
 internal readonly record struct CrossShardScanCursor(int Shard, int Era, ulong Position)
 {

@@ -13,7 +13,8 @@ namespace AkkaKv.Routing.Merging;
 internal static class IndexInfoMerge
 {
     /// <summary>
-    /// The FT.INFO entries that contain nested statistics. Other nested entries are the index definition, in which any word may be a user-chosen name.
+    /// The FT.INFO entries whose values are nested statistics to be merged. All other nested entries belong to the index definition, where a user-chosen name
+    /// could be mistaken for a statistic.
     /// </summary>
     private static readonly string[] Nested = ["cursor_stats", "Index Errors"];
 

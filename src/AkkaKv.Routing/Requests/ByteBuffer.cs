@@ -2,7 +2,9 @@ using System.Buffers;
 
 namespace AkkaKv.Routing.Requests;
 
-/// <summary>A growable byte buffer. An array of up to <paramref name="keptMax"/> bytes is kept for the next use; larger ones are pooled.</summary>
+/// <summary>
+/// A growable byte buffer. When cleared, it keeps its array for reuse if that has at most <paramref name="keptMax"/> bytes, and releases a larger one.
+/// </summary>
 internal sealed class ByteBuffer(int keptMax = ByteBuffer.UsualKeptMax) : IBufferWriter<byte>
 {
     public const int UsualKeptMax = 256;

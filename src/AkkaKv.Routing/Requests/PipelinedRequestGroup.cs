@@ -3,9 +3,9 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Routing.Requests;
 
 /// <summary>
-/// In an unsharded cluster, the router combines the simple requests at the start of a pipeline into one <see cref="RoutedRequest"/>, and so routes them only
-/// once. The group stays intact only if it is sent on a shared connection and its replies arrive together, without an error, while it is at the head of the
-/// client's queue. Otherwise <see cref="Clients.RequestQueue.Split"/> splits it into single requests.
+/// A group of simple requests at the start of a client's pipeline, which the router of an unsharded cluster routes as one <see cref="RoutedRequest"/>.
+/// <see cref="Clients.RequestQueue.Split"/> splits the group into single requests unless it is sent on a shared connection and all its replies arrive together,
+/// without an error, while it is at the head of the client's queue.
 /// </summary>
 /// <param name="Count">The number of requests in the group.</param>
 /// <param name="Length">The total size of the group's requests in bytes.</param>

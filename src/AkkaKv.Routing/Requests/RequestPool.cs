@@ -28,7 +28,7 @@ internal sealed class RequestPool
         return request;
     }
 
-    /// <summary>Takes a pooled request and copies into it the request group at the start of the input.</summary>
+    /// <summary>Copies a group of pipelined requests from the start of the client's input into one pooled request object.</summary>
     public RoutedRequest Take(in PipelinedRequestGroup group, ReadOnlySpan<byte> input)
     {
         var request = _freeGroups.TryPop(out var free) ? free : new RoutedRequest(isForGroups: true);
@@ -76,7 +76,7 @@ internal sealed class RequestPool
     /// <summary>Parses a stored request's arguments, which are valid until the next call.</summary>
     public RequestArguments Parse(RoutedRequest request) => ParseAll(request)[0];
 
-    /// <summary>Parses the requests of a stored request group, which are valid until the next call.</summary>
+    /// <summary>Parses the one or more pipelined requests stored in a request object. The result is valid until the next call.</summary>
     public RequestBatch ParseAll(RoutedRequest request)
     {
         _batch.Clear();

@@ -5,6 +5,7 @@ using AkkaKv.Routing.Forwarding;
 namespace AkkaKv.Routing.Requests;
 
 /// <summary>
+/// The states of a client's request in the router.
 /// <code>
 /// Unsent ──► Sent ──► Answered
 ///   ▲         │ │        ▲
@@ -26,7 +27,9 @@ internal enum RequestState
     Answered,
 }
 
-/// <summary>A client's request from its arrival until its reply has left, or one shard's part of such a request. Instances are reused.</summary>
+/// <summary>
+/// A client's request while the router handles it, from its arrival until its reply is sent, or one shard's part of such a request. Instances are reused.
+/// </summary>
 /// <param name="isForGroups">Whether the request object keeps a buffer large enough for a <see cref="PipelinedRequestGroup"/>.</param>
 internal sealed class RoutedRequest(bool isForGroups = false)
 {
@@ -79,7 +82,7 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>Whether CLIENT CACHING was given for this request.</summary>
     public bool HasCaching { get; set; }
 
-    /// <summary>The request may block at the master until its own timeout.</summary>
+    /// <summary>Whether the request is a blocking command, which may wait at the master until the command's timeout.</summary>
     public bool Blocks { get; set; }
 
     /// <summary>Whether part of the request's reply has already been sent to the client.</summary>
@@ -131,7 +134,9 @@ internal sealed class RarelyUsedRequestFields
     /// <summary>For one shard's part of a fan-out request: the indexes of the part's keys in the whole request.</summary>
     public List<int>? KeyIndexes { get; set; }
 
-    /// <summary>The <see cref="Masters.ShardRoutingTable.Version"/> by which the request was split over the shards.</summary>
+    /// <summary>
+    /// The <see cref="Masters.ShardRoutingTable.Version"/> of the routing table that was used to split the request into per-shard sub-requests.
+    /// </summary>
     public long PartsVersion { get; set; }
 
     public Merging.CrossShardScanCursor? Cursor { get; set; }
@@ -139,7 +144,7 @@ internal sealed class RarelyUsedRequestFields
     /// <summary>The progress of a request that needs several round trips to the shards.</summary>
     public Searching.MultiRoundRequest? Rounds { get; set; }
 
-    /// <summary>For one shard's part of a fan-out request: the bytes counted towards the client's memory.</summary>
+    /// <summary>For a sub-request sent to one shard: its size in bytes, as counted in the client's memory usage.</summary>
     public int CountedBytes { get; set; }
 
     /// <summary>Whether a master has already checked the user's ACL rights for the request.</summary>

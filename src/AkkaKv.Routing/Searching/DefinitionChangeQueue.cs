@@ -3,8 +3,8 @@ using AkkaKv.Routing.Clients;
 namespace AkkaKv.Routing.Searching;
 
 /// <summary>
-/// The queue of clients, from all router loops, that want to change search index definitions, in the order in which all shards get their changes. Safe from any
-/// thread.
+/// Queues the requests that change search index definitions, across all of the router's event loops, so that every shard receives the changes in the same
+/// order. Thread-safe.
 /// </summary>
 /// <remarks>
 /// FLUSHALL and FLUSHDB drop the indexes, so they are queued with the index definition changes. Their order among themselves does not matter, so they never
@@ -16,7 +16,7 @@ internal sealed class DefinitionChangeQueue
     private readonly LinkedList<QueuedDefinitionChange> _places = [];
     private long _movedAtMs = long.MinValue;
 
-    /// <summary>The time in milliseconds at which the first request last left the queue of index definition changes.</summary>
+    /// <summary>When a request was last removed from the head of the queue of index definition changes, in milliseconds.</summary>
     public long MovedAtMs => Volatile.Read(ref _movedAtMs);
 
     public LinkedListNode<QueuedDefinitionChange> Join(QueuedDefinitionChange place)
@@ -27,7 +27,9 @@ internal sealed class DefinitionChangeQueue
         }
     }
 
-    /// <summary>Whether it is a queued request's turn to change index definitions. Once true, this stays true until <see cref="Leave"/>.</summary>
+    /// <summary>
+    /// Whether a queued request may now change the search index definitions. Once true, this stays true until the request calls <see cref="Leave"/>.
+    /// </summary>
     public bool HasTurn(LinkedListNode<QueuedDefinitionChange> node)
     {
         lock (_gate)

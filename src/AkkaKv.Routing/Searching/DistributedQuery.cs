@@ -23,7 +23,8 @@ internal sealed class DistributedQuery(RoutedClient client, RoutedRequest reques
     private const long PartsBytesMax = 1024 * 1024 * 1024;
 
     /// <summary>
-    /// An upper bound on the size of the arguments that precede the shards' partial results in a request to a master, excluding the index name.
+    /// An upper bound on the bytes of the header arguments, not counting the index name, in the router's search request to a master. The shards' partial
+    /// results follow the header.
     /// </summary>
     private const int HeadBytesMax = 256;
 

@@ -5,7 +5,8 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Searching;
 
 /// <summary>
-/// A client's entry in the <see cref="DefinitionChangeQueue"/>. One entry per client is enough, because requests that change index definitions run alone.
+/// A client's entry in the router's <see cref="DefinitionChangeQueue"/>. One entry per client is enough, because a client's requests that change search index
+/// definitions run one at a time.
 /// </summary>
 internal sealed class IndexChangeQueueEntry(RoutedClient client)
 {

@@ -12,14 +12,14 @@ namespace AkkaKv.Routing.Searching;
 /// </summary>
 /// <remarks>
 /// <para>
-/// A master answers three values: the slots that it owns, whether the change was in effect already, and its usual reply. The client gets an error such as
-/// "Index already exists" only if no shard has changed. So the command can be repeated until all shards agree, and the router does that itself after a
-/// failover.
+/// Each master replies to an index definition change with three values: the slots that it owns, whether it already had the change, and the command's usual
+/// reply. The client gets an error such as "Index already exists" only if no shard had to change. The command can therefore be repeated until all shards agree,
+/// and the router does so itself after a failover.
 /// </para>
 /// <para>
-/// A router makes one change at a time; see <see cref="DefinitionChangeQueue"/>. The first shard decides between routers that create different indexes of one
-/// name at the same time. The change is complete when the owner of every slot has made it: a shard that gets its first slots later gets the definitions with
-/// them.
+/// A router makes one change at a time; see <see cref="DefinitionChangeQueue"/>. If two routers create different indexes with the same name at once, the first
+/// shard decides which one wins. The change is complete when every slot's owner has applied it; a shard that gets its first slots later receives the index
+/// definitions with them.
 /// </para>
 /// </remarks>
 internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest request) : MultiRoundRequest(client, request)
@@ -30,7 +30,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
     /// <summary>The reply of a shard that has applied the index definition change.</summary>
     private byte[]? _success;
 
-    /// <summary>The reply of a shard at which the index definition change was already in effect.</summary>
+    /// <summary>The reply from a shard that already had the requested index definition change, such as "Index already exists".</summary>
     private byte[]? _repetition;
 
     /// <summary>Whether a shard's reply was lost, so that the shard may or may not have applied the index definition change.</summary>
@@ -79,7 +79,8 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
         }
         else
         {
-            // Slots have moved meanwhile, or the router's slot map is out of date.
+            // Every shard has applied the index change, yet some hash slots were not covered: slots have moved meanwhile, or the router's slot map is out of
+            // date. Start over.
             _done.Clear();
             if (!TryAgain(RetryTimeoutMs))
             {
@@ -92,7 +93,8 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
 
     protected override void AddParts()
     {
-        // The last shard that lacked the change may have left the cluster meanwhile. Sending the change to another shard again does no harm.
+        // If no shard still needs the index change, because the last one that did has left the cluster, send it to the first shard again. Repeating the change
+        // is harmless.
         var owners = ListOwners();
         foreach (var shard in owners.Where(shard => !_done.Contains(shard)).Take(IsAccepted ? owners.Count : 1).DefaultIfEmpty(owners[0]))
         {

@@ -5,8 +5,8 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Searching;
 
 /// <summary>
-/// A multi-round request to several shards, in which each round depends on the replies to the previous one. It runs alone, so the client has no other request
-/// in flight between rounds.
+/// A client request that the router executes in several round trips to the shards, each depending on the replies to the previous one. The client has no other
+/// request in flight between these round trips.
 /// </summary>
 internal abstract class MultiRoundRequest(RoutedClient client, RoutedRequest request)
 {
@@ -28,11 +28,11 @@ internal abstract class MultiRoundRequest(RoutedClient client, RoutedRequest req
     private int _failedAttempts;
     private long _firstFailedAtMs;
 
-    /// <summary>Whether all shards have answered the current round, and the next round is due.</summary>
+    /// <summary>Whether all shards have answered the current round of sub-requests, so that the next round can be sent.</summary>
     public bool IsRoundOver { get; private set; } = true;
 
     /// <summary>
-    /// A shard that must be available before this round's sub-requests are sent, even though none of them goes to it; null if there is no such shard.
+    /// A shard that must be available before the next sub-requests are sent, although none of them is addressed to that shard; null if there is none.
     /// </summary>
     public virtual RoutedShard? AwaitedShard => null;
 
@@ -42,10 +42,16 @@ internal abstract class MultiRoundRequest(RoutedClient client, RoutedRequest req
 
     protected ShardRoutingTable Shards => client.Loop.Shards;
 
-    /// <summary>How long a multi-round request is retried: as long as any other refused request.</summary>
+    /// <summary>
+    /// How long the router keeps retrying a request that takes several round trips to the shards. It is the same limit as for any other request that a shard
+    /// refuses.
+    /// </summary>
     protected long RetryTimeoutMs => Math.Max(client.Loop.Limits.ParkTimeoutMs, client.Loop.Limits.HandoverTimeoutMs);
 
-    /// <summary>The shard of each sub-request. Kept here because a sub-request that the router has answered itself no longer refers to its shard.</summary>
+    /// <summary>
+    /// The shard to which each sub-request was addressed. The shards are listed separately because a sub-request loses its shard reference if the router
+    /// answers it without the shard.
+    /// </summary>
     protected List<RoutedShard> Asked { get; } = [];
 
     /// <summary>
@@ -88,7 +94,8 @@ internal abstract class MultiRoundRequest(RoutedClient client, RoutedRequest req
     }
 
     /// <summary>
-    /// The shards that own hash slots. If no shard owns any, returns the shard that runs the client's keyless commands, so that it replies with the error.
+    /// Returns the shards that own hash slots. If there are none, returns the shard that handles the client's keyless commands, so that this shard produces the
+    /// error reply.
     /// </summary>
     protected List<RoutedShard> ListOwners() => [.. Shards.All.Where(shard => shard.HasSlots).DefaultIfEmpty(client.Lanes.Home!.Shard)];
 

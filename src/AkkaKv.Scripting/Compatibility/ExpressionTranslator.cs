@@ -5,7 +5,7 @@ namespace AkkaKv.Scripting.Compatibility;
 /// are special only in 5.4. The lexer makes numbers floating-point.
 /// </summary>
 /// <param name="tokens">The tokens of the Lua chunk to translate.</param>
-/// <param name="edits">Collects the edits to the chunk.</param>
+/// <param name="edits">Collects the edits that translate the Lua source code from version 5.1 to 5.4.</param>
 /// <param name="functionBody">Translates the parameters and body of a function, given the line of its <c>function</c> keyword.</param>
 internal sealed class ExpressionTranslator(TokenStream tokens, LuaSourceEdits edits, Action<int> functionBody)
 {
@@ -97,7 +97,8 @@ internal sealed class ExpressionTranslator(TokenStream tokens, LuaSourceEdits ed
                 Wrap(rightStart, tokens.LastEnd, right);
             }
 
-            // -2 % 2 is 0 in 5.1 but -0 in 5.4, which matters when scripts build key names from it.
+            // Add 0.0 to the result of the % operator, because -2 % 2 is 0 in Lua 5.1 but -0 in Lua 5.4. The sign matters when a script builds a key name from
+            // the result.
             if (isModulus)
             {
                 edits.InsertOutside(start, "(");
@@ -356,7 +357,7 @@ internal sealed class ExpressionTranslator(TokenStream tokens, LuaSourceEdits ed
         /// </summary>
         public bool IsConcatenation { get; init; }
 
-        /// <summary>The local variable that the expression starts with.</summary>
+        /// <summary>The local variable at the start of the Lua expression; null if there is none.</summary>
         public LuaLocalVariable? Root { get; init; }
 
         /// <summary>The text by which Lua error messages refer to the expression.</summary>

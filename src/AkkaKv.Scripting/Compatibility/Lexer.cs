@@ -44,10 +44,10 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, LuaSourceEdits edits)
     /// <summary>The source text of a Lua token, decoded as Latin-1.</summary>
     public string TextOf(LuaToken token) => Encoding.Latin1.GetString(source.Span[token.Start..token.End]);
 
-    /// <summary>A token's text as shown in error messages.</summary>
+    /// <summary>A Lua token's text as shown in error messages.</summary>
     public string Shown(LuaToken token) => token.Kind == LuaTokenKind.EndOfText ? "<eof>" : ShownText(token.Start, token.End);
 
-    /// <summary>Reads the next token.</summary>
+    /// <summary>Reads the next token of the Lua source.</summary>
     public LuaToken Next()
     {
         while (true)
@@ -359,7 +359,7 @@ internal sealed class Lexer(ReadOnlyMemory<byte> source, LuaSourceEdits edits)
 /// <summary>Parses Lua 5.1's number literals and formats them for Lua 5.4.</summary>
 internal static class LuaNumber
 {
-    /// <summary>Parses a whole literal: decimal, or hexadecimal after 0x.</summary>
+    /// <summary>Parses the whole text as a Lua number literal: decimal, or hexadecimal with the prefix 0x.</summary>
     public static bool TryRead(string text, out double value)
     {
         if (text.StartsWith("0x", StringComparison.OrdinalIgnoreCase))

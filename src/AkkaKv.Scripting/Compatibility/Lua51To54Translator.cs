@@ -20,7 +20,7 @@ internal sealed class Lua51To54Translator
     /// <summary>The name by which translated Lua code calls the helper function that adapts a numeric for loop's step to Lua 5.4.</summary>
     private const string Step = "__step";
 
-    /// <summary>Functions that loop over their input or compile code, and so may run for a long time.</summary>
+    /// <summary>The names of Lua library functions that may run for a long time, because they loop over their input or compile code.</summary>
     private static readonly SearchValues<string> Repeating = SearchValues.Create(["gsub", "sort", "foreach", "load", "coroutine"], StringComparison.Ordinal);
 
     private readonly List<(int Start, int End, LuaLocalVariable? Callee)> _returnedCalls = [];
@@ -204,7 +204,7 @@ internal sealed class Lua51To54Translator
             _expressions.Expression();
             if (_tokens.Skip(','))
             {
-                // Lua 5.4 refuses a for loop with a step of 0, which 5.1 allows.
+                // Wrap the for loop's step in a helper call, because Lua 5.4 refuses a step of 0, which Lua 5.1 allows.
                 int start = _tokens.Current.Start;
                 _expressions.Expression();
                 _edits.InsertOutside(start, Step + "(");
@@ -275,7 +275,7 @@ internal sealed class Lua51To54Translator
             _expressions.Scope.Declare(_expressions.Variable());
         }
 
-        // In a Lua <c>local</c> statement, the new variables come into scope only after their initializers.
+        // In a Lua local statement, the new variables come into scope only after their initializers.
         if (_tokens.Skip('='))
         {
             var names = _expressions.Scope;
@@ -350,9 +350,9 @@ internal sealed class Lua51To54Translator
     }
 
     /// <summary>
-    /// Prevents tail calls to library functions. A tail call removes the caller's stack frame, but Lua 5.1 keeps it when a C function is called, and our Lua
-    /// replacements for those functions need it to report an error's position. Calls of the script's own functions remain tail calls, so unbounded tail
-    /// recursion still works. This runs after all assignments have been parsed.
+    /// Rewrites a script's tail calls to library functions as ordinary calls. Our Lua versions of those functions need the caller's stack frame to report an
+    /// error's position, and Lua 5.1 keeps that frame when it calls a C function. Tail calls to the script's own functions are kept, so unbounded tail
+    /// recursion still works. Runs after all assignments have been parsed.
     /// </summary>
     private void KeepFrames()
     {

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace AkkaKv.Scripting.Compatibility;
 
-/// <summary>Changes to a text, collected in any order and applied at once.</summary>
+/// <summary>A set of edits to Lua source code, which can be added in any order and are applied together.</summary>
 internal sealed class LuaSourceEdits
 {
     private readonly List<SourceTextEdit> _edits = [];

@@ -42,7 +42,7 @@ internal sealed class TokenStream
         _hasAhead = false;
     }
 
-    /// <summary>The token after the present one.</summary>
+    /// <summary>Peeks at the Lua token that follows the current one.</summary>
     public LuaToken Ahead()
     {
         _ahead = _lexer.Next();

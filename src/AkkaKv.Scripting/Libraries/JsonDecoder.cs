@@ -10,7 +10,9 @@ namespace AkkaKv.Scripting.Libraries;
 /// </summary>
 internal ref struct JsonDecoder(nint state, LuaCjsonSettings settings, ReadOnlySpan<byte> text, ByteBuilder scratch)
 {
-    /// <summary>The NaN that C parses from "nan". .NET's NaN has the sign bit set, which scripts can see.</summary>
+    /// <summary>
+    /// A NaN with the sign bit clear, as C parses it from "nan". .NET's own NaN has the sign bit set, and Lua scripts could see the difference.
+    /// </summary>
     private static readonly double PositiveNaN = BitConverter.UInt64BitsToDouble(0x7FF8000000000000);
 
     private readonly ReadOnlySpan<byte> _text = text;

@@ -71,7 +71,7 @@ internal readonly struct JsonEncoder(nint state, LuaCjsonSettings settings, Byte
         return isMarked;
     }
 
-    /// <summary>The table's highest index, or -1 if it is not an array.</summary>
+    /// <summary>Returns the highest index of the Lua table on top of the stack, or -1 if the table is not to be encoded as a JSON array.</summary>
     private long ArrayLength()
     {
         double max = 0;

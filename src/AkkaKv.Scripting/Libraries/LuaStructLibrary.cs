@@ -245,10 +245,10 @@ internal struct StructFormatParser(byte[] format, string function)
     private int _position;
     private int _alignment = 1;
 
-    /// <summary>The format letter of the current item.</summary>
+    /// <summary>The letter of the <c>struct</c> format string that describes the current data item.</summary>
     public byte Letter { get; private set; }
 
-    /// <summary>The size of the current item in bytes; 0 if it depends on the value.</summary>
+    /// <summary>The size in bytes of the current data item of the <c>struct</c> format string; 0 if it depends on the value.</summary>
     public int Size { get; private set; }
 
     public bool IsLittleEndian { get; private set; } = BitConverter.IsLittleEndian;
@@ -308,7 +308,7 @@ internal struct StructFormatParser(byte[] format, string function)
         return false;
     }
 
-    /// <summary>The padding bytes needed at <paramref name="position"/> to align the current item.</summary>
+    /// <summary>The padding bytes needed at <paramref name="position"/> to align the current data item of the <c>struct</c> format string.</summary>
     public readonly int Padding(long position)
     {
         if (Size == 0 || Letter == 'c')

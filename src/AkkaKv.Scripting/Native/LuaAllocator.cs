@@ -66,7 +66,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static void* Reallocate(LuaHeapState* heap, void* block, nuint oldSize, nuint newSize)
     {
-        // For a new block, Lua passes the object's type as the old size.
+        // Ignore the old size when allocating a new block, because Lua then passes the object's type in that argument.
         nuint released = block is null ? 0 : oldSize;
         if (newSize == 0)
         {
@@ -121,7 +121,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
             void* moved = Take(newSize);
             if (moved is null)
             {
-                // If allocating a smaller block fails, the old block can be kept.
+                // If the allocation failed but the block was only meant to shrink, keep using the old block.
                 return newSize <= oldSize ? block : null;
             }
 

@@ -271,8 +271,8 @@ internal static unsafe class LuaHostCallbacks
     private static int ErrorText(nint state) => Guard(state, &ErrorTextBody);
 
     /// <summary>
-    /// The text before the first blank is the error code, even if it contains line ends; a text without a blank gets ERR. A leading '-' is dropped, and so are
-    /// line ends around the message (luaPushErrorBuff in script_lua.c).
+    /// Formats a script's error text as "CODE message", like Redis's luaPushErrorBuff in script_lua.c. The code is everything before the first space, line
+    /// breaks included, or ERR if there is no space. A leading '-' and line breaks around the message are dropped.
     /// </summary>
     private static int ErrorTextBody(LuaRuntime runtime, nint state)
     {

@@ -33,7 +33,7 @@ public sealed class LuaRuntime : IDisposable
     private nint _state;
 
     /// <summary>Creates a new sandboxed Lua state.</summary>
-    /// <param name="host">The host that serves the runtime's scripts.</param>
+    /// <param name="host">The interface through which running scripts call back into the server.</param>
     /// <param name="version">The version text that scripts see as REDIS_VERSION.</param>
     /// <param name="versionNumber">The version number that scripts see as REDIS_VERSION_NUM.</param>
     public unsafe LuaRuntime(IScriptHost host, string version, int versionNumber)
@@ -111,11 +111,11 @@ public sealed class LuaRuntime : IDisposable
     public void Release(int reference) => Unreference(_state, RegistryIndex, reference);
 
     /// <summary>Runs a compiled script with KEYS and ARGV as globals. Its result stays on the stack for <see cref="WriteValue"/>.</summary>
-    /// <param name="reference">The reference from <see cref="Compile"/>.</param>
+    /// <param name="reference">The reference to the compiled script, as returned by <see cref="Compile"/>.</param>
     /// <param name="arguments">The request, with <paramref name="keyCount"/> keys from <paramref name="firstKey"/> on, followed by the other arguments.</param>
     /// <param name="firstKey">The first key's index.</param>
     /// <param name="keyCount">The number of keys passed to the script.</param>
-    /// <param name="isWatched">Whether the host is asked regularly if the script may continue. This costs a check on every instruction.</param>
+    /// <param name="isWatched">Whether to ask the server periodically if the script may keep running. This adds a check to every Lua instruction.</param>
     public ScriptResult RunScript(int reference, in RequestArguments arguments, int firstKey, int keyCount, bool isWatched)
     {
         Begin(reference);
@@ -398,7 +398,8 @@ public sealed class LuaRuntime : IDisposable
     }
 
     /// <summary>
-    /// Adds a placeholder for a script's global variable to the table on top of the Lua stack. Returns a Lua registry reference to the variable's name.
+    /// Creates a script's global variable, with the placeholder value false, in the table on top of the Lua stack. Returns a Lua registry reference to the
+    /// variable's name.
     /// </summary>
     private int ReserveGlobal(ReadOnlySpan<byte> name)
     {

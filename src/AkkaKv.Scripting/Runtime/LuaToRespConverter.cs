@@ -5,9 +5,9 @@ using static AkkaKv.Scripting.Native.LuaNative;
 namespace AkkaKv.Scripting.Runtime;
 
 /// <summary>
-/// Writes a Lua value as a reply, by Redis's rules: numbers lose their fraction, true is 1 and false a null (in RESP3 booleans, if the script speaks it),
-/// tables are arrays up to their first nil, or what their field <c>err</c>, <c>ok</c>, <c>double</c>, <c>map</c>, <c>set</c>, <c>big_number</c> or
-/// <c>verbatim_string</c> says.
+/// Converts a Lua value to a RESP reply by Redis's rules. Numbers are truncated to integers. True becomes 1 and false becomes null, unless the script uses
+/// RESP3, which has booleans. A table becomes an array up to its first nil, unless a field named <c>err</c>, <c>ok</c>, <c>double</c>, <c>map</c>, <c>set</c>,
+/// <c>big_number</c> or <c>verbatim_string</c> selects another reply type.
 /// </summary>
 internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int scriptRespVersion)
 {
@@ -154,7 +154,7 @@ internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int s
         reply.BigNumber(copy);
     }
 
-    /// <summary>Counts the entries first, because a map's header precedes them.</summary>
+    /// <summary>Writes a Lua table as a RESP map or set. It counts the entries first, because the reply's header contains the count.</summary>
     private void WriteEntries(int depth, bool withValues)
     {
         long count = 0;
@@ -215,7 +215,7 @@ internal readonly struct LuaToRespConverter(nint state, ReplyWriter reply, int s
 
     private void WriteArray(int depth)
     {
-        // Count the array's elements first, so that the output needs no placeholder for the length.
+        // Count the Lua array's elements first, so that the reply's length header can be written before them.
         long count = 0;
         while (RawGetIndex(state, -1, count + 1) != LuaType.Nil)
         {

@@ -13,7 +13,7 @@ internal ref struct RespToLuaConverter(nint state, ReadOnlySpan<byte> reply)
 {
     private ReadOnlySpan<byte> _rest = reply;
 
-    /// <summary>Pushes the reply; false if it is nested so deep that Lua's stack has no room for it, and nothing is pushed then.</summary>
+    /// <summary>Pushes the RESP reply onto the Lua stack. Returns false, and pushes nothing, if the reply is nested too deeply to fit on the stack.</summary>
     public bool TryPush()
     {
         if (CheckStack(state, 6) == 0)
@@ -67,7 +67,7 @@ internal ref struct RespToLuaConverter(nint state, ReadOnlySpan<byte> reply)
         }
     }
 
-    /// <summary>Pushes the table of an error whose text is <paramref name="text"/>.</summary>
+    /// <summary>Pushes a Lua table that represents an error reply, with <paramref name="text"/> in its <c>err</c> field.</summary>
     public static void PushError(nint state, ReadOnlySpan<byte> text, bool isCounted)
     {
         CreateTable(state, 0, 2);

@@ -26,7 +26,7 @@ internal sealed class AggregateResult(AggregationPipeline pipeline, RowSorter ro
 
     public long Bytes { get; } = rows.Bytes + pipeline.Outputs.Sum(output => (output.Name?.Length ?? 0) + AggregationBudget.ArrayOverheadBytes);
 
-    /// <summary>Writes the rows from <paramref name="start"/> up to <paramref name="end"/> as one reply.</summary>
+    /// <summary>Writes the aggregation's result rows from <paramref name="start"/> up to <paramref name="end"/> as one reply.</summary>
     public IEnumerable<WorkYieldPoint> Write(ReplyWriter reply, int start, int end)
     {
         bool hasMaps = reply.RespVersion >= 3;

@@ -20,7 +20,7 @@ public sealed class CursorTable(ulong randomSeed)
     /// <summary>The maximum bytes of rows in all open cursors.</summary>
     public const long BytesMax = 512 * 1024 * 1024;
 
-    /// <summary>The default of MAXIDLE, and the most that it can be, as in Redis.</summary>
+    /// <summary>The default and maximum value of a cursor's MAXIDLE option in milliseconds, as in Redis.</summary>
     public const int IdleMaxMs = 300_000;
 
     private const int SlotBits = 14;
@@ -49,7 +49,7 @@ public sealed class CursorTable(ulong randomSeed)
     /// <param name="indexName">The name of the request's index, not an alias.</param>
     /// <param name="user">The client's user name. A cursor can be accessed only by the user who opened it.</param>
     /// <param name="reply">The writer that receives the batch of rows.</param>
-    /// <exception cref="SearchException">The request is invalid. If the cursor does not exist, the returned steps throw instead.</exception>
+    /// <exception cref="SearchException">The request is invalid. A missing cursor is reported later, when the returned iterator runs.</exception>
     public IEnumerable<WorkYieldPoint> Read(in RequestArguments arguments, string indexName, string user, ReplyWriter reply)
     {
         long id = ReadId(arguments), count = 0;
@@ -84,7 +84,7 @@ public sealed class CursorTable(ulong randomSeed)
     {
         foreach (AggregateResultCursor cursor in _open.Values)
         {
-            // Never let a cursor's idle start lie in the future, or setting the clock back would delay the cursor's expiry.
+            // If the clock was set back, move the start of the cursor's idle time back to now, so that its expiry is not delayed.
             cursor.IdleSinceMs = cursor.Readers > 0 ? null : Math.Min(cursor.IdleSinceMs ?? nowMs, nowMs);
             if (nowMs - cursor.IdleSinceMs >= cursor.Options.IdleMaxMs)
             {

@@ -4,10 +4,12 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Documents;
 
-/// <summary>The location in a document of a value that RETURN, LOAD or SORTBY names, resolved once per query.</summary>
+/// <summary>
+/// Resolves a name in RETURN, LOAD or SORTBY to the place where each document has the value: its key, a hash field or a JSON path. This is done once per query.
+/// </summary>
 internal sealed class DocumentFieldLocation
 {
-    /// <summary>The name that stands for a document's key.</summary>
+    /// <summary>The pseudo-field name by which a query refers to a document's Redis key.</summary>
     public const string KeyName = "__key";
 
     /// <param name="definition">The definition of the queried index.</param>

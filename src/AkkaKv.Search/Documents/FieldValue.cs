@@ -34,7 +34,7 @@ internal readonly record struct FieldValue(FieldValueKind Kind, double Number = 
     /// <summary>The bytes of the value in a reply; null for a null or a missing value.</summary>
     public byte[]? ToBytes() => Printed ?? (Kind == FieldValueKind.Number ? SearchNumberFormat.ToBytes(Number) : Text);
 
-    /// <summary>An integer that keeps all its digits in a reply. Redis rounds it to a double.</summary>
+    /// <summary>Creates a field value for an integer, which replies show with all its digits. Redis would round a large integer to a double.</summary>
     public static FieldValue OfInteger(long integer)
     {
         const long ExactMax = 1L << 53;

@@ -33,7 +33,7 @@ internal sealed class PartialResultReader(ReadOnlyMemory<byte> part)
 
     public double ReadDouble() => BinaryPrimitives.ReadDoubleLittleEndian(Take(sizeof(double)).Span);
 
-    /// <summary>Reads bytes without copying them.</summary>
+    /// <summary>Reads a length-prefixed byte string from the shard's result, without copying it.</summary>
     public ReadOnlyMemory<byte> ReadBytes() => Take(ReadCount());
 
     public void ExpectEnd() => Expect(_rest.IsEmpty);

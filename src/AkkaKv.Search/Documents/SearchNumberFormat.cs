@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Search.Documents;
 
-/// <summary>Numbers as Redis's search reads them from a hash and prints them in results.</summary>
+/// <summary>Parses numbers from hash fields and formats numbers for search results, in the same way as Redis's search module.</summary>
 internal static class SearchNumberFormat
 {
     /// <summary>The buffer size that suffices for any number written by <see cref="Format"/>.</summary>

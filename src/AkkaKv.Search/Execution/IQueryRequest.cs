@@ -21,7 +21,7 @@ public interface IQueryRequest
     /// <summary>Writes the whole reply to <see cref="QueryExecutionContext.Reply"/>.</summary>
     IEnumerable<WorkYieldPoint> Answer(SearchIndex index, QueryExecutionContext scope);
 
-    /// <summary>Writes one shard's share of the result, for <see cref="Merge"/>.</summary>
+    /// <summary>Writes this shard's partial query result, which <see cref="Merge"/> later combines with those of the other shards.</summary>
     IEnumerable<WorkYieldPoint> AnswerPart(SearchIndex index, QueryExecutionContext scope, IBufferWriter<byte> part);
 
     /// <summary>Writes the whole reply from the partial results of all shards.</summary>

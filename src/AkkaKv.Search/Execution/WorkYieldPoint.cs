@@ -1,7 +1,7 @@
 namespace AkkaKv.Search.Execution;
 
 /// <summary>
-/// The value that a long-running search operation, written as an iterator, yields at least about every 100 microseconds. At each yield, other requests may run
-/// and change the index. Disposing of the enumerator ends the operation and frees its resources.
+/// Marks a point at which a long-running search operation, written as a C# iterator, pauses so that other requests can run and possibly change the index. An
+/// operation must yield one about every 100 microseconds or sooner. Disposing of the enumerator ends the operation and frees its resources.
 /// </summary>
 public readonly record struct WorkYieldPoint;

@@ -5,7 +5,10 @@ namespace AkkaKv.Search.Expressions;
 /// <summary>A parsed expression of APPLY or FILTER. It keeps no state between rows.</summary>
 internal abstract class AggregateRowExpression
 {
-    /// <summary>Evaluates the expression for the current row. Never returns a missing value.</summary>
+    /// <summary>
+    /// Evaluates the expression for the current row of an aggregation. The result is never of kind <c>Missing</c>: reading a property that the row lacks is an
+    /// error.
+    /// </summary>
     public abstract ExpressionValue Evaluate(RowExpressionContext evaluation);
 }
 

@@ -14,7 +14,7 @@ namespace AkkaKv.Search.Expressions;
 /// </summary>
 internal sealed class DocumentFilter
 {
-    /// <summary>How many different properties the expression may name.</summary>
+    /// <summary>The maximum number of distinct document fields that a search index's FILTER expression may refer to.</summary>
     public const int PropertiesMax = 1024;
 
     private readonly List<DocumentFieldLocation> _sources = [];

@@ -19,7 +19,7 @@ internal enum BinaryExpressionOperator
     Power,
 }
 
-/// <summary>Evaluates the operators, with Redis's coercions.</summary>
+/// <summary>Evaluates the binary operators of APPLY and FILTER expressions, converting operand types as Redis does.</summary>
 internal static class ExpressionOperatorEvaluator
 {
     public static ExpressionValue Apply(BinaryExpressionOperator sign, in ExpressionValue left, in ExpressionValue right, RowExpressionContext evaluation)
@@ -31,8 +31,7 @@ internal static class ExpressionOperatorEvaluator
 
         return sign switch
         {
-            // The result of AND or OR is the right operand's truth value here, because the operator is only applied if the left operand did not short-circuit
-            // it.
+            // AND and OR yield the right operand's truth value, because this code is reached only if the left operand did not short-circuit the operator.
             BinaryExpressionOperator.Or or BinaryExpressionOperator.And => ExpressionValue.Of(right.IsTrue),
             BinaryExpressionOperator.Equal => ExpressionValue.Of(Compare(left, right) == 0),
             BinaryExpressionOperator.NotEqual => ExpressionValue.Of(Compare(left, right) != 0),

@@ -14,7 +14,7 @@ internal sealed class ExpressionParser
     /// </summary>
     public const int LengthMax = 64 * 1024;
 
-    /// <summary>How deeply parentheses, calls, <c>!</c> and <c>^</c> may nest.</summary>
+    /// <summary>The maximum nesting depth of parentheses, function calls, <c>!</c> and <c>^</c> in an expression.</summary>
     public const int DepthMax = 64;
 
     private const int QuotedLengthMax = 32;
@@ -236,7 +236,10 @@ internal sealed class ExpressionParser
         return isThere;
     }
 
-    /// <summary>A backslash escapes punctuation and blanks. Before a letter or a digit it stands for itself.</summary>
+    /// <summary>
+    /// Skips a backslash that escapes a punctuation mark or a blank, and returns whether there was one. A backslash before a letter or a digit is an ordinary
+    /// character.
+    /// </summary>
     private bool TrySkipEscape()
     {
         bool isEscape = Peek() == '\\' && _position + 1 < _text.Length && (_text[_position + 1] == '_' || !IsInName(_text[_position + 1]));

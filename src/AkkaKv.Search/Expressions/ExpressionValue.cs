@@ -28,13 +28,13 @@ internal readonly struct ExpressionValue
 
     public ExpressionValueKind Kind { get; }
 
-    /// <summary>The value of a number, or the number of items in a list.</summary>
+    /// <summary>The numeric value if this expression value is a number, or the item count if it is a list.</summary>
     public double Number { get; }
 
-    /// <summary>The byte length of a text or of an encoded list.</summary>
+    /// <summary>The length in bytes of this expression value's text, or of its encoded items if it is a list.</summary>
     public int Length { get; }
 
-    /// <summary>A text, or the encoded items of a list. Empty for other kinds.</summary>
+    /// <summary>The bytes of this expression value if it is a text, or its encoded items if it is a list; otherwise empty.</summary>
     public ReadOnlySpan<byte> Bytes => new(_array, _start, Length);
 
     /// <summary>Reads the values that are encoded in <see cref="Bytes"/>.</summary>

@@ -66,7 +66,7 @@ internal sealed class ExpressionValueWriter
         }
     }
 
-    /// <summary>Ends the text being built, and returns it as a value.</summary>
+    /// <summary>Finishes the string that is being written to the buffer, and returns it as an expression value.</summary>
     public ExpressionValue Finish()
     {
         ExpressionValue text = ExpressionValue.OfText(_array, _start, _end - _start);

@@ -43,7 +43,8 @@ internal sealed class RowExpressionContext
     }
 
     /// <summary>
-    /// Counts bytes of upcoming expression work against the current row's work limit. Returns false if evaluating the row has failed, now or earlier.
+    /// Charges upcoming expression work, measured in bytes, against the limit for the current result row. Returns false if the row exceeds the limit or its
+    /// evaluation has already failed.
     /// </summary>
     public bool TrySpend(long bytes)
     {

@@ -61,7 +61,7 @@ internal static class TextFunctions
         int size = arguments[0].Length;
         long start = (int)offset < 0 ? (long)size + (int)offset : (int)offset;
 
-        // As in Redis, <c>substr</c> returns an empty string if the offset lies before the start of the string or after its end.
+        // As in Redis, substr returns an empty string if the offset lies before the start of the string or after its end.
         int left = start < 0 || start > size ? 0 : size - (int)start;
         return arguments[0].Slice(size - left, Math.Clamp((int)count < 0 ? left + (int)count : (int)count, 0, left));
     }

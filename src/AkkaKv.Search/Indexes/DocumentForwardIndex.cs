@@ -17,14 +17,16 @@ internal enum IndexedFieldDataKind
     SortText,
 }
 
-/// <summary>The offset at which one item of field data ends in a document's index record. The item starts where the previous one ends.</summary>
+/// <summary>
+/// Where one item of field data, such as a field's numbers or sort text, ends in a document's forward index. Each item starts where the previous item ends.
+/// </summary>
 internal readonly record struct FieldDataEndOffset(int Key, int End)
 {
     public static int KeyOf(int field, IndexedFieldDataKind part) => (field * 3) + (int)part;
 }
 
 /// <summary>Summary figures of all terms in an indexed document.</summary>
-/// <param name="Hash">A keyed hash of the texts and tags, which tells whether they have changed.</param>
+/// <param name="Hash">A keyed hash of the document's text and tag values, used to detect whether they have changed.</param>
 /// <param name="Length">The document's word count, each word counted with its field's weight.</param>
 /// <param name="FrequencyMax">The weighted count of the document's most frequent word or stem.</param>
 internal readonly record struct DocumentTermStatistics(ulong Hash, int Length, int FrequencyMax);

@@ -222,7 +222,7 @@ public sealed unsafe class DocumentTable
         Waiting,
 
         /// <summary>
-        /// The id of a removed document was already queued to be freed when its key was indexed and removed once more. Queries that started after the first
+        /// The document was removed, indexed again and removed a second time while its id was still queued to be freed. Queries that started after the first
         /// removal may therefore still refer to the id.
         /// </summary>
         Repeated,

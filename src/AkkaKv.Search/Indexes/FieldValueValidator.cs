@@ -85,7 +85,7 @@ internal sealed class FieldValueValidator(IndexedFieldValueBuffer values)
         return false;
     }
 
-    /// <summary>Records a wrong vector length as the reason and returns false.</summary>
+    /// <summary>Records "Invalid vector length" as the reason why the value cannot be indexed, and returns false.</summary>
     public bool FailForVectorLength(VectorField field, int count)
     {
         Utf8.TryWrite(_reason, $"Invalid vector length. Expected {field.Dimensions}, got {count}", out _reasonLength);

@@ -5,7 +5,7 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>Finds the geohash cells under which points are indexed.</summary>
 internal static class GeoCellCovering
 {
-    // A safety margin in degrees, far below the smallest cell's size and far above rounding errors.
+    // A safety margin for geographic coordinates, in degrees. It is much smaller than the smallest geohash cell and much larger than rounding errors.
     private const double Margin = 1e-9;
 
     // The desired number of geohash cells across a search circle's bounding box. Covering the box may take up to two more cells in each dimension.

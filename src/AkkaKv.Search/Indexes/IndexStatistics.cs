@@ -3,7 +3,7 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>The counts and sizes of a search index, for FT.INFO. Its strings hold raw bytes, one per character.</summary>
 public sealed record IndexStatistics
 {
-    /// <summary>Indexed keys, including those that have expired and are not removed yet.</summary>
+    /// <summary>The number of keys in the search index, including expired keys that have not been removed yet.</summary>
     public long Documents { get; init; }
 
     /// <summary>The highest document id in use, counted from 1.</summary>
@@ -15,7 +15,7 @@ public sealed record IndexStatistics
     /// <summary>The number of index entries. Each links a document to one of its words, stems, tags, numbers or geographic points.</summary>
     public long Records { get; init; }
 
-    /// <summary>All native memory of the index.</summary>
+    /// <summary>The total native memory used by the search index, in bytes.</summary>
     public long TotalBytes { get; init; }
 
     /// <summary>Bytes of the inverted index.</summary>

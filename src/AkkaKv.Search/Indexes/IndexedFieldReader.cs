@@ -3,7 +3,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>Reads the values of a schema's fields from a key. As in Redis, the first value that does not suit its field keeps the whole document out.</summary>
+/// <summary>
+/// Reads the values of a search index's fields from a hash or JSON key. As in Redis, one value that is invalid for its field keeps the whole document out of
+/// the index.
+/// </summary>
 internal abstract class IndexedFieldReader(IndexDefinition definition)
 {
     public FieldValueValidator Checker { get; } = new(new IndexedFieldValueBuffer(definition));

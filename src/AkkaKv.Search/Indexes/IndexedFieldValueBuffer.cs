@@ -32,8 +32,8 @@ internal sealed unsafe class IndexedFieldValueBuffer(IndexDefinition definition)
     public ReadOnlySpan<byte> Texts => new(_texts.Start, _texts.Length);
 
     /// <summary>
-    /// Reads and consumes the first entry of <paramref name="texts"/>. Returns false if the entry holds no text, but only records that its field is missing or
-    /// may expire.
+    /// Removes the first entry from <paramref name="texts"/> and returns its field number and text. Returns false if the entry has no text and only records
+    /// that the field is missing or may expire.
     /// </summary>
     public static bool TakeText(scoped ref ReadOnlySpan<byte> texts, out int field, out ReadOnlySpan<byte> text)
     {
@@ -66,7 +66,7 @@ internal sealed unsafe class IndexedFieldValueBuffer(IndexDefinition definition)
         EndPart(field, IndexedFieldDataKind.Numbers);
     }
 
-    /// <summary>Adds a field's sort text. Call it after adding the field's other values.</summary>
+    /// <summary>Adds the text that is used to sort search results by this field. Call it after adding the field's other values.</summary>
     public void AddSortText(FieldDefinition field, ReadOnlySpan<byte> text)
     {
         if (field.IsUnnormalized || field is TagField { IsCaseSensitive: true })

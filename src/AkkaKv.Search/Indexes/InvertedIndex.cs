@@ -6,8 +6,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Indexes;
 
 /// <summary>
-/// A search index's inverted index, which maps terms, numbers and geographic coordinates to documents. It is kept in sync with the indexed data stored for each
-/// document.
+/// A search index's mapping from terms, numbers and geographic coordinates to documents. It is kept in sync with each document's forward index.
 /// </summary>
 internal sealed class InvertedIndex(IndexDefinition definition, NativeHeap heap, KeyHasher hasher)
 {

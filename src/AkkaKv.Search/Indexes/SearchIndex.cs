@@ -14,7 +14,8 @@ namespace AkkaKv.Search.Indexes;
 /// </summary>
 public sealed class SearchIndex : IDisposable
 {
-    // How many retired document ids each write to the search index frees. A write retires at most one id, so freeing two keeps up without background work.
+    // How many ids of removed documents each write to the search index frees. Such ids stay reserved until the running queries end. A write removes at most one
+    // document, so freeing two ids keeps up without background work.
     private const int RetiredFreedPerWrite = 2;
     private const int RetiredFreedPerStep = 256;
 
@@ -112,7 +113,10 @@ public sealed class SearchIndex : IDisposable
         return false;
     }
 
-    /// <summary>Reads a key as it is now, and adds, updates or removes its document. The key is not changed, nor is its access clock.</summary>
+    /// <summary>
+    /// Brings the search index up to date with a key's current value, by adding, updating or removing its document. Neither the key nor its last-access time is
+    /// changed.
+    /// </summary>
     /// <exception cref="OutOfMemoryException">
     /// Memory ran out. The key is then not indexed and can be refreshed again; the rest of the index is intact.
     /// </exception>
@@ -177,7 +181,10 @@ public sealed class SearchIndex : IDisposable
 
     internal VectorIndex VectorsOf(VectorField field) => _vectors.First(vectors => vectors.Field.Number == field.Number);
 
-    /// <summary>Whether a hash is empty, or fails the index's FILTER, once its expired but not yet removed fields are ignored.</summary>
+    /// <summary>
+    /// Whether an indexed hash should no longer match queries because fields have expired but are not removed yet. That is the case if, without those fields,
+    /// the hash is empty or fails the index's FILTER.
+    /// </summary>
     internal bool HasLapsed(int document, long nowMs)
     {
         KeyValueEntry entry = Database.Find(Documents.KeyOf(document));
@@ -226,8 +233,8 @@ public sealed class SearchIndex : IDisposable
     }
 
     /// <summary>
-    /// Builds a document's new index record and updates the inverted index to match. If memory runs out, the inverted index keeps only some of the document's
-    /// former entries.
+    /// Builds a document's new forward index and updates the inverted index to match. If memory runs out, the inverted index is left with only some of the
+    /// document's former entries.
     /// </summary>
     private DocumentForwardIndex Reindex(int document, DocumentForwardIndex before, bool hasSameTerms, ulong hash)
     {

@@ -5,7 +5,7 @@ using AkkaKv.Search.Text;
 
 namespace AkkaKv.Search.Indexes;
 
-/// <summary>Turns the texts and tags of a document into the sorted occurrences of terms.</summary>
+/// <summary>Splits a document's text and tag fields into index terms, and produces a sorted list of where each term occurs.</summary>
 internal sealed unsafe class TermCollector(IndexDefinition definition, TextFieldLookup textFields, TermIndex terms)
 {
     /// <summary>

@@ -6,8 +6,8 @@ using AkkaKv.Search.Indexes.Structures;
 namespace AkkaKv.Search.Indexes;
 
 /// <summary>
-/// The inverted index of words, stems and tags. The postings of all terms share one tree and take 8 bytes each, so a term with one document needs no list
-/// of its own. Frequencies and positions are in the documents' records.
+/// The inverted index of words, stems and tags. The postings of all terms share one tree and take 8 bytes each, so a term with one document needs no list of
+/// its own. Term frequencies and positions are stored in each document's forward index.
 /// </summary>
 internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
 {
@@ -27,14 +27,16 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
 
     public static ulong Posting(int term, int document) => ((ulong)term << 32) | (uint)document;
 
-    /// <summary>The id of a term, or -1.</summary>
+    /// <summary>Returns the id of a term in the inverted index, or -1 if the term is not indexed.</summary>
     public int Find(ReadOnlySpan<byte> name) => _names.Find(name);
 
     public ReadOnlySpan<byte> NameOf(int term) => _names.NameOf(term);
 
     public int DocumentsOf(int term) => term < 0 ? 0 : _names[term];
 
-    /// <summary>Finds or adds a term. The caller then gives it a posting, or calls <see cref="Remove"/>.</summary>
+    /// <summary>
+    /// Returns a term's id, adding the term to the inverted index if it is new. The caller must then add a posting for the term, or call <see cref="Remove"/>.
+    /// </summary>
     public int Intern(ReadOnlySpan<byte> name)
     {
         int term = _names.Find(name);

@@ -28,7 +28,7 @@ internal static class TermOccurrence
         return rest.IsEmpty || TermOf(rest[0]) != term ? default : OfFirstTerm(rest);
     }
 
-    /// <summary>The first term's occurrences in a sorted, non-empty list of occurrences.</summary>
+    /// <summary>Given a sorted, non-empty list of term occurrences, returns the leading ones that belong to the same term.</summary>
     public static ReadOnlySpan<ulong> OfFirstTerm(ReadOnlySpan<ulong> sorted)
     {
         ulong next = Of(TermOf(sorted[0]) + 1);

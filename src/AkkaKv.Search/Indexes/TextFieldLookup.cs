@@ -25,7 +25,7 @@ internal sealed class TextFieldLookup
         }
     }
 
-    /// <summary>The bit number of a text field, by its number in the schema.</summary>
+    /// <summary>Maps a TEXT field's number in the schema to its bit number in field masks.</summary>
     public int[] BitOf { get; }
 
     /// <summary>The bit mask of the text fields that are stemmed (those without NOSTEM).</summary>

@@ -9,8 +9,8 @@ using AkkaKv.Search.Queries;
 namespace AkkaKv.Search.Matching;
 
 /// <summary>
-/// The index-wide inputs of scores: the number of documents, their length, and how many contain each query term. A query keeps the first count that it sees for
-/// a term, so that equal documents score alike while the index changes.
+/// The index-wide statistics used for scoring: the number of documents, their total length, and how many contain each query term. A query keeps the first count
+/// that it sees for a term, so that equal documents get equal scores even if the index changes.
 /// </summary>
 /// <remarks>
 /// A shard's scoring statistics are serialised as the document count and the total document length (64 bits each), followed for each term by its document count

@@ -7,8 +7,8 @@ namespace AkkaKv.Search.Matching;
 internal sealed class MatchContext
 {
     /// <summary>
-    /// The maximum work units for matching one document against a query. Matching does not yield, so that the document cannot change meanwhile; this limit
-    /// keeps the resulting stall to some tens of milliseconds.
+    /// The most work, in work units, that matching one document against a query may take. Other requests wait during a match, so that the document cannot
+    /// change; this limit keeps their wait to some tens of milliseconds.
     /// </summary>
     public const int UnitsPerDocumentMax = 1 << 20;
 
@@ -34,7 +34,7 @@ internal sealed class MatchContext
 
     public int Document { get; private set; }
 
-    /// <summary>The indexed data of the document being matched, valid only until the query next yields to other requests.</summary>
+    /// <summary>The indexed data of the document being matched. It is valid only until the query pauses to let other requests run.</summary>
     public DocumentForwardIndex Record { get; private set; }
 
     /// <summary>The work spent so far on matching the current document, in the units of the per-document work limit.</summary>

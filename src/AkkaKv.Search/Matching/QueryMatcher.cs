@@ -7,7 +7,7 @@ using AkkaKv.Search.Vectors;
 
 namespace AkkaKv.Search.Matching;
 
-/// <summary>Finds the documents that match a query. Their ids and keys stay valid until it is disposed of.</summary>
+/// <summary>Finds the documents that match a search query. The ids and keys of those documents stay valid until this matcher is disposed.</summary>
 /// <remarks>
 /// Only the most selective condition is read from the index, so that condition determines the cost. Each candidate's index record is then tested against the
 /// whole query without yielding. A write during the query can move a document into a part of the index that was already read, so written documents are tested
@@ -56,8 +56,8 @@ public sealed class QueryMatcher : IDisposable
     private QueryWorkMeter Meter => _context.Meter;
 
     /// <summary>
-    /// The field names under which a query returns vector distances: first that of the KNN clause, if there is one, then those of the vector range clauses that
-    /// name their distance.
+    /// The names of the result fields that hold a query's vector distances. The KNN clause's field comes first, if there is one, followed by the fields that
+    /// vector range clauses define.
     /// </summary>
     public static IReadOnlyList<string> DistanceNamesOf(Query query)
     {
@@ -67,9 +67,9 @@ public sealed class QueryMatcher : IDisposable
     }
 
     /// <summary>
-    /// Passes each visible match once to <paramref name="accept"/>, until that returns false. The document matches at the time of the call. With KNN, unchanged
-    /// documents come by distance and then by key; otherwise there is no order. A caller that needs more than a microsecond per match reports it with
-    /// <see cref="Charge"/>.
+    /// Calls <paramref name="accept"/> once for each document that matches the query, until it returns false. Each document matches at the time of its call;
+    /// expired keys and keys outside the searched slots are skipped. In a KNN query, documents that have not changed meanwhile are ordered by distance and then
+    /// by key; other queries have no order. A caller that needs more than a microsecond per match must report that time with <see cref="Charge"/>.
     /// </summary>
     public IEnumerable<WorkYieldPoint> Run(Func<ScoredDocumentMatch, bool> accept)
     {

@@ -9,7 +9,7 @@ internal sealed class RelevanceScoreCalculator(Scorer scorer, IndexScoringStatis
     private const float B = 0.75f;
     private const float OldB = 0.5f;
 
-    // Redis's BM25STD_TANH_FACTOR.
+    // The divisor applied to a BM25 score before tanh normalises it (Redis's BM25STD_TANH_FACTOR).
     private const double TanhStretch = 4;
 
     public Scorer Scorer => scorer;
@@ -65,7 +65,7 @@ internal sealed class RelevanceScoreCalculator(Scorer scorer, IndexScoringStatis
             _ => record.Score,
         };
 
-        // Weights can overflow, and infinity times 0 is NaN, which cannot be sorted.
+        // Replace a NaN score with 0, because NaN cannot be sorted. It can arise when a weight overflows to infinity and is multiplied by 0.
         return double.IsNaN(score) ? 0 : score;
     }
 }

@@ -15,7 +15,7 @@ public enum Scorer
     /// <summary>BM25: Redis's older variant, which ignores the length of the document.</summary>
     Bm25,
 
-    /// <summary>TFIDF: frequencies are relative to the document's most frequent word.</summary>
+    /// <summary>The TFIDF scorer, which divides term frequencies by the frequency of the document's most frequent word.</summary>
     TfIdf,
 
     /// <summary>TFIDF.DOCNORM: frequencies are relative to the document's length.</summary>

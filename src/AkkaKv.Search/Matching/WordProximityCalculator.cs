@@ -2,12 +2,14 @@ using AkkaKv.Search.Matching.Conditions;
 
 namespace AkkaKv.Search.Matching;
 
-/// <summary>Compares the positions of the words that query conditions have matched, for SLOP and scoring. Conditions without words are ignored.</summary>
+/// <summary>
+/// Computes how far apart a query's matched words are in a document, for SLOP and for scoring. Query conditions that match no words are ignored.
+/// </summary>
 internal sealed class WordProximityCalculator(MatchContext context)
 {
     private readonly List<int> _positions = [];
 
-    // For each query condition, the start and end index of its remaining word positions in <c>_positions</c>, where they are sorted in ascending order.
+    // For each query condition, the start and end index of its remaining word positions in _positions, where they are sorted in ascending order.
     private readonly List<(int Next, int End)> _runs = [];
 
     /// <summary>
@@ -95,8 +97,8 @@ internal sealed class WordProximityCalculator(MatchContext context)
     }
 
     /// <summary>
-    /// Looks for words that are close enough by sliding a window over the text, always advancing the earliest word in it. A window with only one word does not
-    /// count as a match.
+    /// Whether the query's words occur in the document, in any order, with at most <paramref name="slop"/> other words between them. It slides a window over
+    /// the word positions, always advancing the earliest one. A window that covers only one word is not a match.
     /// </summary>
     private bool IsWithinInAnyOrder(int slop)
     {

@@ -51,7 +51,7 @@ internal static class NonTextClauseParser
         return field is { IsNotIndexed: false } && patterns.Count > 0 ? new TagQueryNode(field, patterns) : new MatchNothingQueryNode();
     }
 
-    /// <summary>Reads an operator and a number after <c>@field</c>.</summary>
+    /// <summary>Parses a numeric comparison in a search query: the operator and the number that follow <c>@field</c>.</summary>
     public static QueryNode ReadComparison(QueryReader reader, in QueryToken name)
     {
         ReadOnlySpan<byte> comparison = reader.Take().Text.Span;

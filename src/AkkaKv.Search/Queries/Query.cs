@@ -13,7 +13,9 @@ public sealed record Query(QueryNode Filter, KnnClause? Nearest);
 /// <param name="Vector">The query vector, <see cref="VectorField.VectorBytes"/> long.</param>
 /// <param name="DistanceName">The name of the result field that holds each document's distance from the query vector.</param>
 /// <param name="EfRuntime">The query's EF_RUNTIME, which overrides the field's setting.</param>
-/// <param name="IsExact">HYBRID_POLICY ADHOC_BF: compare with every document that matches.</param>
+/// <param name="IsExact">
+/// Whether the KNN search is brute force (HYBRID_POLICY ADHOC_BF), comparing the query vector with every document that matches the filter.
+/// </param>
 public sealed record KnnClause(VectorField Field, int Count, byte[] Vector, string DistanceName, int? EfRuntime, bool IsExact);
 
 /// <summary>The options of FT.SEARCH and FT.AGGREGATE that decide how their query is read.</summary>

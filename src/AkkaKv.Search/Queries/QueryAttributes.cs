@@ -20,7 +20,7 @@ internal readonly record struct QueryAttribute(string Name, byte[] Value)
 /// <summary>Parses the attribute list of a query clause, written <c>=>{$name: value; …}</c>.</summary>
 internal static class QueryAttributes
 {
-    /// <summary>Parses an attribute list, starting at its arrow.</summary>
+    /// <summary>Parses a query clause's attribute list, such as <c>=>{$weight: 2}</c>, starting at the <c>=></c>.</summary>
     public static List<QueryAttribute> Read(QueryReader reader)
     {
         reader.Take();
@@ -64,7 +64,7 @@ internal static class QueryAttributes
     public static double WeightOf(QueryAttribute attribute) =>
         SearchNumberFormat.TryParse(attribute.Value, out double weight) && weight is >= 0 and <= float.MaxValue ? weight : throw Invalid(attribute);
 
-    /// <summary>The error for an attribute that its clause does not have.</summary>
+    /// <summary>The error for a query attribute that is not supported on the clause it is attached to.</summary>
     public static SearchException Unknown(QueryAttribute attribute) => new($"Invalid attribute {attribute.Name}");
 
     // Applies $slop and $inorder to a search query clause. They affect only a clause of several words. A slop of -1 means the whole query's slop.

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Search.Queries;
 
-/// <summary>Splits a query into tokens. A copy continues independently, which is how the parser looks ahead.</summary>
+/// <summary>Splits a search query into tokens. A copy of this struct advances independently of the original, which is how the parser looks ahead.</summary>
 /// <remarks>As in Redis, punctuation that is not query syntax, such as the dot in <c>a.b</c>, only separates tokens.</remarks>
 internal struct QueryLexer(byte[] text, bool isDialect1)
 {
@@ -51,7 +51,7 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
                 return _last = token;
             }
 
-            // Limit the number of separator characters in a query too, because skipping one costs as much as reading a token.
+            // Limit the number of separator characters in a search query, because skipping one costs as much as reading a token.
             if (++_ignored > QueryLimits.PartsMax)
             {
                 throw new SearchException($"Query has more than {QueryLimits.PartsMax} separators at offset {_position}");
@@ -138,8 +138,8 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
         return new QueryToken(kind, offset, text.AsMemory(textStart..textEnd));
     }
 
-    // Returns the offset at which the word that begins at <c>start</c> ends, or <c>start</c> if no word begins there. The methods for the other token kinds
-    // follow the same convention.
+    // Returns the offset in the query text of the end of the word that begins at start, or start itself if no word begins at that offset. The methods that scan
+    // other kinds of token work the same way.
     private readonly int WordEnd(int start)
     {
         int end = start;

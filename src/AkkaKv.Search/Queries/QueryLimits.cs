@@ -8,7 +8,9 @@ internal static class QueryLimits
     /// </summary>
     public const int LengthMax = 512 * 1024;
 
-    /// <summary>The maximum bytes of all words searched in text fields. Stemming makes words cost more than tags.</summary>
+    /// <summary>
+    /// The maximum total size in bytes of the words that a query searches for in TEXT fields. Words cost more than tags, because they are stemmed.
+    /// </summary>
     public const int WordBytesMax = 64 * 1024;
 
     /// <summary>

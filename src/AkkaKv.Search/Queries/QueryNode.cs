@@ -18,7 +18,7 @@ public sealed record MatchNothingQueryNode : QueryNode;
 /// <summary>A query node that matches if all its children match. A phrase has a slop of 0 and is in order.</summary>
 /// <param name="Children">The conditions that must all match.</param>
 /// <param name="Slop">How many other words may lie between the children's words; null for any number.</param>
-/// <param name="IsInOrder">Whether the words must come in the order of the children.</param>
+/// <param name="IsInOrder">Whether the words must appear in the document in the same order as in the query.</param>
 public sealed record AndQueryNode(IReadOnlyList<QueryNode> Children, int? Slop = null, bool IsInOrder = false) : QueryNode
 {
     /// <summary>Whether the child query nodes are the words of a phrase. If so, each must match at a different word position in the document.</summary>
@@ -35,7 +35,7 @@ public sealed record NotQueryNode(QueryNode Child) : QueryNode;
 public sealed record OptionalQueryNode(QueryNode Child) : QueryNode;
 
 /// <summary>A query node that matches a word in one of the given text fields.</summary>
-/// <param name="Fields">A bit for each text field, by its position among the text fields of the schema.</param>
+/// <param name="Fields">A bit mask of the text fields to search; bit n stands for the schema's nth text field.</param>
 /// <param name="Pattern">The word or word pattern to search for.</param>
 /// <param name="Stem">The word's stem, or null. Words with the same stem match too, in fields without NOSTEM.</param>
 public sealed record WordQueryNode(UInt128 Fields, TermPattern Pattern, byte[]? Stem) : QueryNode;

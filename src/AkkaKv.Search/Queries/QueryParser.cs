@@ -4,7 +4,8 @@ namespace AkkaKv.Search.Queries;
 
 /// <summary>Parses the query of FT.SEARCH and FT.AGGREGATE.</summary>
 /// <remarks>
-/// The parser represents a query part of only stop words as a null node. Unlike a <see cref="MatchNothingQueryNode"/>, it is dropped from its parent.
+/// The parser returns null for a part of a query that consists only of stop words. Such a part is dropped from the enclosing expression, whereas a
+/// <see cref="MatchNothingQueryNode"/> is kept.
 /// </remarks>
 public sealed class QueryParser
 {
@@ -72,7 +73,7 @@ public sealed class QueryParser
         return true;
     }
 
-    // Parses an expression. <paramref name="fields"/> are the text fields named by an enclosing "@field:"; null if there is none.
+    // Parses an expression. fields are the text fields named by an enclosing "@field:"; null if there is none.
     private QueryNode? ReadExpression(int rank, UInt128? fields)
     {
         QueryNode? left = ReadOperand(fields);

@@ -5,9 +5,9 @@ namespace AkkaKv.Search.Queries;
 /// operator.
 /// </summary>
 /// <remarks>
-/// In dialect 1, <c>|</c> binds tighter than a space, and <c>-</c> and <c>~</c> reach over the words that follow. From dialect 2 it is the other way
-/// round, with one exception that Redis's grammar has: <c>-</c>, <c>~</c> and <c>@field:</c> also take in the numbers, patterns and parameters that
-/// follow directly, so <c>@title:hello wor*</c> looks for both in the title.
+/// In search dialect 1, <c>|</c> binds tighter than a space, and <c>-</c> and <c>~</c> apply to all the words that follow. From dialect 2 on, a space binds
+/// tighter than <c>|</c>, and <c>-</c> and <c>~</c> apply to one word. As in Redis, <c>-</c>, <c>~</c> and <c>@field:</c> still also apply to numbers, patterns
+/// and parameters that follow directly, so <c>@title:hello wor*</c> looks for both terms in the title.
 /// </remarks>
 /// <param name="Or">The precedence of the OR operator <c>|</c>, used both when it is the next token and when its operands are parsed.</param>
 /// <param name="And">The precedence of a space, the implicit AND.</param>

@@ -4,7 +4,10 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Queries;
 
-/// <summary>The parser's position in a query. It substitutes parameters, looks up fields, enforces the limits and builds error messages.</summary>
+/// <summary>
+/// The token reader that the search query parser uses. It also substitutes parameters, looks up schema fields, enforces the query limits and builds error
+/// messages.
+/// </summary>
 internal sealed class QueryReader
 {
     private QueryLexer _lexer;
@@ -114,7 +117,7 @@ internal sealed class QueryReader
         return SearchNumberFormat.TryParse(isExclusive ? text[1..] : text, out double value) ? sign * value : throw InvalidNumber(token);
     }
 
-    /// <summary>The error for a token whose value is not the number that it must be.</summary>
+    /// <summary>Creates the query error for a token or parameter that is not a valid number.</summary>
     public SearchException InvalidNumber(in QueryToken token) => token.NamesParameter
         ? new($"Invalid numeric value ({SearchErrors.Show(ParameterOf(token))}) for parameter `{SearchErrors.Show(token.Text.Span)}`")
         : Error("Syntax error", token);

@@ -30,13 +30,15 @@ internal enum TokenKind
 /// <summary>A token of a search query.</summary>
 /// <param name="Kind">The kind of token.</param>
 /// <param name="Offset">The token's start offset in the query.</param>
-/// <param name="Text">The token's text with escapes, but without quotes, stars and the sign of a field or parameter.</param>
+/// <param name="Text">
+/// The token's text. Escape sequences are kept, but quotes, wildcard asterisks and the leading <c>@</c> of a field or <c>$</c> of a parameter are removed.
+/// </param>
 internal readonly record struct QueryToken(TokenKind Kind, int Offset, ReadOnlyMemory<byte> Text)
 {
     /// <summary>For a pattern token, which kind of pattern it is, such as a prefix or a wildcard.</summary>
     public PatternKind Pattern { get; init; }
 
-    /// <summary>Whether the text is the name of a parameter, which is so in <c>$name</c> and in patterns such as <c>$name*</c>.</summary>
+    /// <summary>Whether the token's text is the name of a query parameter, as in <c>$name</c> or in a pattern such as <c>$name*</c>.</summary>
     public bool NamesParameter { get; init; }
 
     /// <summary>Whether the query token is a single value: a word, a number, a parameter or a quoted string.</summary>

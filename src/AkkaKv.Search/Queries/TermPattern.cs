@@ -3,7 +3,7 @@ namespace AkkaKv.Search.Queries;
 /// <summary>How a <see cref="TermPattern"/> is matched against indexed terms: exactly, by prefix, and so on.</summary>
 public enum PatternKind
 {
-    /// <summary>Matches the whole term exactly.</summary>
+    /// <summary>The pattern matches only an indexed term that equals it exactly.</summary>
     Exact,
 
     /// <summary>A prefix pattern, written <c>text*</c>.</summary>
@@ -23,7 +23,7 @@ public enum PatternKind
 }
 
 /// <summary>A query pattern that selects indexed words or tags.</summary>
-/// <param name="Kind">How the pattern is compared with a term.</param>
+/// <param name="Kind">How the pattern is matched against indexed terms: exactly, by prefix, and so on.</param>
 /// <param name="Text">
 /// The pattern's text as terms are indexed: without escapes, and in lower case unless the field is case-sensitive. A wildcard keeps its escapes.
 /// </param>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Queries;
 
-/// <summary>The rules that patterns of words and of tags share.</summary>
+/// <summary>Builds the prefix, suffix, infix and wildcard patterns of a search query. The same rules apply to words and to tags.</summary>
 internal static class TermPatterns
 {
     /// <summary>
@@ -15,6 +15,6 @@ internal static class TermPatterns
         _ => new TermPattern(token.Pattern, term),
     };
 
-    /// <summary>The error for an empty string in a field without INDEXEMPTY.</summary>
+    /// <summary>The error for a query that searches for an empty string in a field that was not created with INDEXEMPTY.</summary>
     public static SearchException EmptyIsNotIndexed() => new("Use `INDEXEMPTY` in field creation in order to index and query for empty strings");
 }

@@ -46,7 +46,9 @@ internal sealed class TextClauseParser
     /// <summary>Combines query clauses with AND, applying the query's SLOP and INORDER options. Returns null if there are no clauses.</summary>
     public QueryNode? Intersect(List<QueryNode> children) => children.Count > 1 ? new AndQueryNode(children, Slop, IsInOrder) : children.FirstOrDefault();
 
-    /// <summary>Whether a query node is a plain AND like those that <see cref="Intersect"/> creates, so that more operands can be added to it.</summary>
+    /// <summary>
+    /// Whether an AND node of the query tree has the same options as those that <see cref="Intersect"/> creates, so that more operands can be added to it.
+    /// </summary>
     public bool IsPlain(AndQueryNode node) => !node.IsPhrase && node.Weight == 1 && node.Slop == Slop && node.IsInOrder == IsInOrder;
 
     /// <summary>Parses one text clause; returns null for a stop word.</summary>
@@ -117,7 +119,7 @@ internal sealed class TextClauseParser
         return Phrase(words);
     }
 
-    // Stop words have no position in a document, so a phrase is found without them.
+    // Adds a word to a phrase query unless it is a stop word. Stop words take up no position in an indexed document, so the phrase still matches.
     private void AddToPhrase(List<QueryNode> words, UInt128? fields, byte[] word)
     {
         if (!IsStopWord(word))

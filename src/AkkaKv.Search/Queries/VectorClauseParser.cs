@@ -96,7 +96,7 @@ internal sealed class VectorClauseParser(QueryReader reader)
             }
         }
 
-        // BATCH_SIZE is validated but has no effect: the graph is searched once, with the filter.
+        // BATCH_SIZE is validated but has no effect, because a filtered KNN query searches the HNSW graph once instead of in batches.
         int? batchSize = PositiveOf(options, "batch_size", int.MaxValue);
         int? efRuntime = PositiveOf(options, "ef_runtime", SchemaLimits.EfRuntimeMax);
         bool isExact = options.TryGetValue("hybrid_policy", out byte[]? policy) && IsExact(policy);

@@ -31,7 +31,7 @@ public sealed record IndexDefinition
     /// <summary>SCORE_FIELD: the field that holds a document's own relevance factor.</summary>
     public string? ScoreField { get; init; }
 
-    /// <summary>STOPWORDS, in lower case; null for the default list.</summary>
+    /// <summary>The index's stop words from the STOPWORDS option, in lower case; null if the default list applies.</summary>
     public IReadOnlyList<string>? StopWords { get; init; }
 
     /// <summary>The NOOFFSETS option: the index stores no word positions, so it cannot check that words form a phrase.</summary>

@@ -68,7 +68,8 @@ public static class IndexInfoReply
             ("field statistics", index.Fields.Select(field => Statistics(field, figures)).ToArray()),
         ]));
 
-    // Omit the default language, as Redis does for English: Redis OM would otherwise consider the index outdated.
+    // Describes the index definition for FT.INFO. The default language is left out, as Redis does for English, because the Redis OM client library would
+    // otherwise consider the index outdated.
     private static IndexInfoMap Describe(IndexDefinition index) => new(
     [
         ("key_type", SchemaKeywords.Of(index.On)),

@@ -59,7 +59,8 @@ internal static class SchemaFieldParser
         _ => null,
     };
 
-    // Consumes an option that has a value, unless the word is the next field's name, as "weight" is in "title TEXT SORTABLE weight NUMERIC".
+    // Consumes the keyword of a schema field option that takes a value. A word that is really the next field's name, such as "weight" in "title TEXT SORTABLE
+    // weight NUMERIC", is not consumed.
     private static bool AcceptWithValue(ArgumentCursor cursor, string option) =>
         cursor.Is(option) && !cursor.Is("AS", ahead: 1) && !Types.Any(type => cursor.Is(type, ahead: 1)) && cursor.Accept(option);
 

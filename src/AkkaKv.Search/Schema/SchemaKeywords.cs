@@ -33,7 +33,7 @@ internal static class SchemaKeywords
         (index.NoHighlights, "NOHL"),
         (index.HasMaxTextFields, "MAXTEXTFIELDS"));
 
-    /// <summary>The options of a field that have no value, in the order of FT.INFO.</summary>
+    /// <summary>Lists the flags (options without a value, such as SORTABLE) that are set on an index field, in the order in which FT.INFO shows them.</summary>
     public static string[] FlagsOf(FieldDefinition field) => Present(
         (field is TagField { IsCaseSensitive: true }, "CASESENSITIVE"),
         (field.IsSortable, "SORTABLE"),

@@ -1,6 +1,6 @@
 namespace AkkaKv.Search.Schema;
 
-/// <summary>How the nearest vectors are found.</summary>
+/// <summary>The algorithm that a vector field uses to find the nearest vectors.</summary>
 public enum VectorAlgorithm
 {
     /// <summary>Exact search, which compares the query with all vectors.</summary>

@@ -22,7 +22,7 @@ internal sealed class BestMatches(int capacity, ResultOrder order, SharedQueryMe
     public bool Admits(in ResultSortKey rank) =>
         _heap.Count < capacity || (_heap.TryPeek(out _, out ResultRow? last) && order.Compare(rank, last.Rank) < 0);
 
-    /// <summary>Adds a match that <see cref="Admits"/> has admitted.</summary>
+    /// <summary>Adds a search match to the best matches found so far. <see cref="Admits"/> must have returned true for it.</summary>
     public void Add(in ResultSortKey rank, ScoredDocumentMatch match, uint version)
     {
         if (_heap.Count == capacity && _heap.TryDequeue(out _, out ResultRow? last))

@@ -10,8 +10,9 @@ namespace AkkaKv.Search.Searching;
 /// requested page.
 /// </summary>
 /// <remarks>
-/// A document may change between its match and its load. It is then matched again, and leaves the result if it fails. A few spare candidates fill such gaps.
-/// If they do not suffice, as when workers delete the head of a queue, the search starts over.
+/// A document may change after the search has matched it but before it is loaded. It is then matched again, and dropped from the result if it no longer
+/// matches. The search keeps a few extra candidates to replace dropped documents, and starts over if it runs out, as when workers keep deleting the head of a
+/// queue.
 /// </remarks>
 internal sealed class ResultPageSearch
 {
@@ -111,8 +112,8 @@ internal sealed class ResultPageSearch
         long bytes = 0;
         bool hasChanges = false;
 
-        // Counts the result rows whose documents changed during the search and now sort later. Such a row may no longer belong on the page, so one extra
-        // candidate is loaded for each.
+        // The number of search result rows whose documents changed during the search and now sort later than before. Such a row may no longer belong on the
+        // result page, so one extra candidate is loaded for each.
         int fallen = 0;
         while (Rows.Count - fallen < count && candidates.TryPop(out SearchCandidate candidate))
         {

@@ -15,7 +15,7 @@ internal readonly ref struct ResultSortKey
     /// <summary>The document's KNN distance; 0 without a KNN clause.</summary>
     public required double Nearness { get; init; }
 
-    /// <summary>The kind of the value of SORTBY: missing, a number or a text.</summary>
+    /// <summary>Whether the document's SORTBY value is missing, a number or text.</summary>
     public FieldValueKind Kind { get; init; }
 
     public double Number { get; init; }

@@ -13,8 +13,8 @@ internal sealed class SearchFilters(IndexDefinition definition)
     private readonly List<QueryNode> _conditions = [];
     private KeysQueryNode? _keys;
 
-    // An error in a FILTER or GEOFILTER option that counts only in query dialect 2 and later. It is saved until parsing ends, because the DIALECT option may
-    // come last.
+    // A problem in a FILTER or GEOFILTER option that is an error only in query dialect 2 and later. It is kept until parsing ends, because the DIALECT option
+    // may come last.
     private string? _errorOfDialect2;
 
     /// <summary>Parses FILTER's arguments: <c>field min max</c>.</summary>

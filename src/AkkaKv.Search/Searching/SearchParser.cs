@@ -189,8 +189,8 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
     }
 
     /// <summary>
-    /// Builds the reply's columns. As in Redis, distances come first, then the SORTBY field, then the others in RETURN's order. Of duplicate names, the first
-    /// counts.
+    /// Builds the columns of the FT.SEARCH reply. As in Redis, vector distances come first, then the SORTBY field, then the other fields in RETURN order. If
+    /// two columns have the same name, only the first is kept.
     /// </summary>
     private ResultColumn[] ColumnsOf(List<string> distances)
     {

@@ -52,8 +52,8 @@ internal sealed record SearchPlan
     public required bool PrintsAllMatches { get; init; }
 
     /// <summary>
-    /// The number of top result rows that each shard must send for merging. In a KNN query only the merge can tell which of a shard's k nearest documents are
-    /// among the global k nearest, so the shard sends all k, unless the result is also sorted by distance.
+    /// The number of top result rows that each shard must send for merging. For a KNN query a shard sends all of its k nearest documents, because only the
+    /// merge can tell which of them are among the global k nearest. That is unnecessary if the result is sorted by distance.
     /// </summary>
     public int RowsOfPart => Count > 0 && Query.Nearest is { } nearest && !IsSortedByNearness ? nearest.Count : Offset + Count;
 

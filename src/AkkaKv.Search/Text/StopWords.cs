@@ -24,7 +24,7 @@ internal sealed class StopWords
         _lengthMax = words.Count == 0 ? -1 : words.Max(word => word.Length);
     }
 
-    /// <summary>The stop words of an index. Only the first call for a list allocates.</summary>
+    /// <summary>Returns a search index's stop words. They are cached per stop-word list, so only the first call for each list allocates.</summary>
     public static StopWords Of(IndexDefinition index) =>
         index.StopWords is { } words ? OfLists.GetValue(words, static list => new StopWords(list)) : Default;
 

@@ -9,7 +9,7 @@ namespace AkkaKv.Search.Vectors;
 /// </summary>
 internal sealed unsafe class DuplicateVectorGroups(NativeHeap heap)
 {
-    /// <summary>The number of identical vectors in the graph at which further copies go into a separate group.</summary>
+    /// <summary>Once the HNSW graph holds this many identical vectors, further copies are kept in a group outside the graph.</summary>
     public const int LinkedMax = 4;
 
     // The maximum number of duplicate-vector groups, each of which costs every search one comparison.
@@ -68,7 +68,7 @@ internal sealed unsafe class DuplicateVectorGroups(NativeHeap heap)
         return false;
     }
 
-    /// <summary>Removes a node from its duplicate group. Returns false if the node is in no group.</summary>
+    /// <summary>Removes a vector's graph node from its group of identical vectors. Returns false if the node is in no such group.</summary>
     public bool TryRemove(GraphNode* node)
     {
         foreach (var (_, nodes) in _groups)

@@ -21,7 +21,7 @@ internal sealed unsafe class GraphMaintenance
     private readonly int[] _orphans = new int[HnswGraphHeader.LinksMax];
     private readonly long[] _candidates;
 
-    // A single endless iterator performs all insertions into and removals from the HNSW graph, so that they allocate nothing.
+    // The iterator that performs all insertions into and removals from the HNSW graph. It never ends and is reused, so that these operations allocate nothing.
     private readonly IEnumerator<WorkYieldPoint> _work;
     private bool _isRemoval;
     private int _budget;
@@ -53,7 +53,7 @@ internal sealed unsafe class GraphMaintenance
     /// <summary>The highest layer of the HNSW graph in which the node being inserted or removed has, or can get, links.</summary>
     private int TopLayer => _graph->Entry == null ? -1 : _isRemoval ? Node->Level : Math.Min(Node->Level, _graph->Entry->Level);
 
-    /// <summary>Begins inserting a node into the graph, which must have room for it.</summary>
+    /// <summary>Begins inserting a node into the HNSW graph, which must have room for another node.</summary>
     public void BeginInsertion(GraphNode* node)
     {
         _editor.Number(node);
@@ -101,7 +101,8 @@ internal sealed unsafe class GraphMaintenance
                 }
             }
 
-            // Remove a node from the HNSW graph's top layer first, so that no search descends through the node into a layer where it has no links left.
+            // When removing a node from the HNSW graph, unlink it from the top layer down, so that no search descends through it into a layer where it has no
+            // links left.
             for (_layer = TopLayer; _isRemoval && _layer >= 0; _layer--)
             {
                 Detach();
@@ -202,7 +203,7 @@ internal sealed unsafe class GraphMaintenance
         return true;
     }
 
-    /// <summary>Continues linking one node into the graph. Returns true when the node has its links.</summary>
+    /// <summary>Continues linking a node of the HNSW graph to its neighbours in the current layer. Returns true when done.</summary>
     private bool Link()
     {
         for (; _triedCount < _candidateCount; _triedCount++)
@@ -214,8 +215,8 @@ internal sealed unsafe class GraphMaintenance
 
             Linker.LinkInNewDirections(_subject, _candidates.AsSpan(_triedCount, 1), int.MaxValue);
 
-            // Charge only an eighth of a comparison for each neighbour already chosen: a candidate is compared with them only until one rules it out, and their
-            // vectors are already in the CPU cache.
+            // Count each existing HNSW neighbour as only an eighth of a vector comparison in the work budget. Comparing a candidate stops at the first
+            // neighbour that rules it out, and the neighbours' vectors are already in the CPU cache.
             _budget -= 1 + (_subject->Links(_layer).Count / 8);
         }
 

@@ -6,7 +6,7 @@ namespace AkkaKv.Search.Vectors;
 /// <summary>One KNN search. It records hits by document id, because those stay stable while graph nodes are added and removed.</summary>
 internal sealed class KnnVectorSearch(VectorQuery query, KnnSearchOptions request, Func<int, bool>? filter, IReadOnlyList<int>? candidates) : IGraphNodeLabeler
 {
-    // The work charged to the vector search's budget for adding a hit to the result heap or removing one, as an equivalent number of callback calls.
+    // The cost of adding a hit to the KNN result heap or removing one. The vector search's work budget is charged as if this many callbacks had been called.
     private const int CallsPerHeapChange = 4;
 
     private readonly VectorIndex _index = query.Index;
@@ -23,8 +23,8 @@ internal sealed class KnnVectorSearch(VectorQuery query, KnnSearchOptions reques
             yield break;
         }
 
-        // Documents may be deleted while the KNN search runs, leaving too few hits. In that case, repeat the search asking for more hits, until enough remain
-        // or no documents are left out.
+        // Documents may be deleted while the KNN search runs, leaving too few hits. In that case, repeat the search with a larger k until enough hits remain or
+        // all matching documents have been found.
         for (long wanted = request.Count; ; wanted = (2 * wanted) + 16)
         {
             var changes = _index.Changes;
@@ -116,8 +116,8 @@ internal sealed class KnnVectorSearch(VectorQuery query, KnnSearchOptions reques
             }
         }
 
-        // Most filters only hide expired keys and keys of slots that the shard does not own. So the first graph walk is unfiltered, and its result is used if
-        // the filter accepts the nodes found.
+        // Search the HNSW graph without the filter first, and repeat with it only if it rejects a result. Most filters reject little: only expired keys, and
+        // keys in hash slots that the shard does not own.
         (_filtersWalk, _hasRefused) = (false, false);
         foreach (var step in Walk(ef))
         {

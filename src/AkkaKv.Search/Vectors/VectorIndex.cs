@@ -5,12 +5,13 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Vectors;
 
 /// <summary>
-/// The vectors of one field, at most one for each document. All its memory is in the heap, and is freed with it. <see cref="VectorQuery"/> searches it.
+/// The index of one vector field, with at most one vector per document. All its memory is in the search index's native heap and is freed with that heap.
+/// <see cref="VectorQuery"/> runs searches on the index.
 /// </summary>
 /// <remarks>
-/// A write never touches the graph of an HNSW field, because a link or a removal takes up to a millisecond. A new vector waits in the backlog, which searches
-/// compare one by one, and a removed one stays in the graph without a document. <see cref="LinkSome"/> catches up. Writers are not slowed down if it falls
-/// behind: the backlog takes no more memory than the graph would, and at worst a search costs what it costs in a FLAT field.
+/// A write never modifies the HNSW graph, because inserting or removing a graph node takes up to a millisecond. Instead, a new vector waits in a backlog that
+/// searches scan linearly, and a deleted vector stays in the graph without a document, until <see cref="LinkSome"/> updates the graph. Writers are not
+/// throttled if that work falls behind: the backlog takes no more memory than the graph would, and at worst a search is as slow as on a FLAT field.
 /// </remarks>
 internal sealed unsafe class VectorIndex
 {
@@ -60,8 +61,8 @@ internal sealed unsafe class VectorIndex
     public HnswGraphHeader* Graph { get; }
 
     /// <summary>
-    /// The groups of identical vectors. A vector waiting for insertion into the HNSW graph may be moved to such a group instead, so a search must read the
-    /// waiting vectors before the groups.
+    /// The groups of identical vectors. A vector that waits for insertion into the HNSW graph may join such a group instead of the graph. To miss none, a
+    /// search must therefore read the waiting vectors first and the groups afterwards.
     /// </summary>
     public DuplicateVectorGroups Copies { get; }
 
@@ -74,7 +75,9 @@ internal sealed unsafe class VectorIndex
 
     private int LinkingDocument => _maintenance is { IsBusy: true } ? DocumentOf(_maintenance.Node) : -1;
 
-    /// <summary>The document id of a graph node; negative for a node that waits for its removal.</summary>
+    /// <summary>
+    /// The id of the document that an HNSW graph node belongs to; negative if the node's vector was deleted and the node has yet to be removed from the graph.
+    /// </summary>
     public static int DocumentOf(GraphNode* node) => (int)Math.Max((long)node->Owner, -1);
 
     public bool Contains(int document) => _byDocument[document] != null;
@@ -184,7 +187,8 @@ internal sealed unsafe class VectorIndex
     }
 
     /// <summary>
-    /// Whether comparing with this many filtered documents is cheaper than a graph search, which must visit more nodes the fewer pass the filter.
+    /// Whether comparing the query vector with each of the <paramref name="candidates"/> documents that pass the filter is cheaper than searching the HNSW
+    /// graph. The fewer documents pass the filter, the more nodes a graph search must visit.
     /// </summary>
     public bool PrefersCandidates(long candidates, KnnSearchOptions request)
     {

@@ -82,8 +82,8 @@ internal sealed unsafe class VectorQuery
     }
 
     /// <summary>
-    /// Traverses the HNSW graph. If it finds fewer than <paramref name="ef"/> nodes, the caller must compare all documents instead. That happens if too few
-    /// nodes are reachable, or if the traversal gave up because few nodes pass the filter or too many are within the radius.
+    /// Searches the HNSW graph. If fewer than <paramref name="ef"/> graph nodes are found, the caller must fall back to comparing all documents. That happens
+    /// if too few are reachable, or if the search gave up because few pass the filter or too many are within the radius.
     /// </summary>
     public IEnumerable<WorkYieldPoint> Walk(IncrementalGraphSearch walk, int ef, float radius, IGraphNodeLabeler labels)
     {

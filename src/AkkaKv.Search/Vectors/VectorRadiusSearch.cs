@@ -12,7 +12,8 @@ internal sealed class VectorRadiusSearch(VectorQuery query, double radius, Func<
 
     private readonly VectorIndex _index = query.Index;
 
-    // Redis compares in the precision of the distances, so a radius of 0.1 includes the float that is nearest to 0.1.
+    // The query radius, rounded to the precision of the vector distances, as in Redis. A radius of 0.1 therefore includes a distance equal to the float nearest
+    // to 0.1.
     private readonly double _radius = query.Index.Field.Type == Schema.VectorType.Float64 ? radius : (float)radius;
     private VectorSearchStepBudget _budget = new(query.Index);
     private GraphNodeIdSet _seen = null!;
@@ -65,8 +66,8 @@ internal sealed class VectorRadiusSearch(VectorQuery query, double radius, Func<
     }
 
     /// <summary>
-    /// Reports the document of an HNSW graph node within the query radius. No graph node is excluded from the traversal, even if the filter rejects its
-    /// document, so only the radius decides how far the search goes.
+    /// Called for each node that the HNSW graph search visits; reports the node's document if it is within the query radius. It never excludes a node from the
+    /// traversal, even if the filter rejects its document, so only the radius limits the search.
     /// </summary>
     public unsafe int LabelOf(HnswGraphHeader* graph, GraphNode* node, float distance)
     {

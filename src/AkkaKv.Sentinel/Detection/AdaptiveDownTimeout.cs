@@ -14,7 +14,9 @@ internal sealed class AdaptiveDownTimeout(MasterMonitorState monitor)
     /// <summary>The down timeout is this multiple of the usual reply delay.</summary>
     private const int Factor = 3;
 
-    /// <summary>A reply delay counts as usual if at least this many of the last 60 seconds each had a delay that long.</summary>
+    /// <summary>
+    /// A reply delay counts as normal for the adaptive down timeout if it was reached in at least this many of the last 60 one-second intervals.
+    /// </summary>
     private const int SecondsNeeded = 3;
 
     private const int SecondsKept = 60;

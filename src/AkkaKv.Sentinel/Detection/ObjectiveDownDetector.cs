@@ -33,9 +33,9 @@ internal sealed class ObjectiveDownDetector(MasterMonitorState monitor)
     }
 
     /// <summary>
-    /// Whether a peer that names another master counts as agreeing that our master is down. It does if our master reports itself as a replica and the peer has
-    /// the same config epoch. Which master the peer names is irrelevant: handovers before the first election, while sentinels are paused, can leave each
-    /// sentinel with a different master.
+    /// Whether a peer sentinel that has a different node as the shard's master counts as agreeing that our master is down. It does if our master reports itself
+    /// as a replica and the peer has the same config epoch. Which node the peer has does not matter: planned failovers before the first election, while
+    /// sentinels are paused, can leave each sentinel with a different master.
     /// </summary>
     private bool TakesAnotherForMaster(PeerSentinel peer) => monitor.Master.ReportedRole == InstanceRole.Replica
         && peer.Hello is { } hello

@@ -18,7 +18,9 @@ internal sealed class PauseExcludingClock(long now)
     /// <summary>Whether the host's clock went backwards at the last reading.</summary>
     public bool WentBack { get; private set; }
 
-    /// <summary>How long this process was paused before the last reading, in milliseconds; 0 for less than <see cref="PauseMinMs"/>.</summary>
+    /// <summary>
+    /// How long this process was paused before the clock was last read, in milliseconds; 0 if the pause was shorter than <see cref="PauseMinMs"/>.
+    /// </summary>
     public long PausedMs { get; private set; }
 
     /// <summary>By how many milliseconds this clock, which leaves out pauses and backward jumps, is ahead of the host's clock.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>SDOWN: this sentinel's own judgement that an instance or a peer is down.</summary>
+/// <summary>Detects SDOWN (subjectively down): this sentinel's own judgement that a master, a replica or another sentinel is down.</summary>
 /// <remarks>
 /// An instance is down if it sends neither a valid PING reply nor a busy notice within the timeout of <see cref="AdaptiveDownTimeout"/>, or if its link broke
 /// and reconnecting is refused (hard evidence of a dead process). A master is also down if it has handed over its role, reports itself as a replica for too
@@ -24,7 +24,7 @@ internal sealed class SubjectiveDownDetector(MasterMonitorState monitor, Electio
         }
     }
 
-    /// <summary>When the next instance or peer times out if it stays silent.</summary>
+    /// <summary>The earliest time at which a monitored server or another sentinel will count as down if it does not reply.</summary>
     public long NextDeadline()
     {
         var next = long.MaxValue;
@@ -84,9 +84,9 @@ internal sealed class SubjectiveDownDetector(MasterMonitorState monitor, Electio
         && (monitor.Master.IsDown || (monitor.NewMaster is null && schedule.ActiveLeader() is null));
 
     /// <summary>
-    /// Whether the master has reported itself as a replica for longer than a change of master takes to become known. Like Redis, this allows two INFO periods
-    /// beyond down-after-milliseconds; for a node that pushes its status, two status periods suffice. Before the first failover the longer INFO periods always
-    /// apply, because the configured address may be wrong and <see cref="RoleCorrection"/> needs time to find the real master.
+    /// Whether the master has reported itself as a replica for too long to be explained by a failover that this sentinel has not heard of yet. As in Redis, the
+    /// limit is down-after-milliseconds plus two INFO periods. For a node that pushes its status, two of the shorter status periods are used instead, but only
+    /// after the first failover: until then the configured address may be wrong, and <see cref="RoleCorrection"/> needs time to find the real master.
     /// </summary>
     private bool IsMasterInWrongRole()
     {

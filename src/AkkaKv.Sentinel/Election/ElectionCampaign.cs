@@ -1,6 +1,9 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The candidate's side of an election (state wait_start): ask for votes, count them, win or lose as soon as that is certain.</summary>
+/// <summary>
+/// Runs a failover election on the candidate sentinel (failover state wait_start): requests votes, counts them, and ends the election as soon as the outcome is
+/// certain.
+/// </summary>
 internal sealed class ElectionCampaign(MasterMonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule)
 {
     private readonly Dictionary<string, bool> _answers = new(StringComparer.Ordinal);
@@ -99,8 +102,8 @@ internal sealed class ElectionCampaign(MasterMonitorState monitor, VoterState vo
     }
 
     /// <summary>
-    /// Whether the configured master of a shard with a quorum now reports being a replica. Its replication link stays down until its new master has verified
-    /// that it has every acknowledged write, so a down link does not show whether that new master holds a write lease.
+    /// Whether the shard uses a write quorum and its configured master now reports being a replica. The old master's replication link stays down until the new
+    /// master has verified that it has every acknowledged write. A down link therefore does not show whether the new master holds a write lease.
     /// </summary>
     private bool IsMasterWaitingForAnother => QuorumReplicaSelection.IsNeeded(monitor) && monitor.Master.ReportedRole == InstanceRole.Replica;
 

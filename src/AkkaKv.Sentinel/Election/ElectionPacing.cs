@@ -6,10 +6,15 @@ namespace AkkaKv.Sentinel;
 /// </summary>
 internal sealed class ElectionPacing(MasterMonitorState monitor)
 {
-    /// <summary>The limit to which the election timeout and the delay between candidacies may grow.</summary>
+    /// <summary>
+    /// The upper limit, in milliseconds, to which lost elections can raise the election timeout and the delay between sentinels' candidacies.
+    /// </summary>
     private const long GrownMaxMs = 4_000;
 
-    /// <summary>How long the grown timing outlasts a lost election while the master is up, so that a repeated planned failover can use it.</summary>
+    /// <summary>
+    /// How long after a lost election the increased election timeout and candidacy delay are kept while the master is up, so that a retried planned failover
+    /// benefits from them.
+    /// </summary>
     private const long MemoryMs = 60_000;
 
     private long _timeoutMs;
@@ -22,7 +27,9 @@ internal sealed class ElectionPacing(MasterMonitorState monitor)
     /// <summary>The delay between the candidacies of consecutive sentinels.</summary>
     public long StaggerMs => Math.Max(monitor.Timings.ElectionStaggerMs, _staggerMs);
 
-    /// <summary>Records an election that this sentinel lost and that no other is known to have won. Its duration is a lower bound of the time that votes take.</summary>
+    /// <summary>
+    /// Records an election that this sentinel lost and that no other is known to have won. Its duration is a lower bound of the time that votes take.
+    /// </summary>
     /// <param name="durationMs">The time from the candidacy to the loss.</param>
     /// <param name="wasContested">Whether another candidate got votes in the same epoch.</param>
     public void Lost(long durationMs, bool wasContested)

@@ -1,8 +1,9 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// Decides when this sentinel becomes a candidate. Redis waits a random second to avoid split votes. Here the live voters are ranked by id: the smallest starts
-/// at once, each next one a stagger interval later, and none while another leads. A lost election is retried with a short, growing back-off.
+/// Decides when this sentinel stands for election as failover leader. To avoid split votes, live voters take turns in order of id, a fixed delay apart, where
+/// Redis Sentinel waits a random time of up to a second. No sentinel stands while another leads a failover. A lost election is retried with a short, growing
+/// back-off.
 /// </summary>
 internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState votes)
 {
@@ -12,7 +13,7 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
     private readonly FailoverBackOff _futile = new(monitor);
     private (long Epoch, long Until) _redisLeader;
 
-    /// <summary>The election timeout and the stagger interval, which grow while elections are lost.</summary>
+    /// <summary>The election timeout, and the delay between successive sentinels becoming candidates. Both grow while elections keep being lost.</summary>
     public ElectionPacing Pacing { get; } = new(monitor);
 
     /// <summary>The next time at which an election may become due (see <see cref="IsDue"/>) merely because time has passed.</summary>
@@ -110,8 +111,8 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
     private bool IsRedisLeaderAtWork() => monitor.Now < _redisLeader.Until && monitor.ConfigEpoch < _redisLeader.Epoch;
 
     /// <summary>
-    /// Sentinels and nodes that are started together come up one by one. A master that has not answered since this sentinel started gets extra time, and no
-    /// election is useful until one of its replicas has answered.
+    /// Whether the master may still be starting up, as happens when sentinels and data nodes are started together. If it has not answered since this sentinel
+    /// started, the election waits for a grace period, and also until one of its replicas has answered.
     /// </summary>
     private bool IsMasterStarting() => monitor.Master.Link.LastOkReplyAt is null
         && (monitor.Now - monitor.StartedAt < monitor.Timings.FirstContactMs || monitor.Replicas.TrueForAll(replica => replica.Link.LastOkReplyAt is null));

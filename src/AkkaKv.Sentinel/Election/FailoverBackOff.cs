@@ -1,9 +1,9 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// The back-off after failed failovers, counting both this sentinel's own and those it voted for. The first few are retried quickly, because split votes and
-/// dying leaders are transient. After that the pause grows, up to the length that Redis uses from the first failure on, because each attempt runs an election
-/// and notification scripts on every sentinel. The pause ends early if conditions improve.
+/// The back-off after failed failovers, whether this sentinel ran them or voted for them. The first few are retried quickly, because a split vote or a dying
+/// leader is transient. The pause then grows up to Redis's fixed retry delay, because each attempt runs an election and notification scripts on every sentinel.
+/// It ends early if conditions improve.
 /// </summary>
 internal sealed class FailoverBackOff(MasterMonitorState monitor)
 {
@@ -61,7 +61,7 @@ internal sealed class FailoverBackOff(MasterMonitorState monitor)
         monitor.MasterEpoch.Number,
         monitor.Settings);
 
-    /// <summary>Clears the counts of failed failovers, because the master is not down or has been replaced.</summary>
+    /// <summary>Resets the counters of failed failovers. Called when the master is no longer down or has been replaced.</summary>
     public void Reset() => (_count, _wantOfReplica) = (0, 0);
 
     /// <summary>

@@ -6,7 +6,7 @@ internal interface IVoters
     /// <summary>The number of voting sentinels, including dead ones.</summary>
     int Count { get; }
 
-    /// <summary>The smallest number of votes that no second candidate can reach in the same epoch.</summary>
+    /// <summary>The number of votes that is a majority of the voting sentinels, so that two candidates cannot both reach it in one epoch.</summary>
     int Majority { get; }
 
     /// <summary>Whether voters are discovered rather than configured: every sentinel that sends a hello becomes one.</summary>

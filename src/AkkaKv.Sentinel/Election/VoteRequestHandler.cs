@@ -51,7 +51,7 @@ internal sealed class VoteRequestHandler(
         }
 
         _postponed = null;
-        // After the postponed vote request's deadline, the candidate has given up and needs no answer.
+        // Answer the postponed vote request only before its deadline, because the candidate has given up after that.
         if (monitor.Now < postponed.Until)
         {
             OnRequest(postponed.Request);

@@ -2,10 +2,10 @@ namespace AkkaKv.Sentinel;
 
 /// <summary>The voter's side of an election: epochs only grow, there is one vote per epoch, and a vote is durable before it is sent.</summary>
 /// <remarks>
-/// Two rules beyond Redis's keep elections stable. A voter does not vote for another candidate while an elected leader is active (Raft's leader stickiness),
-/// nor for a candidate with an older configuration, which would fail over a former master. A sentinel that lost its state does not vote until it has heard from
-/// every voter; it then assumes that it voted in the newest epoch seen, and votes only in later ones. If some voter stays unreachable, the sentinel instead
-/// skips ahead by more epochs than it and that voter could plausibly have started without the other voters noticing.
+/// Two rules that Redis lacks keep elections stable. A sentinel does not vote for another candidate while an elected leader is active (Raft's leader
+/// stickiness), nor for a candidate with an older configuration, which would fail over a former master. A sentinel that lost its state waits until it has heard
+/// from every voter, and then votes only in epochs after the newest one seen. If a voter stays unreachable, the sentinel instead skips more epochs than the two
+/// of them could plausibly have started unnoticed by the other voters.
 /// </remarks>
 internal sealed class VoterState(MasterMonitorState monitor)
 {
@@ -13,7 +13,8 @@ internal sealed class VoterState(MasterMonitorState monitor)
     public bool MayVote => !monitor.MayHaveForgotten;
 
     /// <summary>
-    /// Allows voting again after a loss of state, once that is safe. The vote of the newest known epoch is withheld, because it may have been cast before.
+    /// Lets a sentinel that lost its saved state vote again, once that is safe. It does not vote in the newest known epoch, because it may have done so before
+    /// the loss.
     /// </summary>
     public void ResumeVotingIfSafe()
     {

@@ -1,11 +1,11 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The outcome of <c>SENTINEL ACCEPT-DATA-LOSS</c>: which data node leads afterwards, and which writes may be lost.</summary>
+/// <summary>Works out the outcome of <c>SENTINEL ACCEPT-DATA-LOSS</c>: which data node will be the master, and which writes may be lost.</summary>
 internal static class AcceptDataLossPlan
 {
     /// <summary>
-    /// When an operator accepts a data loss, the epoch jumps to the next multiple of this number. Only by that jump can data nodes tell an accepted loss from
-    /// sentinels that have lost their state; see <c>EpochGeneration</c>.
+    /// When an operator accepts a data loss, the master epoch jumps to the next multiple of this number. This jump is the only way for data nodes to tell that
+    /// the loss was accepted, rather than that the sentinels have lost their state; see <c>EpochGeneration</c>.
     /// </summary>
     private const long GenerationLength = 1_000_000_000;
 
@@ -105,7 +105,10 @@ internal static class AcceptDataLossPlan
         ? other.Quorum!.Epoch > 0
         : QuorumReplicaSelection.AmountOf(other).CompareTo(QuorumReplicaSelection.AmountOf(master)) > 0;
 
-    /// <summary>Whether an instance responds. A responding master still counts as down if it is judged unfit to serve, or has restarted as a replica.</summary>
+    /// <summary>
+    /// Whether a monitored server is connected and responds. This differs from not being marked down: a responding master is still marked down if it is judged
+    /// unfit to serve, or has restarted as a replica.
+    /// </summary>
     private static bool Answers(MasterMonitorState monitor, WatchedInstance instance) =>
         instance.Link.IsUp && !(monitor.Now - instance.Link.SilentSince > monitor.DownTimeout.LimitMs);
 

@@ -18,7 +18,7 @@ public enum FailoverState
     /// <summary>This sentinel is elected and chooses the replica to promote.</summary>
     SelectReplica,
 
-    /// <summary>The chosen replica is ordered to become a master.</summary>
+    /// <summary>The sentinel sends REPLICAOF NO ONE to the replica that it has chosen to promote.</summary>
     SendReplicaOfNoOne,
 
     /// <summary>The leader waits for the chosen replica to report that it is a master.</summary>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The times at which the running failover reached each step; becomes a <see cref="FailoverTimeline"/>.</summary>
+/// <summary>The times at which the running failover reached each of its phases. A <see cref="FailoverTimeline"/> is built from them.</summary>
 internal sealed class FailoverTimestamps
 {
     public long? LastReplyAt { get; init; }

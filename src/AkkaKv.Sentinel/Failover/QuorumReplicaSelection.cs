@@ -21,33 +21,33 @@ internal static class QuorumReplicaSelection
 
     /// <summary>The data node report with the most recent list of quorum members; null if no data node has reported.</summary>
     /// <remarks>
-    /// The report comes from the node with the most data, because the quorum's members can change within an epoch, and a node that lags or has restarted from
-    /// an old snapshot reports an outdated list. Replication offsets are compared only between nodes whose data have an epoch.
+    /// The quorum's member list is taken from the node with the most data, because members can change within an epoch, and a node that lags or has restarted
+    /// from an old snapshot reports an outdated list. Nodes whose data have no master epoch rank last, whatever their replication offset.
     /// </remarks>
     public static QuorumReport? Newest(MasterMonitorState monitor) => monitor.Instances
         .Where(instance => instance.Quorum is not null)
         .MaxBy(instance => AmountOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;
 
     /// <summary>
-    /// The nodes that may re-establish the shard's quorum: those in the most recent member list, plus those in the master's own list. The latter are included
-    /// because the master waits for any of them that has more data.
+    /// The nodes that may re-establish the shard's quorum: those in the most recent member list, plus those in the master's own member list. The master's list
+    /// counts because the master waits for any node on it that has more data than the master.
     /// </summary>
     public static IReadOnlyList<string> BootstrapMembers(MasterMonitorState monitor) =>
         [.. (Newest(monitor)?.Members ?? []).Union(monitor.Master.Quorum?.Members ?? [])];
 
     /// <summary>
-    /// The node to promote; null if no safe choice is known. It may be the configured master, if that was ordered to follow another node or started as a
-    /// replica.
+    /// Chooses the node to promote in a failover; null if no safe choice is known. The choice may be the configured master itself, if it was told to replicate
+    /// another node or was started as a replica.
     /// </summary>
     /// <param name="monitor">This sentinel's state for the master.</param>
-    /// <param name="since">Reports requested before this time are ignored as stale.</param>
+    /// <param name="since">Data nodes' status reports that were requested before this time are ignored as stale.</param>
     /// <param name="problem">Receives the reason if no node can be promoted.</param>
     public static WatchedInstance? Choose(MasterMonitorState monitor, long since, out string problem)
     {
         var newest = Newest(monitor);
 
-        // If the sentinels have no record that the shard ever acknowledged a write, they promote the node with the most data. That node then checks for itself
-        // whether it may lead the quorum.
+        // If the sentinels have no record that the shard ever acknowledged a write, they promote the node with the most data. The promoted node then checks for
+        // itself whether it may safely act as master.
         var isEstablished = monitor.MasterEpoch.IsEstablished;
         var members = isEstablished ? newest?.Members ?? [] : BootstrapMembers(monitor);
         var heard = monitor.Instances

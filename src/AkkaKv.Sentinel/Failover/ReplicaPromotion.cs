@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>The states that make one replica the master: select_slave, send_slaveof_noone, wait_promotion.</summary>
+/// <summary>Implements the failover states that choose a replica and promote it to master: select_slave, send_slaveof_noone and wait_promotion.</summary>
 internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverStateMachine failover)
 {
     private string _askedProcess = "";
@@ -29,8 +29,8 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
     }
 
     /// <summary>
-    /// When the failover's replica selection must run next: at the end of the wait for the replicas' offsets. After that it runs at the polling interval, while
-    /// it waits for the nodes to learn the cluster id.
+    /// The time at which a failover must next try to select a replica: when the wait for the replicas' offsets ends. Once that time has passed, selection is
+    /// retried at the polling interval, because it may be waiting for the nodes to learn the cluster id.
     /// </summary>
     public long SelectionDeadline =>
         failover.StateSince + monitor.Timings.SelectionWaitMs is var end && end > monitor.Now ? end : monitor.Now + monitor.Timings.HandoverPollMs;
@@ -52,8 +52,8 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
             return;
         }
         var chosen = ranked.Count > 0 ? ranked[0] : null;
-        // Prefer a replica whose offset was reported after the failover began, unless it has failed to execute some of the master's commands and the top-ranked
-        // replica has not.
+        // Prefer to promote a replica that has reported its offset since the failover began. The exception is when that replica has failed to execute some of
+        // the master's commands, while the top-ranked replica has executed them all.
         if (fresh.Count > 0 && (chosen is { MayDiffer: true } || !fresh[0].MayDiffer))
         {
             chosen = fresh[0];
@@ -125,7 +125,8 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
 
             if (promoted.ReportedRole == InstanceRole.Master && monitor.Master.ReportedRole == InstanceRole.Master)
             {
-                // Abort the failover: the chosen replica took over from the master before the master restarted, so it lacks the writes made since that restart.
+                // Abort the failover if the chosen replica and the master both report being master. The replica was then promoted before the master restarted,
+                // and lacks the writes made since that restart.
                 failover.Abort("-failover-abort-no-good-slave", forWantOfReplica: true);
                 return;
             }
@@ -170,7 +171,10 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
         AbortIfLost(promoted);
     }
 
-    /// <summary>Completes the promotion. The new configuration takes effect with the epoch of the election, so every sentinel that sees it adopts it.</summary>
+    /// <summary>
+    /// Completes a replica's promotion to master. The new configuration gets the epoch of the failover's election, so every sentinel that learns of it adopts
+    /// it.
+    /// </summary>
     public void Succeeded()
     {
         var promoted = Chosen();
@@ -242,8 +246,8 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
     private bool KnowsMasterProcess() => monitor.Master.Link.InfoAnswerAskedAt >= monitor.Master.Link.UpSince;
 
     /// <summary>
-    /// Whether the master that was told to hand over its role has become a replica, is down or has restarted. If not, a chosen replica that reports itself as
-    /// master was promoted before the master's last restart, and lacks the writes made since.
+    /// Whether the master that was told to hand over its role has since become a replica, gone down or restarted. Until it has, the chosen replica's claim to
+    /// be master cannot come from this handover: that replica was promoted before the master's last restart, and lacks the writes made since.
     /// </summary>
     private bool HasMasterGivenUp() =>
         monitor.Master.ReportedRole == InstanceRole.Replica || monitor.Master.IsDown || monitor.Master.RunId != _askedProcess;

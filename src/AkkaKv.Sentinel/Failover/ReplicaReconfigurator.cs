@@ -51,7 +51,9 @@ internal sealed class ReplicaReconfigurator(MasterMonitorState monitor, Failover
         return next;
     }
 
-    /// <summary>Whether a replica entry is the new master, possibly under another address. A master must not be ordered to follow itself.</summary>
+    /// <summary>
+    /// Whether a monitored replica is in fact the newly promoted master, possibly listed under another address. It must not be told to replicate from itself.
+    /// </summary>
     private bool IsNewMaster(WatchedReplica replica) => replica.IsPromoted || (failover.Promoted is { } promoted && replica.IsSameProcess(promoted));
 
     private bool IsAwaited(WatchedReplica replica) =>

@@ -7,8 +7,8 @@ namespace AkkaKv.Sentinel;
 /// the whole stream, then by smallest priority, largest offset, smallest run id and address.
 /// </summary>
 /// <remarks>
-/// Redis compares offsets that may be 30 s old and so may promote a replica that lacks writes which another one has. Here every
-/// candidate is asked when the election starts, and a replica whose answer is older competes only if no newer one came in time.
+/// Redis Sentinel compares replication offsets that may be 30 s old, so it may promote a replica that lacks writes which another replica has. This sentinel
+/// asks every candidate for its offset when the election starts, and considers replicas with older reports only if no fresh report arrives in time.
 /// </remarks>
 internal static class ReplicaSelection
 {
@@ -58,7 +58,7 @@ internal static class ReplicaSelection
             return master.ReportedRole == InstanceRole.Replica && master.FollowedAddress == replica.Address;
         }
 
-        // While the configured master is alive and still a master, a second master cannot be its successor.
+        // Do not promote a node that claims to be a master while the configured master is up and also reports the master role.
         if (replica.ReportedRole == InstanceRole.Master && master is { IsDown: false, ReportedRole: InstanceRole.Master })
         {
             return false;
@@ -71,8 +71,8 @@ internal static class ReplicaSelection
             return true;
         }
 
-        // Exclude a replica that has never synchronised. If promoted, it would serve an empty keyspace and make the old master discard its files, so the master
-        // gets until failover-timeout to return. In a shard with a quorum, the members' reports decide instead.
+        // Do not promote a replica that has never synchronised, unless the master has been down for failover-timeout. Such a replica would serve an empty
+        // keyspace and make the old master discard its files. In a shard with a quorum, the members' reports decide instead.
         if (replica is { ReportedRole: InstanceRole.Replica, Offset: 0, HasSynchronized: false } && !QuorumReplicaSelection.IsNeeded(monitor)
             && !(master.IsDown && now - master.DownSince >= monitor.Settings.FailoverTimeoutMs))
         {

@@ -3,8 +3,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// The commands with which Redis Sentinel changes an instance's role: one transaction sets the role, tries CONFIG REWRITE, and closes all client connections so
-/// that clients look up the master again. INFO follows on the same link, so the result is known after one round trip instead of at the next poll.
+/// The commands with which a sentinel changes an instance's role, as in Redis Sentinel. One transaction sets the role, tries CONFIG REWRITE, and disconnects
+/// all clients so that they look up the master again. INFO is sent right after it, so that the sentinel learns the result without waiting for the next poll.
 /// </summary>
 internal static class RoleChangeCommands
 {

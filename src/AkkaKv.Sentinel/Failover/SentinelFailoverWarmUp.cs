@@ -3,8 +3,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// Warms up the failover code with two monitors and three simulated nodes, in memory. A sentinel's first failover is usually its only one, and loading and
-/// compiling that code takes longer than running it.
+/// Warms up the failover code by running a failover in memory, with two sentinel monitors and three simulated data nodes. A sentinel rarely runs more than one
+/// failover, and loading and JIT-compiling the code takes longer than running it.
 /// </summary>
 public sealed class SentinelFailoverWarmUp
 {

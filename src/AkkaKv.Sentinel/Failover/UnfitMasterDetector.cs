@@ -1,11 +1,13 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// Decides when a master counts as down although it answers PING. A master does if it no longer belongs to its shard. In a shard with a quorum, it also does if
-/// it cannot serve while the other data nodes could, or if another node must lead after an operator has accepted a data loss.
+/// Decides whether to treat a master as down although it answers PING. This happens if the master no longer belongs to its shard. In a shard with a quorum, it
+/// also happens if the master cannot serve clients while the other data nodes could, or if another node must become master after an operator has accepted a
+/// data loss.
 /// </summary>
 /// <remarks>
-/// A sentinel cannot see whether the replicas reach each other. If the successor turns out to be cut off as well, further attempts back off exponentially.
+/// A sentinel cannot see whether the replicas can reach each other. If it replaces an isolated master and the new master is isolated too, further failover
+/// attempts back off exponentially.
 /// </remarks>
 internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
 {
@@ -80,7 +82,8 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
     {
         if (master.Quorum is not { } quorum)
         {
-            // The server at the master's address reports no quorum. It may be a node that restarted with an empty disk and is waiting for a shard assignment.
+            // The server at the master's address reports that it is not a member of any quorum. It may have restarted with an empty disk and be waiting for a
+            // shard assignment.
             var followed = monitor.Replicas.Select(replica => replica.Quorum).FirstOrDefault(report => report is { IsWhole: true, Epoch: > 0 });
             return master.RefreshedAt is not null && followed is not null && HasMajority(master, followed, needsClusterPort: false)
                 ? "it belongs to no quorum, while a majority of the shard's data nodes runs and has lost no writes"

@@ -39,7 +39,7 @@ internal sealed class LeaseGrantor
             || restored.LeaderEpoch > restored.ConfigEpoch;
     }
 
-    /// <summary>Whether this sentinel has no valid grant to the current master, and so may take part in replacing it.</summary>
+    /// <summary>Whether no node holds a lease granted by this sentinel, so that the sentinel may take part in replacing the master.</summary>
     public bool IsFree => _holder is null;
 
     /// <summary>
@@ -63,7 +63,7 @@ internal sealed class LeaseGrantor
     /// </summary>
     private long LengthMs => Math.Clamp(_monitor.Settings.DownAfterMs * 4 / 5, _monitor.Timings.LeaseMinMs, _monitor.Timings.LeaseMaxMs);
 
-    /// <summary>Whether the sender of a lease message holds this sentinel's lease grant.</summary>
+    /// <summary>Whether the node that sent a lease message is the one to which this sentinel has granted the master's write lease.</summary>
     public bool IsHolder(LeaseMessage message) => _holder is { } holder && holder.RunId == message.RunId && holder.Term == message.Term;
 
     public void OnRequest(LeaseRequest request)
@@ -94,7 +94,7 @@ internal sealed class LeaseGrantor
     /// </summary>
     public void VotedForReplacement(bool isDead) => _replacement = (isDead, _monitor.Now + _monitor.Timings.ElectionTimeoutMs);
 
-    /// <summary>Releases the lease grant of a master process that is proven to have exited. Call it before down detection.</summary>
+    /// <summary>Releases the lease granted to a master whose process is proven to have exited. Call it before checking whether the master is down.</summary>
     public void ReleaseEnded()
     {
         if (_holder is not { } holder || !_witness.HasEnded())
@@ -158,7 +158,10 @@ internal sealed class LeaseGrantor
         }
     }
 
-    /// <summary>The master measures its lease from the time of its request, so the time that the request has waited here is deducted from the grant.</summary>
+    /// <summary>
+    /// Grants a lease request, or refuses it if its epoch is not allowed. The lease is counted from the request's arrival rather than from now, because the
+    /// master counts it from when it sent the request.
+    /// </summary>
     private void Grant(LeaseRequest request, long arrivedAt)
     {
         if (!_monitor.MasterEpoch.Allows(request))
@@ -240,8 +243,9 @@ internal sealed class LeaseGrantor
     private HostPort AddressOf(LeaseRequest request) => Find(request)?.Address ?? request.Address;
 
     /// <summary>
-    /// Whether this sentinel has voted for a running failover that presumes the master dead, or for a handover after which the master has restarted. The old
-    /// process's takeover request may still be in transit, and the new process's writes would then be lost.
+    /// Whether the master must get no lease because this sentinel has voted for a failover that is still running. This applies if the failover presumes the
+    /// master dead, or if it is a planned one and the master has restarted since. In the latter case, the old process's request that a replica take over may
+    /// still arrive, and the new process's writes would be lost.
     /// </summary>
     private bool IsBeingReplaced(LeaseRequest request)
     {
@@ -280,10 +284,10 @@ internal sealed class LeaseGrantor
     }
 
     /// <summary>
-    /// Whether the lease holder counts as dead because its connection broke and a reconnection was refused. This requires a direct connection, as a proxy could
-    /// also refuse. The reconnection must have started after the holder's first lease grant, or it may have been aimed at an earlier process at the same
-    /// address. A firewall can refuse connections to a live master too, so a shard with a quorum, which guarantees that reads are never stale, does not use
-    /// this evidence: its grant lasts until it expires or <see cref="ProcessExitDetector"/> proves the exit.
+    /// Whether the lease holder counts as dead because its connection broke and a reconnection was refused. The connection must be direct, because a proxy
+    /// could also refuse. The reconnection must have begun after the holder first got its lease, or it may have been aimed at an earlier process at that
+    /// address. A shard with a quorum guarantees that reads are never stale, so it ignores refusals, which a firewall can also cause. Its lease lasts until it
+    /// expires or <see cref="ProcessExitDetector"/> proves that the holder has exited.
     /// </summary>
     private bool IsDead(LeaseRequest holder) => holder.IsDirect
         && holder.Epoch == 0
@@ -291,6 +295,8 @@ internal sealed class LeaseGrantor
         && Find(holder) is { Link: { IsRefusedAfterLoss: true } link }
         && link.RefusedAttemptAt > _holderSince;
 
-    /// <summary>All voters confirm that there has been no election, so only the configured master can have had a lease.</summary>
+    /// <summary>
+    /// Whether all voting sentinels confirm that there has never been a failover election. If so, only the configured master can have held a lease.
+    /// </summary>
     private bool IsFirstStart() => _monitor.CurrentEpoch == 0 && _votes.HasHeardFromEveryVoter();
 }

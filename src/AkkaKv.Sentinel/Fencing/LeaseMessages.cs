@@ -5,13 +5,13 @@ namespace AkkaKv.Sentinel;
 /// <summary>A message between a master and the sentinels about its write lease. Delivered at most once.</summary>
 /// <param name="MasterName">The name under which the sentinels watch the master.</param>
 /// <param name="RunId">Identifies the master's process; it changes at every restart.</param>
-/// <param name="Term">Counts how often the master's process has become a master. Lease messages of an earlier term are void.</param>
+/// <param name="Term">The master's term: the number of times its process has become a master. Lease messages from an earlier term are invalid.</param>
 public abstract record LeaseMessage(string MasterName, string RunId, int Term);
 
 /// <summary>A master asks for a lease or renews it.</summary>
 /// <param name="MasterName">The name under which the sentinels watch the master.</param>
 /// <param name="RunId">The run id of the master process that requests the lease.</param>
-/// <param name="Term">Counts how often the requesting process has become a master.</param>
+/// <param name="Term">The requesting master's term: the number of times its process has become a master.</param>
 /// <param name="AskedAt">
 /// The time of the request on the master's clock, echoed in the answer. The master counts its lease from this time, which is earlier than the sentinel's grant.
 /// </param>
@@ -62,13 +62,13 @@ public sealed record HandoverRequest(string MasterName, string RunId, int Term) 
 /// <param name="AskedAt">The time of the lease request on the master's clock, copied from the request.</param>
 /// <param name="SentinelId">The id of the sentinel that grants the lease.</param>
 /// <param name="LengthMs">
-/// The length of the lease grant in milliseconds; 0 if it is refused because another master has had the requested <see cref="Epoch"/>.
+/// The length of the granted lease in milliseconds; 0 if the lease is refused because another master has already used the requested <see cref="Epoch"/>.
 /// </param>
 /// <param name="Needed">The number of grants that a lease needs: a majority of the voters. 0: some voters grant no leases, so masters are not fenced.</param>
 public sealed record LeaseGrant(string MasterName, string RunId, int Term, long AskedAt, string SentinelId, long LengthMs, int Needed)
     : LeaseMessage(MasterName, RunId, Term)
 {
-    /// <summary>The largest epoch that this sentinel has granted.</summary>
+    /// <summary>The highest master epoch for which this sentinel has granted a lease.</summary>
     public long Epoch { get; init; }
 
     /// <summary>Whether the shard's quorum has ever acknowledged writes.</summary>

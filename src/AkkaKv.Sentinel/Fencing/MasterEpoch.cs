@@ -16,7 +16,7 @@ public sealed record MasterEpoch(long Number, string Holder, bool IsEstablished)
     public bool Allows(LeaseRequest request) =>
         request.Epoch == 0 ? !IsEstablished : request.Epoch > Number || (request.Epoch == Number && NameOf(request) == Holder);
 
-    /// <summary>Returns the master epoch state that results from granting a lease request.</summary>
+    /// <summary>Returns the sentinel's record of the shard's master epoch as it will be once the given lease request is granted.</summary>
     public MasterEpoch After(LeaseRequest request) =>
         request.Epoch == 0 ? this : new MasterEpoch(request.Epoch, NameOf(request), IsEstablished || request.Establishes);
 

@@ -28,7 +28,7 @@ internal sealed class ProcessExitDetector(MasterMonitorState monitor)
 
     private bool IsWorthProbing => _wasPresent && !monitor.Master.Link.IsUp;
 
-    /// <summary>Starts watching the process that now holds this sentinel's lease grant.</summary>
+    /// <summary>Starts watching for the exit of the master process to which this sentinel has granted the lease.</summary>
     public void Watch(LeaseRequest holder)
     {
         if (_watched?.RunId == holder.RunId)
@@ -40,7 +40,7 @@ internal sealed class ProcessExitDetector(MasterMonitorState monitor)
         _wasPresent = Probe(holder) == ProcessLiveness.Present;
     }
 
-    /// <summary>Whether this sentinel or a peer has seen the end of the watched process.</summary>
+    /// <summary>Whether this sentinel or another one has seen the lease holder's process exit.</summary>
     public bool HasEnded()
     {
         if (_watched is not { } holder || !monitor.Settings.TrustHardEvidence)

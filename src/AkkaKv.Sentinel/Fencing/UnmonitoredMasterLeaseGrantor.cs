@@ -1,8 +1,8 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// Leases for masters that this sentinel does not watch, because they were removed by SENTINEL REMOVE or never configured. It never fails such a master over,
-/// so it grants the lease to the first node that asks, still to one node at a time.
+/// Grants write leases to masters that this sentinel does not monitor, because they were removed by SENTINEL REMOVE or never configured. The sentinel never
+/// fails such a master over, so the first node that asks gets the lease; only one node holds it at a time.
 /// </summary>
 /// <param name="myId">This sentinel's id.</param>
 /// <param name="voters">The sentinels that are configured as voters.</param>

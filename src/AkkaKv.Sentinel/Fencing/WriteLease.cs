@@ -12,7 +12,9 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 /// <param name="masterName">The name under which the sentinels watch the master.</param>
 /// <param name="runId">The run id of the master's process.</param>
-/// <param name="term">Counts how often the process became a master. Each term has its own lease; earlier grants are void.</param>
+/// <param name="term">
+/// The number of times that this process has become a master. Each such term has its own lease, and grants for earlier terms are invalid.
+/// </param>
 /// <param name="address">The master's address.</param>
 /// <param name="now">When the node became the master.</param>
 /// <param name="epoch">
@@ -21,7 +23,7 @@ namespace AkkaKv.Sentinel;
 /// </param>
 public sealed class WriteLease(string masterName, string runId, int term, HostPort address, long now, long epoch = 0)
 {
-    /// <summary>How long writes wait for a lost lease before they are refused.</summary>
+    /// <summary>How long a master that has lost its lease delays writes, in the hope of regaining it, before it refuses them.</summary>
     public const long WriteWaitMs = 1_000;
 
     /// <summary>How long writes wait for the first lease. Sentinels that start at the same time must find each other first.</summary>
@@ -61,8 +63,8 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     public bool Establishes { get; set; }
 
     /// <summary>
-    /// Whether any sentinel that grants the lease knows that the shard's quorum has acknowledged writes. Once a majority of the sentinels has persisted that
-    /// fact, at least one granting sentinel always knows it.
+    /// Whether any sentinel that currently grants the write lease has recorded that the shard's quorum has acknowledged writes. Once a majority of the
+    /// sentinels has persisted that fact, every majority that grants a lease includes one of them.
     /// </summary>
     public bool IsEstablishedSomewhere(long now) => CountEstablished(now) > 0;
 
@@ -166,8 +168,8 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         }
 
         Epoch = taken + 1;
-        // Stop telling the sentinels that the quorum holds acknowledged writes, because none is committed in the new epoch yet. The claim would undo an
-        // operator's recent acceptance of data loss.
+        // Stop telling the sentinels that the quorum holds acknowledged writes, because no write has been committed in the new epoch yet. If an operator has
+        // just accepted a data loss, repeating that claim would undo the decision.
         Establishes = false;
         _grants.Clear();
         _askAt = now;

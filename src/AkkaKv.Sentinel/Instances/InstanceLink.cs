@@ -95,7 +95,9 @@ internal sealed class InstanceLink
 
     public int PendingCommands { get; private set; }
 
-    /// <summary>The link was up, broke, and reconnecting was refused: no process listens at the address any more.</summary>
+    /// <summary>
+    /// Whether an established connection to the instance broke and reconnecting was refused, which means that no process listens at its address any more.
+    /// </summary>
     public bool IsRefusedAfterLoss { get; private set; }
 
     /// <summary>When the last refused connection attempt started. A process that listened before then is gone, but a new one may have started since.</summary>
@@ -200,7 +202,8 @@ internal sealed class InstanceLink
         }
 
         Drop();
-        // Reconnect at once when an established connection breaks, because the outcome of that attempt distinguishes a restarting host from a dead process.
+        // Reconnect at once when an established connection breaks, because the result of the reconnect shows whether the instance's process has died or its
+        // whole host is restarting.
         _failedAttempts = wasUp ? 0 : _failedAttempts + 1;
         var pause = wasUp ? 0 : Math.Min(25L << Math.Min(_failedAttempts, 10), ReconnectPauseMaxMs);
         _connectAt = _monitor.Now + pause;
@@ -299,7 +302,7 @@ internal sealed class InstanceLink
         Drop();
     }
 
-    /// <summary>An instance that is loading its data, or has lost its master, is still alive.</summary>
+    /// <summary>Whether a reply to PING shows that the instance is alive. Besides PONG, the errors LOADING and MASTERDOWN count.</summary>
     private static bool IsSignOfLife(ReplyArrived reply) => reply.Kind switch
     {
         InstanceReplyKind.Status or InstanceReplyKind.Error => reply.Text.StartsWith("PONG", StringComparison.Ordinal)
@@ -314,7 +317,7 @@ internal sealed class InstanceLink
 
     private long ReconnectPauseMaxMs => Math.Clamp(_monitor.Settings.DownAfterMs / 4, 50, _monitor.Timings.ReconnectPauseMaxMs);
 
-    // As in Redis, an unanswered PING is repeated only after a full period.
+    // When the next PING is due. As in Redis, the sentinel waits a full ping period even if the last PING is unanswered.
     private long PingDueAt => _monitor.NextBeat(LastPingSentAt ?? _stateSince, PingPeriodMs);
 
     private long InfoDueAt(long infoPeriodMs) => _infoAsked.Count > 0 && InfoRequestedAt is { } asked

@@ -30,7 +30,9 @@ internal sealed class PeerSentinel
 
     public long HelloAt { get; set; }
 
-    /// <summary>When the peer announced its candidacy; null if it did not, or has given up since.</summary>
+    /// <summary>
+    /// When this sentinel heard that the peer sentinel is a candidate for failover leader; null if the peer is no candidate or has withdrawn.
+    /// </summary>
     public long? CandidacyHeardAt { get; set; }
 
     /// <summary>The candidate that the peer last reported voting for.</summary>

@@ -4,12 +4,12 @@ namespace AkkaKv.Sentinel;
 
 /// <summary>A data node's report of its state as a member of its shard's quorum.</summary>
 /// <param name="Name">The node's name in the member list: <c>host:port</c>.</param>
-/// <param name="Epoch">The epoch of the last master from which the node has data.</param>
+/// <param name="Epoch">The epoch of the most recent master whose writes this data node holds.</param>
 /// <param name="IsWhole">Whether the node still has every write that it confirmed.</param>
 /// <param name="Members">The names of the quorum's members.</param>
 public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOnlyList<string> Members)
 {
-    /// <summary>The size of a majority of the members.</summary>
+    /// <summary>The number of quorum members that make a majority.</summary>
     public int Majority => (Members.Count / 2) + 1;
 
     /// <summary>The node has not loaded its files yet, so its epoch and offset are meaningless.</summary>
@@ -18,7 +18,7 @@ public sealed record QuorumReport(string Name, long Epoch, bool IsWhole, IReadOn
     /// <summary>The data node has keys, but has not recorded the epoch of the master that wrote them, so it is unknown how recent they are.</summary>
     public bool HasUnmarkedKeys { get; init; }
 
-    /// <summary>The node is a master that cannot reach a majority of the members.</summary>
+    /// <summary>Whether the data node is a master that cannot reach a majority of its quorum's members.</summary>
     public bool IsCutOff { get; init; }
 
     /// <summary>The flags of the quorum report in INFO, each written only while it is set. Older versions ignore them.</summary>

@@ -45,8 +45,8 @@ internal abstract class WatchedInstance
     public bool PushesStatus => StatusAt is { } at && Monitor.Now - at <= 3 * Monitor.Timings.StatusPeriodMs;
 
     /// <summary>
-    /// A lower bound for the time at which the sentinel requested the instance's latest known state. It shows whether the instance's replication offset is
-    /// recent enough to compare in a failover.
+    /// The instance's latest known state was requested by the sentinel at this time or later. A failover uses this time to decide whether the instance's
+    /// replication offset is recent enough to compare.
     /// </summary>
     public long? RefreshAskedAt { get; set; }
 
@@ -128,7 +128,8 @@ internal abstract class WatchedInstance
     }
 
     /// <summary>
-    /// When a node changes between master and replica, copies what the sentinel knows about it from the object that tracked it in its former role.
+    /// Copies what the sentinel knows about a node from the object that tracked the node in its former role. Used when a master becomes a replica or a replica
+    /// becomes a master.
     /// </summary>
     protected void Inherit(WatchedInstance former)
     {

@@ -40,7 +40,9 @@ internal sealed class WatchedMaster : WatchedInstance
     /// <summary>The node at the master's address reports that it does not belong to this shard.</summary>
     public bool IsElsewhere { get; set; }
 
-    /// <summary>The master answers, but counts as down (<see cref="UnfitMasterDetector"/>).</summary>
+    /// <summary>
+    /// Whether the master counts as down although it answers PING, for example because it cannot serve clients; see <see cref="UnfitMasterDetector"/>.
+    /// </summary>
     public bool IsDeposed { get; set; }
 
     /// <summary>The master counts as down because it is cut off from the data nodes or the sentinels, so the failover must not choose it again.</summary>
@@ -51,14 +53,20 @@ internal sealed class WatchedMaster : WatchedInstance
 
     public long ObjectivelyDownSince { get; set; }
 
-    /// <summary>When a restart was detected; null once the master serves again. Set only if master-reboot-down-after-period is configured.</summary>
+    /// <summary>
+    /// When this sentinel detected that the master had restarted; null once the master serves clients again. Set only if master-reboot-down-after-period is
+    /// configured.
+    /// </summary>
     public long? RestartedAt { get; set; }
 
-    /// <summary>The master has restarted and has not finished loading within master-reboot-down-after-period.</summary>
+    /// <summary>Whether the master has restarted and is still loading after down-after-milliseconds plus master-reboot-down-after-period.</summary>
     public bool RestartsTooLong => RestartedAt is { } since
         && Monitor.Now - since > Monitor.Settings.DownAfterMs + Monitor.Settings.MasterRebootDownAfterMs;
 
-    /// <summary>If the master is actually a replica with its link up, the master that it follows; otherwise null.</summary>
+    /// <summary>
+    /// If the node that this sentinel considers the master reports that it is a replica with its replication link up, the address of the master it replicates;
+    /// otherwise null.
+    /// </summary>
     public HostPort? FollowedAddress { get; set; }
 
     /// <inheritdoc/>

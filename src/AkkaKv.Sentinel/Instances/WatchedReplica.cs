@@ -11,7 +11,7 @@ internal enum ReplicaReconfigurationState
     /// <summary>REPLICAOF was sent to the replica.</summary>
     Sent,
 
-    /// <summary>The replica reports the new master as its master.</summary>
+    /// <summary>The replica reports that it now follows the new master, but its replication link is not up yet.</summary>
     InProgress,
 
     /// <summary>The replica's link to the new master is up, or the failover no longer waits for the replica.</summary>
@@ -26,13 +26,13 @@ internal sealed class WatchedReplica : WatchedInstance
     {
     }
 
-    /// <summary>Turns the former master into a replica entry: same process, same connection.</summary>
+    /// <summary>Creates the sentinel's replica entry for a former master, reusing the existing connection to that process.</summary>
     public WatchedReplica(MasterMonitorState monitor, WatchedMaster former)
         : base(monitor, former.Link, InstanceRole.Replica)
     {
         Inherit(former);
-        // The former master still reports the master role, or will once it is back. Flag it, so that this is not mistaken for a promotion by a running
-        // failover.
+        // The former master still reports the master role, or will once it is back. Flag it as a returning node, so that its role is not mistaken for a
+        // promotion by a running failover.
         CameBack = true;
     }
 
@@ -68,16 +68,19 @@ internal sealed class WatchedReplica : WatchedInstance
     }
 
     /// <summary>
-    /// The replica's current process has been seen synchronised with its master. The offset cannot show this if the master has had no writes.
+    /// Whether the replica has been seen synchronised with its master since the replica last started. Its replication offset cannot show this if the master has
+    /// had no writes.
     /// </summary>
     public bool HasSynchronized { get; private set; }
 
-    /// <summary>The replica has restarted, and has only the data in its files.</summary>
+    /// <summary>Records that the replica has restarted, so it has only the data from its own files and no longer counts as synchronised.</summary>
     public void Restarted() => HasSynchronized = false;
 
     public long MasterLinkDownMs { get; set; }
 
-    /// <summary>replica-priority: the smallest is promoted first, 0 never. Redis's default is 100.</summary>
+    /// <summary>
+    /// The replica's replica-priority. A failover prefers the replica with the lowest value, but never promotes one with 0. Redis's default is 100.
+    /// </summary>
     public int Priority { get; set; } = 100;
 
     public long Offset { get; set; }
@@ -88,7 +91,7 @@ internal sealed class WatchedReplica : WatchedInstance
     public bool IsAnnounced { get; set; } = true;
 
     /// <summary>
-    /// Whether the replica's address was reported by the replica itself or by its master, rather than configured or learned from another sentinel.
+    /// Whether this sentinel learned the replica's address from the replica itself or from its master, rather than from the configuration or another sentinel.
     /// </summary>
     public bool IsReported { get; set; }
 

@@ -5,16 +5,16 @@ namespace AkkaKv.Sentinel;
 /// <summary>The role that an instance reports.</summary>
 public enum InstanceRole
 {
-    /// <summary>The instance accepts writes.</summary>
+    /// <summary>The monitored server is a master, which accepts writes.</summary>
     Master,
 
-    /// <summary>The instance follows a master.</summary>
+    /// <summary>The monitored server is a replica of a master.</summary>
     Replica,
 }
 
 /// <summary>
-/// The status that an AkkaKv data node pushes to the sentinels whenever it changes: the facts of INFO replication, without polling. Redis servers never send
-/// it.
+/// The replication status that an AkkaKv data node pushes to the sentinels on every change, so that they need not poll INFO replication to learn of it. Redis
+/// servers never send this message.
 /// </summary>
 /// <param name="Address">Where the node listens for clients.</param>
 /// <param name="RunId">The node's run id, 40 hexadecimal digits.</param>
@@ -42,6 +42,9 @@ public sealed record NodeStatus(
     /// <summary>The node's quorum member state; null if the shard has no quorum.</summary>
     public QuorumReport? Quorum { get; init; }
 
-    /// <summary>The node's <c>cluster-node-timeout</c>, which is its shard's down-after-milliseconds while it is the master; 0: not set.</summary>
+    /// <summary>
+    /// The node's <c>cluster-node-timeout</c>; 0 if it is not set. While the node is a master, the sentinels use this value as down-after-milliseconds for its
+    /// shard.
+    /// </summary>
     public long NodeTimeoutMs { get; init; }
 }

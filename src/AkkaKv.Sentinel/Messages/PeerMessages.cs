@@ -19,8 +19,8 @@ public enum FailoverPhase
 }
 
 /// <summary>
-/// The sender's whole view of the master: sent when it changes, repeated so that a lost one does not matter. Carries what Redis's
-/// <c>__sentinel__:hello</c> and SENTINEL IS-MASTER-DOWN-BY-ADDR carry together.
+/// A hello message with everything that the sending sentinel knows about the master. It is sent on every change, and repeated in case a message is lost. It
+/// combines the contents of Redis's <c>__sentinel__:hello</c> and SENTINEL IS-MASTER-DOWN-BY-ADDR.
 /// </summary>
 /// <param name="MasterName">The master's name.</param>
 /// <param name="SenderId">The id of the sentinel that sends the hello.</param>
@@ -85,8 +85,8 @@ public sealed record VoteRequest(string MasterName, string SenderId, long Epoch,
 }
 
 /// <summary>
-/// The answer to a <see cref="VoteRequest"/> of <paramref name="RequestedEpoch"/>: the sender's last vote. Granted when it names the
-/// candidate and that epoch; anything else is a refusal.
+/// A sentinel's answer to a <see cref="VoteRequest"/> for <paramref name="RequestedEpoch"/>, which states the last vote that it cast. The request is granted if
+/// that vote is for the requesting candidate in the requested epoch; anything else is a refusal.
 /// </summary>
 public sealed record VoteReply(string MasterName, string SenderId, long RequestedEpoch, string Leader, long LeaderEpoch)
     : PeerMessage(MasterName, SenderId);

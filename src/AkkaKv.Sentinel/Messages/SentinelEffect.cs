@@ -17,7 +17,7 @@ public enum SentCommandPurpose
     /// <summary>A command whose reply the monitor ignores.</summary>
     Discard,
 
-    /// <summary>AUTH and CLIENT SETNAME of a new connection; the reply does not matter.</summary>
+    /// <summary>The AUTH and CLIENT SETNAME commands sent on a new connection; their replies are ignored.</summary>
     Introduction,
 
     /// <summary>A PING to a watched instance or to another sentinel.</summary>
@@ -54,16 +54,16 @@ public sealed record GrantLease(HostPort Address, LeaseGrant Grant) : SentinelEf
 /// <summary>The severity of an event, as in Redis's log.</summary>
 public enum SentinelEventSeverity
 {
-    /// <summary>The debug level, with log mark <c>.</c>; such events are not published.</summary>
+    /// <summary>The debug level, shown as <c>.</c> in the log. Events of this level are not published to subscribers.</summary>
     Debug,
 
-    /// <summary>The verbose level, with log mark <c>-</c>; such events are published like those of higher levels.</summary>
+    /// <summary>The verbose level, shown as <c>-</c> in the log. Events of this level are also published to subscribers.</summary>
     Verbose,
 
-    /// <summary>The notice level, with log mark <c>*</c>.</summary>
+    /// <summary>The notice level, shown as <c>*</c> in the log.</summary>
     Notice,
 
-    /// <summary>The warning level, with log mark <c>#</c>.</summary>
+    /// <summary>The warning level, shown as <c>#</c> in the log.</summary>
     Warning,
 }
 
@@ -73,7 +73,7 @@ public sealed record PublishEvent(SentinelEventSeverity Level, string Channel, s
 /// <summary>Write a line to the log without publishing an event.</summary>
 public sealed record WriteLog(SentinelEventSeverity Level, string Line) : SentinelEffect;
 
-/// <summary>Announce a new master to routers and data nodes. This happens as soon as it is decided, before the leader's +switch-master event.</summary>
+/// <summary>Announce a new master to routers and data nodes as soon as it is chosen, without waiting for the failover leader's +switch-master event.</summary>
 public sealed record AnnounceMaster(string MasterName, HostPort Address, long ConfigEpoch) : SentinelEffect;
 
 /// <summary>
@@ -110,7 +110,7 @@ public sealed record MasterSummary(
     /// <summary>The master's address as nodes know it. It may be a host name even if clients are given an IP address.</summary>
     public HostPort NodeAddress { get; init; } = Address;
 
-    /// <summary>The replicas that have announced themselves.</summary>
+    /// <summary>The addresses of the master's replicas that have announced themselves to the sentinel.</summary>
     public AddressSet ReplicaAddresses { get; init; } = AddressSet.Empty;
 
     /// <summary>The addresses of the master's replicas that have announced themselves to the sentinel and are now down.</summary>

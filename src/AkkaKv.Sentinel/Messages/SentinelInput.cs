@@ -15,14 +15,14 @@ public sealed record MonitorTimerElapsed : SentinelInput
 /// <summary>The connection requested by <see cref="OpenLink"/> is established.</summary>
 public sealed record LinkOpened(int Link) : SentinelInput
 {
-    /// <summary>The local address of the opened connection; empty when it does not matter.</summary>
+    /// <summary>The sentinel's own IP address on the opened connection; empty if it was not given.</summary>
     public string LocalHost { get; init; } = "";
 }
 
 /// <summary>The sentinel has resolved a monitored instance's host name, and has reached the instance at the resulting address.</summary>
 public sealed record HostNameResolved(string Name, string Address) : SentinelInput;
 
-/// <summary>Why a link was lost or could not be opened.</summary>
+/// <summary>Why a sentinel's connection was lost or could not be opened.</summary>
 public enum LinkFailure
 {
     /// <summary>The connection was refused.</summary>
@@ -31,7 +31,7 @@ public enum LinkFailure
     /// <summary>The other side closed or reset the connection.</summary>
     Reset,
 
-    /// <summary>No answer, no route, no such host, or a reply that is not RESP.</summary>
+    /// <summary>The connection failed because of a timeout, a missing route, an unknown host, or a reply that is not RESP.</summary>
     Unreachable,
 }
 
@@ -57,11 +57,12 @@ public enum InstanceReplyKind
 /// <summary>An instance has replied to the oldest unanswered <see cref="SendCommand"/> on one of the sentinel's connections.</summary>
 public sealed record ReplyArrived(int Link, SentCommandPurpose Tag, InstanceReplyKind Kind, string Text) : SentinelInput;
 
-/// <summary>A peer's message arrived.</summary>
+/// <summary>A message from another sentinel has arrived.</summary>
 public sealed record PeerMessageArrived(PeerMessage Message) : SentinelInput;
 
 /// <summary>
-/// A Redis Sentinel's greeting: a message of the channel <c>__sentinel__:hello</c> of an instance, or of this sentinel's own port.
+/// A Redis Sentinel's hello message has arrived on the <c>__sentinel__:hello</c> channel, either through a monitored server or directly at this sentinel's
+/// port.
 /// </summary>
 /// <param name="Payload">The Redis Sentinel's hello message, as it was published.</param>
 public sealed record RedisHelloArrived(string Payload) : SentinelInput;
@@ -75,7 +76,7 @@ public sealed record RedisHelloArrived(string Payload) : SentinelInput;
 /// <param name="LeaderEpoch">The epoch of the other sentinel's last vote.</param>
 public sealed record MasterDownReplyArrived(int Link, bool IsDown, string Leader, long LeaderEpoch) : SentinelInput;
 
-/// <summary>A user accepts that acknowledged writes are lost: the next master need not prove that it has them.</summary>
+/// <summary>An operator has accepted the loss of acknowledged writes, so the shard's next master need not prove that it has all of them.</summary>
 public sealed record DataLossAccepted : SentinelInput
 {
     public static readonly DataLossAccepted Instance = new();
@@ -83,7 +84,7 @@ public sealed record DataLossAccepted : SentinelInput
 
 /// <summary>A replica no longer belongs to this master: SENTINEL FORGET named it, or it reports that it belongs to another shard.</summary>
 /// <param name="Address">The address of the removed replica.</param>
-/// <param name="IsElsewhere">The replica itself has reported another shard, and may be alive.</param>
+/// <param name="IsElsewhere">Whether the replica was removed because it reported that it belongs to another shard. It may then still be running.</param>
 public sealed record ReplicaRemoved(HostPort Address, bool IsElsewhere = false) : SentinelInput;
 
 /// <summary>The node at the monitored master's address has reported which shard it belongs to.</summary>
@@ -114,13 +115,13 @@ public sealed record NewerConfigurationReported(HostPort Master, long ConfigEpoc
 public sealed record LeaseMessageArrived(LeaseMessage Message) : SentinelInput;
 
 /// <summary>SENTINEL FAILOVER was accepted.</summary>
-/// <param name="IsCoordinated">The master hands over its role itself, once the replica has caught up.</param>
+/// <param name="IsCoordinated">Whether the failover is a planned handover, in which the master gives up its role once the replica has caught up.</param>
 public sealed record FailoverRequested(bool IsCoordinated = false) : SentinelInput;
 
 /// <summary>The name of the monitored master matched the pattern of a SENTINEL RESET command.</summary>
 public sealed record ResetRequested : SentinelInput;
 
-/// <summary>An operator has requested the status: send INFO to the instances, unless that has just been done.</summary>
+/// <summary>An operator has requested the cluster status, so the sentinel sends INFO to the monitored servers, unless it has just done so.</summary>
 public sealed record InfoRefreshRequested : SentinelInput;
 
 /// <summary>SENTINEL SET changed the settings; the option and the value are what the +set event shows.</summary>
@@ -129,7 +130,7 @@ public sealed record SettingsChanged(MasterSettings Settings, string Option, str
 /// <summary>SENTINEL DEBUG changed the timings.</summary>
 public sealed record TimingsChanged(SentinelTimings Timings) : SentinelInput;
 
-/// <summary>SENTINEL CONFIG SET changed the address under which this sentinel is shown.</summary>
+/// <summary>SENTINEL CONFIG SET changed the address that this sentinel announces.</summary>
 public sealed record SentinelIdentityChanged(SentinelIdentity Identity) : SentinelInput;
 
 /// <summary>SENTINEL SIMULATE-FAILURE: 1 crash after being elected, 2 crash after the promotion, 3 both.</summary>

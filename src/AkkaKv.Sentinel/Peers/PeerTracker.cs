@@ -108,8 +108,8 @@ internal sealed class PeerTracker(
     }
 
     /// <summary>
-    /// Adopts a newer master address and config epoch that a data node remembers, as if another sentinel had announced them, because all sentinels may have
-    /// lost their state. A master that this sentinel does not monitor is not adopted, because the shard may have been recreated on other nodes.
+    /// Adopts a newer master address and config epoch reported by a data node, which matters if all sentinels have lost their state. The address is ignored
+    /// unless this sentinel already monitors that node, because the shard may have been recreated on other nodes.
     /// </summary>
     public void OnRecalled(NewerConfigurationReported recalled)
     {
@@ -131,8 +131,8 @@ internal sealed class PeerTracker(
             return;
         }
 
-        // The switch to the new master saves the config epoch together with that master. If the epoch were saved alone, it would be paired with the former
-        // master after a crash.
+        // Do not save the config epoch yet: switching to the new master saves both together. Saved alone, the new epoch would be paired with the old master
+        // after a crash.
         schedule.Reset();
         monitor.RunClientReconfigScript(isLeader: false, monitor.Master.Address, recalled.Master);
         configuration.SwitchTo(recalled.Master);
@@ -251,8 +251,8 @@ internal sealed class PeerTracker(
         }
 
         monitor.Master.IsConfirmed = true;
-        // Persist the confirmation of the master's address only if no failover has ever happened and the confirming sentinel is already known. Otherwise there
-        // is no need: a master chosen by failover counts as confirmed, and discovering a sentinel saves the state anyway.
+        // Save that the master's address is confirmed, unless that is redundant. After a failover the master counts as confirmed anyway, and if the confirming
+        // sentinel is new, discovering it saves the state.
         if (monitor.ConfigEpoch == 0 && monitor.FindPeer(hello.SenderId) is not null)
         {
             monitor.Persist();
@@ -277,7 +277,9 @@ internal sealed class PeerTracker(
             + $"{monitor.CurrentAddress}, both in config epoch {hello.ConfigEpoch}: compare the declared addresses."));
     }
 
-    /// <summary>Aborts this sentinel's failover if a leader of a newer epoch is active and no replica has been promoted here yet.</summary>
+    /// <summary>
+    /// Aborts this sentinel's failover if another sentinel is leading one in a newer epoch, unless this sentinel has already seen its chosen replica promoted.
+    /// </summary>
     private void YieldTo(SentinelHello hello)
     {
         if (hello.Phase == FailoverPhase.Leading
@@ -302,7 +304,7 @@ internal sealed class PeerTracker(
         }
     }
 
-    /// <summary>A sentinel that came back under a new id at the same address replaces the one that is gone.</summary>
+    /// <summary>Removes the known sentinels that are marked down at the given address, because a sentinel with a new id has taken their place.</summary>
     private void ForgetDuplicate(string id, HostPort address)
     {
         while (monitor.Peers.Find(peer => peer.Address == address && peer.IsDown) is { } gone)

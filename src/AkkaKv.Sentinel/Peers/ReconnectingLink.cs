@@ -3,7 +3,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// A bare, reconnecting RESP connection, to a Redis Sentinel or for subscribing at an instance. Its owner decides what to send and when it times out.
+/// A plain RESP connection that reconnects automatically. It is used to talk to a Redis Sentinel, or for a pub/sub subscription on a monitored node. Its owner
+/// decides what to send and when the connection has timed out.
 /// </summary>
 internal sealed class ReconnectingLink(MasterMonitorState monitor, HostPort address)
 {
@@ -20,10 +21,10 @@ internal sealed class ReconnectingLink(MasterMonitorState monitor, HostPort addr
 
     public bool IsUp => Number != 0 && !_isConnecting;
 
-    /// <summary>When data last arrived, or the connection was established.</summary>
+    /// <summary>The time at which the connection last received data or, before any data, was established.</summary>
     public long HeardAt { get; private set; }
 
-    /// <summary>When <see cref="Maintain"/> has something to do next.</summary>
+    /// <summary>The time at which <see cref="Maintain"/> must next be called, to reconnect or to time out a connection attempt.</summary>
     public long NextDeadline => Number == 0 ? _connectAt : _isConnecting ? _since + monitor.Timings.ConnectTimeoutMs : long.MaxValue;
 
     public void Maintain()

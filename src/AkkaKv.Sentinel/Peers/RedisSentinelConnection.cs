@@ -5,7 +5,9 @@ namespace AkkaKv.Sentinel;
 /// <summary>The connection to one Redis Sentinel, which carries PINGs, hellos, down queries and vote requests.</summary>
 internal sealed class RedisSentinelConnection(MasterMonitorState monitor, string id, HostPort address)
 {
-    /// <summary>The epochs of the unanswered vote requests, in order; 0 for a plain down query.</summary>
+    /// <summary>
+    /// The epoch of each unanswered request to the Redis Sentinel, in order. It is 0 if the request only asks whether the master is down, and asks for no vote.
+    /// </summary>
     private readonly Queue<long> _asked = new();
     private long _pingedAt;
     private long _askedAt;
@@ -72,7 +74,10 @@ internal sealed class RedisSentinelConnection(MasterMonitorState monitor, string
         }
     }
 
-    /// <summary>Records a Redis Sentinel's answer to IS-MASTER-DOWN-BY-ADDR. Returns the epoch of the vote request; 0 for a plain down query.</summary>
+    /// <summary>
+    /// Records a Redis Sentinel's answer to IS-MASTER-DOWN-BY-ADDR. Returns the epoch in which the request asked for a vote, or 0 if it only asked whether the
+    /// master is down.
+    /// </summary>
     public long Answered(MasterDownReplyArrived opinion)
     {
         Link.Heard();

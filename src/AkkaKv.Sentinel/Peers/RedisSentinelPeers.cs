@@ -3,9 +3,9 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// Talks to the voters that are Redis Sentinels, and to all voters if none are configured. They are discovered on the instances' <c>__sentinel__:hello</c>
-/// channel, get hellos there and directly, and are queried by SENTINEL IS-MASTER-DOWN-BY-ADDR. Their messages are translated into ordinary peer messages.
-/// Without such voters, no connection is opened.
+/// Speaks Redis Sentinel's protocol with the voters that are Redis Sentinels, or with all voters if no voter list is configured. It discovers them on the data
+/// nodes' <c>__sentinel__:hello</c> channel, sends them hellos both on that channel and directly, and queries them with SENTINEL IS-MASTER-DOWN-BY-ADDR. Their
+/// messages are translated into AkkaKv's peer messages. Without such voters, it opens no connection.
 /// </summary>
 internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker peers, FailoverStateMachine failover)
 {
@@ -68,7 +68,7 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
         }
         if (Find(number) is not { } sentinel)
         {
-            // The new connection leads to a data node, so publish this sentinel's hello message on that node at once.
+            // A connection to a data node has opened. Forget the last hello message sent, so that this sentinel publishes its hello on that node at once.
             _lastGreeting = "";
             return false;
         }

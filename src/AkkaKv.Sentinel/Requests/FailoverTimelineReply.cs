@@ -3,8 +3,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// SENTINEL TIMELINE: the failovers that this sentinel ran, newest first, as fields like those of SENTINEL MASTERS. Each step's field is the milliseconds since
-/// the failover began: at the old master's last reply or, for a manual failover, at the request. Steps that were not reached are left out.
+/// Writes the reply to SENTINEL TIMELINE: the failovers that this sentinel ran, newest first, in the field-value format of SENTINEL MASTERS. Each stage that a
+/// failover reached is listed with its time in milliseconds, counted from the old master's last reply or, for a manual failover, from the request.
 /// </summary>
 internal static class FailoverTimelineReply
 {

@@ -1,6 +1,8 @@
 namespace AkkaKv.Sentinel;
 
-/// <summary>The operations that sentinel-wide commands need; implemented by the host of the monitors.</summary>
+/// <summary>
+/// What the SENTINEL commands that concern the whole sentinel, rather than one master, need from the component that runs its master monitors.
+/// </summary>
 public interface ISentinelCommandHost
 {
     /// <summary>This sentinel's id.</summary>
@@ -24,7 +26,7 @@ public interface ISentinelCommandHost
     /// <summary>The planned slot moves and shard assignments, one per line.</summary>
     IReadOnlyList<string> Plan => [];
 
-    /// <summary>SIMULATE-FAILURE's flags: 1 crash after election, 2 crash after promotion.</summary>
+    /// <summary>The flags of SENTINEL SIMULATE-FAILURE: 1 means crash after the election, and 2 means crash after the promotion.</summary>
     int SimulatedFailures { get; }
 
     /// <summary>Starts watching a master, and records that in the sentinel's state.</summary>

@@ -5,7 +5,7 @@ namespace AkkaKv.Sentinel;
 /// <summary>The subcommands of SENTINEL that one monitor answers. Replies and error texts are Redis's.</summary>
 public static class PerMasterSentinelCommands
 {
-    /// <summary>Executes a subcommand whose target is this monitor.</summary>
+    /// <summary>Executes a SENTINEL subcommand for the master that the given monitor watches.</summary>
     /// <param name="monitor">The master's monitor.</param>
     /// <param name="now">The current time in monotonic milliseconds.</param>
     /// <param name="request">SENTINEL and its arguments; the number of arguments was checked.</param>

@@ -3,7 +3,9 @@ using AkkaKv.Commands.Access;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>Which connections CLIENT LIST shows and CLIENT KILL closes, with Redis's errors about their arguments.</summary>
+/// <summary>
+/// Parses the filter arguments of a sentinel's CLIENT LIST and CLIENT KILL, which select client connections. Invalid arguments get the same errors as in Redis.
+/// </summary>
 public static class SentinelClientFilter
 {
     private const string Syntax = "ERR syntax error";

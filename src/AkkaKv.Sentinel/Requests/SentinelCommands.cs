@@ -8,8 +8,8 @@ public static class SentinelCommands
     private const string NoSuchMaster = "ERR No such master with that name";
 
     /// <summary>
-    /// Executes or routes a subcommand. If the request is invalid or answered here, writes the reply and returns null. Otherwise returns the subcommand and the
-    /// masters whose monitors answer it with <see cref="PerMasterSentinelCommands"/>.
+    /// Executes or routes a SENTINEL subcommand. If the request is invalid or concerns the sentinel itself, writes the reply and returns null. Otherwise
+    /// returns the subcommand and the masters it applies to, whose monitors answer it using <see cref="PerMasterSentinelCommands"/>.
     /// </summary>
     public static SentinelSubcommandRoute? ExecuteOrRoute(ISentinelCommandHost directory, SentinelArguments request, ReplyWriter reply)
     {
@@ -187,7 +187,7 @@ public static class SentinelCommands
         }
     }
 
-    /// <summary>The error for a change that could not be saved.</summary>
+    /// <summary>The error reply for a change that could not be saved to the sentinel's configuration file.</summary>
     public static string NotSaved(string problem) => $"ERR Failed to save config file: {problem}";
 
     private static void Remove(ISentinelCommandHost directory, string name, ReplyWriter reply)

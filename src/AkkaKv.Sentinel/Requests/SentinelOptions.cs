@@ -9,10 +9,10 @@ public sealed record SentinelOptions
     /// <summary>Whether host names are shown instead of addresses.</summary>
     public bool AnnounceHostnames { get; init; }
 
-    /// <summary>The host under which this sentinel is shown to others; empty for its own address.</summary>
+    /// <summary>The <c>announce-ip</c> option: the host that this sentinel announces; empty to announce its actual address.</summary>
     public string AnnounceIp { get; init; } = "";
 
-    /// <summary>The port under which this sentinel is shown to others; 0 for its own.</summary>
+    /// <summary>The <c>announce-port</c> option: the port that this sentinel announces; 0 to announce the port it listens on.</summary>
     public int AnnouncePort { get; init; }
 
     /// <summary>User name for sentinels that authenticate to each other by RESP.</summary>
@@ -21,7 +21,7 @@ public sealed record SentinelOptions
     /// <summary>Password for sentinels that authenticate to each other by RESP.</summary>
     public string SentinelPassword { get; init; } = "";
 
-    /// <summary>Whether slots move so that the load of the shards gets even; null: there are no shards.</summary>
+    /// <summary>Whether hash slots are moved automatically to balance the load between shards; null if the cluster is not sharded.</summary>
     public bool? Balance { get; init; }
 
     /// <summary>Space-separated names of the shards that are excluded from balancing.</summary>
@@ -58,7 +58,7 @@ public sealed record SentinelOptions
     /// <summary>Whether SENTINEL CONFIG has an option with this name.</summary>
     public bool Has(string name) => List().Any(option => option.Name == name);
 
-    /// <summary>A copy with one option changed; null if the value is invalid.</summary>
+    /// <summary>Returns a copy of the sentinel's options with the named option changed; null if the name or value is invalid.</summary>
     public SentinelOptions? With(string name, string value) => name switch
     {
         "resolve-hostnames" => YesOrNo(value) is { } flag ? this with { ResolveHostnames = flag } : null,

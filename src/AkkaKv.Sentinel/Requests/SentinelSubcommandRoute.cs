@@ -2,7 +2,9 @@ namespace AkkaKv.Sentinel;
 
 /// <summary>Says which of the sentinel's per-master monitors must answer a SENTINEL subcommand.</summary>
 /// <param name="Subcommand">The SENTINEL subcommand that is routed to the monitors.</param>
-/// <param name="MasterNames">The masters whose monitors answer; exactly one unless the subcommand concerns every master.</param>
+/// <param name="MasterNames">
+/// The names of the monitored masters that the SENTINEL subcommand applies to. There is exactly one, unless the subcommand applies to all masters.
+/// </param>
 public sealed record SentinelSubcommandRoute(SentinelSubcommand Subcommand, IReadOnlyList<string> MasterNames)
 {
     /// <summary>
@@ -10,6 +12,6 @@ public sealed record SentinelSubcommandRoute(SentinelSubcommand Subcommand, IRea
     /// </summary>
     public bool IsJoined => Subcommand.Target == SentinelCommandTarget.EveryMaster;
 
-    /// <summary>The length of the array that joins the monitors' replies. INFO-CACHE has two elements for each master.</summary>
+    /// <summary>The length of the reply array that combines the results for all monitored masters. SENTINEL INFO-CACHE has two elements per master.</summary>
     public int ArrayLength => Subcommand.Name == "info-cache" ? 2 * MasterNames.Count : MasterNames.Count;
 }

@@ -32,7 +32,10 @@ internal sealed class SentinelSubscriptions(ReplyWriter reply)
         }
     }
 
-    /// <summary>Without names, unsubscribes from everything, and sends one confirmation even if there was no subscription.</summary>
+    /// <summary>
+    /// Unsubscribes the client from the named channels or patterns. If no names are given, unsubscribes from all, and sends one confirmation even if the client
+    /// had no subscription.
+    /// </summary>
     public void Unsubscribe(ReadOnlySpan<string> names, bool patterns)
     {
         var kind = patterns ? "punsubscribe" : "unsubscribe";

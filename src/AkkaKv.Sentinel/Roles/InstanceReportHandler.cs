@@ -68,8 +68,8 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
     }
 
     /// <summary>
-    /// Whether a node belongs to the watched shard, as judged by a sentinel that has lost its state. That sentinel knows only the configured master, which may
-    /// be gone, but the shard's nodes still list that master as a quorum member, whichever node they now replicate from.
+    /// Whether a sentinel that has lost its state should treat a node as part of the watched shard. The sentinel knows only the configured master, which may be
+    /// gone, so it checks whether the node lists that master as a quorum member, whatever the node now replicates from.
     /// </summary>
     private bool IsOfForgottenShard(NodeStatus status) =>
         monitor is { ConfigEpoch: 0, MasterEpoch.Number: 0 } && status.Quorum is { Epoch: > 0 } && SharesQuorumWithMaster(status);

@@ -8,7 +8,7 @@ namespace AkkaKv.Sentinel;
 /// </summary>
 internal sealed class MasterAddressSwitcher(MasterMonitorState monitor)
 {
-    /// <summary>Makes another address the master.</summary>
+    /// <summary>Switches this sentinel to a new master address.</summary>
     /// <param name="address">The new master's address.</param>
     /// <param name="keepsFormer">
     /// Whether the former master and its replicas become replicas of the new master. False if no other sentinel ever reported the former master: those nodes

@@ -7,9 +7,10 @@ namespace AkkaKv.Sentinel;
 /// (+fix-slave-config), and a configured master that is actually a replica.
 /// </summary>
 /// <remarks>
-/// A correction based on an old configuration would undo another sentinel's promotion. So it needs recent hellos from a majority of the voters, none of which
-/// has a newer configuration or leads a failover. Redis instead waits eight seconds (or failover-timeout). Only an instance that was down or restarted, and so
-/// cannot have been promoted since, is corrected without further delay: it must not accept writes.
+/// Correcting a node's role from an outdated configuration would undo a promotion made by another sentinel. A correction therefore requires recent hello
+/// messages from a majority of the voting sentinels, none of which has a newer configuration or is leading a failover. (Redis instead waits eight seconds, or
+/// failover-timeout.) Only a node that was down or has restarted is then corrected without a grace period: it cannot have been promoted meanwhile, and must not
+/// accept writes.
 /// </remarks>
 internal sealed class RoleCorrection(MasterMonitorState monitor, FailoverStateMachine failover, MasterAddressSwitcher configuration)
 {
@@ -17,7 +18,7 @@ internal sealed class RoleCorrection(MasterMonitorState monitor, FailoverStateMa
     private readonly Dictionary<HostPort, long> _orderedAt = [];
     private readonly DuplicateInstanceRemover _secondEntries = new(monitor);
 
-    /// <summary>How long an instance that was never down may have the wrong role before it is corrected.</summary>
+    /// <summary>How long the sentinel tolerates a wrong role (master or replica) in a node that has not been down, before it corrects that role.</summary>
     private long GraceMs => Math.Max(1_000, 4 * monitor.HelloPeriodMs);
 
     public void Check()
@@ -69,8 +70,8 @@ internal sealed class RoleCorrection(MasterMonitorState monitor, FailoverStateMa
             return;
         }
 
-        // This replica reports that it is a master. The configured master may have handed over to it, and the report of that handover may have been lost.
-        // Before demoting the replica, wait for a newer INFO that confirms the configured master's role.
+        // The replica reports that it is a master, perhaps because of a planned failover whose announcement was lost. Before demoting it, wait for a newer INFO
+        // reply to confirm that the configured master is still a master.
         if (isMaster && !isAtOnce && monitor.Master.RefreshedAt <= since)
         {
             monitor.Master.Link.RequestInfoSoon();
@@ -94,8 +95,8 @@ internal sealed class RoleCorrection(MasterMonitorState monitor, FailoverStateMa
         monitor.Voters.AreDiscovered && monitor.Now - replica.RoleReportedSince <= monitor.Settings.FailoverTimeoutMs;
 
     /// <summary>
-    /// If the configured master follows another node although there has been no failover, the configuration is out of date: all sentinels lost their state, or
-    /// were configured differently. The node that it follows becomes the master.
+    /// If the configured master is a replica of another node although there has been no failover, adopts that other node as the master. The configuration is
+    /// then out of date: all sentinels lost their state, or were configured differently.
     /// </summary>
     private void FollowDeclaredMaster()
     {

@@ -9,8 +9,8 @@ public readonly record struct ScriptExitStatus(int Code, int Signal)
     private const int SignalMax = 31;
 
     /// <summary>
-    /// Decodes .NET's exit code, which is 128 plus the signal number for a killed process, as in shells. A script that exits with such a code looks killed;
-    /// ssh's 255 and <c>exit -1</c> are not treated as signals.
+    /// Decodes the exit code that .NET reports for a script's process. As in shells, 128 plus a signal number means that the signal killed the process, so a
+    /// script that itself exits with such a code looks killed. Code 255, from ssh or <c>exit -1</c>, is not treated as a signal.
     /// </summary>
     public static ScriptExitStatus Of(int reported) =>
         reported is > SignalBase and <= SignalBase + SignalMax ? new ScriptExitStatus(0, reported - SignalBase) : new ScriptExitStatus(reported, 0);

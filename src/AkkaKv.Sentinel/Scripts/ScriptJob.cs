@@ -1,7 +1,7 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>A job that runs a user's script on the sentinel. The job is queued, running, or waiting for a retry.</summary>
-/// <param name="Number">The job's sequence number, which identifies the script's process to the host.</param>
+/// <param name="Number">The job's sequence number, by which the sentinel's host code identifies the process that runs the script.</param>
 /// <param name="Arguments">The script's path and arguments.</param>
 public sealed record ScriptJob(long Number, IReadOnlyList<string> Arguments)
 {

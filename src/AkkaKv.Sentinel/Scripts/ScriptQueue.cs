@@ -13,7 +13,7 @@ public sealed class ScriptQueue
     /// <summary>The maximum number of running and waiting scripts.</summary>
     public const int QueueMax = 256;
 
-    /// <summary>How often one script is started at most.</summary>
+    /// <summary>The maximum number of attempts to run one sentinel script.</summary>
     public const int TriesMax = 10;
 
     /// <summary>What Redis shows as the exit code of a script that could not be started.</summary>
@@ -55,7 +55,7 @@ public sealed class ScriptQueue
         {
             outbox.Add(new ScriptEvent(SentinelEventSeverity.Warning, "-script-timeout", $"{job.Path} {job.ProcessId}"));
             outbox.Add(new KillScript(job));
-            // Restart the timer, so that a process that survives the kill is killed again after the same time.
+            // Restart the script's timeout, so that if its process survives the kill, it is killed again after another timeout.
             job.StartAt = now;
         }
         var running = RunningCount;

@@ -14,13 +14,13 @@ public sealed record NodeBootstrapReport(string ShardName, int ShardSize, bool H
 }
 
 /// <summary>
-/// The data nodes' evidence about the cluster's history. Sentinels without state cannot distinguish a new cluster from one whose sentinels lost their disks;
-/// the data nodes can.
+/// Uses the data nodes' reports to decide whether the cluster is new or has existed before. Sentinels that have no saved state cannot tell this themselves,
+/// because they may have lost their disks.
 /// </summary>
-/// <remarks>All times in the data nodes' evidence are monotonic milliseconds.</remarks>
+/// <remarks>All times passed to this class are monotonic milliseconds.</remarks>
 public sealed class ExistingClusterDetector
 {
-    /// <summary>A node is forgotten after this much silence. Nodes announce themselves every second.</summary>
+    /// <summary>A data node's report is discarded if the node has not announced itself for this long. Nodes announce themselves every second.</summary>
     private const long SilenceMaxMs = 5_000;
 
     private const long ExpireEveryMs = 500;
@@ -88,8 +88,8 @@ public sealed class ExistingClusterDetector
     }
 
     /// <summary>
-    /// The reason why a slot map cannot yet be restored as the cluster's newest; null if it can. It is enough to hear from the shards that own slots in the
-    /// map: slots leave a shard only with its cooperation, so one of them knows of any later move.
+    /// Returns why the sentinels cannot yet adopt the given slot map as the cluster's newest, or null if they can. Reports from the shards that own slots in
+    /// that map suffice: a slot move needs its source shard's cooperation, so one of these shards would know of any later move.
     /// </summary>
     public string? ObstacleToRestoring(SlotMap map)
     {
@@ -109,8 +109,8 @@ public sealed class ExistingClusterDetector
     private bool CanServe(string shard) => Of(shard) is { Count: > 0 } nodes && nodes.Count >= nodes.Max(node => node.HasQuorum ? node.Half : 1);
 
     /// <summary>
-    /// Whether enough of a shard's nodes have reported which slot map they know. A node without a map may have lost its disk, so it counts only when the whole
-    /// shard has reported.
+    /// Whether enough of a shard's nodes have reported their slot map version. A node that has no slot map may have lost its disk, so its report counts only
+    /// once all nodes of the shard have reported.
     /// </summary>
     private bool HasTestified(string shard) =>
         Of(shard) is { Count: > 0 } nodes

@@ -29,10 +29,10 @@ public sealed class SlotMapConsensus
     /// <summary>The timeout of a Paxos ballot. A ballot that takes longer has been superseded by a higher one, or has reached too few sentinels.</summary>
     private const long BallotMaxMs = 500;
 
-    /// <summary>The time after a sentinel's start by which every Paxos ballot that it may have taken part in before the restart has ended.</summary>
+    /// <summary>How long after a sentinel starts it can assume that every Paxos ballot that it took part in before the restart has ended.</summary>
     private const long ForgottenMs = 2 * (BallotMaxMs + BallotBackOff.ShortMaxMs);
 
-    /// <summary>The interval at which the chosen map is sent again, for sentinels that missed it.</summary>
+    /// <summary>The interval at which the agreed slot map is sent again, for sentinels that missed it.</summary>
     private const long RepeatMs = 5_000;
 
     private readonly string _myId;
@@ -69,9 +69,11 @@ public sealed class SlotMapConsensus
     /// <param name="myId">This sentinel's id.</param>
     /// <param name="voters">The sentinels that are configured as voters.</param>
     /// <param name="memory">This sentinel's persisted consensus state.</param>
-    /// <param name="shards">The configured shards, from which the first map is made; empty: there is no map until one is proposed.</param>
+    /// <param name="shards">
+    /// The configured shards, from which the first slot map is built. If the list is empty, there is no slot map until one is proposed.
+    /// </param>
     /// <param name="now">The current time in monotonic milliseconds.</param>
-    /// <param name="seed">The seed for the random pauses between ballots.</param>
+    /// <param name="seed">The seed for the random delays between Paxos ballots.</param>
     public SlotMapConsensus(string myId, DeclaredVoters voters, SlotConsensusState memory, IReadOnlyList<string> shards, long now, ulong seed)
     {
         _myId = myId;
@@ -84,7 +86,7 @@ public sealed class SlotMapConsensus
         _tryAt = voters.Includes(myId) ? now + _pauses.DrawShort() : long.MaxValue;
     }
 
-    /// <summary>The newest chosen map that this sentinel knows; null: none yet.</summary>
+    /// <summary>The newest agreed slot map that this sentinel knows; null if it knows none yet.</summary>
     public SlotMap? Chosen { get; private set; }
 
     /// <summary>
@@ -108,13 +110,13 @@ public sealed class SlotMapConsensus
     public string? Obstacle => Chosen is not null || HasNone || !MayPropose ? null
         : _missingWitnesses ?? "too few sentinels answer: a majority that kept its state is needed, or else all voters";
 
-    /// <summary>Whether a data node has seen a newer map than this sentinel has accepted.</summary>
+    /// <summary>Whether a data node has seen a newer slot map than the one that this sentinel has accepted.</summary>
     public bool IsBehindDataNodes => Witnesses?.Newest?.Version > AcceptedVersion;
 
-    /// <summary>Whether a proposal of this sentinel is under way.</summary>
+    /// <summary>Whether this sentinel has proposed a slot map and is still waiting for the outcome.</summary>
     public bool IsProposing => _wanted is not null;
 
-    /// <summary>Whether this sentinel is a voter, and so can change the map.</summary>
+    /// <summary>Whether this sentinel is a voter, and so may propose changes to the slot map.</summary>
     public bool MayPropose => _voters.Includes(_myId);
 
     /// <summary>The latest time at which the caller must call <see cref="Step"/> again.</summary>
@@ -152,8 +154,8 @@ public sealed class SlotMapConsensus
         }
         else if (IsBehindDataNodes && RestoredOver(_memory.Accepted) is not null)
         {
-            // Wait before opening a ballot to learn the newer slot map. Usually the message that announces that map is only late, and its arrival cancels the
-            // ballot.
+            // A data node has seen a newer slot map, but wait before opening a Paxos ballot to learn it. Usually the message that announces the map is only
+            // late, and its arrival cancels the ballot.
             _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
         }
     }
@@ -242,8 +244,8 @@ public sealed class SlotMapConsensus
 
         Remember(new SlotConsensusState(proposed.Ballot.Following(), proposed.Ballot, proposed.Map));
 
-        // Schedule a Paxos ballot in case the proposer never completes its own. This sentinel must see the accepted slot map through, because it now grants
-        // write leases only to masters that have this version.
+        // Schedule a Paxos ballot in case the proposing sentinel never completes its own. This sentinel needs the consensus on the accepted slot map to finish,
+        // because it now grants write leases only to masters that have that version.
         if (proposed.Map.Version > (Chosen?.Version ?? 0))
         {
             _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
@@ -271,7 +273,9 @@ public sealed class SlotMapConsensus
         Join(opened);
     }
 
-    /// <summary>Proposes the next map without a prepare round, if a majority has accepted this sentinel's last map and promised its next ballot.</summary>
+    /// <summary>
+    /// Proposes the next slot map without the Paxos prepare phase, if a majority has accepted this sentinel's previous proposal and promised its next ballot.
+    /// </summary>
     private bool TryProposeWithoutPrepare()
     {
         var (ready, wanted) = (_ready, _wanted);
@@ -339,8 +343,8 @@ public sealed class SlotMapConsensus
             return;
         }
 
-        // Propose the last accepted slot map again, because it may have reached only a minority. Propose this sentinel's own new map instead only if it has the
-        // very next version.
+        // Propose this sentinel's own new slot map only if its version directly follows the newest known map. Otherwise propose the newest known map again,
+        // because it may have reached only a minority of the sentinels.
         var next = _wanted ?? _first;
         _proposed = next?.Version == (newest?.Version ?? 0) + 1 ? next : newest;
         if (_proposed is null)
@@ -367,8 +371,8 @@ public sealed class SlotMapConsensus
     {
         Witnesses?.Expire(_now);
 
-        // Apply the bootstrap rules to slot map version 1 too if the data nodes show no earlier history: the cluster is still being created, and only some of
-        // the voting sentinels may have accepted that map.
+        // Treat slot map version 1 like having no map if the data nodes show no sign of an earlier cluster. The cluster is then still being bootstrapped, and
+        // only some of the voting sentinels may have accepted that map.
         return newest is null || (newest.Version == 1 && Witnesses?.HasPast == false)
             ? Witnesses?.ObstacleToBootstrap(_first?.Shards ?? [], _now)
             : Witnesses?.ObstacleToRestoring(newest);
@@ -435,7 +439,7 @@ public sealed class SlotMapConsensus
     private bool IsEnough(HashSet<string> sentinels) =>
         sentinels.Count == _voters.Count || sentinels.Count(id => !_newcomers.Contains(id)) >= _voters.Majority;
 
-    /// <summary>Ends the ballot, and schedules another if a proposal is still pending.</summary>
+    /// <summary>Ends the current Paxos ballot, and schedules another if this sentinel still has a slot map to propose.</summary>
     private void End()
     {
         _ballot = Ballot.None;
@@ -452,8 +456,8 @@ public sealed class SlotMapConsensus
             _wanted = null;
         }
 
-        // Persist a chosen slot map as accepted even if it was announced before. A sentinel that has never accepted a map ignores announcements just after its
-        // start, so without the repeat it would never count as a full voter.
+        // Persist the announced slot map as accepted, even if the announcement is a repeat. A sentinel that has never accepted a map does not accept one just
+        // after its start, so it needs the repeat to become a full voter.
         if (!(ballot < _chosenIn) && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn
             && _voters.Includes(_myId))
         {
@@ -506,7 +510,10 @@ public sealed class SlotMapConsensus
         _outbox.Add(new PersistSlotState(memory));
     }
 
-    /// <summary>A sentinel handles its own answer at once. That is safe, because no message is sent before the promise is persisted.</summary>
+    /// <summary>
+    /// Sends a Paxos answer to a sentinel. An answer to this sentinel itself is handled at once, which is safe because no resulting message is sent before the
+    /// promise is persisted.
+    /// </summary>
     private void Answer(string sentinelId, SlotMessage answer)
     {
         if (sentinelId == _myId)

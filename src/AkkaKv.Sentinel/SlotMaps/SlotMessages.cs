@@ -43,11 +43,13 @@ public sealed record SlotMapProposed(string SenderId, Ballot Ballot, SlotMap Map
 /// <summary>The reply to a Paxos accept request: the sending sentinel has accepted and persisted the proposed slot map.</summary>
 public sealed record SlotMapAccepted(string SenderId, Ballot Ballot) : SlotMessage(SenderId)
 {
-    /// <summary>Whether the sender has also promised the proposer's next ballot, which then needs no prepare round.</summary>
+    /// <summary>
+    /// Whether the accepting sentinel has also made a Paxos promise for the proposer's next ballot, so that the proposer can skip that ballot's prepare phase.
+    /// </summary>
     public bool PromisesNext { get; init; }
 }
 
-/// <summary>The sender has already promised a higher ballot.</summary>
+/// <summary>A Paxos rejection: the sending sentinel refuses a ballot because it has already promised a higher one.</summary>
 public sealed record SlotBallotRefused(string SenderId, Ballot Ballot, Ballot Promised) : SlotMessage(SenderId);
 
 /// <summary>Announces that a majority of the voters has accepted a slot map in a ballot, which makes it the cluster's map.</summary>
@@ -60,11 +62,11 @@ public abstract record SlotConsensusEffect;
 public sealed record PersistSlotState(SlotConsensusState Memory) : SlotConsensusEffect;
 
 /// <summary>Send a slot map consensus message to one sentinel, or to all others.</summary>
-/// <param name="SentinelId">The id of the receiving sentinel; null for all other sentinels.</param>
+/// <param name="SentinelId">The id of the receiving sentinel; null to send the message to all other sentinels.</param>
 /// <param name="Message">The slot map consensus message to send.</param>
 public sealed record SendSlotMessage(string? SentinelId, SlotMessage Message) : SlotConsensusEffect;
 
-/// <summary>A newer slot map has been chosen.</summary>
+/// <summary>Reports that the sentinels have agreed on a newer slot map.</summary>
 public sealed record SlotMapLearned(SlotMap Map) : SlotConsensusEffect;
 
 /// <summary>A sentinel's persistent state in the consensus on the slot map.</summary>

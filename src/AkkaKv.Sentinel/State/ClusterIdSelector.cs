@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
 
-/// <summary>How a sentinel without a cluster id gets one from the data nodes, or creates it.</summary>
+/// <summary>Decides the cluster id for a sentinel that has none: it adopts the id that the data nodes report, or creates a new one.</summary>
 /// <remarks>
 /// Only the voter with the smallest id creates a cluster id, and only while every other voter and enough data nodes report that they have none. So a cluster
 /// gets one id however its processes start or are upgraded, and none as long as a voter runs a version without ids. Time is monotonic milliseconds.
@@ -13,7 +13,7 @@ namespace AkkaKv.Sentinel;
 /// </param>
 public sealed class ClusterIdSelector(string myId, IReadOnlyList<string> voters)
 {
-    /// <summary>How long to wait until all live processes have announced themselves, which each does every second.</summary>
+    /// <summary>How long a sentinel waits to be sure that it has heard from every running node. Each node announces itself once a second.</summary>
     private const long SettleMs = 2_000;
 
     private const long SilenceMaxMs = 3_000;
@@ -41,8 +41,8 @@ public sealed class ClusterIdSelector(string myId, IReadOnlyList<string> voters)
     }
 
     /// <summary>
-    /// The cluster id that most data nodes have; null if there is none yet. A single node may have another cluster's disk, so the other nodes get time to
-    /// report.
+    /// Returns the cluster id that the most data nodes have reported; null if none has yet, or if the first report is too recent. The wait lets other nodes
+    /// report too, because a single node may be using another cluster's disk.
     /// </summary>
     public string? Recall(long now) => now - _recordedSince >= SettleMs
         ? _recorded.Values.CountBy(id => id).OrderByDescending(id => id.Value).ThenBy(id => id.Key, StringComparer.Ordinal).First().Key

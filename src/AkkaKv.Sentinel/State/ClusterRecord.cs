@@ -10,7 +10,10 @@ public sealed record ClusterRecord(string ClusterId, SlotMap? Map)
 {
     private const int Format = 1;
 
-    /// <summary>The cluster record of a process that has no record file: the process is new, lost its disk, or ran a version that kept none.</summary>
+    /// <summary>
+    /// The cluster state (id and slot map) assumed for a process that has none on disk: the process is new, has lost its disk, or ran a version that did not
+    /// save this state.
+    /// </summary>
     public static readonly ClusterRecord Blank = new(ClusterIds.Pending, null);
 
     /// <summary>Decodes a cluster record that <see cref="Encode"/> wrote.</summary>

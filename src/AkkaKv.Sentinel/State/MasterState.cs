@@ -30,7 +30,8 @@ public sealed record MasterState(
     MasterSettings? RunTimeSettings)
 {
     /// <summary>
-    /// The sentinel started without state and does not know yet in which epochs it may have voted. Persisted, so that a restart does not clear it.
+    /// Whether the sentinel started without saved state and does not yet know in which epochs it may have voted. The flag is persisted, so that a restart does
+    /// not clear it.
     /// </summary>
     public bool MayHaveForgotten { get; init; }
 

@@ -6,7 +6,7 @@ namespace AkkaKv.Sentinel;
 /// <param name="Removed">Configured masters that SENTINEL REMOVE has removed. They stay removed after a restart.</param>
 public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Masters, IReadOnlyList<string> Removed)
 {
-    /// <summary>The options after the last SENTINEL CONFIG SET; null if they are as configured.</summary>
+    /// <summary>The sentinel's options as last changed by SENTINEL CONFIG SET; null if the options from its configuration apply.</summary>
     public SentinelOptions? Options { get; init; }
 
     /// <summary>A fingerprint of the peer password that was configured when <see cref="Options"/> were written; null: unknown.</summary>

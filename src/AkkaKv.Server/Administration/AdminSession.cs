@@ -7,7 +7,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Administration;
 
-/// <summary>The connections and the output of one <c>akkakv cluster</c> command.</summary>
+/// <summary>Holds the connections to the nodes, and the operator's output, while one <c>akkakv cluster</c> command runs.</summary>
 /// <param name="tls">The TLS certificates for connections to the nodes; null: no TLS.</param>
 /// <param name="login">The words of the login command; empty: no login.</param>
 /// <param name="isDryRun">Whether to show the plan without changing anything.</param>

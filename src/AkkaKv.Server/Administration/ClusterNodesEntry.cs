@@ -33,7 +33,7 @@ internal sealed record ClusterNodesEntry(string Id, HostPort Address, string[] F
     public static async Task<ClusterNodesEntry> AskItselfAsync(AdminSession session, HostPort node) =>
         (await AskAsync(session, node).ConfigureAwait(false)).First(one => one.IsMyself);
 
-    /// <summary>The given slots that this node owns.</summary>
+    /// <summary>Returns those of the given slots that this node owns.</summary>
     public List<SlotRange> Owned(IEnumerable<SlotRange> slots) => SlotRange.Join(
         slots.SelectMany(_ => Slots, (some, own) => new SlotRange(Math.Max(some.First, own.First), Math.Min(some.Last, own.Last)))
             .Where(both => both.Count > 0));

@@ -25,7 +25,8 @@ internal sealed class ManualSlotMove(AdminSession session)
             return;
         }
 
-        // A target shard without hash slots may have been drained with CLUSTER LEAVE. Turn that off, or the shard would give the new slots away again.
+        // If the target shard has no hash slots, it may have been drained with CLUSTER LEAVE. Send CLUSTER LEAVE OFF, or the shard would give its new slots
+        // away again.
         if (target.SlotCount == 0)
         {
             await session.CallAsync(target.Address, "CLUSTER", "LEAVE", "OFF").ConfigureAwait(false);

@@ -47,7 +47,7 @@ internal sealed record BackupJobContext(ParseResult Arguments, JobEventLoop Loop
         return command;
     }
 
-    /// <summary>Reloads renewed certificates for the job's later connections.</summary>
+    /// <summary>Starts watching the TLS certificate files, so that the job's later connections use renewed certificates.</summary>
     public ServerConnectionOptions WatchCertificates(ServerConnectionOptions access)
     {
         if (access.Tls is not { } tls)

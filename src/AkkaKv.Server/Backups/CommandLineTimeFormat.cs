@@ -7,7 +7,7 @@ namespace AkkaKv.Server.Backups;
 /// <summary>Times and durations on the command line.</summary>
 internal static class CommandLineTimeFormat
 {
-    /// <summary>A Unix time below this limit is read as seconds, because as milliseconds it would lie before 1974.</summary>
+    /// <summary>A Unix timestamp below this limit is taken to be in seconds. Read as milliseconds, it would be a date before 1974.</summary>
     private const long UnixSecondsMax = 100_000_000_000;
 
     private const long DayMs = 86_400_000;
@@ -16,7 +16,8 @@ internal static class CommandLineTimeFormat
     private static readonly string[] Formats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyy-MM-dd HH:mm:ss.FFFFFFFK", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd HH:mmK"];
 
     /// <summary>
-    /// Unix milliseconds from ISO 8601, which is UTC unless it has an offset, or from Unix seconds or milliseconds; null if it is none of these.
+    /// Parses an ISO 8601 time, or a Unix timestamp in seconds or milliseconds, into Unix milliseconds; null if it is invalid. An ISO time without an offset is
+    /// taken as UTC.
     /// </summary>
     public static long? ParseTime(string text)
     {
@@ -31,7 +32,8 @@ internal static class CommandLineTimeFormat
     }
 
     /// <summary>
-    /// Parses a duration into milliseconds; null if it is invalid. Unlike in HOCON only 0 needs no unit, since a retention of "7" must not mean 7 ms.
+    /// Parses a duration into milliseconds; null if it is invalid. Unlike in HOCON, every value except 0 needs a unit, so that a backup retention of "7" is not
+    /// taken as 7 ms.
     /// </summary>
     public static long? ParseDuration(string text)
     {

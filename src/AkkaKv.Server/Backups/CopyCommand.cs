@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary><c>akkakv copy --from ADDRESS --to ADDRESS</c>.</summary>
+/// <summary>The command-line command <c>akkakv copy --from ADDRESS --to ADDRESS</c>, which copies one cluster's data to another.</summary>
 internal sealed class CopyCommand
 {
     private readonly Option<bool> _replace = new("--replace") { Description = "Delete the target's keys first." };

@@ -10,7 +10,7 @@ using AkkaKv.Server.Metrics;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary><c>--metrics</c>: an HTTP port with the lag of a job that runs until it is stopped.</summary>
+/// <summary>The <c>--metrics</c> option, which opens an HTTP port that reports the lag of a continuous backup or copy job to Prometheus.</summary>
 internal sealed class MetricsPortOption
 {
     private readonly Option<string?> _address = new("--metrics")

@@ -35,7 +35,7 @@ internal sealed class ProgressMeter(JobProgress progress, long startedAtMs)
     }
 }
 
-/// <summary>A job's progress at one moment. Unknown values are null.</summary>
+/// <summary>The progress of a long-running job, such as a backup or restore, at one moment. Unknown values are null.</summary>
 internal sealed record ProgressSample(string Phase, long DoneBytes, long? TotalBytes, long BytesPerSecond, long? RemainingMs, long? LagMs)
 {
     public override string ToString() => string.Concat(

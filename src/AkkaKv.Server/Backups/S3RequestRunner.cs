@@ -60,7 +60,7 @@ internal sealed class S3RequestRunner(Func<AmazonS3Client> connect, string bucke
             (BackupFailureKind.Denied,
                 "no usable AWS credentials were found. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE, or give the machine a role"),
 
-        // The SDK throws many other exception types. Treat them as transient, so that a continuous backup survives them.
+        // Treat all other exceptions from the AWS SDK as transient, so that a continuous backup survives them. The SDK throws many different types.
         _ => (BackupFailureKind.Unreachable, error.Message),
     };
 

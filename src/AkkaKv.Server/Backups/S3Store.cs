@@ -121,7 +121,7 @@ internal sealed class S3Store : IArchiveStore, IDisposable
 
     private static AmazonS3Client Connect(string? endpoint, AWSCredentials? credentials, string? region)
     {
-        // The archive has its own retries and checksums, and many compatible servers refuse the SDK's checksums.
+        // Turn off the AWS SDK's retries and optional checksums. The backup archive has its own, and many S3-compatible servers reject the SDK's checksums.
         var config = new AmazonS3Config
         {
             MaxErrorRetry = 0,
@@ -150,7 +150,9 @@ internal sealed class S3Store : IArchiveStore, IDisposable
                 ContinuationToken = former?.NextContinuationToken,
             }, limit));
 
-    /// <summary>One call for each key, because compatible servers disagree about the checksum that DeleteObjects needs.</summary>
+    /// <summary>
+    /// Deletes the S3 objects with one request each, because S3-compatible servers disagree about which checksum the bulk DeleteObjects request needs.
+    /// </summary>
     private async Task DeleteKeysAsync(IEnumerable<string> keys, CancellationToken stop) =>
         await ConcurrentStoreCalls.MapAsync(keys, key => _calls.RunAsync("delete", key, 0, stop, async (s3, limit) =>
     {

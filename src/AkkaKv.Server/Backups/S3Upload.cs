@@ -7,13 +7,14 @@ using Amazon.S3.Model;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary>A multipart upload, or a single put if the first part is the last.</summary>
+/// <summary>Uploads one file to S3: as a multipart upload, or with a single PUT if the file has only one part.</summary>
 internal sealed class S3Upload(S3RequestRunner calls, string key) : IArchiveFileUpload
 {
     private const int PartsMax = 10_000;
 
     /// <summary>
-    /// Each uploaded part adds the transfer time of this many bytes to the completion timeout, because a server may need minutes to join many parts.
+    /// The timeout for completing a multipart upload grows by the time needed to transfer this many bytes per part, because an S3 server may need minutes to
+    /// join many parts.
     /// </summary>
     private const long JoinBytesPerPart = 4096;
 

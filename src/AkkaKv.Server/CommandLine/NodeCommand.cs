@@ -52,7 +52,10 @@ internal static class NodeCommand
         return await shell.ExitCode.ConfigureAwait(false);
     }
 
-    /// <summary>The parent holds the other end of standard input; it closes when the parent ends, however that ends.</summary>
+    /// <summary>
+    /// Stops the node when its standard input is closed. The parent process holds the other end of that pipe, so the node stops whenever the parent exits or is
+    /// killed.
+    /// </summary>
     private static void StopWithInput(StopSignals signals) => _ = Task.Factory.StartNew(
         () =>
         {

@@ -38,12 +38,12 @@ internal static class PingCommand
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         try
         {
-            // The host name lookup and the connection attempt have their own timeouts.
+            // Start the PING deadline only after connecting, because the host name lookup and the connection attempt have their own timeouts.
             using RespClient client = await RespClient.ConnectAsync(target, tls, cancel).ConfigureAwait(false);
             deadline.CancelAfter(Patience);
             RespValue reply = await client.CallAsync(deadline.Token, "PING").ConfigureAwait(false);
             Console.WriteLine(reply);
-            // NOAUTH is an answer too: the port is alive, and a health check needs no password.
+            // A NOAUTH error counts as success: it shows that the server is alive, so a health check needs no password.
             return !reply.IsError || reply.Text.StartsWith("NOAUTH", StringComparison.Ordinal) ? ExitCodes.Ok : ExitCodes.Failed;
         }
         catch (ConnectException e)

@@ -7,8 +7,8 @@ using AkkaKv.Settings;
 namespace AkkaKv.Server.CommandLine;
 
 /// <summary>
-/// <c>akkakv redis-server …</c> and <c>akkakv redis-sentinel …</c>, also when the executable is called by such a name: takes the files and options that Redis's
-/// programs take, and answers as they do. <c>valkey-server</c> and <c>valkey-sentinel</c> are the same.
+/// Implements <c>akkakv redis-server …</c> and <c>akkakv redis-sentinel …</c>, which accept the files and options of those Redis programs and respond as they
+/// do. It also runs if the executable itself has one of those names. <c>valkey-server</c> and <c>valkey-sentinel</c> are aliases.
 /// </summary>
 internal static class RedisProgramCommand
 {

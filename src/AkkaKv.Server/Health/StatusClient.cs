@@ -8,7 +8,7 @@ using AkkaKv.Server.Administration;
 
 namespace AkkaKv.Server.Health;
 
-/// <summary>Fetches the status from one address and connects to no other, so a forwarded port is enough.</summary>
+/// <summary>Fetches the cluster's status from a single address. It connects to no other node, so it also works through one forwarded port.</summary>
 /// <param name="tls">The certificates for a RESP port; null: without TLS.</param>
 /// <param name="login">The words of the login command; empty: no login.</param>
 internal sealed class StatusClient(TlsContext? tls, string[] login)

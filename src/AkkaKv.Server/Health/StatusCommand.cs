@@ -6,13 +6,16 @@ using AkkaKv.Server.CommandLine;
 
 namespace AkkaKv.Server.Health;
 
-/// <summary><c>akkakv status ADDRESS</c>: the cluster on one screen. The exit code is its <see cref="HealthLevel"/>, or <see cref="Unknown"/>.</summary>
+/// <summary>
+/// Implements <c>akkakv status ADDRESS</c>, which prints a one-screen summary of the cluster. The exit code is the cluster's <see cref="HealthLevel"/>, or
+/// <see cref="Unknown"/>.
+/// </summary>
 internal sealed class StatusCommand
 {
     /// <summary>The name of the <c>akkakv status</c> command.</summary>
     public const string Name = "status";
 
-    /// <summary>The exit code when there is no status, for whatever reason.</summary>
+    /// <summary>The exit code of <c>akkakv status</c> when it cannot get the cluster's status for any reason.</summary>
     public const int Unknown = 3;
 
     private const int DefaultWidth = 120;

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Server.Health;
 
-/// <summary>A status as text: the problems first, then as many shards as fit on the screen, the worst first.</summary>
+/// <summary>Formats the cluster status as text: the problems first, then as many shards as fit on the screen, the least healthy first.</summary>
 /// <param name="status">The status to show.</param>
 /// <param name="showsAll">Whether to show the whole status, without folding or shortening anything.</param>
 /// <param name="width">The column at which paragraphs are wrapped.</param>

@@ -9,10 +9,13 @@ internal sealed class TerminalTextBuilder(int width)
 
     public int LineCount => _lines.Count;
 
-    /// <summary>Adds a line. Control characters are replaced, because names from other processes must not control the terminal.</summary>
+    /// <summary>
+    /// Adds a line of terminal output. Control characters are replaced by spaces, so that names received from other processes cannot inject terminal escape
+    /// sequences.
+    /// </summary>
     public void Line(string text = "") => _lines.Add(string.Concat(text.Select(letter => char.IsControl(letter) ? ' ' : letter)).TrimEnd());
 
-    /// <summary>Adds a wrapped paragraph, whose further lines are indented by the label's length.</summary>
+    /// <summary>Adds a label followed by word-wrapped text. Continuation lines are indented by the label's length.</summary>
     public void Paragraph(string label, string text)
     {
         var line = new StringBuilder(label);

@@ -5,7 +5,7 @@ using AkkaKv.Network;
 namespace AkkaKv.Server.Http;
 
 /// <summary>
-/// A port that answers GET and HEAD of HTTP/1.1, for operators and their tools. It is small on purpose: ASP.NET Core's server takes 15 MB more, in every
+/// A minimal HTTP/1.1 server that answers GET and HEAD for operators and their tools. ASP.NET Core's server is not used because it would add 15 MB to every
 /// process.
 /// </summary>
 internal sealed class HttpPort : IDisposable

@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace AkkaKv.Server.Local;
 
 /// <summary>
-/// A running process of the topology. It watches its standard input and stops when that ends, so it cannot outlive this process, however this one
-/// ends; its log goes to a file.
+/// A child process of the local cluster, which logs to a file. The child stops when its standard input closes, so it cannot outlive its parent, however the
+/// parent exits.
 /// </summary>
 /// <remarks>Linux's parent-death signal is not enough: it is bound to the thread that started the child, and pool threads come and go.</remarks>
 internal sealed class ChildProcess : IDisposable

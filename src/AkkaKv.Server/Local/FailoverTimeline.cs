@@ -81,7 +81,7 @@ internal sealed class FailoverTimeline
                 continue;
             }
 
-            // Events arrive over separate connections and may be reordered, so no step is dated later than the one that follows it.
+            // Cap each failover phase's time at that of the next phase, because the sentinels' events arrive over separate connections and may be out of order.
             later = Math.Min(later, at);
             steps.Insert(0, $"{step} {later - zero} ms");
         }

@@ -29,7 +29,7 @@ internal sealed record LocalClusterOptions(
     /// <summary>How many data nodes one processor can run at the full heartbeat rate without noticeable load.</summary>
     private const int NodesPerProcessor = 4;
 
-    /// <summary>Up to this many shards, the settings do not depend on the number of processors.</summary>
+    /// <summary>In a local cluster with at most this many shards, heartbeats and timeouts are never slowed down, however few processors there are.</summary>
     private const int FullPaceShardsMax = 16;
 
     /// <summary>The maximum number of shards on one machine.</summary>
@@ -38,21 +38,32 @@ internal sealed record LocalClusterOptions(
     /// <summary>The distance between the ports of consecutive shards.</summary>
     public const int ShardOffset = 100;
 
-    /// <summary>The largest base port for a number of shards, so that the last HTTP port is still valid.</summary>
+    /// <summary>
+    /// The largest base port of a local cluster with the given number of shards for which every port derived from it, up to the highest HTTP port, is at most
+    /// 65535.
+    /// </summary>
     public static int BasePortMaxOf(int shards) => BasePortMax - ((shards - 1) * ShardOffset);
 
-    /// <summary>The most replicas per master: data nodes take the ports from base + 1, below the sentinels' ports at base + 11.</summary>
+    /// <summary>
+    /// The maximum number of replicas per master in a local cluster. Data nodes' ports start at the base port + 1 and must stay below the sentinels' ports,
+    /// which start at the base port + 11.
+    /// </summary>
     public const int ReplicasMax = 9;
 
-    /// <summary>The most sentinels: they take the ports from base + 11, below the remoting ports at base + 20.</summary>
+    /// <summary>
+    /// The maximum number of sentinels in a local cluster. Their ports start at the base port + 11 and must stay below the remoting ports, which start at the
+    /// base port + 20.
+    /// </summary>
     public const int SentinelsMax = 9;
 
-    /// <summary>Distance from a process's port to its remoting port.</summary>
+    /// <summary>The number added to a process's client port to get its Akka remoting port.</summary>
     public const int RemotingOffset = 20;
 
-    /// <summary>Distance from a process's port to its HTTP port.</summary>
+    /// <summary>The number added to a process's client port to get its HTTP port.</summary>
     public const int HttpOffset = 40;
 
-    /// <summary>The largest base port, so that the last HTTP port is still valid.</summary>
+    /// <summary>
+    /// The largest base port of a local cluster with one shard for which every port derived from it, up to the highest HTTP port, is at most 65535.
+    /// </summary>
     public const int BasePortMax = 65535 - HttpOffset - 10 - SentinelsMax;
 }

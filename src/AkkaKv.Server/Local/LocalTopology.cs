@@ -10,7 +10,7 @@ namespace AkkaKv.Server.Local;
 /// <remarks>A killed process is not restarted, because the user wants to see how the others react. The command that restarts it is printed instead.</remarks>
 internal sealed class LocalTopology(LocalClusterOptions options, LocalConsole screen)
 {
-    /// <summary>The longest time without progress while processes start.</summary>
+    /// <summary>How long the start of the local cluster's processes may go without progress before it fails.</summary>
     private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan ProbeInterval = TimeSpan.FromMilliseconds(50);
 

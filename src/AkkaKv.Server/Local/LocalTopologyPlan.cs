@@ -40,7 +40,9 @@ internal sealed class LocalTopologyPlan
 
     private const string Host = "127.0.0.1";
 
-    /// <summary>The fewest replicas for which the quorum is turned on. With fewer, the shard would stop while one node is down.</summary>
+    /// <summary>
+    /// The minimum number of replicas for which a local cluster enables quorum replication. With fewer, losing one node would stop the shard.
+    /// </summary>
     private const int ReplicasForQuorum = 2;
 
     /// <summary>The names of the masters: <see cref="MasterName"/>, or one for each shard.</summary>

@@ -8,7 +8,7 @@ internal static class OwnExecutable
     /// <summary>The start of the command line that runs this program: either the executable itself, or <c>dotnet</c> followed by the assembly.</summary>
     public static IReadOnlyList<string> Command { get; } = Find();
 
-    /// <summary>Start information for a child with these arguments.</summary>
+    /// <summary>Returns the <c>ProcessStartInfo</c> that runs this executable as a child process with the given arguments.</summary>
     public static ProcessStartInfo StartInfo(IEnumerable<string> arguments)
     {
         var info = new ProcessStartInfo(Command[0]);

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace AkkaKv.Server.Local;
 
-/// <summary>Finds ports that are taken before anything is started.</summary>
+/// <summary>Checks, before a local cluster is started, whether any of its ports is already in use.</summary>
 internal static class PortAvailabilityCheck
 {
     /// <summary>Returns one error message for each port that the planned local topology needs but cannot listen on.</summary>

@@ -4,16 +4,16 @@ namespace AkkaKv.Server.Local;
 /// Decides when a process that is not ready has failed to start. An overloaded machine can take minutes instead of a second, so a fixed timeout does not work:
 /// the start has failed when there is no more progress.
 /// </summary>
-/// <param name="stillMax">The longest time without progress.</param>
+/// <param name="stillMax">How long a starting process may make no progress before its start counts as failed.</param>
 internal sealed class StalledStartupDetector(TimeSpan stillMax)
 {
     /// <summary>
-    /// The most CPU time that a process needs to start. One that has used less may just be starved of CPU; beyond this limit, using CPU no longer counts as
-    /// progress.
+    /// The maximum CPU time that a process should need to start. Below this limit, using CPU counts as progress, because a slow start may be due to a busy
+    /// machine.
     /// </summary>
     private static readonly TimeSpan ProcessorTimeNeeded = TimeSpan.FromSeconds(10);
 
-    /// <summary>An idle process uses less than this share of a processor.</summary>
+    /// <summary>A process counts as idle if it uses less than this fraction of one CPU.</summary>
     private const double IdleShare = 0.05;
 
     private TimeSpan _movedAt;
@@ -21,7 +21,7 @@ internal sealed class StalledStartupDetector(TimeSpan stillMax)
     private long _progress = -1;
 
     /// <summary>Whether a starting process has made no progress for so long that its start counts as failed. Call it periodically.</summary>
-    /// <param name="now">The time since the start.</param>
+    /// <param name="now">The time elapsed since the process was started.</param>
     /// <param name="progress">Grows with every line that any process of the topology logs.</param>
     /// <param name="processorTime">The processor time that the process has used.</param>
     public bool IsOver(TimeSpan now, long progress, TimeSpan processorTime)

@@ -12,7 +12,7 @@ internal static class TopologyReadinessCheck
 {
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
 
-    /// <summary>Extra timeout per master, because the work of sentinels and the router grows with their number.</summary>
+    /// <summary>The time added to a readiness probe's timeout for each master, because the sentinels and the router have more work with more masters.</summary>
     private static readonly TimeSpan TimeoutPerMaster = TimeSpan.FromMilliseconds(100);
 
     /// <summary>

@@ -28,7 +28,7 @@ internal sealed class FileLoggerProvider(string path, ConsoleFormatter formatter
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // A full disk must not end the server; the next line may fit again.
+            // Drop the log line, because a full disk must not stop the server. Writing the next line may succeed.
         }
     }
 

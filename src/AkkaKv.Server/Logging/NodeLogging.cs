@@ -6,7 +6,7 @@ using Microsoft.Extensions.Options;
 
 namespace AkkaKv.Server.Logging;
 
-/// <summary>Log lines on standard output or in a file, and in the system's log, in the form and from the severity that the settings ask for.</summary>
+/// <summary>Sets up logging to standard output or a file, and optionally to syslog, with the configured format and minimum severity.</summary>
 internal static class NodeLogging
 {
     /// <summary>The category of the process's own log lines.</summary>
@@ -54,7 +54,8 @@ internal static class NodeLogging
     {
         var filter = new LoggerFilterOptions { MinLevel = LogLevel.Debug, Rules = { new LoggerFilterRule(null, ProcessCategory, level, null) } };
         var factory = new LoggerFactory([], filter);
-        // Add the log providers after creating the factory. It does not dispose providers passed to its constructor, so the last lines would be lost at exit.
+        // Add the log provider after creating the logger factory. The factory does not dispose providers passed to its constructor, so their last log lines
+        // would be lost at exit.
         factory.AddProvider(provider);
         return factory;
     }

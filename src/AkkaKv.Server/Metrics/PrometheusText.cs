@@ -38,7 +38,7 @@ internal sealed class PrometheusText
     /// <param name="name">The histogram's metric name.</param>
     /// <param name="help">The metric's description.</param>
     /// <param name="counts">How many values fell into each bucket, not cumulative.</param>
-    /// <param name="boundOf">The upper bound of a bucket. The last one has none.</param>
+    /// <param name="boundOf">Returns the upper bound of the histogram bucket with a given index. Not called for the last bucket, which is unbounded.</param>
     /// <param name="sum">The sum of all values.</param>
     public void Histogram(string name, string help, IReadOnlyList<long> counts, Func<int, double> boundOf, double sum)
     {

@@ -19,7 +19,7 @@ internal sealed class ClusterDirectives(TranslatedSettings settings)
         }
     }
 
-    /// <summary>Adds the resulting settings, if cluster mode is enabled.</summary>
+    /// <summary>Translates the collected Redis Cluster directives into AkkaKv settings, if <c>cluster-enabled</c> is yes.</summary>
     /// <param name="port">The node's port for clients.</param>
     public void End(int port)
     {

@@ -54,7 +54,7 @@ internal sealed class RedisCommandLine
     /// <summary>The configuration file; null if none is named.</summary>
     public string? File { get; }
 
-    /// <summary>Whether standard input has more of the configuration.</summary>
+    /// <summary>Whether additional configuration is to be read from standard input.</summary>
     public bool ReadsInput { get; }
 
     /// <summary>All directives in order; the last one for a parameter wins.</summary>

@@ -19,7 +19,7 @@ internal static class RedisConfTranslator
         {
             foreach (RedisDirective directive in directives)
             {
-                // A sentinel directive without arguments is the --sentinel option, which only selects the mode.
+                // Skip a sentinel directive without arguments: it comes from the --sentinel command-line option, which only selects sentinel mode.
                 if (directive is { Name: "sentinel", Words.Count: 0 })
                 {
                     continue;
@@ -41,7 +41,7 @@ internal static class RedisConfTranslator
         }
         catch (Exception e) when (settings.Errors.Count > 0 && e is IOException or UnauthorizedAccessException)
         {
-            // Ignore an unreadable include after an earlier error; the first error is reported.
+            // Ignore an unreadable include file if an earlier directive already had an error, so that the earlier error is the one reported.
         }
 
         if (ofSentinel is null)

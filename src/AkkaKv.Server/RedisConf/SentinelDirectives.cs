@@ -4,7 +4,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Server.RedisConf;
 
-/// <summary>The directives of a sentinel.conf as settings of a sentinel.</summary>
+/// <summary>Translates the directives of a sentinel.conf into AkkaKv's sentinel settings.</summary>
 internal sealed class SentinelDirectives(TranslatedSettings settings)
 {
     private const string At = "akkakv.sentinel";
@@ -12,7 +12,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
     private const string NoMaster = "No such master with specified name.";
     private const string RebootPeriod = "master-reboot-down-after-period";
 
-    /// <summary>The directives that a sentinel shares with a data node, with their setting paths for a sentinel.</summary>
+    /// <summary>Maps the sentinel.conf directives that also exist in redis.conf to the paths of the sentinel's settings.</summary>
     private static readonly Dictionary<string, string> Common = new(StringComparer.Ordinal)
     {
         ["port"] = $"{At}.port",
@@ -102,7 +102,7 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         return true;
     }
 
-    /// <summary>Translates the directives about masters, and adds Redis's defaults where they differ from ours.</summary>
+    /// <summary>Translates the deferred sentinel.conf directives about masters, and adds Redis Sentinel's defaults where they differ from AkkaKv's.</summary>
     public void End()
     {
         foreach (RedisDirective directive in _ofSentinel.OrderBy(directive => directive.Words is ["monitor", ..] ? 0 : 1))
@@ -263,7 +263,10 @@ internal sealed class SentinelDirectives(TranslatedSettings settings)
         return null;
     }
 
-    /// <summary>Returns the error for a time setting that is not positive, or null. Only the period after a reboot may be 0, which turns it off.</summary>
+    /// <summary>
+    /// Validates a sentinel's time setting, and returns the error or null. The value must be positive, except that master-reboot-down-after-period may be 0,
+    /// which disables it.
+    /// </summary>
     private static string? TimeProblem(string setting, string text) => IsPositive(text) ? null
         : setting != RebootPeriod ? "negative or zero time parameter."
         : text == "0" ? null : "negative time parameter.";

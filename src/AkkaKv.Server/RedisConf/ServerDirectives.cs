@@ -7,7 +7,7 @@ using AkkaKv.Settings.RedisConf;
 
 namespace AkkaKv.Server.RedisConf;
 
-/// <summary>The directives of a redis.conf as settings of a data node.</summary>
+/// <summary>Translates the directives of a redis.conf into a data node's settings.</summary>
 internal sealed class ServerDirectives(TranslatedSettings settings)
 {
     private const string Gateway = "akkakv.gateway";
@@ -29,9 +29,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
     private readonly HashSet<string> _users = new(StringComparer.Ordinal);
     private RedisDirective? _lastSave;
 
-    /// <summary>
-    /// The last <c>bind</c> directive of the redis.conf if it names no address; otherwise null. Likewise, <c>_portless</c> holds a directive that sets port 0.
-    /// </summary>
+    /// <summary>The last <c>bind</c> directive in the redis.conf, if that directive lists no address; otherwise null.</summary>
     private RedisDirective? _emptyBind;
     private RedisDirective? _portless;
 
@@ -327,7 +325,7 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             return Show(parameter, value);
         }
 
-        // Use the value as CONFIG GET shows it: words in lower case, sizes in bytes.
+        // Store the parameter's value in the normalised form that CONFIG GET shows: keywords in lower case, sizes in bytes.
         foreach ((string path, string text) in RedisParameters.ToSettings(parameter, parameter.Show(_values)))
         {
             settings.Set(path, text, directive);

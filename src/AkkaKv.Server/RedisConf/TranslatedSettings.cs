@@ -56,7 +56,10 @@ internal sealed class TranslatedSettings
     /// <summary>Records an error that prevents the start.</summary>
     public void Refuse(RedisDirective directive, string reason) => Errors.Add(new RedisConfException(directive, reason));
 
-    /// <summary>Records a directive that needs an unsupported feature: an error if this process is to run with it, otherwise a warning.</summary>
+    /// <summary>
+    /// Reports a redis.conf directive that needs an unsupported feature. It is an error if this process is being started with that configuration, and otherwise
+    /// a warning.
+    /// </summary>
     public void ReportUnsupported(RedisDirective directive, string reason)
     {
         if (IsForThisProcess)

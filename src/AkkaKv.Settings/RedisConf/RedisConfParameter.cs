@@ -5,7 +5,7 @@ namespace AkkaKv.Settings.RedisConf;
 /// <param name="Lines">The parameter's lines in order, often just one. If empty, the parameter's lines are removed from the file.</param>
 public sealed record RedisConfParameter(string Name, IReadOnlyList<RedisConfLine> Lines);
 
-/// <summary>One line of a parameter.</summary>
+/// <summary>One line of a parameter in redis.conf.</summary>
 /// <param name="Arguments">The text after the name, quoted where needed; each character is one byte.</param>
 /// <param name="IsDefault">
 /// Whether the parameter has its default value. A line with a default value replaces the parameter's existing line in redis.conf, but is not added if the file

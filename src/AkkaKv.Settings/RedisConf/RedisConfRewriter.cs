@@ -73,7 +73,10 @@ public sealed class RedisConfRewriter
         _ => ConfigTable.Find(name)?.Name ?? name.ToLowerInvariant(),
     };
 
-    /// <summary>The directive's name; a sentinel's has two words. Null if the line's quotes do not match, so that Redis cannot read it.</summary>
+    /// <summary>
+    /// Returns the name of the directive on a redis.conf line; a sentinel directive's name has two words, such as "sentinel monitor". Null if the line has
+    /// unbalanced quotes, which Redis cannot parse.
+    /// </summary>
     private static string? NameOf(ReadOnlySpan<byte> line)
     {
         var end = line.IndexOf((byte)0);

@@ -6,6 +6,6 @@ public static class FailureZoneRules
     /// <summary>A node's zone: the configured one, or else its announced host.</summary>
     public static string Of(string? named, string host) => string.IsNullOrEmpty(named) ? host : named;
 
-    /// <summary>How many members a shard can lose: a minority with a quorum, and all but one without.</summary>
+    /// <summary>How many of its nodes a shard can lose: any minority if it uses quorum replication, otherwise all but one.</summary>
     public static int LossMax(int members, bool hasQuorum) => hasQuorum ? (members - 1) / 2 : members - 1;
 }

@@ -8,10 +8,10 @@ public interface IShardAssignerHost
 
     /// <summary>Sends a data node its shard assignment.</summary>
     /// <param name="node">The data node that gets the assignment.</param>
-    /// <param name="shardName">The node's new shard; empty to release it.</param>
+    /// <param name="shardName">The name of the node's new shard; empty to remove the node from its shard.</param>
     /// <param name="nodes">
-    /// The shard's nodes, its master first. When a node is released, the list is empty, unless it is a replica that leaves a shard without a quorum: then it
-    /// lists the remaining nodes.
+    /// The shard's nodes, with the master first. The list is empty if the node is being removed from its shard, except when a replica leaves a shard that does
+    /// not use quorum writes: then it lists the remaining nodes.
     /// </param>
     void Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes);
 

@@ -20,7 +20,7 @@ internal sealed record LastShardAnnouncement(string ShardName, long Since, long 
     /// </summary>
     public IReadOnlyList<string> ConfiguredMembers { get; init; } = [];
 
-    /// <summary>Whether the node is still sending announcements.</summary>
+    /// <summary>Whether the data node is still sending its periodic announcements of which shard it belongs to.</summary>
     public bool IsAlive(long now) => now - HeardAt < ShardAssignmentTimeouts.SilenceMaxMs;
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Slots;
 
-/// <summary>The part of a data node's status that zone-aware assignment needs.</summary>
+/// <summary>The part of a data node's status that is needed to assign nodes to shards according to their availability zones.</summary>
 /// <param name="Zone">
 /// The node's zone; empty if not set. Null if the node runs an earlier release, which cannot take part in moving replicas between zones.
 /// </param>

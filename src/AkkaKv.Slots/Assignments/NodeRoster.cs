@@ -5,7 +5,7 @@ namespace AkkaKv.Slots;
 internal sealed class NodeRoster(int nodesPerShard)
 {
     /// <summary>
-    /// The time after a data node's first announcement by which it has also reported its quorum's members to the sentinel, if it has a quorum.
+    /// How long after its first announcement a data node is assumed to have reported its quorum's members to the sentinel, if it has a quorum.
     /// </summary>
     private const long IntroducedMs = 2_000;
 
@@ -90,7 +90,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// <summary>Records the quorum members that a shard's master reports.</summary>
     public void HearMembers(string shardName, IReadOnlyList<string> members) => _counting[shardName] = members;
 
-    /// <summary>Records a node's request to stop. Returns when it began asking.</summary>
+    /// <summary>Records that a data node asks for permission to stop. The node repeats the request; the result is the time at which it first asked.</summary>
     public long HearLeaving(ShardNode node, long now)
     {
         var since = IsLeaving(node, now) ? _leaving[node].Since : now;
@@ -149,8 +149,8 @@ internal sealed class NodeRoster(int nodesPerShard)
         _nodes.TryGetValue(shard.Master with { IsDown = false }, out var master) && master.ShardName != shard.Name && master.IsAlive(now);
 
     /// <summary>
-    /// Whether a node may lack confirmed writes. A member that lost its disk answers at its address, but reports no member state until shortly after it is
-    /// reassigned to its shard.
+    /// Whether a data node may lack writes that it had confirmed. This is also assumed while the node is not in the shard, and shortly after it has joined: a
+    /// quorum member that lost its disk is reachable, but reports its state only after it is reassigned to its shard.
     /// </summary>
     public bool MayLackWrites(ShardNode node, Shard shard, long now) =>
         _mayLackWrites.Contains(node)

@@ -11,7 +11,7 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepairCoordinator re
     /// <inheritdoc cref="ShardAssigner.IsEmptied"/>
     public bool IsEmptied(string shardName, long now) => _emptied.TryGetValue(shardName, out var at) && now - at < ShardAssignmentTimeouts.SilenceMaxMs;
 
-    /// <summary>Whether a shard's leaving nodes are being replaced by spares without the usual delay.</summary>
+    /// <summary>Whether a shard's nodes that have asked to stop are being replaced by spare nodes at once, without the usual replacement delay.</summary>
     public bool IsBeingReplaced(string shardName, long now) => _relieved.TryGetValue(shardName, out var at) && now - at < ShardAssignmentTimeouts.SilenceMaxMs;
 
     /// <summary>Answers a data node's request to stop; see <see cref="ShardAssigner.MayLeave"/>.</summary>
@@ -43,8 +43,8 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepairCoordinator re
             return NodeStopDecision.GoAndRelease;
         }
 
-        // Wait to see whether the shard's other nodes also ask to stop: if so, the shard needs every node until its slots have moved. The delay must have
-        // passed both by the node's own count and since this sentinel first heard the request, which may be much later.
+        // Wait to see whether the shard's other nodes also ask to stop, because then all must keep running until the shard's slots have moved. Measure the wait
+        // both as the stopping node reports it and from when this sentinel first received the request, which may be much later.
         if (waitedMs < times.StaggerMs + ShardAssignmentTimeouts.GatherMs || now - since < ShardAssignmentTimeouts.GatherMs)
         {
             return NodeStopDecision.Stay;
@@ -88,8 +88,9 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepairCoordinator re
     }
 
     /// <summary>
-    /// Whether a shard should give its slots to another shard because nodes are leaving: no shard keeps a majority, but the staying nodes of all shards are
-    /// enough for one. The first shard by name then takes the slots, and its leaving nodes wait until the other shards' nodes have replaced them.
+    /// Whether a shard should move its slots to another shard while the cluster shrinks. This applies when no shard will keep a majority of its nodes, but the
+    /// remaining nodes of all shards together can form one majority. The first shard by name takes the slots, and its stopping nodes wait until nodes from the
+    /// other shards have replaced them.
     /// </summary>
     private bool MergesIntoAnother(Shard shard, ClusterView view, long now)
     {
@@ -110,8 +111,8 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepairCoordinator re
     }
 
     /// <summary>
-    /// Whether another shard may still take over the given shard's slots. It may if a node of another shard or a spare keeps running, or if a majority of
-    /// another shard's nodes was never told to stop, even if they are down. False if no data node keeps running, because then the whole cluster is stopping.
+    /// Whether another shard may still take over the given shard's slots. True if a spare or a node of another shard keeps running, or if a majority of another
+    /// shard's nodes, up or down, were never told to stop. Always false if no data node keeps running, because the whole cluster is then stopping.
     /// </summary>
     private bool MayTakeOverLater(Shard shard, ClusterView view, long now)
     {
@@ -122,7 +123,8 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepairCoordinator re
     }
 
     /// <summary>
-    /// Whether a replacement exists: a spare, a node that was just assigned, or a node of the shard that is still catching up and not yet a quorum member.
+    /// Whether any node can replace a stopping node of the shard: a spare, a node just assigned to the shard, or a node of the shard that is still catching up
+    /// and not yet a quorum member.
     /// </summary>
     private bool HasReplacement(Shard shard, ClusterView view, long now) =>
         roster.Nodes.Any(

@@ -40,7 +40,7 @@ public sealed class ShardAssigner
         _spares = new SpareNodeAssigner(_roster, _leaving, _release, _repair, _times, effects);
     }
 
-    /// <summary>Whether replicas may change their shards, so that each shard is spread over the zones.</summary>
+    /// <summary>Whether replicas may be moved between shards in order to spread each shard over the availability zones.</summary>
     public bool RepairsZones
     {
         get => _repair.IsOn;
@@ -77,7 +77,8 @@ public sealed class ShardAssigner
     /// <param name="node">The data node that reported its member state.</param>
     /// <param name="isWhole">Whether the node has every write that it ever confirmed.</param>
     /// <param name="members">
-    /// The quorum members as of the node's last contact with a master; empty if it never had contact. Used until the shard's master reports.
+    /// The quorum members as of the node's last contact with a master; empty if it never had contact. The sentinel uses this list until the shard's master
+    /// reports the current members.
     /// </param>
     public void HearMemberState(ShardNode node, bool isWhole, IReadOnlyList<string> members) => _roster.HearMemberState(node, isWhole, members);
 
@@ -145,8 +146,8 @@ public sealed class ShardAssigner
     }
 
     /// <summary>
-    /// Answers a data node's request for permission to shut down. Sentinels decide after staggered delays; until its own delay has passed, this sentinel
-    /// answers "stay", which also shows the node that a sentinel is alive.
+    /// Answers a data node's request for permission to shut down. Each sentinel waits a different time before it decides. Until then it tells the node to keep
+    /// running, which also shows the node that a sentinel is alive.
     /// </summary>
     /// <param name="node">The data node that asks to stop.</param>
     /// <param name="shardName">The node's shard.</param>
@@ -162,9 +163,11 @@ public sealed class ShardAssigner
         return _leaving.Decide(node, shardName, waitedMs, view, _isNew, now);
     }
 
-    /// <summary>Performs the assignments, releases and zone repairs that are due.</summary>
+    /// <summary>
+    /// Does the work that is due: assigns data nodes to shards, releases nodes from their shards, and moves replicas to spread shards over availability zones.
+    /// </summary>
     /// <param name="view">The sentinel's view of the cluster.</param>
-    /// <param name="isNew">Whether there has never been a slot map.</param>
+    /// <param name="isNew">Whether the cluster is new and has never had a slot map.</param>
     /// <param name="now">The current time in milliseconds.</param>
     public void Tick(ClusterView view, bool isNew, long now)
     {
@@ -244,8 +247,8 @@ public sealed class ShardAssigner
     }
 
     /// <summary>
-    /// Whether at least half of a shard's nodes are up. Used when the shard has no quorum or its members are unknown; some of its initial nodes may have been
-    /// assigned elsewhere.
+    /// Whether at least half of a shard's intended number of nodes are up. Used if the shard has no quorum or its members are unknown. Half is enough because
+    /// some of its initial nodes may have been assigned to other shards.
     /// </summary>
     private bool IsHalfThere(Shard shard) => 2 * shard.Nodes.Count(node => !node.IsDown) >= _roster.NodesPerShard;
 }

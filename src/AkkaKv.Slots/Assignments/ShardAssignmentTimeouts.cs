@@ -30,6 +30,9 @@ internal sealed class ShardAssignmentTimeouts(long replaceAfterMs, int turn)
     /// <summary>Records when the sentinel started working. Only the first call counts.</summary>
     public void Start(long now) => _startedAt ??= now;
 
-    /// <summary>Whether the sentinel has run long enough to know the shards and their quorums. Before that it lets no node stop and forgets no shard.</summary>
+    /// <summary>
+    /// Whether the sentinel has run long enough to know the shards and their quorums. Until then, it does not give any node permission to stop, and does not
+    /// forget any shard.
+    /// </summary>
     public bool IsWarm(long now) => now - _startedAt >= WarmUpMs;
 }

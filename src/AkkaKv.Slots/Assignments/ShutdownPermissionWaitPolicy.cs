@@ -2,10 +2,10 @@ namespace AkkaKv.Slots;
 
 /// <summary>Decides how long a stopping data node waits for the sentinels' permission.</summary>
 /// <remarks>
-/// If the sentinels are silent, they may be restarting, or the whole cluster may be stopping. The other shards show which: while one of their nodes keeps
-/// running, the slots can still move there.
+/// If the sentinels do not answer, they may be restarting, or the whole cluster may be stopping. The stopping node tells these cases apart by asking other
+/// shards: as long as a node of another shard keeps running, slots can still be moved to that shard.
 /// </remarks>
-/// <param name="askedAt">When the stop was requested. Times are monotonic milliseconds.</param>
+/// <param name="askedAt">When the node was asked to stop. All times in this class are monotonic milliseconds.</param>
 /// <param name="timeoutMs">The longest wait for permission to stop, in milliseconds (<c>leave-timeout</c>).</param>
 /// <param name="now">The current monotonic time in milliseconds.</param>
 public sealed class ShutdownPermissionWaitPolicy(long askedAt, long timeoutMs, long now)
@@ -13,13 +13,13 @@ public sealed class ShutdownPermissionWaitPolicy(long askedAt, long timeoutMs, l
     /// <summary>If the sentinels do not answer a stopping node for this long, the node also asks other data nodes whether they keep running.</summary>
     private const long AskOthersAfterMs = 1_000;
 
-    /// <summary>A process that has not answered for this long counts as gone.</summary>
+    /// <summary>A stopping node considers the sentinels, or the other shards, gone if none of them has answered for this long.</summary>
     private const long SilenceMaxMs = 4_000;
 
     private long _sentinelHeardAt = now;
     private long _anyHeardAt = now;
 
-    /// <summary>The time since the stop was requested.</summary>
+    /// <summary>The milliseconds that have passed since the node was asked to stop.</summary>
     public long WaitedMs(long now) => now - askedAt;
 
     /// <summary>Records that a sentinel has answered the node's request to stop.</summary>
@@ -43,13 +43,15 @@ public enum ShutdownPermissionNextAction
     /// <summary>The node asks the sentinels for permission to stop.</summary>
     AskSentinels,
 
-    /// <summary>The stopping node asks both the sentinels and other data nodes.</summary>
+    /// <summary>The stopping node asks the sentinels for permission to stop, and asks other data nodes whether they keep running.</summary>
     AskAll,
 
-    /// <summary>The stopping node asks both the sentinels and other data nodes, and warns that no sentinel answers.</summary>
+    /// <summary>
+    /// The stopping node asks the sentinels for permission to stop, asks other data nodes whether they keep running, and warns that no sentinel answers.
+    /// </summary>
     WarnAndAskAll,
 
-    /// <summary>The node stops, because no sentinel and no other shard is left.</summary>
+    /// <summary>The node stops without the sentinels' permission, because neither a sentinel nor a data node of another shard answers any more.</summary>
     StopAlone,
 
     /// <summary>The node stops without permission, because <c>leave-timeout</c> has expired.</summary>

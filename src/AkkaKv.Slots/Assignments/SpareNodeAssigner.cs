@@ -5,7 +5,7 @@ internal sealed class SpareNodeAssigner(
     NodeRoster roster, NodeStopPolicy leaving, UnneededNodeReleaser release, ZoneRepairCoordinator repair, ShardAssignmentTimeouts times,
     IShardAssignerHost effects)
 {
-    /// <summary>How long spares of one zone wait for spares of other zones before they form a shard together.</summary>
+    /// <summary>How long spare nodes wait for spares from other availability zones before they form a shard that has several nodes in one zone.</summary>
     private const long OtherZonesMs = 5_000;
 
     private readonly Dictionary<string, long> _incompleteSince = new(StringComparer.Ordinal);
@@ -72,9 +72,9 @@ internal sealed class SpareNodeAssigner(
     }
 
     /// <summary>
-    /// Plans to reassign a quorum member that has restarted with an empty disk to its former shard. There is no delay if the shard lacks a majority, because
-    /// only a serving master can change the member list, so no other node could help. Nor is there one for the shard's master: it answers at its old address,
-    /// so its shard never appears to lack a node.
+    /// Plans to return a quorum member that restarted with an empty disk to its former shard. The usual delay is skipped if the shard lacks a majority: without
+    /// a serving master the member list cannot change, so no other node could help. It is also skipped if the restarted node was the master, which still
+    /// answers at its old address and so never appears to be missing.
     /// </summary>
     private SpareNodePlacement? PlanReturn(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
     {
@@ -85,7 +85,7 @@ internal sealed class SpareNodeAssigner(
                 continue;
             }
 
-            // If no node has the shard's files, empty nodes recreate it only on an operator's order.
+            // If no running node has a shard's data files, the shard is recreated from empty nodes only when an operator asks for it.
             var present = roster.PresentIn(shard.Name, now);
             if (present.Count == 0 || (roster.IsMajority(shard, present) && spare.Id != shard.Master.Id && !incomplete.Exists(one => one.Name == shard.Name)))
             {
@@ -127,8 +127,8 @@ internal sealed class SpareNodeAssigner(
     }
 
     /// <summary>
-    /// Whether spares should wait for nodes of other zones before they form a shard. Nodes that are started together do not arrive at the same moment, and a
-    /// short wait costs less than a zone repair.
+    /// Whether spare nodes should wait for nodes in other zones before they form a shard. Nodes that are started together do not join at the same moment, and a
+    /// short wait costs less than spreading the shard over more zones later.
     /// </summary>
     private bool AwaitsOtherZones(IReadOnlyList<ShardNode> founders, long now) =>
         CountZones(founders) < founders.Count && CountZones(roster.Nodes.Keys) > 1
@@ -153,7 +153,10 @@ internal sealed class SpareNodeAssigner(
     private bool IsNamedAsMaster(ShardNode spare, ClusterView view) =>
         view.Shards.Any(shard => shard.Master.Id == spare.Id && view.HasOrAwaitsSlots(shard.Name) && effects.IsWatched(shard.Name));
 
-    /// <summary>The node list sent to a new node: the master, other nodes up to the shard size with quorum members first, and the new node itself.</summary>
+    /// <summary>
+    /// Builds the shard's node list for a node that joins the shard: the master, then other nodes up to the shard size (quorum members first), then the joining
+    /// node.
+    /// </summary>
     private List<ShardNode> NodesForNewcomer(SpareNodePlacement placement)
     {
         var counting = roster.QuorumMembers.GetValueOrDefault(placement.ShardName, []);

@@ -15,7 +15,7 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepairCoordina
     /// <summary>Forgets a node that has disappeared.</summary>
     public void Forget(ShardNode node) => _surplusSince.Remove(node);
 
-    /// <summary>Dissolves the empty shards and releases the surplus nodes whose waiting time has passed.</summary>
+    /// <summary>Dissolves shards that have had no slots for long enough, and releases nodes that no shard has needed for long enough.</summary>
     public void Tick(ClusterView view, long now)
     {
         foreach (var shard in view.Shards)
@@ -39,8 +39,8 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepairCoordina
         _emptySince.TryAdd(shard.Name, now);
         var isLate = now - _emptySince[shard.Name] >= EmptyMaxMs + times.StaggerMs;
 
-        // Forget a shard without slots once it has no nodes left, or at once if its master has moved to another shard, where this shard's monitor would
-        // interfere.
+        // Forget a shard without slots once it has no nodes left. Forget it immediately if its master has moved to another shard, because the old shard's
+        // monitor would interfere with that node.
         if ((left.Count == 0 && (isLate || (!isNew && times.IsWarm(now)))) || roster.IsMasterElsewhere(shard, now))
         {
             effects.Log($"{shard.Name} has no slots and no nodes any more, and is forgotten");
@@ -58,8 +58,8 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepairCoordina
     }
 
     /// <summary>
-    /// Whether a new shard without slots may still start working. Before the first slot map, shards get time to load their files. A shard added later has no
-    /// data to load, so it must be able to serve, or its nodes are released.
+    /// Whether a new shard that has no slots yet should be kept, because it may still start serving. Before the cluster's first slot map exists, shards get
+    /// time to load their files. A shard added later has no data to load, so it is kept only if it can already serve.
     /// </summary>
     private bool MayBegin(Shard shard, ClusterView view, long now) =>
         view.Map is null ? roster.KeepsWorking(shard, now) && !roster.IsMasterElsewhere(shard, now) : roster.CanServe(shard, now);
@@ -90,7 +90,10 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepairCoordina
         node.ShardName.Length > 0 && now - node.Since >= EmptyMaxMs + times.StaggerMs && !effects.IsWatched(node.ShardName)
         && (!view.HasOrAwaitsSlots(node.ShardName) || WasBeingRecreated(node.ShardName, now));
 
-    /// <summary>Whether a shard that an operator has removed was being recreated from empty nodes, none of which has had contact with a master yet.</summary>
+    /// <summary>
+    /// Whether an operator has removed the shard, and all of its remaining nodes have lost their data and have not reached a master since. Such nodes were
+    /// trying to recreate the shard.
+    /// </summary>
     private bool WasBeingRecreated(string shardName, long now) =>
         effects.IsRemoved(shardName) && roster.PresentIn(shardName, now).TrueForAll(node => roster.Nodes[node].ConfiguredMembers.Count > 0);
 }

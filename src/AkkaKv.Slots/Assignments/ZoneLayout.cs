@@ -32,7 +32,7 @@ public sealed record ShardWithZones(string Name, IReadOnlyList<NodeWithZone> Mem
 
 /// <summary>A node that is not a member of any shard.</summary>
 /// <param name="Node">The free data node, with its zone.</param>
-/// <param name="ShardName">The shard whose master the node replicates, although the node is not one of the shard's members; empty for a spare.</param>
+/// <param name="ShardName">For a replica that is not a member of its master's shard, the name of that shard; empty for a spare.</param>
 public sealed record AssignableDataNode(NodeWithZone Node, string ShardName);
 
 /// <summary>The shards and zones of all data nodes, in the same order at every sentinel.</summary>
@@ -52,7 +52,7 @@ public sealed record ZoneLayout(IReadOnlyList<ShardWithZones> Shards, IReadOnlyL
     public override int GetHashCode() => HashCode.Combine(Shards.Count, Free.Count);
 }
 
-/// <summary>One change of a shard's members.</summary>
+/// <summary>One change to a shard's membership during a zone repair: a node joins, a replica leaves, or both.</summary>
 /// <param name="ShardName">The name of the shard whose members change.</param>
 /// <param name="Incoming">The free node that joins the shard; null if no node joins.</param>
 /// <param name="Outgoing">The replica that leaves the shard after the incoming node has joined; null if no replica leaves.</param>

@@ -8,7 +8,10 @@ internal sealed class ZoneLayoutReader(NodeRoster roster, ShardAssignmentTimeout
 {
     private Dictionary<ShardNode, long> _downSince = [];
 
-    /// <summary>Builds the current zone layout; null while a member is down, stopping or on an earlier release, or a shard is unknown.</summary>
+    /// <summary>
+    /// Builds the current layout of the shards' nodes over availability zones. Returns null while a shard's state is unknown, or one of its nodes is down,
+    /// stopping or running an older release.
+    /// </summary>
     public ZoneLayout? Read(ClusterView view, long now)
     {
         _downSince = view.Shards.SelectMany(shard => shard.Replicas).Where(node => node.IsDown).Distinct()
@@ -39,7 +42,10 @@ internal sealed class ZoneLayoutReader(NodeRoster roster, ShardAssignmentTimeout
             .Select(node => new AssignableDataNode(roster.Locate(node), roster.Nodes[node].ShardName))]);
     }
 
-    /// <summary>Whether a node follows its shard's master, has every write that it confirmed, and has the latest member list.</summary>
+    /// <summary>
+    /// Whether a replica is in sync with its shard: it replicates from the shard's master, still has every write that it confirmed, and knows the latest list
+    /// of quorum members.
+    /// </summary>
     public bool IsInStep(ShardNode node, Shard shard, long now) =>
         roster.ConditionOf(node) is { } condition && condition.Source == shard.Master && shard.Nodes.Contains(node) && !roster.MayLackWrites(node, shard, now)
         && condition.Members.SequenceEqual(roster.QuorumMembers.GetValueOrDefault(shard.Name, []));

@@ -14,7 +14,7 @@ public sealed class ZonePlanner(int nodesPerShard)
 
     private const int StepsMax = 3;
 
-    /// <summary>Plans the next zone repair step; null if no step helps.</summary>
+    /// <summary>Plans the next change of shard members that helps every shard survive the loss of an availability zone; null if no change helps.</summary>
     public ZoneRepairStep? Next(ZoneLayout layout)
     {
         if (!layout.Shards.SelectMany(shard => shard.Members).Concat(layout.Free.Select(free => free.Node)).DistinctBy(node => node.Zone).Skip(1).Any())
@@ -36,15 +36,15 @@ public sealed class ZonePlanner(int nodesPerShard)
     }
 
     /// <summary>
-    /// Finds a shard that is one member short and may have lent a replica to another shard. Without a quorum, only a shard that is entirely in one zone lends
-    /// replicas, so no other shard is considered.
+    /// Finds a shard that lacks one member, possibly because it lent a replica to another shard. A shard without quorum writes is considered only if it is
+    /// entirely in one zone, because otherwise it never lends a replica.
     /// </summary>
     public ShardWithZones? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard =>
         shard.Members.Count == nodesPerShard - 1 && shard.Members.Count >= LenderMembersMin && (shard.HasQuorum || Cost(shard, shard.Members[0]) > 0));
 
     /// <summary>
-    /// Finds the shortest sequence of zone repair steps that starts with a node that belongs to no shard. Each later step uses the node that the previous step
-    /// replaced.
+    /// Finds the shortest sequence of member replacements that spreads a shard better across zones. The first replacement brings in a node that is no shard's
+    /// member; each later one brings in the node that was just replaced.
     /// </summary>
     private (ZoneRepairStep First, int Steps)? Replace(ZoneLayout layout)
     {
@@ -95,8 +95,8 @@ public sealed class ZonePlanner(int nodesPerShard)
     }
 
     /// <summary>
-    /// If a free node's zone does not suit the shard that lacks a member, plans to swap that node into another shard, which frees a member of that shard
-    /// instead. Null if no swap is needed or helps.
+    /// Handles a shard that lacks a member but already has enough members in the available node's zone. Plans to put that node into another shard instead,
+    /// which frees one of that shard's replicas for the first shard. Returns null if no such swap is needed or helps.
     /// </summary>
     private ZoneRepairStep? Exchange(ShardWithZones lacking, NodeWithZone node, ZoneLayout layout) => Cost(lacking, node) == 0 ? null
         : Openings(Complete(layout).Where(other => other.Name != lacking.Name), node)
@@ -107,8 +107,8 @@ public sealed class ZonePlanner(int nodesPerShard)
             .FirstOrDefault().Step;
 
     /// <summary>
-    /// Plans the removal of a shard's surplus member. A member replacement leaves one behind if the shard has no quorum or its master changed halfway. A
-    /// surplus member that is not in the way of a zone repair stays, because an operator may have added it.
+    /// Plans the removal of a shard's extra member, which a member replacement leaves behind if the shard does not use quorum writes or its master changed
+    /// midway. The member is removed only if that helps to spread shards across zones, because an operator may have added it on purpose.
     /// </summary>
     private ZoneRepairStep? Trim(ZoneLayout layout)
     {
@@ -139,9 +139,7 @@ public sealed class ZonePlanner(int nodesPerShard)
 
     private bool Improves(ShardWithZones shard, NodeWithZone incoming) => shard.Replicas.Any(replica => Gain(shard, incoming, replica) > 0);
 
-    /// <summary>
-    /// The benefit of replacing one member of a shard with another node: the drop (1, 0 or -1) in the number of members that exceed the shard's limit per zone.
-    /// </summary>
+    /// <summary>How much replacing a shard member with another node reduces the number of members above the shard's per-zone limit: 1, 0 or -1.</summary>
     private int Gain(ShardWithZones shard, NodeWithZone incoming, NodeWithZone outgoing) =>
         (CountIn(shard, outgoing.Zone) > PerZoneMax(shard) ? 1 : 0) - Cost(shard, incoming);
 

@@ -1,10 +1,12 @@
 namespace AkkaKv.Slots;
 
-/// <summary>Carries out the steps of the <see cref="ZonePlanner"/>, one at a time in the whole cluster.</summary>
+/// <summary>
+/// Carries out the node moves that <see cref="ZonePlanner"/> plans to spread shards over availability zones, one at a time in the whole cluster.
+/// </summary>
 /// <remarks>
-/// Each instruction of a zone repair is derived from the current layout, so any sentinel can continue the repair. While a member is down, no step is taken and
-/// the normal rules refill the shards. Write safety does not depend on this class: a master changes its quorum safely whatever instructions it gets, and a
-/// quorum member refuses to leave.
+/// Each instruction to move a node between shards is derived from the cluster's current layout, so any sentinel can continue a zone repair. While a shard
+/// member is down, the repair pauses and the normal assignment rules refill the shards. Write safety does not depend on this class: a master changes its quorum
+/// safely whatever it is told, and a quorum member refuses to leave.
 /// </remarks>
 internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
@@ -12,20 +14,20 @@ internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTi
     private const long CalmMs = 5_000;
 
     /// <summary>
-    /// How long the cluster must have been stable before zone repair takes a replica from one shard for another. It is longer than the usual wait, because more
-    /// nodes may be about to start or restart.
+    /// How long the cluster must have been stable before a replica is moved from one shard to another to improve their spread over availability zones. It is
+    /// longer than for other zone repairs, because more nodes may be about to start or restart.
     /// </summary>
     private const long CalmBeforeLendingMs = 30_000;
 
     /// <summary>
-    /// The time limit for one step of spreading replicas over zones. A step that exceeds it is suspended for equally long, so that the node it had reserved can
-    /// be assigned elsewhere.
+    /// The time limit for one node move that spreads a shard over availability zones. A move that exceeds the limit is suspended for the same time again, so
+    /// that its node can be assigned elsewhere.
     /// </summary>
     private const long StepMaxMs = 30 * 60_000;
 
     /// <summary>
-    /// The maximum number of times that the delay before resending a zone repair instruction doubles. The delay grows because another sentinel, which sees the
-    /// cluster differently, may keep undoing the instruction.
+    /// The limit on how often the backoff for resending an instruction to move a node between shards doubles. The backoff is needed because another sentinel,
+    /// which sees the cluster differently, may keep undoing the instruction.
     /// </summary>
     private const int DoublingsMax = 10;
 
@@ -41,7 +43,9 @@ internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTi
 
     private enum ZoneRepairStage
     {
-        /// <summary>The first stage of moving a node for zone repair: the node leaves its old shard, which does not need it.</summary>
+        /// <summary>
+        /// The first stage of moving a node to spread shards evenly over availability zones: the node leaves its old shard, which does not need it.
+        /// </summary>
         Release,
 
         /// <summary>The stage of a zone repair in which the node being moved becomes a replica in its new shard.</summary>
@@ -66,7 +70,9 @@ internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTi
         : $"to spread the shards over the zones, "
             + $"{step}{(_active is not null ? "" : IsOn ? "; this has taken too long, and is tried again later" : " when the balance is resumed")}";
 
-    /// <summary>Finds the current zone repair step, and sends its next instruction to the nodes if that is due.</summary>
+    /// <summary>
+    /// Determines the next node move needed to spread shards over availability zones, and sends the move's next instruction to the nodes if it is due.
+    /// </summary>
     public void Tick(ClusterView view, long now)
     {
         var layout = _survey.Read(view, now);

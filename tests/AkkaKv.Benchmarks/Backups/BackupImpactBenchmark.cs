@@ -42,7 +42,9 @@ internal static class BackupImpactBenchmark
         table.Print($"three shards, {options.Keys:N0} keys");
     }
 
-    /// <summary>Measures a master under redis-benchmark's SET, alternately with one replica and with a backup that follows it.</summary>
+    /// <summary>
+    /// Compares a master's CPU time under redis-benchmark's SET load when it feeds one replica and when it feeds a continuous backup (<c>backup follow</c>).
+    /// </summary>
     public static void MeasureFollower(BackupBenchmarkOptions options)
     {
         if (!RedisBenchmark.CanCompare("redis-benchmark"))

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Benchmarks.Cache;
 
-/// <summary>Sends the numbered requests to a server at a steady rate, and counts the results.</summary>
+/// <summary>Sends the cache benchmark's sequence of requests to a server at a steady rate, and counts hits, misses and refused writes.</summary>
 internal sealed class CacheLoadGenerator(int port, int rate, CacheBenchmarkWorkload cache)
 {
     private const int AtOnceMax = 500;
@@ -103,7 +103,7 @@ internal sealed class CacheLoadGenerator(int port, int rate, CacheBenchmarkWorkl
             }
             catch (SocketException)
             {
-                // The server is still busy with its snapshot.
+                // The receive timed out, because the server is still producing its snapshot. Keep waiting.
             }
         }
 

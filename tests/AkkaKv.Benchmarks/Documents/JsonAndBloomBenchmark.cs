@@ -8,8 +8,8 @@ using static AkkaKv.Benchmarks.Documents.SampleDocuments;
 namespace AkkaKv.Benchmarks.Documents;
 
 /// <summary>
-/// Compares JSON documents with hashes, and Bloom filters with sets, on one AkkaKv node, because no build of Redis with its modules is available. The requests
-/// take turns in random order, and a ratio is the median of the rounds' ratios.
+/// Benchmarks JSON documents against hashes, and Bloom filters against sets, on one AkkaKv node, because no Redis build with modules is available for
+/// comparison. Each round measures the requests in random order, and each reported ratio is the median over the rounds.
 /// </summary>
 internal static class JsonAndBloomBenchmark
 {

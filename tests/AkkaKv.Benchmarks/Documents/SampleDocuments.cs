@@ -23,7 +23,7 @@ internal static class SampleDocuments
     /// <summary>An object of 1 KB with strings, integers and decimals.</summary>
     public static string Record { get; } = $"{{{string.Join(',', Fields.Select(member => $"\"{member.Name}\":{member.Value}"))}}}";
 
-    /// <summary>The arguments of an HSET that makes a hash of the same fields.</summary>
+    /// <summary>The HSET arguments for a hash with the same fields and values as the 1 KB JSON document <c>Record</c>.</summary>
     public static string RecordAsHash => string.Join(' ', Fields.Select(member => $"{member.Name} {member.Value.Trim('"')}"));
 
     /// <summary>A 1 MB JSON object whose members are 1 KB objects.</summary>

@@ -4,7 +4,10 @@ namespace AkkaKv.Benchmarks.Engine;
 /// Commands that must not allocate, with their data. Commands that add are paired with commands that remove, so the size of the data stays constant.
 /// </summary>
 /// <param name="Name">The workload's label in the result table.</param>
-/// <param name="Prepare">Commands that are repeated to fill an empty data set; if there are none, the data set of numbered strings is used.</param>
+/// <param name="Prepare">
+/// The commands that are run repeatedly to fill an empty database before the measurement. If there are none, the workload runs on the large data set of string
+/// keys.
+/// </param>
 /// <param name="Commands">The measured commands; each counts as one operation.</param>
 internal sealed record EngineBenchmarkWorkload(string Name, string[] Prepare, string[] Commands)
 {

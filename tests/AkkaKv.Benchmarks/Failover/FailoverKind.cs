@@ -12,7 +12,7 @@ internal enum FailoverKind
     /// <summary>The master's host is cut off from all others, and packets to it are dropped.</summary>
     Cut,
 
-    /// <summary>A sentinel is asked for a coordinated failover.</summary>
+    /// <summary>A sentinel is asked for a planned failover, which it coordinates with the running master.</summary>
     Coordinated,
 
     /// <summary>FAILOVER is sent to the master itself, and no sentinel is asked.</summary>

@@ -141,7 +141,7 @@ internal sealed class FailoverTrials : IDisposable
         switch (kind)
         {
             case FailoverKind.Kill:
-                // Avoid the kill program: its start and exit would take processor time from the failover.
+                // Kill the master with a direct system call, because starting the external kill program would take processor time from the failover.
                 using (var master = Process.GetProcessById(process))
                 {
                     master.Kill();
@@ -162,7 +162,7 @@ internal sealed class FailoverTrials : IDisposable
                 break;
         }
 
-        // Wait before searching the logs for the timeline, which would take processor time from the failover.
+        // Wait before searching the logs for the failover's timeline, because the search would take processor time from the running failover.
         Thread.Sleep(200);
         Await("the timeline", () => TimelineAfter(seen) is not null);
         var written = writer.Written;

@@ -17,7 +17,7 @@ internal sealed partial class NetworkNamespaceTestbed : IDisposable
 
     private static readonly string[] Programs = ["ip", "unshare", "nsenter", "setpriv"];
 
-    // Each process keeps one host's namespace alive until its standard input is closed.
+    // For each simulated host, a process that keeps the host's network namespace alive until the process's standard input is closed.
     private readonly Dictionary<IPAddress, Process> _hosts = [];
 
     private NetworkNamespaceTestbed()
@@ -28,7 +28,9 @@ internal sealed partial class NetworkNamespaceTestbed : IDisposable
         Run("ip", "link", "set", Bridge, "up");
     }
 
-    /// <summary>The address of the host that runs the trials and all processes that are never cut off.</summary>
+    /// <summary>
+    /// The address of the central simulated host, which runs the failover trials and every process that is never partitioned from the network.
+    /// </summary>
     public static IPAddress Center { get; } = Address(1);
 
     /// <summary>Why this machine cannot create the network; null if it can.</summary>

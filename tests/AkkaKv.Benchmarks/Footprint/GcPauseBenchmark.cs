@@ -45,7 +45,8 @@ internal static class GcPauseBenchmark
     /// <summary>Puts the first node under load, and returns each node's longest GC pause.</summary>
     private static List<(string, double)> Measure((string Name, int Port)[] nodes, FootprintBenchmarkOptions options)
     {
-        // A node notices a GC pause only at its next tick, so wait: a pause from startup could otherwise be counted after the reset.
+        // Wait before resetting the statistics. A node records a GC pause only at its next timer tick, so a pause from startup could otherwise be counted after
+        // the reset.
         Thread.Sleep(Step);
         foreach (var (_, port) in nodes)
         {

@@ -18,7 +18,10 @@ internal sealed record LatencyBenchmarkOptions
 
     public required string AkkaKvProgram { get; init; }
 
-    /// <summary>The request rate per second; 0 derives it from a measurement.</summary>
+    /// <summary>
+    /// The number of GET requests per second. If 0, the benchmark uses half of redis-server's measured maximum, or a fixed rate if redis-server is not
+    /// available.
+    /// </summary>
     public required int Rate { get; init; }
 
     public required int Seconds { get; init; }

@@ -25,7 +25,9 @@ internal sealed class OpenLoopLoad : IDisposable
 
     /// <param name="port">The server's port on this machine.</param>
     /// <param name="connections">The number of connections, which send requests in turn.</param>
-    /// <param name="keys">The server has keys with numbers below this, each with a value of <see cref="PrefilledBenchmarkStore.ValueLength"/> bytes.</param>
+    /// <param name="keys">
+    /// The number of keys on the server. They are numbered from 0, and each has a value of <see cref="PrefilledBenchmarkStore.ValueLength"/> bytes.
+    /// </param>
     public OpenLoopLoad(int port, int connections, int keys)
     {
         _keys = keys;

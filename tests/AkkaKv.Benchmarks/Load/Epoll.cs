@@ -4,7 +4,8 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Benchmarks.Load;
 
 /// <summary>
-/// Linux's level-triggered epoll, and socket calls that never block. .NET's sockets would cost the load generator as much as a request costs a server.
+/// Wraps Linux's level-triggered epoll and non-blocking socket calls for the load generator. With .NET's sockets, each request would cost the generator as much
+/// as it costs the server under test.
 /// </summary>
 internal sealed unsafe partial class Epoll : IDisposable
 {

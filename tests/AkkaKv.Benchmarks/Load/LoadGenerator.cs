@@ -9,7 +9,7 @@ namespace AkkaKv.Benchmarks.Load;
 /// <summary>The measurements of one <see cref="LoadGenerator"/> run.</summary>
 /// <param name="Requests">Requests that were answered.</param>
 /// <param name="Seconds">The time from the first request to the last reply.</param>
-/// <param name="GeneratorLoad">The share of a processor that the generator used.</param>
+/// <param name="GeneratorLoad">The fraction of one CPU core that the load generator used.</param>
 /// <param name="Latencies">The time from the start of each batch to its last reply.</param>
 internal sealed record LoadResult(long Requests, double Seconds, double GeneratorLoad, LatencyHistogram Latencies)
 {

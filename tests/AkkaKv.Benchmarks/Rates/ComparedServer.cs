@@ -62,7 +62,7 @@ internal sealed class ComparedServer : IDisposable
     private long Stock =>
         Test.Effect == DataSetGrowthKind.Shrinks ? Math.Max(Keys, 10L * Math.Max(2 * _options.Requests, _options.Pipelines.Append(16).Max())) : Keys;
 
-    /// <summary>Fills the data set and warms the server up. Returns why it cannot take part in this test, or null.</summary>
+    /// <summary>Fills the data set and warms the server up. Returns null on success, or the reason why the server cannot take part in this benchmark.</summary>
     public string? Prepare(ThroughputTestCase test) => InTurn(test, () =>
     {
         using var connection = new RespConnection(_server.Port);
@@ -156,7 +156,7 @@ internal sealed class ComparedServer : IDisposable
         return Enumerable.Range(0, 5).All(_ => Run(generator, Batch(16), TimeSpan.Zero).ProcessorMicroseconds > TooSlowMicroseconds);
     }
 
-    // Builds the benchmark's batch of requests. For the no-op baseline server, XADD's <c>*</c> argument is replaced, because that server would count it as the
+    // Builds the benchmark's batch of requests. For the no-op baseline server, XADD's * argument is replaced, because that server would count it as the
     // start of another request.
     private RequestBatch Batch(int pipeline) => new(Side == ComparedServerKind.Floor ? Test.Request.Replace('*', '0') : Test.Request, pipeline, Keys);
 

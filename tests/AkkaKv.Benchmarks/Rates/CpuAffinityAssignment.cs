@@ -23,7 +23,7 @@ internal sealed partial class CpuAffinityAssignment
     /// <summary>Processes that this thread starts from now on inherit the servers' processors, and size their thread pools for them.</summary>
     public void MoveToServers()
     {
-        // On a single processor .NET waits ten times as long before it optimises hot code, which would only lengthen the warm-up.
+        // Turn off .NET's tenfold delay before it optimises hot code on a single processor, because the delay would only lengthen the warm-up.
         Environment.SetEnvironmentVariable("DOTNET_TC_DelaySingleProcMultiplier", "1");
         MoveTo(_allowed[..^1]);
     }

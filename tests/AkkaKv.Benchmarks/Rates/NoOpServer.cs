@@ -15,7 +15,7 @@ internal static class NoOpServer
     private const int ListenerTag = 0;
     private const string Reply = "+OK\r\n";
 
-    /// <summary>Serves until the process is killed.</summary>
+    /// <summary>Runs the no-op baseline server on the given port until the process is killed.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static int Execute(int port)
     {

@@ -5,7 +5,7 @@ namespace AkkaKv.Benchmarks.Rates;
 /// <summary>The result of a comparison as Markdown, with a table for each pipeline depth.</summary>
 internal sealed class RateTables(List<ComparedServer> contenders, List<ThroughputCaseResult> cases, SideBySideBenchmarkOptions options)
 {
-    /// <summary>Formats a series as thousands of requests per second, and microseconds of processor time per request.</summary>
+    /// <summary>Formats a server's median measurements as thousands of requests per second, and microseconds of processor time per request.</summary>
     public static string Figures(ServerMeasurements series) =>
         $"{MarkdownTable.Number(series.Median(sample => sample.Rate) / 1000)}{(series.IsStarved ? "†" : "")} / "
             + $"{series.Median(sample => sample.ProcessorMicroseconds):F2}";

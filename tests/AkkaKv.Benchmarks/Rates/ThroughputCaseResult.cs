@@ -14,10 +14,12 @@ internal sealed record ThroughputRoundResult(
 /// <summary>The measurements from all rounds of one benchmark case on one server.</summary>
 internal sealed record ServerMeasurements(ComparedServer Server, List<ThroughputRoundResult> Rounds)
 {
-    /// <summary>The processor load at which a server counts as saturated. Below it, the server has waited for requests.</summary>
+    /// <summary>
+    /// The CPU load, as a fraction of one processor, at which a server counts as saturated. A lower load means that the server spent time waiting for requests.
+    /// </summary>
     public const double Saturated = 0.9;
 
-    /// <summary>Whether the load generator or the machine limited the rate, and not the server.</summary>
+    /// <summary>Whether the measured throughput was limited by the load generator or the machine rather than by the server.</summary>
     public bool IsStarved => Median(sample => sample.ServerLoad) < Saturated;
 
     public double Median(Func<ThroughputRoundResult, double> figure) => MedianWithConfidenceInterval.Of(Rounds.Select(figure)).Median;
@@ -26,11 +28,11 @@ internal sealed record ServerMeasurements(ComparedServer Server, List<Throughput
 /// <summary>The results of one throughput test at one pipeline depth, for all servers that took part.</summary>
 internal sealed record ThroughputCaseResult(ThroughputTestCase Test, int Pipeline, ServerMeasurements[] Series)
 {
-    /// <summary>AkkaKv's rate divided by that of the fastest server in the given role; null if no such server took part.</summary>
+    /// <summary>The ratio of AkkaKv's throughput to that of the fastest compared server of the given kind; null if no such server was measured.</summary>
     public MedianWithConfidenceInterval? RateOver(ComparedServerKind side) =>
         Over(On(side).MaxBy(series => series.Median(sample => sample.Rate)), sample => sample.Rate);
 
-    /// <summary>AkkaKv's processor time divided by that of the cheapest server in the given role.</summary>
+    /// <summary>The ratio of AkkaKv's processor time to that of the most CPU-efficient compared server of the given kind.</summary>
     public MedianWithConfidenceInterval? ProcessorOver(ComparedServerKind side) => CostOver(side, sample => sample.ProcessorMicroseconds);
 
     /// <summary>

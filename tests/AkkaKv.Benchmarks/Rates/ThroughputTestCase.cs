@@ -3,7 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Benchmarks.Rates;
 
-/// <summary>What a test's requests do to the size of the data set, which must be undone between rounds.</summary>
+/// <summary>Whether a benchmark test's requests grow or shrink the data set. Any such change must be undone between the benchmark's rounds.</summary>
 internal enum DataSetGrowthKind
 {
     None,
@@ -57,7 +57,7 @@ internal sealed record ThroughputTestCase(string Name, string Request, string? F
 
     public int Connections { get; init; } = 50;
 
-    /// <summary>The most keys that the test uses, whatever <c>--keys</c> says.</summary>
+    /// <summary>The maximum number of keys that this benchmark test uses, even if <c>--keys</c> is larger.</summary>
     public int KeysMax { get; private init; } = int.MaxValue;
 
     public bool IsLarge => KeysMax != int.MaxValue;

@@ -3,7 +3,7 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Replication;
 
-/// <summary>One master with many keys, to which replicas of the same kind attach.</summary>
+/// <summary>A replication benchmark: starts a master with many keys, and attaches replicas that run the same server software.</summary>
 internal sealed class ReplicationTrial : IDisposable
 {
     private const int SetsOfLoad = 2_000_000;
@@ -99,7 +99,7 @@ internal sealed class ReplicationTrial : IDisposable
         return Stopwatch.GetElapsedTime(start).TotalMilliseconds;
     }
 
-    /// <summary>Waits until all replicas have caught up; returns the milliseconds.</summary>
+    /// <summary>Waits until all replicas have caught up with the master, and returns the time waited in milliseconds.</summary>
     private double AwaitAll()
     {
         var start = Stopwatch.GetTimestamp();

@@ -10,7 +10,7 @@ internal static class SnapshotDiscardingReplica
 {
     private const int EndMarkLength = 40;
 
-    /// <summary>Returns when the whole snapshot was received.</summary>
+    /// <summary>Requests a full resynchronisation from a master, and returns once the whole snapshot has been received.</summary>
     public static void ReadAll(int port)
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);

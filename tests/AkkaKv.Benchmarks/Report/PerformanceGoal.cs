@@ -5,7 +5,7 @@ namespace AkkaKv.Benchmarks.Report;
 /// generator.
 /// </summary>
 /// <param name="What">The name of the measured figure.</param>
-/// <param name="Limit">The value that still meets the goal.</param>
+/// <param name="Limit">The goal's threshold: the worst measured value that still meets it.</param>
 /// <param name="IsMinimum">Whether the goal's limit is a minimum, so that higher values are better.</param>
 internal sealed record PerformanceGoal(string What, double Limit, bool IsMinimum = false)
 {
@@ -46,7 +46,7 @@ internal sealed record PerformanceGoal(string What, double Limit, bool IsMinimum
 
     private string RowStart => $"| {What} | {(IsMinimum ? "at least" : "at most")} {Limit} |";
 
-    /// <summary>Finds this goal's table row among the recorded rows.</summary>
+    /// <summary>Returns this performance goal's row of the report table from the recorded results, or a "not measured" row if there is none.</summary>
     public string RowIn(IEnumerable<string> recorded) =>
         recorded.FirstOrDefault(row => row.StartsWith(RowStart, StringComparison.Ordinal)) ?? $"{RowStart} not measured | |";
 

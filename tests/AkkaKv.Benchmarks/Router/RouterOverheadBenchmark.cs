@@ -9,7 +9,7 @@ namespace AkkaKv.Benchmarks.Router;
 /// </summary>
 internal static class RouterOverheadBenchmark
 {
-    /// <summary>The request count of the first run, which only estimates the rate. It is multiplied by the pipeline depth.</summary>
+    /// <summary>The number of requests, per unit of pipeline depth, in the trial run that estimates the request rate.</summary>
     private const int ProbeRequests = 10_000;
 
     private static readonly (string Test, int Pipeline)[] Rows = [("GET", 1), ("SET", 1), ("GET", 16), ("SET", 16)];

@@ -44,7 +44,7 @@ internal static class SearchBenchmark
 
     private static void MeasureStalls(SampleIndex index)
     {
-        // Code is compiled when it first runs, which would count as a stall.
+        // Warm up by running each request once, so that JIT compilation is not measured as a stall.
         index.Call("HSET warm:0 tag a number 1 text word1");
         index.Call("FT.CREATE warm PREFIX 1 warm: SCHEMA tag TAG number NUMERIC text TEXT");
         index.Call("FT.INFO warm");

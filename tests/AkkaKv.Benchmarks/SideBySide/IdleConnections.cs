@@ -10,7 +10,7 @@ internal static class IdleConnections
     // time.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromSeconds(8);
 
-    /// <summary>Opens connections, sends a PING on each, waits, and tells by how much the server has grown.</summary>
+    /// <summary>Opens connections, sends a PING on each, waits, and returns the growth of the server's memory per connection.</summary>
     public static MemoryPerStoredItem Measure(ServerProcess server, int count)
     {
         using var connection = new RespConnection(server.Port);

@@ -4,8 +4,8 @@ using AkkaKv.Benchmarks.Report;
 namespace AkkaKv.Benchmarks.SideBySide;
 
 /// <summary>
-/// Resident memory by which a server grows for many keys, many small hashes, one large sorted set, and idle connections: an AkkaKv node, Redis and Valkey, each
-/// in a fresh process. used_memory is what the server says itself.
+/// Measures how much the resident memory of AkkaKv, Redis and Valkey grows for many keys, many small hashes, one large sorted set, and idle connections. Each
+/// server runs in a fresh process; used_memory is the server's own figure.
 /// </summary>
 internal static class MemoryUsageBenchmark
 {
@@ -107,5 +107,5 @@ internal static class MemoryUsageBenchmark
 
 /// <summary>The memory that one stored item takes.</summary>
 /// <param name="Used">Bytes per item according to the server's used_memory.</param>
-/// <param name="Resident">Bytes per item by the growth of resident memory.</param>
+/// <param name="Resident">The growth of the server's resident memory, in bytes per stored item.</param>
 internal sealed record MemoryPerStoredItem(double Used, double Resident);

@@ -10,6 +10,6 @@ internal sealed record RedisBenchmarkCase(string Name, string[] Arguments)
 
     public const int Clients = 50;
 
-    /// <summary>redis-benchmark's own test of a command.</summary>
+    /// <summary>Creates a benchmark case that runs redis-benchmark's built-in test for a command.</summary>
     public static RedisBenchmarkCase Of(string command) => new(command, ["-t", command.ToLowerInvariant()]);
 }

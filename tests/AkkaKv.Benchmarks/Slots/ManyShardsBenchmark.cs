@@ -92,7 +92,7 @@ internal static class ManyShardsBenchmark
                 + $"| {other.Refused} |");
         }
 
-        // The slot in the middle of the shard's range.
+        // Creates a client that writes to the hash slot in the middle of the given shard's slot range.
         WriteGapMeasuringClient WriterAt(int shard) => new(topology.RouterPort, $"{{{tags[(int)((shard + 0.5) * KeySlot.Count / options.Shards)]}}}");
     }
 }

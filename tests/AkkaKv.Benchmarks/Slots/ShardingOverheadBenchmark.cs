@@ -18,8 +18,8 @@ internal static class ShardingOverheadBenchmark
         ("SET", 16, 400_000, ClientConnectionMode.Router), ("GET", 16, 400_000, ClientConnectionMode.Router), ("SET", 1, 40_000, ClientConnectionMode.Router),
         ("GET", 1, 40_000, ClientConnectionMode.Router),
 
-        // Short runs skip the cases that connect directly to the masters, because with threads redis-benchmark checks only four times a second whether it is
-        // done.
+        // Short benchmark runs skip the cases that connect directly to the masters. Multithreaded redis-benchmark checks for completion only four times a
+        // second, which is too coarse to time a short run.
         ("SET", 16, 1_200_000, ClientConnectionMode.MastersByThreads), ("GET", 16, 1_200_000, ClientConnectionMode.MastersByThreads),
         ("SET", 16, 1_200_000, ClientConnectionMode.Masters),
         ("GET", 16, 1_200_000, ClientConnectionMode.Masters),

@@ -1,8 +1,8 @@
 namespace AkkaKv.Benchmarks.Vectors;
 
 /// <summary>
-/// Seeded vectors that resemble embeddings: they lie in clusters, and within a cluster they vary mostly along a few directions of its own, with a little noise
-/// in all others.
+/// Generates reproducible random vectors that resemble embeddings. The vectors form clusters; each cluster spreads mainly along a few directions, with a little
+/// noise in all others.
 /// </summary>
 internal sealed class ClusteredVectors
 {

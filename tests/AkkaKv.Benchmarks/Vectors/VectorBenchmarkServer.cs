@@ -4,7 +4,10 @@ using AkkaKv.Benchmarks.SideBySide;
 
 namespace AkkaKv.Benchmarks.Vectors;
 
-/// <summary>A server that keeps vectors in a graph with M 16 and EF 200, and answers pipelined queries for the ten nearest.</summary>
+/// <summary>
+/// A server in the vector search benchmark. It indexes vectors in an HNSW graph built with M=16 and EF=200, and answers pipelined queries for the ten nearest
+/// neighbours.
+/// </summary>
 internal abstract class VectorBenchmarkServer(ServerProcess server, float[][] queries) : IDisposable
 {
     protected const int Neighbours = 10;

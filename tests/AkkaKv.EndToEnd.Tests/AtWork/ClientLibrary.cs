@@ -71,7 +71,9 @@ public sealed record ClientLibrary(string Name, string Program, string Script, p
         return TestProcess.Start(Program, [ScriptPath, .. name, way, .. ports.Select(port => $"{port}")]);
     }
 
-    /// <summary>Waits until the script has completed a newly added job. Returns the failure, or null.</summary>
+    /// <summary>
+    /// Waits until the client library's test script has completed a newly added job. Returns a description of the failure, or null on success.
+    /// </summary>
     public static async Task<string?> GoOnAsync(TestProcess program, int round, string kind, TimeSpan patience)
     {
         try

@@ -52,7 +52,9 @@ public sealed class ClusterCounterClient : IAsyncDisposable
         return new ClusterCounterClient("StackExchange.Redis", async key => $"{await connection.GetDatabase().StringIncrementAsync(key)}", connection.Dispose);
     }
 
-    /// <summary>Waits until all counters advance again. Returns the errors and the out-of-sequence counts since the last call.</summary>
+    /// <summary>
+    /// Waits until the client has successfully incremented every counter again. Returns the errors and the unexpected counter values seen since the last call.
+    /// </summary>
     public async Task<List<(string Text, bool IsLoss)>> GoesOnAsync(TimeSpan patience)
     {
         Interlocked.Exchange(ref _answeredInARow, 0);

@@ -29,7 +29,7 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
     private readonly Dictionary<string, StackExchangeJobRunner> _stackExchange = [];
     private LocalCluster _cluster = null!;
 
-    /// <summary>Replies other than a refusal that the restricted user received; must stay empty.</summary>
+    /// <summary>The replies that showed a restricted ACL user being allowed to read a forbidden key. The list must stay empty.</summary>
     public List<string> GrownRights { get; } = [];
 
     /// <inheritdoc/>
@@ -69,7 +69,10 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
         await peeping;
     }
 
-    /// <summary>Fails with the problem and the end of the script's output if a library did not recover by itself or lost jobs.</summary>
+    /// <summary>
+    /// Fails the test if a client library lost jobs or did not recover by itself after a change of master. The failure message includes the end of the
+    /// library's test script output.
+    /// </summary>
     public void AssertWentOn(string library, string way)
     {
         if (!_failures.TryGetValue((library, way), out string? failure))
@@ -173,7 +176,8 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
     }
 
     /// <summary>
-    /// The old process locks the directory until it exits, so the start may need a retry. Until then the old process also answers as a replica.
+    /// Restarts the former master and waits until the new process is a replica. The start may need retries, because the old process keeps the data directory
+    /// locked until it exits; until then it also answers as a replica.
     /// </summary>
     private async Task StartAgainAsync(int port, int former)
     {
@@ -219,7 +223,7 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
             }
             catch (Exception e) when (e is IOException or System.Net.Sockets.SocketException or TimeoutException)
             {
-                // Any change of master may close the connection; log in again.
+                // A failover or handover may close the connection, so reconnect and log in again.
             }
         }
     }

@@ -27,7 +27,7 @@ public sealed class ShardedClientLibraryTests(ITestOutputHelper output) : IAsync
     }
 
     public async Task InitializeAsync() =>
-        // Killed masters are detected at once, so down-after can be long; a busy machine must not cause other failovers.
+        // Use a long down-after, so that a busy machine causes no unintended failovers. Killed masters are still detected at once.
         _cluster = await LocalCluster.StartShardsAsync(shards: 3, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=5s");
 
     public async Task DisposeAsync()
@@ -104,7 +104,7 @@ public sealed class ShardedClientLibraryTests(ITestOutputHelper output) : IAsync
     {
         await check(TopologyChange.Start);
 
-        // These moves give nearly every hash slot to another shard, without ever leaving a shard with no slots.
+        // Move nearly every hash slot to another shard, in an order that never leaves a shard without slots.
         foreach ((string slots, int shard) in ((string, int)[])[("1-5460", 2), ("5462-10922", 3), ("10924-16383", 1)])
         {
             await AdministerAsync("move", $"127.0.0.1:{await MasterAsync(shard)}", slots);

@@ -99,7 +99,7 @@ public sealed class StackExchangeJobRunner : IAsyncDisposable
             }
             catch (Exception e) when (e is RedisException or TimeoutException)
             {
-                // A change of master may fail the request in flight, but no others.
+                // Record the error. A failover is allowed to fail only the request that is in flight.
                 lock (_added)
                 {
                     _errors.Add($"{DateTime.UtcNow:HH:mm:ss.fff} job {number}: {e.Message}");

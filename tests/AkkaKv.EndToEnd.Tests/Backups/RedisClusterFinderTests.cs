@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
-/// <summary><see cref="ClusterFinder"/> against Redis and Valkey.</summary>
+/// <summary>Tests <see cref="ClusterFinder"/> against real Redis and Valkey servers.</summary>
 public sealed class RedisClusterFinderTests : IDisposable
 {
     private const string Host = "127.0.0.1";

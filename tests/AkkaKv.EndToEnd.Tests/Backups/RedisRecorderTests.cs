@@ -81,7 +81,8 @@ public sealed class RedisRecorderTests : IDisposable
                 : CallAsync(first, "CLUSTER", "MIGRATION", "IMPORT", $"{Slot}", $"{Slot}"));
             await Eventually.TrueAsync("the atomic migration back", async () => OwnerAt(await AwaitPointAsync()) == OwnerAt(before));
 
-            // The first master's log has the key twice: deleted when the slot moved away, and imported when it moved back.
+            // The first master's recorded replication stream mentions the key twice: it was deleted when its hash slot moved away, and imported when the slot
+            // moved back.
             Assert.Equal(2, await ReadAsync(() => _archive.Count(before with { Shards = [_archive.Points[^1].Shards[0]] }, "moved")));
         }
 
@@ -108,7 +109,7 @@ public sealed class RedisRecorderTests : IDisposable
         await Eventually.TrueAsync(
             "the recorder's stream", async () => (await CallAsync(master, "INFO", "replication")).Contains("port=0,state=online", StringComparison.Ordinal));
 
-        // Write something: while the replication stream is empty, the recorder's offset 0 counts as caught up.
+        // Make the replication stream non-empty first. Otherwise the master would consider the backup recorder, at offset 0, to be caught up already.
         await CallAsync(master, "FLUSHALL");
         Assert.Equal("OK", await CallAsync(master, "CLUSTER", "SETSLOT", $"{Slot}", "STABLE", "TIMEOUT", "8000"));
         await AwaitPointAsync();

@@ -11,7 +11,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;
 
-/// <summary>The stores of archives, with a real S3 server and a real directory.</summary>
+/// <summary>Tests the storage backends for backup archives against a real S3 server and a real directory.</summary>
 public sealed class S3StoreTests(ITestOutputHelper output)
 {
     private const string Url = $"s3://{S3Server.Bucket}/with space/and+plus";

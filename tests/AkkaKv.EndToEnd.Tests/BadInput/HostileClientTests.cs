@@ -4,7 +4,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.BadInput;
 
-/// <summary>Bytes that no client should send. The sender gets a clear error or is cut off; the node and its other clients notice nothing.</summary>
+/// <summary>
+/// Tests input that no client should send. The sender must get a clear error or be disconnected, and the node and its other clients must be unaffected.
+/// </summary>
 public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) : IClassFixture<HostileClientTests.NodeUnderTest>
 {
     private const long Megabyte = 1024 * 1024;
@@ -78,7 +80,7 @@ public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) 
             }
             catch (IOException)
             {
-                // The node may close the connection before everything is sent.
+                // Ignore the write error: the node may close the connection before all the random bytes are sent.
             }
         }
         await victim.AssertUnharmedAsync();

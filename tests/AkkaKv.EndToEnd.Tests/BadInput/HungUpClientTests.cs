@@ -140,7 +140,7 @@ public sealed class HungUpClientTests(HungUpClientTests.TlsNodeFixture nodes) : 
             return Task.CompletedTask;
         }
 
-        /// <summary>Connects to the port for TLS or to the plain one.</summary>
+        /// <summary>Connects to the node's TLS port or to its plaintext port.</summary>
         public Task<RespConnection> ConnectAsync(bool withTls) =>
             withTls ? RespConnection.OpenAsync(_tlsPort, _authority.Client(_authority.Node)) : Node.ConnectAsync();
 

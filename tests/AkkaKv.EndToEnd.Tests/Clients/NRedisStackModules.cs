@@ -5,7 +5,9 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>NRedisStack uses every command for JSON documents, filters and sketches. Those that it has no method for go by <c>ExecuteAsync</c>.</summary>
+/// <summary>
+/// Exercises every JSON, filter and sketch command through the NRedisStack client. Commands for which it has no method are sent with <c>ExecuteAsync</c>.
+/// </summary>
 internal sealed class NRedisStackModules(IDatabase database, RedisProtocol protocol)
 {
     public async Task UseAllAsync()
@@ -78,7 +80,7 @@ internal sealed class NRedisStackModules(IDatabase database, RedisProtocol proto
             """[{"name":"lampshade","price":22.5,"stock":{"shop":0},"tags":["brass","tall"],"lit":true}]""", (string?)await json.GetAsync(lamp, path: "$"));
     }
 
-    /// <summary>RESP2 has the results of arithmetic as JSON text, and RESP3 as an array.</summary>
+    /// <summary>Checks the result of a JSON arithmetic command, which is JSON text in RESP2 and an array in RESP3.</summary>
     private void AssertNumber(string expected, RedisResult reply) =>
         Assert.Equal($"[{expected}]", protocol == RedisProtocol.Resp2 ? (string?)reply : $"[{Assert.Single((RedisResult[])reply!)}]");
 

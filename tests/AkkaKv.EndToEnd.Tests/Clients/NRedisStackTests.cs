@@ -8,7 +8,8 @@ using StackExchange.Redis;
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>
-/// NRedisStack's additions for core Redis, and the error that it gets for a missing module. <see cref="ModuleClientTests"/> covers the built-in modules.
+/// Tests the core Redis commands that the NRedisStack client adds, and the error that it gets for a missing module. <see cref="ModuleClientTests"/> covers the
+/// built-in modules.
 /// </summary>
 public abstract class NRedisStackTests(ISharedServer server)
 {

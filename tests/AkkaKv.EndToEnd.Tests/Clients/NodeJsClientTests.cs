@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>The clients of Node.js, and what is built on them, against a data node.</summary>
+/// <summary>Tests Node.js Redis clients, and libraries built on them, against a data node.</summary>
 [Collection(SharedDataNodeFixture.Collection)]
 public sealed class NodeJsClientTests(SharedDataNodeFixture node)
 {

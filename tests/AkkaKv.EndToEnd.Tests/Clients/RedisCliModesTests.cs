@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Shards;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>The modes of the real redis-cli that look at a whole server, or run scripts.</summary>
+/// <summary>Tests the modes of the real redis-cli that analyse a whole server (such as --bigkeys and --hotkeys) or run scripts.</summary>
 public abstract class RedisCliModesTests(ISharedServer server)
 {
     [RequiresProgram("redis-cli")]

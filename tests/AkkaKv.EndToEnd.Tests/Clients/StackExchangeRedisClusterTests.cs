@@ -5,7 +5,7 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
-/// <summary>StackExchange.Redis with the sentinels and the router.</summary>
+/// <summary>Tests the StackExchange.Redis client against the sentinels and the router.</summary>
 [Collection(FailoverClusterFixture.Collection)]
 public sealed class StackExchangeRedisClusterTests(FailoverClusterFixture shared)
 {

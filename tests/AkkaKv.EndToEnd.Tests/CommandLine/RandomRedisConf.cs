@@ -18,8 +18,8 @@ internal sealed class RandomRedisConf
     [
         "dir", "port", "tls-port", "tls-replication", "tls-cluster", "bind", "daemonize", "syslog-enabled", "cluster-enabled", "replicaof", "aclfile",
         "bind-source-addr",
-        // These three cannot be compared with Redis: maxclients is lowered when the open file limit is low, Debian's Redis refuses activedefrag, and AkkaKv
-        // caps proto-max-bulk-len.
+        // The next three parameters cannot be compared with Redis: maxclients is lowered when the open file limit is low, Debian's Redis refuses activedefrag,
+        // and AkkaKv caps proto-max-bulk-len.
         "maxclients", "activedefrag", "proto-max-bulk-len",
     ];
 
@@ -53,7 +53,7 @@ internal sealed class RandomRedisConf
         "slaveof 127.0.0.1 DEAD",
     ];
 
-    /// <summary>Lines with which Redis does not start.</summary>
+    /// <summary>Invalid redis.conf lines, each of which makes Redis refuse to start.</summary>
     private static readonly string[] Wrong =
     [
         "maxmemory 100 mb", "maxmemory", "timeout 5 # seconds", "requirepass \"a", "nosuch yes", "save 1", "save a b", "save 0 1", "save 60 -1", "save \"60\"",

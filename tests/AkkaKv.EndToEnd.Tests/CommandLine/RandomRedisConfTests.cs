@@ -46,7 +46,7 @@ public sealed class RandomRedisConfTests : IDisposable
         }
 
         File.WriteAllText(file, $"dir {folder}\n{(drawn.HasUsersFile ? "aclfile users.acl" : user)}\nmaxclients 500\n{string.Join('\n', drawn.Lines)}\n");
-        // These options come last and so override any generated ones, which keeps the server in the test directory and on loopback.
+        // Put --dir, --port and --bind last, so that they override any randomly generated options and keep the server in the test directory and on loopback.
         string[] last = ["--dir", folder, "--port", $"{port}", "--bind", "127.0.0.1"];
         return RedisStartupComparison.StartAsync(() => start([file, .. drawn.Options, .. last]), port, User, "");
     }

@@ -6,7 +6,9 @@ using AkkaKv.Settings.RedisConf;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;
 
-/// <summary>The files that Redis 7.0, Redis 8.8 and Valkey 9.1 ship or have rewritten start a node or a sentinel.</summary>
+/// <summary>
+/// Tests that AkkaKv starts as a data node or sentinel from the configuration files that Redis 7.0, Redis 8.8 and Valkey 9.1 ship or have rewritten.
+/// </summary>
 public sealed class RedisAndValkeyConfigFileTests : IDisposable
 {
     private readonly TestDirectory _directory = new();
@@ -38,7 +40,7 @@ public sealed class RedisAndValkeyConfigFileTests : IDisposable
             await AskAsync(theirs, "CONFIG", "REWRITE");
         }
 
-        // The file begins with the unchanged configuration that the server's package ships, so this start also tests that configuration.
+        // The configuration file begins with the unchanged one that Redis or Valkey ships, so starting AkkaKv with it also tests the shipped configuration.
         using (TestProcess ours = TestProcess.AkkaKv(ProgramOf(server, "server"), _directory.Write("all.conf", $"{shipped}{string.Join('\n', all)}\n")))
         {
             Assert.Contains("redis_version:7.0.15", (await AskAsync(ours, "INFO", "server")).Text);
@@ -80,8 +82,8 @@ public sealed class RedisAndValkeyConfigFileTests : IDisposable
     private static string ProgramOf(string server, string role) => server == ReferenceServer.ValkeyServer ? $"valkey-{role}" : $"redis-{role}";
 
     /// <summary>
-    /// Returns the configuration file that a server's package ships, without its addresses and paths. Valkey's package ships none, so its directives are passed
-    /// in. Empty if this user may not read Debian's file.
+    /// Returns the default configuration file of a Redis or Valkey server, without its address and path settings. Valkey's package ships none, so a file kept
+    /// with the tests is used. Returns an empty string if Debian's Redis 7.0 file cannot be read.
     /// </summary>
     private static string Shipped(string server, string inDebian, string inConda, string ofValkey)
     {

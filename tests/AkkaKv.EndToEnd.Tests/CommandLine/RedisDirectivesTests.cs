@@ -95,7 +95,7 @@ public sealed class RedisDirectivesTests : IDisposable
             return reason;
         }
 
-        // The translation of the redis.conf rejected only its deliberately invalid last line. Check that the settings from the other lines also load.
+        // Only the deliberately invalid last line of the redis.conf was rejected. Check that the settings translated from the other lines can also be loaded.
         LoadedConfiguration loaded = ConfigurationLoader.Load(SystemDisk.Instance, settings.Defaults, settings.Layer, new Dictionary<string, string>());
         return loaded.Problems is [var problem, ..] ? problem : reason;
     }

@@ -26,7 +26,7 @@ internal static class RedisStartupComparison
         "port", "dir",
     ];
 
-    /// <summary>Starts a server, waits until it serves or has ended, and ends it.</summary>
+    /// <summary>Starts a server, waits until it answers requests or exits, and then stops it.</summary>
     /// <param name="start">Starts the server process.</param>
     /// <param name="port">The port on which the server listens.</param>
     /// <param name="login">User and password, or only a password; empty if no login is needed.</param>

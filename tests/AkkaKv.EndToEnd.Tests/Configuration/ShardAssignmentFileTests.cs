@@ -8,7 +8,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.EndToEnd.Tests.Configuration;
 
-/// <summary>The files of a data node that loses its shard assignment.</summary>
+/// <summary>Tests what happens to a data node's files when it loses its shard assignment.</summary>
 [Trait(TestSuiteTraits.Name, TestSuiteTraits.Core)]
 public sealed class ShardAssignmentFileTests : IDisposable
 {

@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws users, their rules, and commands that may be refused to them.</summary>
+/// <summary>Generates random ACL tests: users, their ACL rules, and commands that those rules may forbid.</summary>
 internal static class AclCommandGenerators
 {
     public static readonly string[] Users = ["alice", "bob", "carol"];

@@ -32,7 +32,7 @@ internal sealed class ArgumentPool(Random random, ReferenceServer? peer = null)
 
     public Random Random { get; } = random;
 
-    /// <summary>The number that <see cref="Ascending"/> gave last.</summary>
+    /// <summary>The number that <see cref="Ascending"/> returned most recently.</summary>
     public int LastAscending { get; private set; }
 
     /// <summary>Returns the next number of a random non-decreasing sequence.</summary>
@@ -89,7 +89,7 @@ internal sealed class ArgumentPool(Random random, ReferenceServer? peer = null)
         "#" + Random.Next(0, 20).ToString(CultureInfo.InvariantCulture),
         Chance(80) ? "7" : Pick<string>("4294967296", "-1", "abc", "", "#", "#-1", "9223372036854775807", "#9223372036854775807", "1.0")));
 
-    /// <summary>A relative expiry far from now, or one that is refused.</summary>
+    /// <summary>Generates an expiry argument in seconds: usually minutes to hours from now, otherwise a zero, negative, huge or malformed value.</summary>
     public byte[] Seconds() => Bytes(Chance(80) ? Random.Next(200, 90000).ToString(CultureInfo.InvariantCulture)
         : Pick<string>("0", "-1", "-1000", "abc", "", "9223372036854775807", "-9223372036854775808", "9223372036854775", "1.5"));
 

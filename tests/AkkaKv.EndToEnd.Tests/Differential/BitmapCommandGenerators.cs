@@ -58,7 +58,8 @@ internal static class BitmapCommandGenerators
         bool mayFail = !readOnly && pool.Chance(30);
         if (mayFail)
         {
-            // If every BITFIELD operation fails, Redis extends the value without propagating that, while AkkaKv propagates it. So one operation has to succeed.
+            // Add BITFIELD operations that always succeed. If all operations failed, the servers would differ: both extend the string, but only AkkaKv
+            // propagates that.
             foreach (string word in (string[])["SET", "u1", "9199", "1", "SET", "u1", "9199", "0"])
             {
                 yield return ArgumentPool.Bytes(word);

@@ -195,7 +195,7 @@ public sealed partial class BlockingDifferentialTests
                 Thread.Yield();
             }
 
-            // The replies that the command caused for other clients are written before this PING is answered.
+            // Use PING as a barrier: before the server answers it, it has written the replies to any clients that the command unblocked.
             Control("PING");
             List<string> heard = [];
             for (int i = 0; i < Clients; i++)

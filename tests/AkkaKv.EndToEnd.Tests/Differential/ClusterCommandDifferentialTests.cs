@@ -5,7 +5,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>The newer cluster commands against a real server that has all slots. The key hello is in slot 866.</summary>
+/// <summary>Compares the newer cluster commands with a real reference server that owns all hash slots. The key "hello" is in slot 866.</summary>
 public sealed class ClusterCommandDifferentialTests
 {
     private static readonly string[] Common =

@@ -11,8 +11,8 @@ public sealed class CommandGetKeysDifferentialTests
     private const int ArgumentsBeyondMinimumMax = 6;
 
     /// <summary>
-    /// The commands that are not compared. For MIGRATE and XREADGROUP, Redis uses a fallback search when the keyword before the keys is the second to last
-    /// argument. ZRANK and ZREVRANK take more arguments than in Redis 7.0.
+    /// The commands whose key extraction is not compared with Redis's. For MIGRATE and XREADGROUP, Redis finds the keys by a different method when KEYS or
+    /// STREAMS is the second to last argument. ZRANK and ZREVRANK accept more arguments in AkkaKv than in Redis 7.0.
     /// </summary>
     private static readonly string[] Excluded = ["migrate", "xreadgroup", "zrank", "zrevrank"];
 

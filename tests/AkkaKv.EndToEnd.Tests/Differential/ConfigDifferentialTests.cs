@@ -12,7 +12,10 @@ public sealed class ConfigDifferentialTests
     /// <summary>Unusual values for CONFIG SET, which almost every parameter rejects.</summary>
     private static readonly string[] Odd = ["zz", "-2", "1 2 3", "+1", "01", "1.5"];
 
-    /// <summary>Parameters that are fixed only in AkkaKv, depend on Redis's allocator, or are only needed by Redis Cluster.</summary>
+    /// <summary>
+    /// CONFIG parameters that are not compared with Redis, because they are read-only in AkkaKv alone, depend on Redis's allocator, or are needed only by Redis
+    /// Cluster.
+    /// </summary>
     private static readonly string[] Incomparable = ["bind", "port", "dir", "dbfilename", "activedefrag", "cluster-announce-hostname"];
 
     /// <summary>

@@ -10,7 +10,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// </summary>
 internal sealed class DifferentialRun : IDisposable
 {
-    /// <summary>Placeholder for the key in a reader command whose first argument is not the key.</summary>
+    /// <summary>Marks where the key goes in a command that the test uses to read a value, if the key is not the command's first argument.</summary>
     public const string KeyPlaceholder = "~key~";
 
     private const int PipelineMax = 200;
@@ -26,7 +26,7 @@ internal sealed class DifferentialRun : IDisposable
 
     /// <param name="redis">The real Redis server to compare with.</param>
     /// <param name="respVersion">The RESP version, 2 or 3.</param>
-    /// <param name="readers">Commands that read a whole value when a key is given to them; each is asked of every key at the end, whatever its type.</param>
+    /// <param name="readers">Commands that each read a key's whole value. At the end of the test, each is run on every key, whatever the key's type.</param>
     public DifferentialRun(ReferenceRedisServer redis, int respVersion, params string[][] readers)
     {
         _redis = redis;

@@ -38,7 +38,7 @@ internal static class DifferentialTest
     /// <param name="seed">The seed from which the random commands are drawn.</param>
     /// <param name="respVersion">The RESP version, 2 or 3.</param>
     /// <param name="count">The approximate number of commands per round. Each round starts with empty databases, and ends by comparing all data.</param>
-    /// <param name="commands">Generators of one command each.</param>
+    /// <param name="commands">Functions that each generate one random command.</param>
     /// <param name="readers">The commands that read a whole value, given without their key argument, such as GET, SMEMBERS or LRANGE 0 -1.</param>
     public static void Run(
         int seed, int respVersion, int count, Func<ArgumentPool, IEnumerable<byte[]>>[] commands, params string[][] readers) =>

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>One command of a differential run.</summary>
+/// <summary>One command of a differential test, which compares AkkaKv's replies with those of a reference server.</summary>
 internal sealed record DifferentialTestCommand(byte[][] Arguments)
 {
     public string Name => Encoding.Latin1.GetString(Arguments[0]).ToUpperInvariant();

@@ -4,7 +4,10 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>When values change their encoding, against Redis 8.8. OBJECT ENCODING of the key <c>k</c> is compared after every command.</summary>
+/// <summary>
+/// Tests that values switch between internal encodings at the same points as in Redis 8.8, by comparing OBJECT ENCODING of the key <c>k</c> after every
+/// command.
+/// </summary>
 public sealed class EncodingDifferentialTests
 {
     [RequiresProgram(ReferenceServer.Redis88Server)]

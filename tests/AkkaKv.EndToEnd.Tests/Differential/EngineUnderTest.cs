@@ -47,7 +47,7 @@ internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDispo
         return reply;
     }
 
-    /// <summary>Executes requests as their bytes would arrive; <see cref="ReplyOf"/> tells what each was answered.</summary>
+    /// <summary>Parses and executes a pipeline of RESP-encoded requests. <see cref="ReplyOf"/> then returns each reply.</summary>
     public void ExecuteAll(byte[] requests)
     {
         _batch.Clear();

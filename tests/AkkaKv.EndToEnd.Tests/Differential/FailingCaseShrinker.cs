@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Shortens a failing list of steps by leaving parts of it out, as long as it still fails (delta debugging).</summary>
+/// <summary>Minimises a failing test case by removing steps for as long as the remaining steps still fail (delta debugging).</summary>
 internal static class FailingCaseShrinker
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(20);

@@ -32,8 +32,8 @@ internal static class HyperLogLogCommandGenerators
     ];
 
     /// <summary>
-    /// HyperLogLog generators for runs that replay the replication stream. A damaged value gets only one element per PFADD: in Redis and AkkaKv, a PFADD that
-    /// fails halfway keeps the elements added so far but propagates nothing.
+    /// Generators of HyperLogLog commands for tests that replay the replication stream. Each PFADD on a corrupt value adds only one element, because in both
+    /// Redis and AkkaKv a PFADD that fails halfway keeps the elements added so far but propagates nothing.
     /// </summary>
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Replayable =
     [

@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Random commands on HyperLogLogs: their values must be the very bytes of Redis's.</summary>
+/// <summary>Runs random HyperLogLog commands against AkkaKv and Redis, and checks that the stored values are identical byte for byte.</summary>
 public sealed class HyperLogLogDifferentialTests
 {
     private const int CommandsPerSeed = 2500;

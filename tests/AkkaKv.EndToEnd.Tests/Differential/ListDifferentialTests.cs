@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Compares random list commands with redis-server.</summary>
+/// <summary>Tests that random list commands give the same results on AkkaKv and on redis-server.</summary>
 public sealed class ListDifferentialTests
 {
     private const int CommandsPerSeed = 2500;

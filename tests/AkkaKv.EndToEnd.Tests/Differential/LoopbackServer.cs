@@ -59,7 +59,7 @@ internal sealed class LoopbackServer(int port, TimeSpan patience) : ISessionTest
             }
             catch (SocketException)
             {
-                // The server has ended the connection, which the next read shows.
+                // Ignore the error: the server has already closed the connection, and the next read will report that.
             }
         }
 

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>A blocking connection that hands out replies as the bytes they came in.</summary>
+/// <summary>A blocking test connection that returns each reply as its raw RESP bytes.</summary>
 internal sealed class RawConnection : IDisposable
 {
     private const int PipelineMax = 100;

@@ -18,7 +18,7 @@ internal sealed class Redis8CommandDifferentialRunner(ReferenceRedisServer redis
 {
     private const string Marker = "~marker~";
 
-    /// <summary>Words that must not appear in our stream, because Redis 7.0 does not understand them.</summary>
+    /// <summary>Command names and options that must not appear in AkkaKv's replication stream, because Redis 7.0 does not understand them.</summary>
     private static readonly string[] NewerWords = ["HSETEX", "HGETEX", "HGETDEL", "MSETEX", "DELEX", "DELIFEQ", "INCREX", "IFEQ", "IFNE", "IFDEQ", "IFDNE"];
 
     private readonly RawConnection _control = redis.Connect();

@@ -19,7 +19,8 @@ public sealed class Redis8StreamDifferentialTests
     private const long ToleranceMs = 60_000;
 
     /// <summary>
-    /// The XINFO fields that a copy of a stream need not match: neither replication nor RDB type 19 transfers them, or they depend on the radix tree's layout.
+    /// The XINFO fields that may differ between a stream and its replicated or restored copy. They either depend on the radix tree's layout, or are transferred
+    /// by neither replication nor RDB type 19.
     /// </summary>
     private static readonly string[] NotCopied = ["radix-tree-keys", "radix-tree-nodes", "active-time", "iids-added", "iids-duplicates"];
 
@@ -166,7 +167,8 @@ public sealed class Redis8StreamDifferentialTests
     }
 
     /// <summary>
-    /// Compares the order of entries released by XNACK, and the ids remembered for idempotent XADD. Both are visible only through commands that use them.
+    /// Compares two pieces of stream state between servers: the order of the entries released by XNACK, and the ids remembered for idempotent XADD. Neither can
+    /// be inspected directly, so it runs commands that depend on them.
     /// </summary>
     private static void CompareClaims(Func<string[], RespValue> expected, Func<string[], RespValue> actual)
     {
@@ -200,7 +202,7 @@ public sealed class Redis8StreamDifferentialTests
             string label = i > 0 && left[i - 1].Kind == RespKind.Bulk ? left[i - 1].Text : "";
             bool isIdleTime = label is "idle" or "inactive" || (i == 2 && left.Items.Count == 4 && left[3].Kind == RespKind.Integer);
 
-            // Accept a max-deleted-entry-id of 0-1 where 0-0 is expected. ConsumerGroupAwareTrim uses 0-1 instead, because XSETID cannot set 0-0.
+            // Accept a max-deleted-entry-id of 0-1 where 0-0 is expected, because XSETID cannot set 0-0 and so ConsumerGroupAwareTrim uses 0-1 in its place.
             bool standsForZero = label == "max-deleted-entry-id" && left[i].Text == "0-0" && right[i].Text == "0-1";
             if (!ignored.Contains(label) && !standsForZero && !(isIdleTime && AreNear(left[i], right[i]))
                 && Difference(left[i], right[i], ignored) is { } difference)

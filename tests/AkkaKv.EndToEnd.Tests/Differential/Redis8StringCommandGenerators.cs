@@ -3,7 +3,9 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws the string commands that came after Redis 7.0. Values are few, so that comparisons often hold.</summary>
+/// <summary>
+/// Generates random string commands that were added after Redis 7.0. Only a few distinct values are used, so that conditions such as IFEQ are often true.
+/// </summary>
 internal static class Redis8StringCommandGenerators
 {
     /// <summary>Sample digests for conditional string commands: those of the values "1" and "2", and one that matches no value.</summary>

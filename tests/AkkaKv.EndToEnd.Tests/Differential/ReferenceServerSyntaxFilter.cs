@@ -12,7 +12,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential;
 /// </summary>
 internal static class ReferenceServerSyntaxFilter
 {
-    /// <summary>Whether Redis has the request's command and options at that version, by the versions that the command table names.</summary>
+    /// <summary>Whether the given Redis version supports the request's command and options, according to the "since" versions in the command table.</summary>
     public static bool IsKnown(RedisVersion version, string[] request)
     {
         CommandRow? row = CommandTable.Default.FindServed(Encoding.ASCII.GetBytes(request[0].ToLowerInvariant()));
@@ -31,7 +31,7 @@ internal static class ReferenceServerSyntaxFilter
         string name = Encoding.Latin1.GetString(arguments[0]).ToUpperInvariant();
         if (name is "ZRANK" or "ZREVRANK" && arguments.Count > 3 && peer == ReferenceServer.Redis70)
         {
-            // Redis 7.0 refuses the extra arguments as an arity error, which also aborts a transaction.
+            // Drop the extra arguments of ZRANK and ZREVRANK. Redis 7.0 refuses them with an arity error, which also aborts a transaction.
             arguments.RemoveRange(3, arguments.Count - 3);
         }
         else if (name == "BITCOUNT" && arguments.Count == 3 && DecimalNumber.TryParse(arguments[2], out _) != (peer == ReferenceServer.Valkey))
@@ -42,7 +42,8 @@ internal static class ReferenceServerSyntaxFilter
         else if (name == "LSET" && arguments.Count > 2 && peer != ReferenceServer.Redis70 && DecimalNumber.TryParse(arguments[2], out long index)
             && index != (int)index)
         {
-            // Redis 8 and Valkey truncate the index to 32 bits and overwrite another element. AkkaKv refuses it as out of range.
+            // Replace an LSET index that does not fit in 32 bits. Redis 8 and Valkey truncate it and overwrite the wrong element, while AkkaKv refuses it as
+            // out of range.
             arguments[2] = "2147483647"u8.ToArray();
         }
         else if (peer == ReferenceServer.Valkey && (name.StartsWith("GEO", StringComparison.Ordinal) || name == "ZADD"))

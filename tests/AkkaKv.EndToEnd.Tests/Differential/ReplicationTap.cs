@@ -31,7 +31,10 @@ internal sealed class ReplicationTap : IDisposable
         _link.ReadBytes(int.Parse(header.AsSpan(1), CultureInfo.InvariantCulture));
     }
 
-    /// <summary>Everything propagated up to the command that writes <paramref name="marker"/>, without the master's own pings.</summary>
+    /// <summary>
+    /// Returns the commands that Redis propagated before the first command that has <paramref name="marker"/> as an argument. The master's periodic PINGs are
+    /// left out.
+    /// </summary>
     public List<DifferentialTestCommand> ReadUntil(string marker)
     {
         List<DifferentialTestCommand> commands = [];

@@ -5,8 +5,8 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>
-/// Draws scripts: commands with arguments of every kind, replies reused as arguments, conversions, and caught and uncaught errors. No result depends on time or
-/// on hash table order.
+/// Generates random Lua scripts that call commands with arguments of every kind, reuse replies as arguments, convert values, and raise caught and uncaught
+/// errors. No script's result depends on time or on hash table order.
 /// </summary>
 internal static class ScriptCommandGenerators
 {

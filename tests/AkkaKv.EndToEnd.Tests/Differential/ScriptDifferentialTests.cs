@@ -4,7 +4,10 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Scripts from the files in Scripts, executed by a real redis-server and by our engine: replies byte for byte, and what was propagated.</summary>
+/// <summary>
+/// Runs the Lua scripts in the Scripts folder on both a real redis-server and AkkaKv, and compares the replies byte for byte, as well as the propagated
+/// commands.
+/// </summary>
 public sealed class ScriptDifferentialTests
 {
     private const string Separator = "\n----\n";
@@ -34,8 +37,8 @@ public sealed class ScriptDifferentialTests
         using ReferenceRedisServer redis = new(peer);
         DifferentialRun run = new(redis, respVersion, ["GET"]);
 
-        // For servers newer than Redis 7.0, the replication stream is replayed and compared with the data. So skip scripts that turn replication off with
-        // REPL_NONE.
+        // Skip scripts that turn replication off with REPL_NONE when the reference server is newer than Redis 7.0, because the test then replays the
+        // replication stream and compares the result with the data.
         IEnumerable<string> scripts = ReadScripts(file)
             .Where(script => peer == ReferenceServer.Redis70 || !script.Contains("REPL_NONE", StringComparison.Ordinal));
         CommandOrTransaction[] steps =
@@ -141,7 +144,7 @@ public sealed class ScriptDifferentialTests
         ["EXEC"],
     ];
 
-    /// <summary>What our FUNCTION DUMP writes for two libraries, one of them so long that it is compressed.</summary>
+    /// <summary>The payload that AkkaKv's FUNCTION DUMP returns for two Lua libraries, one of which is long enough to be compressed.</summary>
     private static string Payload => Encoding.Latin1.GetString(FunctionPayload.Create([
         Encoding.Latin1.GetBytes(Sample),
         "#!lua name=tiny\nredis.register_function('tiny', function() end)"u8.ToArray(),

@@ -4,7 +4,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>DUMP and RESTORE against a real redis-server: options and errors, and values of every type in both directions.</summary>
+/// <summary>Tests DUMP and RESTORE against a real redis-server: their options and errors, and transferring values of every type in both directions.</summary>
 public sealed class SerializationDifferentialTests
 {
     private const int CommandsPerSeed = 800;
@@ -57,7 +57,7 @@ public sealed class SerializationDifferentialTests
         }
     }
 
-    /// <summary>Commands that give the key "key" a value of any type and size.</summary>
+    /// <summary>Generates command sequences that each store a value of some type and random size under the key named "key".</summary>
     private static IEnumerable<DifferentialTestCommand[]> RandomValues(Random random, int count)
     {
         for (int number = 0; number < count; number++)

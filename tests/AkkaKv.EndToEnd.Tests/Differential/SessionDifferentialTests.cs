@@ -7,8 +7,8 @@ using Xunit.Abstractions;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>
-/// Random sessions of several clients at a router and at one redis-server. <c>DIFFERENTIAL_SESSIONS</c> says how many, and
-/// <c>DIFFERENTIAL_FIRST_SESSION</c> the seed of the first.
+/// Runs random multi-client sessions against a router and against a single redis-server, and compares the replies. <c>DIFFERENTIAL_SESSIONS</c> sets the number
+/// of sessions, and <c>DIFFERENTIAL_FIRST_SESSION</c> the first session's seed.
 /// </summary>
 public sealed class SessionDifferentialTests(ITestOutputHelper output)
 {

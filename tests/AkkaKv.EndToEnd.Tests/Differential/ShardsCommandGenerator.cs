@@ -2,12 +2,16 @@ using AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws commands of all types of values. Most have all their keys in one slot, of which there are three, one at each shard.</summary>
+/// <summary>
+/// Generates random commands of all data types for a sharded cluster. Most commands have all their keys in one hash slot, picked from three slots that lie on
+/// different shards.
+/// </summary>
 /// <param name="seed">The seed of the random generator.</param>
 internal sealed class ShardsCommandGenerator(int seed)
 {
     /// <summary>
-    /// Commands that the generator leaves out. Over several shards, a SCAN ends only at the last shard, and SORT with patterns is refused, as in Redis Cluster.
+    /// Commands that the generator leaves out because they behave differently with several shards. For example, a SCAN ends only at the last shard, and SORT
+    /// with patterns is refused, as in Redis Cluster.
     /// </summary>
     private static readonly string[] Others = ["SCAN", "SORT", "SORT_RO", "COMMAND"];
 

@@ -2,7 +2,9 @@ using System.Text;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Runs the same commands at a router of several shards and on one real Redis, both empty at the start, and tells the first difference.</summary>
+/// <summary>
+/// Runs the same commands against a sharded cluster's router and against one real Redis server, both initially empty, and reports the first difference.
+/// </summary>
 internal sealed class ShardsDifferentialRun(int redisPort, int routerPort, int respVersion)
 {
     private const int DatabasesUsed = 4;

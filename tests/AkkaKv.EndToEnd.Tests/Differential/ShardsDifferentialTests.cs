@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Shards;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Random commands at the router of three shards, which answers as one redis-server does.</summary>
+/// <summary>Sends random commands to a router in front of three shards, and checks that it replies as a single redis-server does.</summary>
 [Collection(ShardedClusterFixture.Collection)]
 public sealed class ShardsDifferentialTests(ShardedClusterFixture shared)
 {

@@ -3,8 +3,8 @@ using System.Globalization;
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
 /// <summary>
-/// Draws SORT in all forms, and commands that fill the keys that it sorts and looks up. Equal text weights are avoided, because Redis's sort is unstable. So
-/// are numbers that overflow a double: Redis 7.0 does not clear errno, and then refuses the next SORT too.
+/// Generates random SORT commands in all forms, and commands that fill the keys that SORT reads. It avoids equal text weights, because Redis's sort is
+/// unstable. It also avoids numbers that overflow a double, because Redis 7.0 does not clear errno and then refuses the next SORT too.
 /// </summary>
 internal static class SortCommandGenerators
 {

@@ -234,7 +234,10 @@ internal static class StreamCommandGenerators
         }
     }
 
-    /// <summary>Draws a minimum idle time. No pending entry is ever a hundred seconds old, unless IDLE or TIME made it so.</summary>
+    /// <summary>
+    /// Picks a random min-idle-time argument. The large values are at least 100 seconds, which a pending stream entry reaches only through XCLAIM's IDLE or
+    /// TIME option, so results do not depend on the test's timing.
+    /// </summary>
     private static byte[] Idle(ArgumentPool pool) =>
         Text(pool.Chance(90) ? pool.Pick<string>("0", "0", "-5", "100000", "1000000000") : pool.Pick<string>("abc", "1.5", ""));
 

@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Draws string and counter commands.</summary>
+/// <summary>Generators of random string and counter commands.</summary>
 internal static class StringCommandGenerators
 {
     public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] All =

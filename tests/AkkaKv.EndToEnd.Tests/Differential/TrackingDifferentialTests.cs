@@ -148,7 +148,8 @@ public sealed class TrackingDifferentialTests
         }
 
         /// <summary>
-        /// The pushes that the connection has received. It is drained with a CLIENT command, because only those leave CLIENT CACHING in force.
+        /// Returns the push messages that a connection has received, by sending CLIENT ID and reading up to its reply. A CLIENT command is used because any
+        /// other command would end the effect of CLIENT CACHING.
         /// </summary>
         private List<string> Drain(int client, string line)
         {

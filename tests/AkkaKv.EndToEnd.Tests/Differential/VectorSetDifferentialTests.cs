@@ -6,7 +6,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;
 
-/// <summary>Vector sets against those of a real Redis 8.8. The graphs differ, so only exact searches are compared.</summary>
+/// <summary>
+/// Compares AkkaKv's vector sets with those of a real Redis 8.8. The two servers build different HNSW graphs, so only exact searches are compared.
+/// </summary>
 public sealed class VectorSetDifferentialTests
 {
     private const int Dimensions = 12;

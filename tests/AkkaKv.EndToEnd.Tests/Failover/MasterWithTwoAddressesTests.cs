@@ -10,7 +10,8 @@ public sealed class MasterWithTwoAddressesTests
     [Fact]
     public async Task Every_master_takes_writes_though_one_node_has_two_addresses()
     {
-        // Another spelling of the nodes' loopback address, which no node reports. A host name could resolve to a different address on some machines.
+        // Configure the master as 127.1, a spelling of the loopback address that no node reports. A host name is avoided because it could resolve to a
+        // different address on some machines.
         using LocalCluster cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.sentinel.masters.mymaster.host=127.1"]);
         using RespConnection client = await RespConnection.OpenAsync(cluster.RouterPort);
         for (int round = 1; round <= Failovers; round++)

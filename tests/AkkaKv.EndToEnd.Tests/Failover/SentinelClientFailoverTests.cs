@@ -5,8 +5,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.EndToEnd.Tests.Failover;
 
 /// <summary>
-/// Clients that get the master from a sentinel, as most libraries do: before each request they check whether the connection is closed, and if so ask again. A
-/// planned failover must fail none of their requests.
+/// Tests that a planned failover fails no request of clients that find the master through a sentinel. Like most client libraries, they check before each
+/// request whether the connection is closed, and if so ask the sentinel again.
 /// </summary>
 public sealed class SentinelClientFailoverTests
 {
@@ -15,10 +15,10 @@ public sealed class SentinelClientFailoverTests
     [Fact]
     public async Task A_planned_change_of_the_master_costs_clients_of_the_sentinels_no_request()
     {
-        // All failovers here are planned; a busy machine must not cause others.
+        // Use a long down-after time, so that a busy machine cannot trigger a failover besides the ones that this test plans.
         using LocalCluster cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.sentinel.master-defaults.down-after=5s"]);
 
-        // Wait for the cluster id at every node: a handover fails between a node that has learned the id and one that has not.
+        // Wait until every data node knows the cluster id, because a planned failover fails if only one of the two nodes involved knows it.
         foreach (int port in cluster.DataPorts)
         {
             await Eventually.TrueAsync(

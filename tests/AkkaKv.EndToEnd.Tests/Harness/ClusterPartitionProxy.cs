@@ -59,7 +59,7 @@ public sealed class ClusterPartitionProxy : IDisposable
         }
         catch (Exception e) when (IsClosed(e))
         {
-            // The test is over.
+            // The listener was closed because the test is over.
         }
     }
 
@@ -89,7 +89,7 @@ public sealed class ClusterPartitionProxy : IDisposable
         }
         catch (Exception e) when (IsClosed(e))
         {
-            // The link was cut, or one of the nodes has gone.
+            // The proxy cut the connection, or one of the two nodes closed it.
         }
     }
 

@@ -2,10 +2,10 @@ using System.Diagnostics;
 
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>Waits for a condition of another process, by asking until it holds or a deadline passes.</summary>
+/// <summary>Polls a condition that depends on another process, until it holds or a deadline passes.</summary>
 public static class Eventually
 {
-    /// <summary>The usual deadline: long, because it is only used up when something is wrong and the machine may be busy.</summary>
+    /// <summary>The default timeout for polling a condition. It is long because the machine may be busy, and only a failing test waits that long.</summary>
     public static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(30);
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);

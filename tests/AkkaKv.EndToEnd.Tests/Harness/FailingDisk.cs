@@ -15,7 +15,7 @@ public sealed class FailingDisk : IDisposable
     /// <summary>The operations that can fail.</summary>
     public static IReadOnlyList<string> Operations { get; } = ["write", "fsync", "rename"];
 
-    /// <summary>The variables with which a process, and every process that it starts, uses this disk.</summary>
+    /// <summary>The environment variables that enable this disk fault injection in a process and its child processes.</summary>
     public IReadOnlyDictionary<string, string> Environment => new Dictionary<string, string> { ["LD_PRELOAD"] = Library, ["FAILING_DISK"] = Control };
 
     private string Library => Path.Combine(_directory.FullName, "failing-disk.so");
@@ -54,7 +54,7 @@ public sealed class FailingDisk : IDisposable
     public void Dispose() => _directory.Dispose();
 }
 
-/// <summary>A test that uses a <see cref="FailingDisk"/>; skipped, with the reason, where there can be none.</summary>
+/// <summary>Marks a test that uses a <see cref="FailingDisk"/>. The test is skipped, with a reason, on systems that cannot inject disk faults.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class FailingDiskFactAttribute : FactAttribute
 {

@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>A test of what the product does only on Linux; skipped elsewhere.</summary>
+/// <summary>Marks a test of Linux-only behaviour. The test is skipped on other operating systems.</summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class LinuxFactAttribute : FactAttribute
 {

@@ -38,7 +38,7 @@ public sealed class PrivateSyslogSocket : IDisposable
         _ = CollectAsync();
     }
 
-    /// <summary>Whether this user may give a program a /dev of its own; asked once.</summary>
+    /// <summary>Whether the current user may create a mount namespace, to give a program a private /dev. Checked only once.</summary>
     public static bool IsPossible { get; } = Try();
 
     /// <summary>Starts a program whose /dev/log is the test's private syslog socket.</summary>

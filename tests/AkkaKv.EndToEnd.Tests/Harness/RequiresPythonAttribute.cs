@@ -4,8 +4,8 @@ using AkkaKv.EndToEnd.Tests.Clients;
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
 /// <summary>
-/// A test that runs a script with the system's Python, for which Debian has packages of client libraries. Without the module it is skipped, and the reason
-/// names it.
+/// A test that runs a script with the system's Python, for which Debian packages client libraries. If the required Python module is missing, the test is
+/// skipped with a message that names the module.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class RequiresPythonAttribute : FactAttribute

@@ -24,7 +24,10 @@ public sealed class TestProcess : IDisposable
         }
     }
 
-    /// <summary>The <c>akkakv</c> that was built with these tests, unless TESTED_PROGRAM names another. A published one starts in half the time.</summary>
+    /// <summary>
+    /// The path of the <c>akkakv</c> executable under test: the one built with these tests, unless the TESTED_PROGRAM environment variable names another. A
+    /// build from <c>dotnet publish</c> starts in half the time.
+    /// </summary>
     public static string Program { get; } =
         Environment.GetEnvironmentVariable("TESTED_PROGRAM") ?? Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "akkakv.exe" : "akkakv");
 

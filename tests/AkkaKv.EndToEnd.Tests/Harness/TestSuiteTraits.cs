@@ -1,6 +1,6 @@
 namespace AkkaKv.EndToEnd.Tests.Harness;
 
-/// <summary>The trait by which the project file and <c>.ci/run</c> choose the tests that they run.</summary>
+/// <summary>The xunit trait that assigns tests to suites. The project file and <c>.ci/run</c> use it to select which tests to run.</summary>
 public static class TestSuiteTraits
 {
     /// <summary>The name of the xunit trait that assigns a test to a suite.</summary>
@@ -11,6 +11,6 @@ public static class TestSuiteTraits
     /// </summary>
     public const string Core = "Core";
 
-    /// <summary>The suite of slow variants of other tests. <c>.ci/run</c> skips them; the Cake target of the same name runs them.</summary>
+    /// <summary>The suite of slow variants of other tests. <c>.ci/run</c> skips them; the Cake build target named after this suite runs them.</summary>
     public const string Long = "Long";
 }

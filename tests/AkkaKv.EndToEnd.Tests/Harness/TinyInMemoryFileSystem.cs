@@ -74,7 +74,7 @@ public sealed class TinyInMemoryFileSystem : IDisposable
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class SmallDiskFactAttribute : FactAttribute
 {
-    /// <summary>Skips where no file system can be mounted.</summary>
+    /// <summary>Skips the test if this user may not mount a file system.</summary>
     public SmallDiskFactAttribute()
     {
         if (!TinyInMemoryFileSystem.IsPossible)

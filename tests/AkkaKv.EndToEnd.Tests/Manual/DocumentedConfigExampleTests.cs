@@ -12,7 +12,9 @@ public sealed class DocumentedConfigExampleTests : IDisposable
 {
     private const string InCluster = """akkakv { gateway.host = "10.0.0.11", cluster { port = 7100, secret = "a-test-secret" } }""";
 
-    /// <summary>Most examples are fragments. Each must be valid on top of at least one of these configurations.</summary>
+    /// <summary>
+    /// Base configurations for the manual's examples, most of which are fragments. Each example must be valid when added to at least one base configuration.
+    /// </summary>
     private static readonly string[] Contexts = ["akkakv {}", InCluster, InCluster + "\nakkakv.shards = [\"*\"]"];
 
     private static readonly Regex FileName = new(@"\A# (\w+\.conf)");
@@ -72,7 +74,7 @@ public sealed class DocumentedConfigExampleTests : IDisposable
         Assert.Empty(StartupWarnings.ListWarnings(loaded));
     }
 
-    /// <summary>Sections whose entries the user names, so that reference.conf has no path in them.</summary>
+    /// <summary>Whether a configuration section has entries with user-chosen names, which reference.conf therefore cannot list.</summary>
     private static bool IsOpenSection(string path) =>
         path is "akkakv.gateway.users" or "akkakv.sentinel.users" or "akkakv.sentinel.masters" or "akkakv.parameters";
 

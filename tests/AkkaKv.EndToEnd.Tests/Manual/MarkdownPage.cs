@@ -14,7 +14,7 @@ internal sealed class MarkdownPage(string path)
     /// <summary>The repository's root directory.</summary>
     public static string Root { get; } = Path.GetFullPath(Path.Combine(Here(), "../../.."));
 
-    /// <summary>The manual, the pages in the root directory, and the READMEs of projects and test suites.</summary>
+    /// <summary>All Markdown pages: those in docs/ and in the repository's root, and the READMEs of projects and test suites.</summary>
     public static IReadOnlyList<MarkdownPage> All { get; } =
     [
         .. new[] { Root, Path.Combine(Root, "docs") }

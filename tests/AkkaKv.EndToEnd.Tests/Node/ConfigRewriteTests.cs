@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Node;
 
-/// <summary>CONFIG REWRITE: what was changed at run time is there after the next start, and the configuration itself is not touched.</summary>
+/// <summary>Tests CONFIG REWRITE: settings changed at run time survive a restart, and the original configuration is not modified.</summary>
 public sealed class ConfigRewriteTests
 {
     [Fact]

@@ -118,7 +118,8 @@ public sealed class DataDirectoryTests : IDisposable
     [RequiresProgram("setpriv", "chown")]
     public async Task An_unwritable_directory_is_reported_with_its_owner_and_advice_for_containers()
     {
-        // Root can write anywhere unless that capability is dropped; other users are given a directory that root owns.
+        // Make sure that the node cannot write to its data directory. As root, drop the capability that overrides file permissions; as any other user, use a
+        // directory that root owns.
         var isRoot = Environment.UserName == "root";
         var (directory, owner) = isRoot ? (_directory.FullName, "999:1000") : ("/usr", "0:0");
         if (isRoot)
@@ -154,7 +155,9 @@ public sealed class DataDirectoryTests : IDisposable
         }
     }
 
-    /// <summary>Makes a backup by putting a node's data files where Redis would keep them, and returns a description of that directory's content.</summary>
+    /// <summary>
+    /// Simulates a backup by copying a node's data files directly into the data directory, where Redis would keep them. Returns the files' paths and checksums.
+    /// </summary>
     private async Task<string> BackupAsync(string value, string appendOnly)
     {
         using var source = new TestDirectory();

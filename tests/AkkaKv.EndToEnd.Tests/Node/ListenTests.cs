@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Node;
 
-/// <summary>A node that listens on several addresses, and one that is reached by a Unix socket alone.</summary>
+/// <summary>Tests a node that listens on several addresses, and a node that listens only on a Unix socket.</summary>
 public sealed class ListenTests : IDisposable
 {
     private readonly TestDirectory _directory = new();

@@ -51,7 +51,7 @@ public sealed class OpenFileLimitTests : IDisposable
         await client.CallAsync("SET", "key", "value");
         await LimitAsync(node, openFiles: 1);
 
-        // The resident size is sampled once a second.
+        // Wait a few seconds, because the node samples its resident memory only once a second.
         long start = await FieldAsync(client, "uptime_in_seconds");
         await Eventually.TrueAsync("some seconds", async () => await FieldAsync(client, "uptime_in_seconds") >= start + 3);
         Assert.Equal("value", (await client.CallAsync("GET", "key")).Text);

@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
-/// <summary>The scripts in the folder browser, which drive Chromium.</summary>
+/// <summary>Runs the test scripts in the <c>browser</c> folder, which drive Chromium.</summary>
 internal static class BrowserScripts
 {
     private static readonly string? Chromium = InstalledPrograms.Find("chromium") ?? InstalledPrograms.Find("chromium-browser") ?? InstalledPrograms.Find(

@@ -4,12 +4,12 @@ using AkkaKv.Server.Health;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;
 
-/// <summary><c>akkakv status</c>, as an operator or a script sees it.</summary>
+/// <summary>Tests the <c>akkakv status</c> command from the point of view of an operator or a script.</summary>
 public sealed class StatusCommandTests
 {
     private const int HttpOffset = 40;
 
-    /// <summary>A sentinel that an overloaded machine has held up stays in TILT for a while.</summary>
+    /// <summary>The timeout of this test's waits. It is long because a sentinel that stalls on an overloaded machine stays in TILT mode for a while.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     [Fact]

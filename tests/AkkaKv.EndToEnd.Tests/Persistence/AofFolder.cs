@@ -29,7 +29,7 @@ internal static class AofFolder
     /// <summary>The server's DEBUG DIGEST of all its data.</summary>
     public static async Task<string> DigestAsync(int port) => (await RespConnection.OnceAsync(port, "DEBUG", "DIGEST")).Text;
 
-    /// <summary>Waits until no rewrite runs or is wanted, and says whether the last one succeeded.</summary>
+    /// <summary>Waits until no AOF rewrite is running or scheduled, and returns the status of the last rewrite from INFO.</summary>
     public static async Task<string?> RewrittenAsync(int port)
     {
         await Eventually.TrueAsync("the end of the rewrite", async () =>
@@ -38,7 +38,7 @@ internal static class AofFolder
         return await RespConnection.InfoAsync(port, "persistence", "aof_last_bgrewrite_status");
     }
 
-    /// <summary>Sends requests at once, so that the node executes them without a pause; none may fail.</summary>
+    /// <summary>Sends the requests as one pipeline, so that the node executes them back to back, and asserts that none fails.</summary>
     public static async Task PipelineAsync(RespConnection connection, params string[][] requests)
     {
         await connection.SendRawAsync(string.Concat(requests.Select(request => string.Join(' ', request) + "\r\n")));

@@ -30,7 +30,7 @@ public sealed class AofRedisCompatibilityTests
             digest = await redis.EndAsync();
         }
 
-        // The base file that redis-server wrote contains commands, not an RDB.
+        // The AOF base file that redis-server wrote is in command format, not RDB format.
         Assert.Contains("appendonly.aof.3.base.aof", node.AofFiles());
         await node.RestartAsync();
         Assert.Equal(digest, await AofFolder.DigestAsync(node.Port));

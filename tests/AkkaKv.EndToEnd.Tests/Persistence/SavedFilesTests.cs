@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Persistence;
 
-/// <summary>Where and how a node writes the files that a client asks for.</summary>
+/// <summary>Tests where and how a node writes its data files for commands such as SAVE and BGREWRITEAOF.</summary>
 public sealed class SavedFilesTests
 {
     [Fact]

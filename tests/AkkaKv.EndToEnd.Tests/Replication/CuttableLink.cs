@@ -56,7 +56,7 @@ internal sealed class CuttableLink : IDisposable
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // The test has ended and stopped the listener.
+            // Expected when the test ends and stops the proxy's listener.
         }
     }
 

@@ -60,8 +60,7 @@ public sealed class FullSyncTests
         await Eventually.TrueAsync("the snapshot has begun", async () =>
             (await master.InfoAsync("replication", "slave0"))?.Contains("send_bulk", StringComparison.Ordinal) == true);
 
-        // Overwriting a key makes the master keep its old value if the snapshot has not reached it yet. That applies to most keys, because the snapshot is
-        // waiting for the slow replica.
+        // Overwrite all keys. The snapshot is stalled by the slow replica and has not reached most of them, so the master must keep their old values in memory.
         for (var index = 0; index < 400; index++)
         {
             Assert.Equal("OK", (await client.CallAsync("SET", $"key:{index}", "changed")).Text);

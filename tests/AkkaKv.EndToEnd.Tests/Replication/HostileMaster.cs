@@ -11,7 +11,10 @@ namespace AkkaKv.EndToEnd.Tests.Replication;
 /// <param name="Stream">The replication stream that followed the snapshot.</param>
 internal sealed record RecordedFullSyncBytes(byte[] Snapshot, byte[] Stream)
 {
-    /// <summary>Attaches to a master as a replica without end marks, lets it write, and keeps what comes until <paramref name="endMarker"/>.</summary>
+    /// <summary>
+    /// Connects to a master as a replica with SYNC, and reads its length-prefixed snapshot. Then runs <paramref name="write"/>, and records the replication
+    /// stream until it contains <paramref name="endMarker"/>.
+    /// </summary>
     public static async Task<RecordedFullSyncBytes> RecordAsync(int port, Func<Task> write, string endMarker)
     {
         using var deadline = new CancellationTokenSource(Eventually.DefaultDeadline);
@@ -51,8 +54,8 @@ internal sealed class HostileMaster : IDisposable
     public int Port => ((IPEndPoint)_listener.LocalEndpoint).Port;
 
     /// <summary>
-    /// Waits for a replica's next attempt, answers its requests until PSYNC, sends <paramref name="bytes"/> as the answer to that, waits until the replica has
-    /// hung up or has read everything, and hangs up. With <paramref name="answersHandshake"/> false the bytes are the answer to the replica's first request.
+    /// Accepts a replica's next connection, answers its handshake, and sends <paramref name="bytes"/> as the reply to PSYNC. Then ends its output and waits for
+    /// the replica to disconnect. If <paramref name="answersHandshake"/> is false, the bytes are sent as the reply to the replica's first request.
     /// </summary>
     public async Task ServeOnceAsync(byte[] bytes, bool answersHandshake = true)
     {
@@ -71,12 +74,12 @@ internal sealed class HostileMaster : IDisposable
             var nothing = new byte[4096];
             while (await stream.ReadAsync(nothing, deadline.Token) > 0)
             {
-                // Ignore the replica's acknowledgements.
+                // Read and discard the replica's acknowledgements until it closes the connection.
             }
         }
         catch (IOException)
         {
-            // The replica is allowed to disconnect.
+            // Ignore the I/O error: the replica under test is allowed to disconnect from the fake master.
         }
     }
 

@@ -48,7 +48,10 @@ internal sealed class RandomLoad
         _clients = [.. families.Select((family, index) => new CommandGenerator((seed * 100) + index, family, peer))];
     }
 
-    /// <summary>Hashes that keep expiring fields to the end: one compact, and one large enough to be saved in parts.</summary>
+    /// <summary>
+    /// Generators of commands for two hashes that still have expiring fields when the test ends. One hash has the compact encoding, and the other is large
+    /// enough for a snapshot to save it in parts.
+    /// </summary>
     private static Generator[] ExpiringFields =>
     [
         pool => Words($"HSET small f{pool.Random.Next(8)} {pool.Random.Next(100)}"),
@@ -59,7 +62,7 @@ internal sealed class RandomLoad
         pool => Words($"{pool.Pick("HINCRBY", "HINCRBYFLOAT")} {Hash(pool)} f{pool.Random.Next(8)} 2"),
     ];
 
-    /// <summary>Command forms that Redis 7.0 accepts and some other servers refuse.</summary>
+    /// <summary>Generators of commands with unusual arguments that Redis 7.0 accepts but some other servers refuse.</summary>
     private static Generator[] OddForms =>
     [
         pool => Words($"LREM l0 {long.MinValue} {pool.Random.Next(20)}"),
@@ -70,7 +73,7 @@ internal sealed class RandomLoad
         pool => Words($"XSETID ids {pool.Pick("2", "3 MAXDELETEDID 1")}"),
     ];
 
-    /// <summary>Sends each client's next commands; ends when all are answered.</summary>
+    /// <summary>Sends one round of random commands from every test client. The task completes when all have been answered.</summary>
     public Task RoundAsync(int port) => Task.WhenAll(_clients.Select((client, database) => Task.Run(() =>
     {
         using var connection = new RawConnection(port);

@@ -6,7 +6,9 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>Random data go to and from Redis and Valkey, by replication and by files.</summary>
+/// <summary>
+/// Tests that random data transfers correctly between AkkaKv and Redis or Valkey in both directions, through replication and through data files.
+/// </summary>
 public sealed class RedisDataExchangeTests
 {
     private const string AofDirectory = "appendonlydir";

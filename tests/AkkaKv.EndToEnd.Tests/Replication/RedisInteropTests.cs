@@ -3,7 +3,7 @@ using static AkkaKv.EndToEnd.Tests.Replication.ReplicationTestHelpers;
 
 namespace AkkaKv.EndToEnd.Tests.Replication;
 
-/// <summary>Replication with a real redis-server, in both directions.</summary>
+/// <summary>Tests replication between AkkaKv and a real redis-server, in both directions.</summary>
 public sealed class RedisInteropTests
 {
     [RequiresProgram("redis-server")]

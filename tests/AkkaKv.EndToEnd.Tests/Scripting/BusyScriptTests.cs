@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Scripting;
 
-/// <summary>A script that does not end, on a real node with real connections.</summary>
+/// <summary>Tests a script that never terminates, on a real node with real connections.</summary>
 public sealed class BusyScriptTests
 {
     private const string Endless = "while true do end";

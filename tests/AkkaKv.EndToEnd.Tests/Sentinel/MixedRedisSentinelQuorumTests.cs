@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
-/// <summary>Our sentinels and real redis-sentinels as one quorum, over data nodes of both kinds.</summary>
+/// <summary>Tests AkkaKv sentinels and real redis-sentinel processes that vote together, monitoring either AkkaKv or Redis servers.</summary>
 public sealed class MixedRedisSentinelQuorumTests
 {
     [RequiresProgramTheory("redis-server", "redis-sentinel")]

@@ -4,12 +4,12 @@ using AkkaKv.Protocol;
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
 /// <summary>
-/// One of our sentinels and a real redis-sentinel 7.0.15 watch the same master and replica; the same requests are typed at both and the
-/// replies compared: texts exactly, lists of fields by their names and order and by the values that do not depend on time.
+/// Sends the same requests to an AkkaKv sentinel and to redis-sentinel 7.0.15, which watch the same master and replica, and compares the replies. Text replies
+/// must be identical. Field lists must have the same names in the same order, and the same values except for those that depend on timing.
 /// </summary>
 public sealed class SentinelDifferentialTests
 {
-    /// <summary>Fields whose values depend on time or on the connection.</summary>
+    /// <summary>The fields of SENTINEL replies whose values depend on timing or on the connection's state.</summary>
     private static readonly HashSet<string> OfTheMoment =
     [
         "link-pending-commands", "last-ping-sent", "last-ok-ping-reply", "last-ping-reply", "info-refresh", "role-reported-time", "slave-repl-offset",

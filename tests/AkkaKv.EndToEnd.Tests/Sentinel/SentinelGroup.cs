@@ -226,7 +226,7 @@ internal sealed class SentinelGroup : IAsyncDisposable
         await _ours[index].Ask<PortsOpened>(OpenPortsRequest.Instance, Deadline);
     }
 
-    /// <summary>Introduces our sentinels to each other with one hello, as gossip does in a cluster.</summary>
+    /// <summary>Introduces the AkkaKv sentinels to each other by sending each a hello message from every other one, as gossip would in a cluster.</summary>
     public void Introduce()
     {
         for (var from = 0; from < _ours.Count; from++)

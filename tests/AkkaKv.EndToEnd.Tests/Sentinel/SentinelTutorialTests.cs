@@ -125,7 +125,7 @@ public sealed class SentinelTutorialTests
             (await RespConnection.OnceAsync(group.OurPorts[0], "sentinel", "failover", "mymaster")).Text == "OK");
         Assert.Equal(servers.Ports[2], await group.AgreedMasterAsync(servers.MasterPort));
 
-        // A node that gets another master disconnects its clients, as Redis Sentinel does. This request may arrive at that moment, so retry it.
+        // Retry the request, because a node disconnects its clients when it is pointed at a new master (as with Redis Sentinel), and that may be happening now.
         await Eventually.TrueAsync("the priority is set back", async () =>
             (await RespConnection.OnceAsync(excluded, "config", "set", "slave-priority", "100")).Text == "OK");
     }

@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
-/// <summary>Our sentinels with real redis-server processes as data nodes, and real clients.</summary>
+/// <summary>Tests AkkaKv's sentinels with real clients and with real redis-server processes as the data nodes.</summary>
 public sealed class SentinelsMonitoringRedisTests
 {
     [RequiresProgram("redis-server")]

@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 
-/// <summary>A sentinel whose disk does not answer.</summary>
+/// <summary>Tests a sentinel whose disk writes hang.</summary>
 public sealed class StalledDiskTests
 {
     [RequiresProgram("mkfifo")]

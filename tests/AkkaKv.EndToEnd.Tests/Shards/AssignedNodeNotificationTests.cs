@@ -4,7 +4,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>What systemd hears from a data node that a sentinel assigns to a shard.</summary>
+/// <summary>Tests the systemd notifications that a data node sends when a sentinel assigns it to a shard.</summary>
 public sealed class AssignedNodeNotificationTests : IDisposable
 {
     private const int Sentinel = 0;

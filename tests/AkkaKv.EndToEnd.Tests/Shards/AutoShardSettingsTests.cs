@@ -46,8 +46,8 @@ public sealed class AutoShardSettingsTests : IDisposable
         StartData(4, 5, 6);
         await Eventually.TrueAsync("half of the slots at the new nodes", async () => await SlotsOfAsync(4, 5, 6) is > 6_000 and < 10_000, Patience);
 
-        // Check that the earlier ACL and CONFIG changes have reached the three new nodes. Wait for each node first: their shard can take slots with only two,
-        // so the third may still be starting.
+        // Check that the earlier ACL and CONFIG changes have reached the three new nodes. Wait for each node first, because their shard can receive slots once
+        // two of them are up, so the third may still be starting.
         foreach (int number in (int[])[4, 5, 6])
         {
             await Eventually.TrueAsync($"node {number} serves", async () =>
@@ -146,8 +146,8 @@ public sealed class AutoShardSettingsTests : IDisposable
 
         string id = (await RespConnection.OnceAsync(port, "CLUSTER", "MYID")).Text;
 
-        // Wait until every sentinel knows the new node, because each sends its own view to the data nodes. redis-cli gives up at a data node that does not list
-        // the new one.
+        // Wait until every sentinel knows the new node, because each sentinel sends its own view of the cluster to the data nodes. redis-cli fails if a data
+        // node does not list the new node.
         foreach (int number in (int[])[1, 2, 3])
         {
             await Eventually.TrueAsync("the newcomer at every sentinel", async () =>
@@ -207,7 +207,10 @@ public sealed class AutoShardSettingsTests : IDisposable
 
     private async Task<int> SlotsOfAsync(params int[] numbers) => (await NodesAsync()).Where(node => numbers.Contains(node.Number)).Sum(node => node.SlotCount);
 
-    /// <summary>CLUSTER NODES from the first data node that answers and is assigned to a shard. An unassigned node would also list itself.</summary>
+    /// <summary>
+    /// Returns the parsed CLUSTER NODES reply of the first data node that answers and is assigned to a shard. Unassigned nodes are skipped, because they would
+    /// add themselves to the list.
+    /// </summary>
     private async Task<IReadOnlyList<(int Number, bool IsMaster, int SlotCount)>> NodesAsync()
     {
         foreach (int port in _processes.Keys.Where(port => port > Data && !_processes[port].HasEnded).Order())
@@ -257,7 +260,7 @@ public sealed class AutoShardSettingsTests : IDisposable
 
         public async Task AssertNothingLostAsync()
         {
-            // Wait until every key has been incremented once; on a busy machine a short test may end sooner.
+            // Wait until every key has been incremented at least once, because on a busy machine a short test may get here before that.
             await Eventually.TrueAsync("a count of every key", () => Task.FromResult(_counting.IsCompleted || Volatile.Read(ref _counted[^1]) > 0), Patience);
             await _end.CancelAsync();
             await _counting;

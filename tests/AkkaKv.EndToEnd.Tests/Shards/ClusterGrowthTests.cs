@@ -57,7 +57,10 @@ public sealed partial class ClusterGrowthTests
         return ranges.Items.Where(range => range[2][1].Integer == master).Sum(range => range[1].Integer - range[0].Integer + 1);
     }
 
-    /// <summary>The configuration of the second shard's master, with other ports and one more shard.</summary>
+    /// <summary>
+    /// Writes the configuration file of a new master and returns its path. It copies the configuration of the second shard's master, changes the ports and the
+    /// data directory, and adds the new master to the list of shards.
+    /// </summary>
     private static string WriteConfiguration(LocalCluster cluster, int port)
     {
         int old = cluster.BasePort + 101;

@@ -85,7 +85,7 @@ public sealed class ClusterToolTests : IDisposable
         Assert.StartsWith("8.8", await RespConnection.InfoAsync(_basePort, "server", "redis_version"), StringComparison.Ordinal);
     }
 
-    /// <summary>Waits until every node serves and reports these slot counts for the masters.</summary>
+    /// <summary>Waits until every node reports cluster_state:ok and shows the given number of hash slots for each master.</summary>
     private async Task AwaitSlotsAsync(params long[] counts)
     {
         foreach (int asked in Ports)

@@ -38,7 +38,8 @@ public sealed class RedisCliClusterCreateTests : IDisposable
             Assert.Equal("OK", await OfKeyAsync("SET", $"key:{number}", $"{number}"));
         }
 
-        // There is no quorum, so a write survives its master only if the replica has it. The key hello is in the first master's slots.
+        // Wait until the first master's replica has caught up: without a quorum, a write survives the master's failure only if the replica has it. The key
+        // "hello" belongs to one of that master's slots.
         await Eventually.TrueAsync("its replica has what the first master has", async () =>
         {
             using RespConnection first = await RespConnection.OpenAsync(_basePort);

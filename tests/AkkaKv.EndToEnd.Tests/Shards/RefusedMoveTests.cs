@@ -7,7 +7,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Slot moves that cannot succeed, or not yet. Each test leaves the slots where it found them.</summary>
+/// <summary>Tests slot moves that cannot succeed, either at all or for the time being. Each test leaves every slot with its original shard.</summary>
 [Collection(ShardedClusterFixture.Collection)]
 public sealed class RefusedMoveTests(ShardedClusterFixture shared) : IAsyncLifetime
 {
@@ -135,7 +135,7 @@ public sealed class RefusedMoveTests(ShardedClusterFixture shared) : IAsyncLifet
 
     private async Task MoveBackAsync(int slot)
     {
-        // The target may hear of the new slot map after the source.
+        // Wait until the target shard knows that it owns the slot. It may receive the new slot map later than the source shard.
         await Eventually.TrueAsync("the slot at the target", async () => (await RespConnection.OnceAsync(_target, "CLUSTER", "SLOTS")).Items
             .Any(range => range[0].Integer <= slot && slot <= range[1].Integer && range[2][2].Text == _targetId));
         await shared.MoveSlotsAsync(_targetId, slot, slot, _sourceId);

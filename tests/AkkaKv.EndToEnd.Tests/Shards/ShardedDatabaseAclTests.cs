@@ -2,7 +2,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>A user who may use one database, behind the router of several shards.</summary>
+/// <summary>Tests an ACL user who is restricted to one database and connects through the router of a sharded cluster.</summary>
 [Collection(ShardedClusterFixture.Collection)]
 public sealed class ShardedDatabaseAclTests(ShardedClusterFixture shared)
 {

@@ -5,7 +5,7 @@ using StackExchange.Redis;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
-/// <summary>Plain clients, which take the router of three shards for a single server.</summary>
+/// <summary>Tests client libraries without cluster support against the router of a three-shard cluster, which they treat as a single server.</summary>
 [Collection(ShardedClusterFixture.Collection)]
 public sealed class ShardedRouterClientTests(ShardedClusterFixture shared)
 {

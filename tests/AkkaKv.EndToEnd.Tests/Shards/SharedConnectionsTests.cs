@@ -121,12 +121,12 @@ public sealed class SharedConnectionsTests(ShardedClusterFixture shared)
             return clients.Split('\n').Any(client => client.Contains(" name= ") && client.Contains(" cmd=set user=app "));
         });
 
-        // A changed password: logged-in clients continue.
+        // After a user's password is changed, clients that are already logged in keep working.
         await RespConnection.OnceAsync(router, "ACL", "SETUSER", "app", "resetpass", ">new");
         Assert.Equal("1", (await second.CallAsync("GET", "b")).Text);
         Assert.StartsWith("WRONGPASS", (await RespConnection.OnceAsync(router, hello)).Text);
 
-        // Changed rules apply from the next request on.
+        // A change to the user's ACL rules applies to logged-in clients from their next request on.
         await RespConnection.OnceAsync(router, "ACL", "SETUSER", "app", "-get");
         Assert.StartsWith("NOPERM", (await first.CallAsync("GET", "b")).Text);
         Assert.StartsWith("NOPERM", (await second.CallAsync("GET", "b")).Text);

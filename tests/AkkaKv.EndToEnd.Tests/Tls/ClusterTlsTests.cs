@@ -2,7 +2,9 @@ using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Tls;
 
-/// <summary>Remoting with TLS: a process whose certificate is of another authority stays outside, though it knows the secret.</summary>
+/// <summary>
+/// Tests TLS between cluster nodes: a process with a certificate from another certificate authority cannot join, even if it knows the cluster secret.
+/// </summary>
 public sealed class ClusterTlsTests
 {
     [Fact]

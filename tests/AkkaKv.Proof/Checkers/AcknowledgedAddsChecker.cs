@@ -2,7 +2,7 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>The result of checking a list's or set's final contents against the requests that each added one element to it.</summary>
+/// <summary>The result of checking the final contents of a list or set against the history of requests that added elements, one element per request.</summary>
 /// <param name="Acknowledged">How many additions were acknowledged.</param>
 /// <param name="LostAsAllowed">How many acknowledged additions are missing but excused, because they were acknowledged during a failover.</param>
 /// <param name="Violations">The violations that the check of additions found.</param>

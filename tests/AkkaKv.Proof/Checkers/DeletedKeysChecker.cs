@@ -3,8 +3,8 @@ using AkkaKv.Proof.Histories;
 namespace AkkaKv.Proof.Checkers;
 
 /// <summary>
-/// A key that was written once and deleted does not come back: neither a returning master nor a full resynchronisation may bring it. Only a deletion that
-/// was acknowledged while the master was replaced may be lost.
+/// Checks that a key that was written once and then deleted does not reappear, for example after an old master rejoins or after a full resynchronisation. Only
+/// a deletion that was acknowledged during a failover may be lost.
 /// </summary>
 public static class DeletedKeysChecker
 {

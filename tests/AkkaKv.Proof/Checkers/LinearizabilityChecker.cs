@@ -9,8 +9,8 @@ namespace AkkaKv.Proof.Checkers;
 public sealed record LinearizabilityResult(int Stretches, int Undecided, IReadOnlyList<ConsistencyViolation> Violations);
 
 /// <summary>
-/// Checks that a register or counter is linearizable between failovers: each stretch of history has an order that explains every reply. An operation in flight
-/// at the border of a stretch may or may not take effect in it, and its reply is ignored.
+/// Checks that a register or counter is linearizable between failovers. The history is split at each failover, and each part must have a sequential order that
+/// explains every reply. An operation in flight at the boundary of a part may or may not take effect in that part, and its reply is ignored.
 /// </summary>
 public static class LinearizabilityChecker
 {
@@ -75,7 +75,8 @@ public static class LinearizabilityChecker
                 stretch.Add(operation with { InvokedUs = Math.Max(operation.InvokedUs, fromUs), Outcome = OperationOutcome.Unknown });
             }
         }
-        // Drop writes of unknown outcome whose value was never read. They explain nothing, and enlarge the search.
+        // Drop writes with an unknown outcome whose value was never read. No read depends on them, and they would only enlarge the search for a sequential
+        // order.
         var read = stretch.Where(operation => operation.Kind == OperationKind.Read).Select(operation => operation.Value).ToHashSet();
         stretch.RemoveAll(operation => operation is { Kind: OperationKind.Write, Outcome: OperationOutcome.Unknown } && !read.Contains(operation.Value));
         return [.. stretch];

@@ -3,7 +3,8 @@ using AkkaKv.Proof.Histories;
 namespace AkkaKv.Proof.Checkers;
 
 /// <summary>
-/// Accounts for every element of a queue. Each is popped at most once, and an acknowledged element may only be missing if a pop got no reply.
+/// Checks that a queue neither duplicates nor loses elements. Each element may be popped at most once, and an element whose push was acknowledged may be
+/// missing only if a pop got no reply.
 /// </summary>
 public static class QueueElementsChecker
 {

@@ -3,7 +3,7 @@ using AkkaKv.Proof.Histories;
 
 namespace AkkaKv.Proof.Checkers;
 
-/// <summary>What a key holds according to a sequential model of a register and counter: a value, nothing, or something that is not known yet.</summary>
+/// <summary>The state of a key in the checker's sequential model of a register and counter: the key has a value, does not exist, or is not known yet.</summary>
 /// <param name="IsKnown">
 /// Whether the key's value is known. It is false at the start of a part of the history, until a write or a reply determines the value.
 /// </param>

@@ -42,7 +42,7 @@ internal static class FuzzSupervisor
         return isClean;
     }
 
-    /// <summary>Writes the input to a file; returns a report with the command that reruns it.</summary>
+    /// <summary>Saves a failing fuzz input to a file, and returns a report that includes the command to reproduce the failure.</summary>
     public static string Write(string folder, string target, FuzzFinding finding)
     {
         Directory.CreateDirectory(folder);

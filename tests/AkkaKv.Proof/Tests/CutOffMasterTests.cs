@@ -97,7 +97,7 @@ public sealed class CutOffMasterTests
             }
             catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
             {
-                // The server is not serving yet.
+                // Ignore the connection error and retry: the server is not serving yet.
             }
             Assert.True(Stopwatch.GetElapsedTime(started) < Patience, $"{what}: not within {Patience.TotalSeconds} s");
             await Task.Delay(20);
@@ -127,7 +127,7 @@ public sealed class CutOffMasterTests
             }
         }
 
-        /// <summary>The last answer that was an error.</summary>
+        /// <summary>The text of the most recent error reply.</summary>
         public string LastError { get; private set; } = "";
 
         public async Task RunAsync(CancellationToken end)

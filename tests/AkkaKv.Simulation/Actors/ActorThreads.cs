@@ -85,7 +85,7 @@ internal sealed class ActorThreads(ProcessLifetime life, SimulatedClock clock, S
         }
     }
 
-    /// <summary>Runs the oldest scheduled mailbox ahead of its time. False if there is none.</summary>
+    /// <summary>Runs the actor mailbox that was scheduled first, without waiting for its simulated delay. Returns false if no mailbox is scheduled.</summary>
     public bool RunNext()
     {
         if (_scheduled.First is not { } first)

@@ -51,12 +51,12 @@ internal sealed class SimulatedActorSystemFactory(SimulatedCluster cluster, Acto
 
     public void StartMembershipActors(ActorSystem cluster, NodeSettings settings, RejoinState memory)
     {
-        // Nothing to do: the settings only control Akka.Cluster, which SimulatedCluster replaces.
+        // The simulation starts no membership actors: they only control Akka.Cluster, which SimulatedCluster replaces.
     }
 
     public void WarmUp(ActorSystem local, NodeSettings settings)
     {
-        // Nothing to do: the warm-up only triggers JIT compilation.
+        // The simulation skips the warm-up, whose only purpose is to trigger JIT compilation.
     }
 
     public void Watch(ActorSystem system, Action ended)

@@ -52,7 +52,7 @@ internal sealed class SimulatedMember : IMembership
 
     public bool HasJoined { get; set; }
 
-    /// <summary>The majority has removed this member, which may not know that yet.</summary>
+    /// <summary>Whether the cluster's majority has removed this member. The member itself may not know yet.</summary>
     public bool IsRemoved { get; set; }
 
     public IDisposable Subscribe(IActorRef subscriber)
@@ -69,7 +69,7 @@ internal sealed class SimulatedMember : IMembership
     public ICanTell At(Address address, string actorName) =>
         address.HasLocalScope || address.Equals(SelfAddress) ? _remoting.Local(actorName) : _remoting.Remote(address, actorName);
 
-    /// <summary>Learns of a member by gossip. An earlier member at the same address is removed first.</summary>
+    /// <summary>Records gossip from another cluster member. If a different member was known at the same address, that one is removed first.</summary>
     public void Hear(SimulatedMember other, long nowMs)
     {
         var index = _known.FindIndex(known => known.Member.Host == other.Host);

@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Actors;
 /// </summary>
 internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMember self)
 {
-    /// <summary>The transport's <c>connection-timeout</c>.</summary>
+    /// <summary>The simulated equivalent of the Akka.Remote transport's <c>connection-timeout</c>, in microseconds.</summary>
     private const long LinkTimeoutUs = 5_000_000;
 
     private readonly Dictionary<string, SimulatedAssociation> _associations = [];
@@ -158,7 +158,10 @@ internal sealed class SimulatedRemoting(SimulatedCluster cluster, SimulatedMembe
             PlanTransmission();
         }
 
-        /// <summary>Bytes that a paused process has not read would wait at the sender, so they still count as backlog.</summary>
+        /// <summary>
+        /// Count a message as the sender's backlog until the receiver processes it, because on a real network the bytes that a paused receiver has not read
+        /// would queue up at the sender.
+        /// </summary>
         private void HandOver(int length, Action deliver) => target.Remoting.Receive(() =>
         {
             BacklogBytes -= length;

@@ -8,7 +8,10 @@ namespace AkkaKv.Simulation.Actors;
 /// <summary>Akka's timers, in virtual time.</summary>
 public sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : SchedulerBase(config, log)
 {
-    /// <summary>Akka creates its scheduler by reflection, on the thread that creates the actor system; there is no other way to hand it an object.</summary>
+    /// <summary>
+    /// Passes the simulated threads to the scheduler's constructor. A thread-static field is the only way, because Akka creates the scheduler by reflection, on
+    /// the thread that creates the actor system.
+    /// </summary>
     [ThreadStatic]
     private static ActorThreads? _ofNewSystem;
 

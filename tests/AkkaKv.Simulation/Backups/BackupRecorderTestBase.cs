@@ -10,7 +10,7 @@ namespace AkkaKv.Simulation.Backups;
 /// <summary>A scripted test of a backup recorder that writes its archive into memory.</summary>
 public abstract class BackupRecorderTestBase(ITestOutputHelper output) : BackupTestBase(output)
 {
-    /// <summary>Two shards: key "b" belongs to the first, and "a" to the second.</summary>
+    /// <summary>Options for a simulated cluster of two single-node shards. Key "b" belongs to the first shard, and key "a" to the second.</summary>
     private protected static readonly ClusterOptions TwoMasters = Sharded(2) with { NodesPerShard = 1, Sentinels = 1, HasQuorum = false };
 
     private SimulatedBackupToolProcess? _follower;
@@ -20,7 +20,7 @@ public abstract class BackupRecorderTestBase(ITestOutputHelper output) : BackupT
     private protected SimulatedBackupToolProcess StartFollowing(RecorderOptions? options = null) =>
         _follower = Tool.Start((loop, stop) => CreateRecorder(loop, AccessTo(World), options).FollowAsync(stop));
 
-    /// <summary>Starts a continuous recorder, and returns after its first restore point.</summary>
+    /// <summary>Starts a continuous backup, and returns once it has recorded its first restore point.</summary>
     private protected SimulatedBackupToolProcess Follow(RecorderOptions? options = null)
     {
         var follower = StartFollowing(options);

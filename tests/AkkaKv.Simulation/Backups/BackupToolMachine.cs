@@ -60,7 +60,9 @@ internal sealed class BackupToolMachine
         Password = host.World.Options.HasPassword ? SimulatedClusterTopology.Password : "",
     };
 
-    /// <summary>Drops the packets between the tools and some hosts of one cluster. Returns an action that restores the link.</summary>
+    /// <summary>
+    /// Drops the packets between the simulated backup tools and the given hosts, which belong to one cluster. Returns an action that restores connectivity.
+    /// </summary>
     public static Action CutOff(params SimulatedHost[] hosts)
     {
         var fabric = hosts[0].World.Fabric;

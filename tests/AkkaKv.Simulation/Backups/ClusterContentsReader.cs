@@ -26,7 +26,9 @@ internal static class ClusterContentsReader
         return result ?? throw new InvariantViolation("convergence", $"the keys of the cluster of {cluster.Hosts[0]} cannot be read");
     }
 
-    /// <summary>Sends a pipeline to a data node or router, and runs until it is answered. Null: a reply is missing or an error.</summary>
+    /// <summary>
+    /// Sends pipelined commands to a data node or router, and runs the simulation until they are answered. Returns null if any reply is missing or is an error.
+    /// </summary>
     public static RespValue[]? TrySend(SimulatedHost host, params string[][] commands)
     {
         var link = host.World.Cli.Connect(host, host.HasData ? SimulatedClusterTopology.DataPort : SimulatedClusterTopology.RouterPort);

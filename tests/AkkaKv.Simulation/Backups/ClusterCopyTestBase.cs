@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>A scripted test of a copy from the first cluster into a second one.</summary>
+/// <summary>The base class of scripted tests that copy data from one simulated cluster to another.</summary>
 public abstract class ClusterCopyTestBase(ITestOutputHelper output) : BackupTestBase(output)
 {
     private protected const int KeyCount = 20;
@@ -16,7 +16,7 @@ public abstract class ClusterCopyTestBase(ITestOutputHelper output) : BackupTest
 
     private protected ClusterSimulation Target { get; private set; } = null!;
 
-    /// <summary>The progress of the most recently started copy.</summary>
+    /// <summary>The progress of the most recently started job that copies one cluster to another.</summary>
     private protected JobProgress Progress { get; private set; } = new();
 
     private protected SimulatedHost From => EntryOf(World);

@@ -18,7 +18,7 @@ public sealed class RecordedChainTests(ITestOutputHelper output) : BackupRecorde
         Follow();
         AwaitReply("1", master, "INCR", "counter");
 
-        // Time the next write to reach the backup recorder after the recorder has sent CHECKPOINT MARK, but before it gets the reply to CHECKPOINT COMMIT.
+        // Wait so that the next write reaches the backup recorder after it has sent CHECKPOINT MARK, but before it gets the reply to CHECKPOINT COMMIT.
         AwaitPoint();
         World.Run(75);
         MoveBlockingMisconfigurations.Block(World, [master], Replicas, SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);

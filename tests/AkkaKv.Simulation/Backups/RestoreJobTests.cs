@@ -177,7 +177,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(o
             Assert.Contains("unfinished restore", Assert.Throws<BackupException>(() => Restore(World, other)).Message);
         }
 
-        // A restore writes a marker key into its target. A backup of such a server must not carry the marker key along when it is restored elsewhere.
+        // An unfinished restore leaves a marker key on its target server. Restoring a backup of that server must leave the marker key out.
         Assert.Equal(Call(Node(1), "DBSIZE").Integer - 1, RestoreFiles(new() { Replaces = true, IsDryRun = true }, Save("/marked.rdb")).BaseKeys);
         Assert.Equal(2, Restore(World, MatchingUsers with { Replaces = false }).Keys);
         Assert.Equal(["old", "new"], Call(Node(1), "MGET", "user:1", "other").Items.Select(value => value.Text));

@@ -109,7 +109,7 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : RestoreTarget
             World.Run(random.Between(0, 100));
         }
 
-        // Without a quorum, a fault near the end of the restore may lose acknowledged writes.
+        // Without a quorum, stop injecting faults before the restore ends, because a late fault could lose acknowledged writes.
         if (!hasQuorum)
         {
             isCalm = true;
@@ -144,8 +144,8 @@ public sealed class ShardedTargetTests(ITestOutputHelper output) : RestoreTarget
     }
 
     /// <summary>
-    /// Moves half of a shard's range of hash slots to another shard. The first half includes the marker key that the restore has written into the shard, so
-    /// that key then moves too.
+    /// Moves a random half of a shard's hash slot range to another shard. If the lower half is chosen, the marker key that the restore wrote to the shard moves
+    /// with it.
     /// </summary>
     private void MoveRange(SimulationRandom random)
     {

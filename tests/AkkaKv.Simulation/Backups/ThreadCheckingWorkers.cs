@@ -3,7 +3,10 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Backups;
 
-/// <summary>Fails the simulation if a task continued on another thread. That is detected when the task posts its next step.</summary>
+/// <summary>
+/// Fails the simulation if a backup tool's task has continued on a thread other than the simulation's. This is detected when the task schedules its next work
+/// item.
+/// </summary>
 internal sealed class ThreadCheckingWorkers(IBackgroundWorkRunner workers, ClusterSimulation world) : IBackgroundWorkRunner
 {
     private readonly int _thread = Environment.CurrentManagedThreadId;

@@ -52,8 +52,8 @@ internal sealed partial class DataLossAdviceChecker
     }
 
     /// <summary>
-    /// Checks that a master's problem report counts as connected every quorum member that it says may have lost writes. The master can only know of the loss
-    /// from the connected member itself, and calling it absent would send the operator looking for a node that is running.
+    /// Checks that a master's problem report does not name more quorum members as having possibly lost writes than it counts as connected. The master learns of
+    /// such a loss only from a connected member, and reporting that member as absent would send the operator looking for a node that is running.
     /// </summary>
     private void CheckCount(SimulatedHost master, string problem)
     {

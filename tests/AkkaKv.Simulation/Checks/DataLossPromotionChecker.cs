@@ -6,8 +6,8 @@ using AkkaKv.Simulation.Operators;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>
-/// Checks that after an operator accepts a data loss, the node with the most data becomes master, so that its keys survive. The clients' checkers cannot see
-/// this, because they allow any loss at that time.
+/// Checks that after an operator accepts a data loss, the node with the most data becomes master, so that its keys survive. The checks of the clients' results
+/// would miss a wrong choice, because they tolerate any lost write once a loss is accepted.
 /// </summary>
 internal sealed class DataLossPromotionChecker(ClusterSimulation world)
 {
@@ -51,7 +51,10 @@ internal sealed class DataLossPromotionChecker(ClusterSimulation world)
         }
     }
 
-    /// <summary>Checks that the recorded keys survived the accepted loss. Call it when the cluster is healthy again.</summary>
+    /// <summary>
+    /// Checks that the keys of each shard's most up-to-date node still exist after the operator accepted a data loss. Call it when the cluster is healthy
+    /// again.
+    /// </summary>
     public void Check()
     {
         var router = world.Hosts.First(host => host.HasRouter);

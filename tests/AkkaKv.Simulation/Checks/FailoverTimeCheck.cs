@@ -42,8 +42,8 @@ internal static class FailoverTimeCheck
     }
 
     /// <summary>
-    /// Whether the shard was dissolved. The sentinels turn the nodes of a shard without slots into spares after a while, possibly before the new master was
-    /// observed.
+    /// Whether the shard was dissolved, meaning that all the given nodes have become spares. The sentinels dissolve a shard without slots after a while, which
+    /// may happen before the simulation sees its new master.
     /// </summary>
     private static bool IsDissolved(ClusterSimulation world, List<SimulatedHost> nodes) => nodes.TrueForAll(world.Monitoring.IsSpare);
 }

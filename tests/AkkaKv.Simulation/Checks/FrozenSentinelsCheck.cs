@@ -32,8 +32,8 @@ internal static class FrozenSentinelsCheck
 
         void OnLogged(SimulatedHost sentinel, string line)
         {
-            // A promotion is an error only if all masters are still running and meant to stay, because an earlier action of the simulated operator may have
-            // stopped one meanwhile.
+            // Promoting a replica is an error only if all masters are still running and none is being removed. An earlier action of the simulated operator may
+            // have stopped a master meanwhile, which justifies a failover.
             if (line.StartsWith("+promoted-slave", StringComparison.Ordinal)
                 && masters.TrueForAll(master => master.Host.IsWanted && master.Host.Process == master.Process))
             {

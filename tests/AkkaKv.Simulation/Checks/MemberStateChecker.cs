@@ -154,10 +154,15 @@ internal sealed partial class MemberStateChecker
         /// </summary>
         public long ConfirmedBeforeStart { get; set; }
 
-        /// <summary>Whether the member's last process recorded that its files are complete, and no fault has touched them since.</summary>
+        /// <summary>
+        /// Whether the quorum member recorded before its last exit that its data files are complete, and no injected fault has affected them since.
+        /// </summary>
         public bool HasItsLastFiles { get; set; }
 
-        /// <summary>The boot id of the member's machine when its files were damaged; null if they were not. A power cut can undo the damage.</summary>
+        /// <summary>
+        /// The boot id of the quorum member's machine when an injected fault damaged its files; null if they are undamaged. The id is recorded because a power
+        /// cut can undo the damage.
+        /// </summary>
         public string? DamagedInBoot { get; set; }
     }
 }

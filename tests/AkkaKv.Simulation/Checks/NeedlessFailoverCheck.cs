@@ -13,14 +13,17 @@ internal sealed class NeedlessFailoverCheck(IReadOnlyList<SimulatedFault> faults
 {
     private const double Chance = 0.12;
 
-    /// <summary>How many polls may find the master without a lease: a renewal can be late, and a new slot map takes a moment to arrive.</summary>
+    /// <summary>
+    /// How many INFO polls in a row may find the master without its write lease. A few are tolerated, because a lease renewal can be late and a new slot map
+    /// takes a moment to arrive.
+    /// </summary>
     private const int PollsWithoutLeaseMax = 2;
 
     private static readonly string[] AtMaster = ["long-commands", "overload"];
     private static readonly string[] InBackground = ["stalled-fsyncs", "move-slots", "save", "rewrite"];
 
     /// <summary>
-    /// The names under which the simulator's <c>--with</c> option can select runs that inject these harmless faults (faults that must not cause a failover).
+    /// The names of this check's harmless faults (faults that must not cause a failover), as the simulator's <c>--with</c> option accepts them to select runs.
     /// </summary>
     public IEnumerable<string> Features => faults.Select(fault => $"harmless-{fault.Name}");
 
@@ -57,7 +60,8 @@ internal sealed class NeedlessFailoverCheck(IReadOnlyList<SimulatedFault> faults
 
         void OnHeard(SimulatedHost node, DataNodeInfoReply info)
         {
-            // A shard without slots is dissolved after a while.
+            // Stop checking the shard if one of its nodes no longer reports a quorum. The shard has then been dissolved, which happens after a while to a shard
+            // without slots.
             if (shard.Contains(node) && world.Options.HasQuorum && info.Quorum is null)
             {
                 shard.Clear();

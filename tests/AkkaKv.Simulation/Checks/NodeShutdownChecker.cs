@@ -80,7 +80,7 @@ internal sealed class NodeShutdownChecker
     }
 
     /// <summary>
-    /// Whether a given process is expected to answer a node that asks for permission to shut down. A sentinel that does not know the node's shard is not.
+    /// Whether the given process is expected to answer a node that asks for permission to shut down. False for a sentinel that does not know the node's shard.
     /// </summary>
     private bool IsWitness(SimulatedHost node, SimulatedHost other, SimulatedMember member) =>
         _announcements.GetValueOrDefault(other.Address)?.ClusterId == _announcements[node.Address].ClusterId
@@ -98,8 +98,7 @@ internal sealed class NodeShutdownChecker
 
         if (line.StartsWith("No sentinel answers", StringComparison.Ordinal))
         {
-            // The stopping node reports that no sentinel answers, so only the nodes of other shards still keep it from exiting. That is a violation if a
-            // sentinel was reachable all along.
+            // The stopping node has logged that no sentinel answers it. That is a violation if it could reach a sentinel the whole time.
             if (departure.IsUndisturbed && departure.Witnesses.FirstOrDefault(witness => !witness.HasData) is { } sentinel)
             {
                 _world.Fail("departure", $"{node.Name} gets no answer from {sentinel.Name}, though it has reached it all the time");

@@ -8,7 +8,10 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Reads each data node's reports every second, as an exporter does. They must agree with each other and with the machine.</summary>
+/// <summary>
+/// Polls each data node's CLUSTER and INFO reports every second, as a metrics exporter does. Checks that the reports agree with each other and show the
+/// simulated machine's actual memory size.
+/// </summary>
 internal sealed class NodeStatusConsistencyChecker(ClusterSimulation world, SimulatedHost node)
 {
     private const long PeriodMs = 1_000;
@@ -74,7 +77,10 @@ internal sealed class NodeStatusConsistencyChecker(ClusterSimulation world, Simu
         }
     }
 
-    /// <summary>A node knows the offsets of its own replicas only. A replica that has reconnected may be listed twice.</summary>
+    /// <summary>
+    /// Checks that a replica's offset in a node's CLUSTER SHARDS reply matches the node's INFO. Only the node's own replicas can be checked, and INFO may list
+    /// one twice after it has reconnected.
+    /// </summary>
     private void CheckOffset(DataNodeInfoReply info, string address, long offset)
     {
         var replicas = Enumerable.Range(0, int.Parse(info["connected_slaves"], CultureInfo.InvariantCulture))

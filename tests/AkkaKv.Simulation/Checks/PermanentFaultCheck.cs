@@ -6,8 +6,8 @@ using AkkaKv.Simulation.Links;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>
-/// Injects a permanent fault into one master of a healthy cluster, and checks that its shard commits writes again while the fault lasts. The shard's other
-/// nodes are a majority and can reach the sentinels, so it must. A check made only after all faults are repaired would not test this.
+/// Injects a permanent fault into one master of a healthy cluster, and checks that its shard commits writes again while the fault lasts. The shard must
+/// recover, because its other nodes form a majority and can reach the sentinels. Checking only after all faults are repaired would not test this recovery.
 /// </summary>
 internal sealed class PermanentFaultCheck(SimulatedFault fault)
 {
@@ -26,7 +26,7 @@ internal sealed class PermanentFaultCheck(SimulatedFault fault)
 
     private static readonly string[] Names = ["isolate", "cut-from-peers", "cut-from-sentinels", "firewall", "pause", "suspend", "foreign-directory"];
 
-    /// <summary>The permanent fault's feature names, by which <c>--with</c> selects simulations.</summary>
+    /// <summary>The names that the <c>--with</c> option accepts to select simulations that include this permanent fault.</summary>
     public IEnumerable<string> Features => ["lasting", $"lasting-{fault.Name}"];
 
     /// <summary>Picks a random permanent fault; null if the simulation has none.</summary>
@@ -74,8 +74,8 @@ internal sealed class PermanentFaultCheck(SimulatedFault fault)
     }
 
     /// <summary>
-    /// Whether the master's only problem is that the sentinels' lease messages do not reach its cluster port. The master still answers the sentinels and
-    /// reports to them, so they cannot detect the problem, and no failover is guaranteed.
+    /// Whether the only fault is that lease messages from the sentinels cannot reach the master's cluster port. The sentinels cannot detect this fault, because
+    /// the master still answers them and reports its status, so a failover is not guaranteed.
     /// </summary>
     private static bool OnlyMissesLeases(ClusterSimulation world, SimulatedHost master) => world.SentinelHosts.Any(sentinel =>
         world.Fabric.Check(sentinel.Address, master.Address, SimulatedClusterTopology.ClusterPort) != PacketDeliveryOutcome.Open

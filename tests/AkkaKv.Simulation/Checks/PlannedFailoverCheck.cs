@@ -21,11 +21,12 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
     private bool _hasStopped;
 
     /// <summary>
-    /// The check needs a single master, so that it knows which node has its key, and no all-keys eviction, so that the key cannot be evicted.
+    /// Whether the planned failover check can run on this cluster. It needs a single master, so that it knows which node has its test key, and no all-keys
+    /// eviction policy, which could evict that key.
     /// </summary>
     public static bool Fits(ClusterOptions options) => options is { Layout: DataNodeLayout.OneMaster, Eviction: not EvictionPolicy.AllKeysLru };
 
-    /// <summary>Makes the master of a healthy cluster hand over while a client increments a counter there.</summary>
+    /// <summary>Runs a planned failover in a healthy cluster while a client increments a counter on the master.</summary>
     public void Check()
     {
         if (world.Monitoring.Masters.FirstOrDefault() is not { } master)

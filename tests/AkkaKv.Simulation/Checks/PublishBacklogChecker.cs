@@ -14,8 +14,8 @@ internal sealed class PublishBacklogChecker(ClusterSimulation world)
     private const long BytesMax = (64 + 7) << 20;
 
     /// <summary>
-    /// For each node that publishes messages, the hosts that it has seen removed from the cluster. These are not checked: Akka drops the messages queued for a
-    /// removed host, but the simulated transport may keep them.
+    /// For each node that publishes messages, the hosts that it has seen removed from the cluster. The backlog to those hosts is not checked, because Akka
+    /// drops the messages queued for a removed host but the simulated transport may keep them.
     /// </summary>
     private readonly Dictionary<SimulatedMember, HashSet<string>> _removed = [];
 

@@ -22,8 +22,8 @@ internal sealed partial class RouterEpochChecker
     {
         _world = world;
 
-        // Track epochs only if the shards are declared in the configuration. A shard created by the sentinels may be dissolved, after which its epochs are no
-        // longer tracked.
+        // Check epochs only if the shards are declared in the configuration. A shard that the sentinels created may be dissolved, and nothing keeps track of a
+        // dissolved shard's epochs.
         if (world.Options.Layout == DataNodeLayout.DeclaredShards)
         {
             world.Logged += OnLogged;

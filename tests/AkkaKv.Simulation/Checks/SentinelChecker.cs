@@ -7,8 +7,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>
-/// Checks the sentinels' protocol by inspecting their messages. While a sentinel keeps its disk, it votes once per epoch and its epochs never decrease. Each
-/// epoch has one leader, elected by a majority. Each configuration names one master, and each slot map version has one content.
+/// Checks the sentinels' protocol by inspecting their messages. Unless it loses its disk, a sentinel must vote only once per epoch, and its epochs must never
+/// decrease. Each epoch must have one leader, elected by a majority, and one master. Each slot map version must have only one content.
 /// </summary>
 internal sealed class SentinelChecker
 {
@@ -22,8 +22,8 @@ internal sealed class SentinelChecker
     private SentinelChecker(ClusterSimulation world) => _world = world;
 
     /// <summary>
-    /// Whether each epoch must have only one leader and one master in this simulation. That does not hold after a majority of sentinels has lost its disks, if
-    /// a shard can be recreated under a former name (both reset the epochs), or after a forced failover, which needs no majority.
+    /// Whether this simulation must have only one elected sentinel and one master per epoch. False if epochs can restart, because a majority of the sentinels
+    /// lost their disks or a shard can be recreated under an old name. Also false after a forced failover, which needs no majority.
     /// </summary>
     private bool AreEpochsUnique =>
         RemembersThePast(_world) && !_world.Counts.ContainsKey("forced-failover") && _world.Options.Layout != DataNodeLayout.FoundShards;

@@ -3,8 +3,8 @@ using AkkaKv.Simulation.Clusters;
 namespace AkkaKv.Simulation.Checks;
 
 /// <summary>
-/// Checks that a data node that discards its files leaves those of the sentinel in its process alone. The other sentinels would make up for the loss, so no
-/// client would notice it.
+/// Checks that when a data node discards its files, it does not delete the files of a sentinel in the same process. No client would notice that bug, because
+/// the other sentinels would make up for the lost state.
 /// </summary>
 internal static class SentinelFileChecker
 {

@@ -5,7 +5,9 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Checks that a node keeps a copy of its files when a full resynchronisation replaces its keys after an accepted loss.</summary>
+/// <summary>
+/// Checks that a node keeps a copy of its data files when a full resynchronisation replaces its keys after an operator has accepted the loss of writes.
+/// </summary>
 internal sealed class SetAsideDataFilesChecker
 {
     private readonly ClusterSimulation _world;

@@ -6,7 +6,9 @@ using AkkaKv.Simulation.Operators;
 
 namespace AkkaKv.Simulation.Checks;
 
-/// <summary>Reads the masters' INFO. No two nodes of a shard hold a lease at the same time, and no two serve in the same epoch of a quorum.</summary>
+/// <summary>
+/// Checks, from the masters' INFO replies, that no two nodes of a shard hold a write lease at the same time or serve in the same quorum epoch.
+/// </summary>
 internal sealed class SingleWriterChecker
 {
     /// <summary>
@@ -55,8 +57,8 @@ internal sealed class SingleWriterChecker
     }
 
     /// <summary>
-    /// Checks that no other node of the shard certainly held the write lease from when this node's INFO was requested until now, because this node held it at
-    /// some moment in that period. A paused node counts too, because it may resume at any moment.
+    /// Checks that two nodes of a shard never hold the write lease at once. This node held the lease at some moment between its INFO request and now, so the
+    /// check fails if another node is known to have held it for that whole period. A paused node counts too, because it may resume at any moment.
     /// </summary>
     private void CheckLease(SimulatedHost host, DataNodeInfoReply info)
     {

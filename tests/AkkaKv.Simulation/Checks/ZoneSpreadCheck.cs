@@ -19,7 +19,8 @@ internal sealed class ZoneSpreadCheck(ClusterSimulation world)
     private bool Applies => world.Options is { Layout: DataNodeLayout.FoundShards, Zones.Length: > 0 };
 
     /// <summary>
-    /// Swaps the data nodes' zones, and may start a spare. Runs until the sentinels have begun to spread the shards again, if that is needed.
+    /// Shuffles the data nodes' availability zones, and may start a spare node. If a shard is then badly spread over the zones, runs the simulation until the
+    /// sentinels begin to repair that.
     /// </summary>
     public void Disturb()
     {

@@ -43,7 +43,9 @@ internal sealed record ClusterOptions
 
     public bool HasQuorum { get; init; } = true;
 
-    /// <summary>No node joins a cluster, and the sentinels have no list of voters: they discover each other over RESP, as in Redis.</summary>
+    /// <summary>
+    /// Whether the sentinels discover each other over RESP, as in Redis, instead of having a list of voters. No node joins a cluster in that mode.
+    /// </summary>
     public bool AreVotersDiscovered { get; init; }
 
     /// <summary><c>appendfsync</c>; null: there is no append-only file.</summary>

@@ -13,7 +13,7 @@ internal sealed class ClusterSimulation : IDisposable
 {
     public const string ClientHost = "10.0.4.1";
 
-    /// <summary>The operator's address, which no fault cuts off.</summary>
+    /// <summary>The IP address of the simulated operator's machine, which injected faults never disconnect.</summary>
     private const string OperatorHost = "10.0.5.1";
 
     private const long LookEveryMs = 100;

@@ -55,7 +55,7 @@ internal sealed class SimulatedClusterTopology
 
     public IReadOnlyList<SimulatedNodeSpec> Hosts => _hosts;
 
-    /// <summary>How many shards the configuration lists now. An operator who adds one changes the files of all hosts.</summary>
+    /// <summary>The number of shards that the configuration currently lists. Adding a shard changes the configuration files of all simulated hosts.</summary>
     public int DeclaredShards { get; set; }
 
     /// <summary>In a cluster with a single master, the quorum members that the configuration currently lists.</summary>
@@ -66,8 +66,8 @@ internal sealed class SimulatedClusterTopology
     private IEnumerable<SimulatedNodeSpec> Sentinels => _hosts.Where(host => host.Roles.HasFlag(RoleSet.Sentinel));
 
     /// <summary>
-    /// Writes a new quorum list into the configuration files of its members. A node that leaves the quorum keeps the former list, because a node must be in its
-    /// own.
+    /// Writes a new list of quorum members into those members' configuration files. A node that leaves the quorum keeps the old list, because a node's
+    /// configured list must include the node itself.
     /// </summary>
     public void ChangeQuorum(IReadOnlyList<SimulatedNodeSpec> nodes) => (_formerQuorumNodes, QuorumNodes) = (QuorumNodes, nodes);
 

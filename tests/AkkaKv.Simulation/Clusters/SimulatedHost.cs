@@ -79,7 +79,7 @@ internal sealed class SimulatedHost
 
     public bool IsServing => Process is { IsServing: true, Life.IsPaused: false };
 
-    /// <summary>Starts the process, if it is wanted, does not run, and no fault keeps it down.</summary>
+    /// <summary>Starts the host's process, unless it is already running, is not meant to run, or is kept down by a simulated fault.</summary>
     public void Start()
     {
         if (Process is not null || !IsWanted || IsHeldDown)

@@ -110,7 +110,10 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
         return configuration.Settings is null ? null : configuration;
     }
 
-    /// <summary>A process that cannot record its shard exits with the disk's error, as the manual says.</summary>
+    /// <summary>
+    /// Creates the simulated node's log. A logged disk error does not fail the simulation, because a node that cannot save its shard assignment is documented
+    /// to exit with that error.
+    /// </summary>
     public ILoggerFactory OpenLog(NodeSettings settings) => new ProcessLog((text, cause) => Log(text, cause is IOException ? null : cause));
 
     public IActorSystemFactory CreateActorSystems(LoadedConfiguration configuration, ILoggerFactory loggers) => _systems;
@@ -164,7 +167,7 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
         }
         catch (IOException)
         {
-            // The ended process can no longer reach its disk.
+            // Ignore the error: the simulated process has ended, so its background work can no longer access the disk.
             return true;
         }
     }

@@ -6,7 +6,7 @@ internal enum CrashPoint
     /// <summary>Crash after any successful disk call that changes or syncs something.</summary>
     AfterCall,
 
-    /// <summary>Crash after a rename, when one file has changed and the others have not.</summary>
+    /// <summary>Crash the simulated process right after a file rename, when that file has been replaced but related files have not.</summary>
     AfterRename,
 
     /// <summary>Crash the simulated process in the middle of a file write, after only some of the bytes are stored.</summary>

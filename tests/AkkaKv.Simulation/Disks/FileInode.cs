@@ -15,7 +15,7 @@ internal sealed class FileInode(UnixFileMode permissions, DateTime createdUtc) :
     private readonly SortedSet<int> _dirtySectors = [];
     private int _firstDirtyByte = None;
 
-    /// <summary>The shortest length that the file was cut to since the last sync.</summary>
+    /// <summary>The shortest length to which the simulated file was truncated since its last fsync.</summary>
     private int _cutAt = None;
 
     private enum PowerCutLossKind

@@ -4,7 +4,8 @@ using AkkaKv.Simulation.Links;
 namespace AkkaKv.Simulation.Failures;
 
 /// <summary>
-/// A replica is away while more is written than the backlog holds, so it needs a full resynchronisation. The workloads alone seldom write that much.
+/// A simulated fault that disconnects a replica and overflows its master's replication backlog, so that the replica needs a full resynchronisation. The normal
+/// workloads seldom write enough to cause that.
 /// </summary>
 internal static class BacklogOverflowFault
 {
@@ -49,7 +50,7 @@ internal static class BacklogOverflowFault
         return true;
     }
 
-    /// <summary>Looks for a key in the master's slots, and gives it a large value that expires at once.</summary>
+    /// <summary>Finds a key name that hashes to one of the master's slots, and sets that key to a large value that expires almost at once.</summary>
     private static void WriteBulk(ClusterSimulation world, SimulatedHost master, int attempt) =>
         world.Cli.Ask(master, SimulatedClusterTopology.DataPort, ["EXISTS", $"bulk:{attempt}"], reply =>
     {

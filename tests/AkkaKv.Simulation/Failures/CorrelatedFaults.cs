@@ -2,7 +2,10 @@ using AkkaKv.Simulation.Clusters;
 
 namespace AkkaKv.Simulation.Failures;
 
-/// <summary>Faults with a common cause, such as an orchestrator or a rack. Independent faults seldom hit a whole group for the same time.</summary>
+/// <summary>
+/// Simulated faults that hit several hosts at once, as an orchestrator or a rack failure does. Independent random faults would seldom take down a whole group
+/// for the same period.
+/// </summary>
 internal static class CorrelatedFaults
 {
     public static readonly SimulatedFault[] All =
@@ -36,8 +39,8 @@ internal static class CorrelatedFaults
     }
 
     /// <summary>
-    /// Kills two or more sentinels for longer than any request timeout. It usually picks the first in the list, because they are the first to act. It may also
-    /// stop a data node at about the same time.
+    /// Kills two or more sentinels, and keeps them down for longer than any request timeout. It usually picks those listed first, because they act before the
+    /// others. It may also stop a data node at about the same time.
     /// </summary>
     private static bool StopSentinels(FaultContext scene, SimulatedHost host)
     {
@@ -64,7 +67,7 @@ internal static class CorrelatedFaults
         var early = world.DataHosts.GroupBy(node => node.Plan.Shard).Select(shard => random.Chance(0.7) ? shard.First() : scene.Pick(shard)).ToList();
         foreach (var host in world.Hosts.Where(host => !host.HasSentinel && !(host.HasRouter && spareRouters)))
         {
-            // Kill only one node per shard early (usually the shard's first node), so that the remaining majority keeps accepting writes which that node
+            // Kill one node of each shard (usually its first) earlier than the others, so that the remaining majority keeps accepting writes which that node
             // misses.
             var leftMs = early.Contains(host) ? spreadMs : random.Between(0, spreadMs / 20);
             scene.Later(spreadMs - leftMs, () => scene.Lasting(leftMs, leftMs + (early.Contains(host) ? 1 : DowntimeMaxMs), () => scene.Cause("kill", host)));

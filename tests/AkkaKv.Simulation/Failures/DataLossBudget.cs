@@ -26,10 +26,10 @@ internal sealed class DataLossBudget
         world.Ended += OnEnded;
     }
 
-    /// <summary>Faults may hit several nodes of a shard at once.</summary>
+    /// <summary>Whether faults may hit several nodes of a shard at once.</summary>
     public bool IsReckless => _isReckless;
 
-    /// <summary>Several nodes of a shard may have lost writes at the same time.</summary>
+    /// <summary>Whether several nodes of a shard may have lost writes at the same time, so that recovery may need an operator.</summary>
     public bool MayNeedOperator { get; private set; }
 
     /// <summary>Whether a node may have lost writes and has not reported complete data since.</summary>
@@ -71,12 +71,14 @@ internal sealed class DataLossBudget
         return true;
     }
 
-    /// <summary>Whether a sentinel may lose its disk now. Only one may, until the cluster has settled again.</summary>
+    /// <summary>
+    /// Returns whether the simulation may wipe this sentinel's disk now. Only one sentinel may lose its disk until the cluster has recovered.
+    /// </summary>
     public bool TryLoseSentinel(SimulatedHost sentinel) => (_forgetfulSentinel ??= sentinel) == sentinel;
 
     /// <summary>
-    /// Records that data nodes are being removed permanently. The sentinels can allow for the data lost so far, but not for data that an ongoing fault will
-    /// still destroy, so recovery may then need an operator.
+    /// Records that data nodes are being removed permanently. Recovery may then need an operator if a fault is still destroying data, because the sentinels can
+    /// account only for data that is already lost.
     /// </summary>
     public void NoteRemoval() => MayNeedOperator |= _suspectUntilMs.Any(suspect => suspect.Value > _world.Queue.NowMs && LacksMember(suspect.Key));
 
@@ -99,8 +101,8 @@ internal sealed class DataLossBudget
         _world.Options is { Layout: DataNodeLayout.FoundShards, Zones.Length: > 0 } && members.Count == _world.Options.NodesPerShard - 1;
 
     /// <summary>
-    /// In a shard whose nodes are listed in the configuration, whether one of the other nodes has never been admitted to the quorum. Like a node that has lost
-    /// its files, such a node does not count towards the majority.
+    /// Whether the node's shard is declared in the configuration and has another node that has never been admitted to the quorum. Like a node that has lost its
+    /// files, that other node does not count towards the majority.
     /// </summary>
     private bool AwaitsMember(SimulatedHost node) =>
         _world.Options.Layout == DataNodeLayout.DeclaredShards
@@ -137,7 +139,7 @@ internal sealed class DataLossBudget
             return;
         }
 
-        // A removed node that is started again has given up its shard assignment.
+        // Forget the quorum members of a node that is being removed from the cluster, because it has no shard assignment if it is started again.
         if (!host.IsWanted)
         {
             _members.Remove(host);

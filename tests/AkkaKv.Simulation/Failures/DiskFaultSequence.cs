@@ -56,8 +56,8 @@ internal sealed class DiskFaultSequence(FaultContext scene, SimulatedHost victim
             return;
         }
 
-        // Decide whether the next fault starts while the current one is active, or only after the host has recovered. The host should work for a while before
-        // the crash that ends the sequence.
+        // Decide whether the next fault overlaps the current one or waits until the host has recovered. The host should run for a while before the fault
+        // sequence ends with a crash.
         var isTrouble = Troubles.Contains(name);
         var overlaps = steps.TryPeek(out var next) && (isTrouble || (Troubles.Contains(next) && scene.Random.Chance(0.7)));
         var gapMs = overlaps ? scene.Random.Between(0, 500) : 0;

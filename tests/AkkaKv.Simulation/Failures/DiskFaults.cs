@@ -96,7 +96,9 @@ internal static class DiskFaults
         host.Wipe();
     }
 
-    /// <summary>The process or the machine dies at one of the next disk calls of a given kind, which may come much later.</summary>
+    /// <summary>
+    /// Schedules a process kill or a power cut for one of the host's next few disk operations of the given kind. That operation may happen much later.
+    /// </summary>
     private static bool CrashAt(CrashPoint point, FaultContext scene, SimulatedHost host)
     {
         if (host.HasRouter || host.Process is null)

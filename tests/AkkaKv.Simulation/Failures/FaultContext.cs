@@ -76,7 +76,8 @@ internal sealed class FaultContext(ClusterSimulation world, SimulationRandom ran
     /// <summary>Repairs a fault after a while, or earlier if fault injection ends.</summary>
     public void RepairAfter(long durationMs, Action repair)
     {
-        // Wrap the repair action in a new delegate, because the delegates of two repairs may be equal.
+        // Wrap the repair action in a new delegate, so that it has its own identity in the list of pending repairs. The delegates passed for two different
+        // repairs may compare equal.
         Action once = () => repair();
         _repairs.Add(once);
         world.Queue.AfterMs(durationMs, () => Repair(once));
@@ -103,7 +104,7 @@ internal sealed class FaultContext(ClusterSimulation world, SimulationRandom ran
     public T? Pick<T>(IEnumerable<T> items)
         where T : class => items.ToList() is { Count: > 0 } list ? list[(int)random.Between(0, list.Count - 1)] : null;
 
-    /// <summary>Picks one of the named faults at random, mostly one of <see cref="OwnFaults"/>.</summary>
+    /// <summary>Picks one of the named faults at random, usually from those chosen for this simulation (<see cref="OwnFaults"/>).</summary>
     public string PickFault(string[] names) => (random.Chance(0.8) ? Pick(names.Intersect(OwnFaults)) : null) ?? random.Pick(names);
 
     /// <summary>The hosts that fail together with a given host: its shard, or all sentinels, or all routers.</summary>

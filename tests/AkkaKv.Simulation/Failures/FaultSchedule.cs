@@ -85,7 +85,7 @@ internal sealed class FaultSchedule
             return;
         }
 
-        // Try other hosts: many faults apply to one role only, and a simulation is too short to waste a fault.
+        // If the fault cannot be injected on this host, try other hosts. Many faults apply only to one role, and a simulation is too short to skip any.
         for (var tries = 0; tries < TriesMax && !_scene.Cause(kind, host); tries++)
         {
             host = PickFocus();

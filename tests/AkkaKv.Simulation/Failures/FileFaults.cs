@@ -47,7 +47,9 @@ internal static class FileFaults
         return path;
     });
 
-    /// <summary>Kills a node and damages its files. The delegate returns the file in which it has changed data, or null.</summary>
+    /// <summary>
+    /// Kills a node and damages its files by calling the given delegate. The delegate returns the path of the file whose data it changed, or null.
+    /// </summary>
     private static bool Damage(FaultContext scene, SimulatedHost host, Func<string?> damage)
     {
         var wasSound = IsSound(scene, host);

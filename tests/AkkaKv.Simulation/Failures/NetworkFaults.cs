@@ -29,7 +29,7 @@ internal static class NetworkFaults
         return Cut(scene, side, [.. AddressesOf(scene.World.Hosts).Except(side)]);
     }
 
-    /// <summary>A firewall that answers with resets. To the others the host looks as if its process had died.</summary>
+    /// <summary>Simulates a firewall that rejects the host's traffic with TCP resets. To other hosts, it looks as if the host's process had died.</summary>
     private static bool RaiseFirewall(FaultContext scene, SimulatedHost host)
     {
         var others = AddressesOf(scene.Random.Chance(0.5) ? scene.World.Hosts : scene.World.SentinelHosts);

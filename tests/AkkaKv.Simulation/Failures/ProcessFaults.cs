@@ -54,7 +54,7 @@ internal static class ProcessFaults
         return true;
     }
 
-    /// <summary>The process or the machine dies between two system calls.</summary>
+    /// <summary>Injects a fault that kills the process or cuts the machine's power between two disk operations.</summary>
     private static bool CrashAtDisk(FaultContext scene, SimulatedHost host)
     {
         var isArmed = true;
@@ -97,7 +97,8 @@ internal static class ProcessFaults
         {
             scene.World.Trace.Note(host.Name, "goes on");
 
-            // Sentinels time the leases that they grant on the monotonic clock, so suspending their machine only makes them wait longer.
+            // A machine's monotonic clock stops while it is suspended. Sentinels time the leases they grant on that clock, so a suspend only makes them wait
+            // longer for a lease to end.
             if (isSuspend && !life.IsOver)
             {
                 host.Hardware.SuspendedNs += life.NowNs - startNs;

@@ -14,8 +14,8 @@ internal sealed record SimulatedFault(string Name, Func<FaultContext, SimulatedH
     public double ChanceMin { get; init; }
 
     /// <summary>
-    /// Whether the fault is active for a whole simulation round, from its start until all faults are repaired, instead of being injected at random in a burst
-    /// of faults.
+    /// Whether the fault stays active from the start of a simulation round until all faults are repaired. If false, it is injected at random times during a
+    /// burst of faults.
     /// </summary>
     public bool LastsAllRound { get; init; }
 }

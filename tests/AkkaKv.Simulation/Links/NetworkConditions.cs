@@ -4,7 +4,7 @@ namespace AkkaKv.Simulation.Links;
 /// <param name="DelayMinUs">The shortest one-way delay.</param>
 /// <param name="DelayMaxUs">The longest one-way delay without a spike.</param>
 /// <param name="SpikeChance">The share of packets that take longer.</param>
-/// <param name="SpikeMaxUs">The longest extra delay of a spike.</param>
+/// <param name="SpikeMaxUs">The longest extra delay that a latency spike adds to a packet, in microseconds.</param>
 /// <param name="SplitChance">The chance that a send arrives in pieces.</param>
 /// <param name="WindowBytes">How much a connection holds in each direction before its sender has to wait.</param>
 internal sealed record NetworkConditions(long DelayMinUs, long DelayMaxUs, double SpikeChance, long SpikeMaxUs, double SplitChance, int WindowBytes)

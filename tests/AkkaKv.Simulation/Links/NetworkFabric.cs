@@ -48,7 +48,7 @@ internal sealed class NetworkFabric(EventQueue queue, SimulationRandom random, N
 
     public bool HasRules => _rules.Count > 0;
 
-    /// <summary>The ends of all connections that their owners have not closed.</summary>
+    /// <summary>The simulated TCP endpoints that their owners have not closed yet.</summary>
     public IReadOnlyList<SimulatedTcpEndpoint> OpenEnds => _ends;
 
     public void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes) => Sent?.Invoke(end, bytes);

@@ -7,7 +7,7 @@ using AkkaKv.Simulation.Machines;
 
 namespace AkkaKv.Simulation.Links;
 
-/// <summary>A process's socket, over which the product's connections run unchanged.</summary>
+/// <summary>A socket of a simulated process. The production connection code runs on it unchanged.</summary>
 internal sealed class SimulatedSocket(SimulatedTcpEndpoint end, ProcessLifetime life, IBackgroundWorkRunner workers) : ConnectedSocket
 {
     /// <summary>Whether the socket throws an <see cref="InjectedDefect"/> when a connection takes it over.</summary>
@@ -39,7 +39,7 @@ internal sealed class SimulatedSocket(SimulatedTcpEndpoint end, ProcessLifetime 
 
     internal override void HoldOutputUntilClosed()
     {
-        // The simulation does not delay a socket's output until it closes, because that optimization only saves a client one retry.
+        // Nothing to do: holding back output until the socket closes is an optimization that only saves a client one retry, so it is not simulated.
     }
 
     internal override void Shutdown() => end.Close();

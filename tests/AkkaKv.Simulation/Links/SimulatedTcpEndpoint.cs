@@ -1,6 +1,8 @@
 namespace AkkaKv.Simulation.Links;
 
-/// <summary>One end of a TCP connection, as its kernel has it: bytes on their way to the peer, and bytes that have arrived and were not read.</summary>
+/// <summary>
+/// One end of a simulated TCP connection. Like a kernel socket, it holds the bytes in flight to the peer and the received bytes that have not been read.
+/// </summary>
 internal sealed class SimulatedTcpEndpoint
 {
     private readonly NetworkFabric _fabric;
@@ -42,7 +44,7 @@ internal sealed class SimulatedTcpEndpoint
     /// <summary>Whether a sender found the connection's buffer full (see <see cref="Room"/>) and is waiting for space.</summary>
     public bool WaitsForRoom { get; set; }
 
-    /// <summary>Extra delay for this end's bytes, on top of the network's usual delay.</summary>
+    /// <summary>An extra delay, in microseconds, for the bytes that this end of the connection sends. It is added to the network's usual delay.</summary>
     public long ExtraDelayUs { get; set; }
 
     public static (SimulatedTcpEndpoint Client, SimulatedTcpEndpoint Server) CreatePair(
@@ -97,7 +99,8 @@ internal sealed class SimulatedTcpEndpoint
     }
 
     /// <summary>
-    /// Called when the owner closes the socket or is killed. The kernel still sends the pending bytes, and then an empty segment, which ends the stream.
+    /// Closes this end of the simulated TCP connection, when its process closes the socket or is killed. The pending bytes are still sent, followed by an empty
+    /// segment that signals the end of the stream.
     /// </summary>
     public void Close()
     {
@@ -224,7 +227,8 @@ internal sealed class SimulatedTcpEndpoint
             return;
         }
 
-        // Linux does not end an established connection for the ICMP message of a REJECT rule.
+        // Retry the transmission later even if the firewall rejects packets instead of dropping them: Linux does not close an established connection on the
+        // ICMP message of a REJECT rule.
         if (_fabric.Check(Host, Peer.Host, _servicePort) != PacketDeliveryOutcome.Open)
         {
             _fabric.RetryLater(Transmit);

@@ -13,8 +13,8 @@ internal sealed class MachineClocksAndSpeed
     public long UptimeMs { get; init; }
 
     /// <summary>
-    /// Identifies the host's kernel. Processes on the same kernel can see whether each other are alive, like containers that share a network. They share
-    /// nothing else.
+    /// Identifies the simulated host's kernel. Processes on the same kernel can tell whether the others are alive, like containers that share a network, but
+    /// share nothing else.
     /// </summary>
     public long Kernel { get; set; }
 

@@ -2,7 +2,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Machines;
 
-/// <summary>One run of a process, from its start to its end. All of its events pass through here, so it can be paused and killed at any point.</summary>
+/// <summary>
+/// One run of a simulated process, from start to exit. This class delivers all of the process's events, so the simulation can pause or kill the process at any
+/// time.
+/// </summary>
 internal sealed class ProcessLifetime(EventQueue queue)
 {
     private readonly Queue<Action> _waiting = new();

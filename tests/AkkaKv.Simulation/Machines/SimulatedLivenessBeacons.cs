@@ -3,7 +3,7 @@ using AkkaKv.Platform;
 namespace AkkaKv.Simulation.Machines;
 
 /// <summary>
-/// Simulates the beacons by which a process sees whether another process is alive. They are visible only to hosts with the same
+/// Simulates the liveness beacons that let one process check whether another is still running. A beacon is visible only to simulated hosts with the same
 /// <see cref="MachineClocksAndSpeed.Kernel"/>.
 /// </summary>
 internal sealed class SimulatedLivenessBeacons : IProcessLivenessBeacons

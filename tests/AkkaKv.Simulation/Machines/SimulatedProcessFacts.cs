@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Machines;
 /// Supplies constant values for the operating system's information about a process. INFO prints these values, and the length of its reply affects the network
 /// simulation.
 /// </summary>
-/// <param name="kill">Ends the process.</param>
+/// <param name="kill">The callback that ends the simulated process when it exits.</param>
 internal sealed class SimulatedProcessFacts(Action kill) : IProcess
 {
     public const long MachineMemoryBytes = 8L << 30;

@@ -54,7 +54,7 @@ internal sealed class SimulatedWorkers(ProcessLifetime life, MachineClocksAndSpe
         return true;
     }
 
-    /// <summary>Runs the oldest pending piece of background work ahead of its time. False if there is none.</summary>
+    /// <summary>Runs the oldest pending background work item now, without waiting for its scheduled time. Returns false if none is pending.</summary>
     public bool RunNext()
     {
         if (_pending.First is not { } first)

@@ -41,8 +41,8 @@ internal sealed class HandoverChecker
 
         if (move.State == ObservedSlotMove.Connecting)
         {
-            // The slot move is still connecting, so it has copied no keys yet. An offset read from the target before this status was requested therefore
-            // predates the copy.
+            // The slot move was still connecting when its status was requested, so it had copied no keys. Any replication offset read from the target master
+            // before that request therefore predates the copy.
             if (progress.LastRead is { } read && read.AtMs < move.AskedAtMs)
             {
                 progress.OffsetBeforeCopy = read.Offset;

@@ -6,7 +6,10 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Simulation.Moves;
 
-/// <summary>A client overwrites a large value again and again while its slot moves. Whether the target keeps up depends on the other faults.</summary>
+/// <summary>
+/// A simulated client that keeps overwriting a large value while its hash slot is being moved. Whether the move's target shard keeps up depends on the other
+/// injected faults.
+/// </summary>
 internal sealed class LargeValueWriterClient(FaultContext scene, ObservedSlotMove move, SimulatedRespClient link, string key)
 {
     public static readonly SimulatedFault[] All =

@@ -12,7 +12,8 @@ internal static class MoveBlockingMisconfigurations
     private const long RetryMs = 200;
 
     /// <summary>
-    /// The timeout of the operator's commands. It exceeds any process pause, so that a change and its reversal stay on one connection, in order.
+    /// The timeout of the simulated operator's commands. It is longer than any process pause, so that a configuration change and the command that undoes it use
+    /// the same connection and arrive in order.
     /// </summary>
     private const long TimeoutMs = 60_000;
 
@@ -21,7 +22,8 @@ internal static class MoveBlockingMisconfigurations
         new("little-memory", (scene, _) => LimitMemory(scene)) { ChanceMin = 0.2, LastsAllRound = true },
         new("no-import-rights", (scene, _) => ForAWhile(scene, RevokeRights)) { Fits = options => options.Shards > 1, LastsAllRound = true },
 
-        // Only for declared shards: if the sentinels assign the shards, the cluster cannot become stable while this firewall blocks slot moves.
+        // Use this fault only if the shards are declared in the configuration. If the sentinels assign the shards, the cluster cannot become stable while the
+        // firewall blocks slot moves.
         new("firewall-between-shards", (scene, _) => SeparateShards(scene))
         {
             Fits = options => options is { Layout: DataNodeLayout.DeclaredShards, Shards: > 1, SentinelsShareHosts: false },
@@ -102,7 +104,7 @@ internal static class MoveBlockingMisconfigurations
         });
     }
 
-    /// <summary>Puts a firewall between the shards. Only half of the calls do so, because the simulation then has to wait half a minute.</summary>
+    /// <summary>Puts a firewall between the shards. The fault is skipped half of the time, because it makes the simulation wait half a minute.</summary>
     private static bool SeparateShards(FaultContext scene)
     {
         var world = scene.World;

@@ -34,7 +34,7 @@ internal sealed class MoveChecker
     /// <summary>Records that an operator told a node to cancel the move of a hash slot. A null slot means all of the node's moves.</summary>
     public void NoteCancellation(SimulatedHost node, int? slot) => _cancellations.Add((node, slot));
 
-    /// <summary>Records that a resharding tool got OK for a move that had not begun to copy.</summary>
+    /// <summary>Records that a resharding tool got an OK reply for a slot move that had not yet started to copy keys.</summary>
     public void NoteAcceptedUnchecked(string moveId) => _acceptedUnchecked.Add(moveId);
 
     /// <summary>
@@ -43,7 +43,7 @@ internal sealed class MoveChecker
     /// </summary>
     public void RepairAfterMoves(Action repair) => _repairs.Add(repair);
 
-    /// <summary>Runs until the moves that are under way have ended, however they end.</summary>
+    /// <summary>Runs the simulation until all slot moves now in progress have ended, successfully or not.</summary>
     public void AwaitEnd()
     {
         var pending = _world.Moves.Active.ToList();

@@ -55,8 +55,8 @@ internal static class MoveFaults
     }
 
     /// <summary>
-    /// Each time a slot move enters a new state, injects a fault with the probability given for that state. Ends when the simulation repairs all faults. The
-    /// callback gets the move and its target node.
+    /// Injects a fault each time a slot move enters a new state, with the probability given for that state, until the simulation repairs all faults.
+    /// <paramref name="strike"/> injects the fault, and gets the move and its target node.
     /// </summary>
     public static bool DuringMoves(FaultContext scene, Func<string, double> chanceOf, Action<FaultContext, ObservedSlotMove, SimulatedHost> strike)
     {

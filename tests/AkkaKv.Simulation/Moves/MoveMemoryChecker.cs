@@ -8,7 +8,8 @@ using AkkaKv.Simulation.Operators;
 namespace AkkaKv.Simulation.Moves;
 
 /// <summary>
-/// Checks the manual's promises about a move's memory: the source buffers a bounded amount of writes, and copies nothing to a target that is full.
+/// Checks the documented memory limits of a slot move: the source shard buffers a bounded amount of writes, and copies no keys to a target shard that is out of
+/// memory.
 /// </summary>
 internal sealed class MoveMemoryChecker(ClusterSimulation world)
 {
@@ -55,8 +56,8 @@ internal sealed class MoveMemoryChecker(ClusterSimulation world)
     }
 
     /// <summary>
-    /// Fails the simulation if a slot move copies keys to a target that reported full memory. Only keys that have existed from the start count, because the
-    /// moved slots may otherwise have been empty when the source checked the target's free memory.
+    /// Fails the simulation if a slot move copies keys to a target shard that reported being out of memory. Only keys created at the start of the simulation
+    /// are checked, because slots without such keys may have been empty when the source checked the target's memory.
     /// </summary>
     private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
     {

@@ -12,7 +12,9 @@ namespace AkkaKv.Simulation.Moves;
 /// </summary>
 internal sealed class MovedKeyMetadataChecker
 {
-    /// <summary>The prefix of the checked keys, which are written before the first fault and never removed.</summary>
+    /// <summary>
+    /// The name prefix of the keys whose encoding and idle time are checked across slot moves. These keys are written before the first fault and never removed.
+    /// </summary>
     public const string KeyPrefix = "idle:";
 
     /// <summary>The tolerance for comparing idle times. They are reported in whole seconds, and the clocks of two hosts differ.</summary>
@@ -27,7 +29,9 @@ internal sealed class MovedKeyMetadataChecker
 
     private MovedKeyMetadataChecker(ClusterSimulation world) => _world = world;
 
-    /// <summary>Writes the keys: hashes that have outgrown the compact encoding, and have shrunk again.</summary>
+    /// <summary>
+    /// Writes the test keys and starts checking them across slot moves. The keys are hashes that have outgrown the compact encoding and then shrunk again.
+    /// </summary>
     public static void Start(ClusterSimulation world)
     {
         if (world.Options is not { HasShards: true, HasQuorum: true })

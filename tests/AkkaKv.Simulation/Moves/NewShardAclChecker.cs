@@ -20,8 +20,8 @@ internal sealed class NewShardAclChecker
     private int _ends;
 
     /// <summary>
-    /// The total count of data node exits at the time when the test's ACL user was last seen on every data node. If a node has exited since, the user may have
-    /// been lost.
+    /// The number of data node exits that had happened when the test's ACL user was last seen on all data nodes. If the current number is higher, a node may
+    /// have lost that user.
     /// </summary>
     private int? _endsWhenEverywhere;
 

@@ -32,7 +32,7 @@ internal sealed class ObservedSlotMove(string id, SimulatedHost source, IReadOnl
     /// <summary>The bytes that the source has buffered for the target and not sent yet.</summary>
     public long BytesLeft { get; set; }
 
-    /// <summary>The simulation time at which the query for this move's status was sent.</summary>
+    /// <summary>The simulation time at which the slot move's status was requested.</summary>
     public long AskedAtMs { get; set; }
 
     public bool IsOver => IsFinal(State);

@@ -22,7 +22,7 @@ internal sealed class SlotMoveMonitor
     private readonly HashSet<string> _seen = [];
     private readonly Dictionary<string, SimulatedHost> _hostsById = [];
 
-    /// <summary>The sources that are being polled, and when each has last begun a move or changed its state.</summary>
+    /// <summary>The source nodes of slot moves that are being polled, each with the time at which it last began a move or reported a new state.</summary>
     private readonly Dictionary<SimulatedHost, long> _changedAtMs = [];
 
     public SlotMoveMonitor(ClusterSimulation world)
@@ -96,8 +96,8 @@ internal sealed class SlotMoveMonitor
         var byId = reports.Reverse().Select(report => (Id: Field(report, "name").Text, Report: report)).ToList();
         _active.RemoveAll(move => move.Source == source && !byId.Exists(listed => listed.Id == move.Id));
 
-        // Stop if the source node's process changes: a fault triggered by one slot move's status may kill the source, which then no longer knows its other
-        // moves.
+        // Stop processing the slot move reports if the source node's process has ended or restarted. One report may trigger a fault that kills the source,
+        // which makes its remaining reports obsolete.
         var process = source.Process;
         foreach (var (id, report) in byId.TakeWhile(_ => source.Process == process))
         {

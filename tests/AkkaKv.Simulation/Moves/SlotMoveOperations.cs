@@ -5,8 +5,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Simulation.Moves;
 
 /// <summary>
-/// The commands by which an operator moves slots. They go to whichever node says that it is a master, so also to one that has been replaced or has lost its
-/// data.
+/// Simulates an operator who moves hash slots. The commands go to any node that claims to be a master, even one that has been replaced or has lost its data.
 /// </summary>
 internal static class SlotMoveOperations
 {
@@ -31,7 +30,10 @@ internal static class SlotMoveOperations
         return true;
     }
 
-    /// <summary>Starts one slot move after another. A master that cannot serve is asked to give slots away at once, even while other moves run.</summary>
+    /// <summary>
+    /// Keeps starting slot moves, normally one at a time. If a master cannot serve clients, a move away from that master starts at once, even while other moves
+    /// are running.
+    /// </summary>
     private static bool KeepMoving(FaultContext scene, SimulatedHost host)
     {
         var world = scene.World;
@@ -96,8 +98,8 @@ internal static class SlotMoveOperations
         {
             link.Close();
 
-            // A slot move in the connecting state has copied no keys yet only if its <c>message</c> field is empty. A move that is reconnecting after copying
-            // keys has a message.
+            // Check the message field as well as the state, to be sure that the slot move has copied no keys yet. A move that reconnects after copying keys is
+            // also in the connecting state, but has a message.
             if (replies is [{ IsError: false }, { IsError: false }, { Items: [var newest, ..] }]
                 && SlotMoveMonitor.Field(newest, "slot_ranges").Text == $"{slot}-{slot}"
                 && SlotMoveMonitor.Field(newest, "state").Text == ObservedSlotMove.Connecting && SlotMoveMonitor.Field(newest, "message").Text == "")

@@ -40,7 +40,7 @@ internal static partial class StrayKeyChecker
             isLogged |= shard.Contains(host) && line.Contains("of slots that its shard does not own", StringComparison.Ordinal);
     }
 
-    /// <summary>The keys whose slots the shard's master does not list as its own; none if there is no master.</summary>
+    /// <summary>Returns those of the given keys whose hash slots the shard does not own, according to its master; empty if it has no master.</summary>
     private static List<string> ForeignOf(ClusterSimulation world, List<SimulatedHost> shard, List<string> keys)
     {
         if (keys.Count == 0 || !world.Options.HasShards || world.Monitoring.Masters.Intersect(shard).FirstOrDefault() is not { } master)

@@ -13,7 +13,9 @@ namespace AkkaKv.Simulation.Operators;
 /// </summary>
 internal static partial class AofIncrementRepair
 {
-    /// <summary>Repairs the nodes of a simulated cluster without a quorum. Returns whether any needed it.</summary>
+    /// <summary>
+    /// In a simulated cluster without a quorum, truncates the damaged AOF files of nodes that repeatedly fail to start. Returns whether any file was truncated.
+    /// </summary>
     public static bool TryRun(ClusterSimulation world)
     {
         if (world.Options is { HasQuorum: true } or { AppendFsync: "always" })

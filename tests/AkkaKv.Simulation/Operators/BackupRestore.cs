@@ -5,7 +5,10 @@ using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Operators;
 
-/// <summary>Performs the documented procedure for backing up and restoring a shard with a quorum. It stops before the operator accepts the data loss.</summary>
+/// <summary>
+/// Simulates an operator who follows the documented procedure to back up and restore a shard that has a quorum. It leaves out the step in which the operator
+/// accepts the data loss.
+/// </summary>
 internal sealed class BackupRestore
 {
     private const long StepMaxMs = 30_000;

@@ -13,7 +13,7 @@ internal sealed class DataLossRecoveryProcedure(ClusterSimulation world, Converg
 
     private bool _hasRemovedShard;
 
-    /// <summary>Runs the recovery. Returns the remaining problem after the timeout, or null.</summary>
+    /// <summary>Runs the data loss recovery procedure. Returns null if the cluster recovers, or a description of what is still wrong at the timeout.</summary>
     public string? Run(long timeoutMs)
     {
         world.Count("accept-data-loss");
@@ -88,8 +88,7 @@ internal sealed class DataLossRecoveryProcedure(ClusterSimulation world, Converg
     }
 
     /// <summary>
-    /// Restarts the removed data nodes with empty disks if a removed shard lacks the spare nodes to be recreated. Its former nodes may have been stopped
-    /// permanently.
+    /// If a shard was removed and there are too few spare nodes to recreate it, restarts the permanently stopped data nodes with empty disks.
     /// </summary>
     private void StartNewNodes()
     {

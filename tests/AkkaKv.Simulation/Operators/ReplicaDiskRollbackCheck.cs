@@ -7,15 +7,15 @@ using AkkaKv.Simulation.Failures;
 namespace AkkaKv.Simulation.Operators;
 
 /// <summary>
-/// An operator takes one replica back to a copy of its disk and, against the manual, keeps <c>quorum.json</c>. Nothing else fails meanwhile, so no write may be
-/// lost, and the master must warn that the member has returned with less than it had confirmed.
+/// Simulates an operator who rolls one replica back to an older copy of its disk but, contrary to the manual, keeps <c>quorum.json</c>. Nothing else fails
+/// meanwhile, so no write may be lost. The master must warn that the replica has returned with less data than it had confirmed.
 /// </summary>
 internal sealed partial class ReplicaDiskRollbackCheck(ClusterSimulation world, SimulatedHost master, SimulatedHost replica)
 {
     private const long ReturnMaxMs = 20_000;
 
     /// <summary>
-    /// How long the replica stays down. It gives the other quorum members time to receive the writes that only the master and that replica had.
+    /// How long the replica stays down. This gives the other quorum members time to receive any writes that only the master and the stopped replica had.
     /// </summary>
     private const long DowntimeMs = 2_000;
 

@@ -8,8 +8,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Simulation.Operators;
 
 /// <summary>
-/// Simulates a mistake: for a while a data node runs with the directory of another cluster, which was restored from copies of this one and has its own id. The
-/// node must get no orders, no lease and no data. It has the same keys and configuration, so only the id distinguishes it from the member whose address it has.
+/// Simulates an operator's mistake: for a while, a data node runs with the data directory of another cluster that was restored from a copy of this one. Only
+/// the cluster id differs; the keys, configuration and address are the same. This cluster must give the node no orders, no lease and no data.
 /// </summary>
 internal sealed class WrongClusterDirectoryFault
 {
@@ -80,8 +80,8 @@ internal sealed class WrongClusterDirectoryFault
     }
 
     /// <summary>
-    /// Sets the cluster id in a starting node's directory: the foreign id during the fault, and the node's own id afterwards. It keeps doing so after the
-    /// fault, because the disk may still be rolled back to a copy with the foreign id.
+    /// Sets the cluster id in a starting node's directory: another cluster's id while the fault lasts, and the node's own id afterwards. This is repeated at
+    /// every later start, because the disk may still be rolled back to a copy with the other cluster's id.
     /// </summary>
     private void OnStarting(SimulatedHost host)
     {

@@ -13,8 +13,8 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         Start(new());
         var link = Connect(Router);
 
-        // Run a script first, so that the test covers the handover notice: the router can keep a scripting client's connection only if it is told about the
-        // planned failover.
+        // Run a Lua script first, so that the test also checks that the router is told of the planned failover in advance. Without that notice, the router
+        // cannot keep the connection of a client that has run scripts.
         Assert.Equal("1", Ask(link, "EVAL", "return 1", "0"));
         var client = new CountingClient(World.Queue, link, "counter");
 
@@ -56,7 +56,8 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
         var (master, replicas) = (Master, Replicas);
         var client = new CountingClient(World.Queue, Connect(Router), "counter");
 
-        // Pause the replica chosen for promotion for longer than the master suspends writes to let it catch up.
+        // Pause the replicas as soon as one is chosen for promotion. The pause outlasts the time for which the master suspends writes to let that replica catch
+        // up.
         World.Logged += PauseWhenSelected;
         Assert.Equal("OK", Ask(Sentinel, "SENTINEL", "FAILOVER", "mymaster"));
         World.Run(2_000);

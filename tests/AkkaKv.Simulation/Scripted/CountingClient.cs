@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Increments a key again and again on one connection, and expects the next number each time.</summary>
+/// <summary>A simulated client that keeps incrementing a key on one connection, and checks that each reply is one more than the last.</summary>
 internal sealed class CountingClient
 {
     private const long TimeoutMs = 30_000;

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A master writes only while a majority of the sentinels grants it a lease.</summary>
+/// <summary>Tests that a master accepts writes only while a majority of the sentinels grants it a lease.</summary>
 public sealed class FencingTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private const string NoLease = "READONLY This master has no lease";
@@ -24,7 +24,7 @@ public sealed class FencingTests(ITestOutputHelper output) : ScriptedTestBase(ou
         Assert.StartsWith(NoLease, Ask(master, "SET", "key", "refused"));
         Assert.Equal("before", Ask(master, "GET", "key"));
 
-        // The router waits a limited time for a new master, and then returns the error.
+        // The router waits a limited time for a new master, and then returns the old master's "no lease" error to the client.
         Assert.StartsWith(NoLease, Ask(Router, "SET", "key", "refused"));
 
         Resume(majority);

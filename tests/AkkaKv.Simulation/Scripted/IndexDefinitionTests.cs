@@ -3,7 +3,9 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Search index definitions survive every kind of transfer between processes.</summary>
+/// <summary>
+/// Tests that search index definitions survive every way in which data passes from one server process to another, such as a restart or replication.
+/// </summary>
 public sealed class IndexDefinitionTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private static readonly ClusterOptions Single = new() { NodesPerShard = 1, Sentinels = 1, Routers = 0, HasQuorum = false };

@@ -6,7 +6,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>With <c>shards = ["*"]</c>, nodes stay with their own shard when disks or masters are lost.</summary>
+/// <summary>Tests that with automatic sharding (<c>shards = ["*"]</c>), nodes stay in their own shard when disks or masters are lost.</summary>
 public sealed class LostShardTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private static readonly ClusterOptions TwoShards = new() { Layout = DataNodeLayout.FoundShards, Shards = 2 };

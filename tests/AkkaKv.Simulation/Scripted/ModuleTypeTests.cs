@@ -5,7 +5,10 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Clients of JSON documents, filters and sketches are checked while their keys go through every kind of transfer between processes.</summary>
+/// <summary>
+/// Checks the replies that clients get for JSON documents, filters and sketches while those keys go through every kind of transfer between processes, such as a
+/// failover, a slot move and a restart.
+/// </summary>
 public sealed class ModuleTypeTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private const long WorkMs = 1_500;

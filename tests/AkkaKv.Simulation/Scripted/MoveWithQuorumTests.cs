@@ -21,7 +21,7 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
         AwaitLog(first, "confirm this node as the master");
         AwaitReply("cluster_slots_assigned:16384", first, "CLUSTER", "INFO");
 
-        // Hash slot 16383 has no keys, so the only write that the target receives is the source's own test write.
+        // Move hash slot 16383, which has no keys. The only write that the target shard then receives is the test write that the source sends by itself.
         Assert.Equal("OK", Ask(second, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "16383", "16383", "NODE", firstId));
 
         // Retry until the master refuses the slot move: while it is still waiting for its quorum, it accepts a move and only delays it.

@@ -64,8 +64,8 @@ public sealed class OlderReplicaTests(ITestOutputHelper output) : ScriptedTestBa
         using var refused = Synchronize(master, "9.0.0", earlier);
         Assert.Matches("-NOMASTERLINK .*too-new", Receive(refused));
 
-        // A replica running the older version is refused even if it is fully caught up. The master sees the same situation when such a replica has started from
-        // data files written by this release.
+        // The master refuses a replica that runs an older version even if that replica is fully caught up. This can happen when the replica has started from
+        // data files written by the current release.
         var offset = long.Parse(Info(master, "replication", "master_repl_offset")) + 1;
         using var level = Synchronize(master, "9.0.0", earlier, Info(master, "replication", "master_replid"), offset);
         Assert.Matches("-NOMASTERLINK .*too-new", Receive(level));

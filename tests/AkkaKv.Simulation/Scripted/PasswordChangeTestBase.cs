@@ -19,8 +19,8 @@ public abstract class PasswordChangeTestBase(ITestOutputHelper output) : Scripte
         Configure($"password={password}", dataSettings, [$"sentinel.password={password}"]);
 
     /// <summary>
-    /// Like <c>Configure</c>, but the processes read the password from <see cref="PasswordFile"/>. Also adds a user named "app" whose password is in the same
-    /// file.
+    /// Sets the password options for the next start of each process, so that it reads its password from <see cref="PasswordFile"/>. Also adds a user named
+    /// "app" whose password is in the same file.
     /// </summary>
     private protected void ConfigureFile(params string[] settings)
     {

@@ -5,7 +5,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Short sessions in which the router once differed from a single server.</summary>
+/// <summary>Regression tests: short client sessions in which the router used to behave differently from a standalone server.</summary>
 public sealed class RouterSessionRegressionTests(ITestOutputHelper output) : SessionComparisonTestBase(output)
 {
     [Fact]
@@ -38,7 +38,10 @@ public sealed class RouterSessionRegressionTests(ITestOutputHelper output) : Ses
     private void Play(ClusterOptions cluster, params string[] turns) =>
         Compare(cluster, ClusterDisturbance.None, _ => { }, [1], (_, _) => SessionStep.Parse(turns));
 
-    /// <summary>Repeats a session's last two pipelines for long enough that cluster disturbances fall between them.</summary>
+    /// <summary>
+    /// Runs a test session and then repeats its last two pipelines many times, so that a slot move or another cluster disruption eventually happens between the
+    /// two.
+    /// </summary>
     private void PlayAgainAndAgain(ClusterOptions cluster, ClusterDisturbance disturbance, Action<SessionFaultInjector> begin, params string[] turns) =>
         Compare(cluster, disturbance, begin, [1], (_, _) => SessionStep.Parse([.. turns, .. Enumerable.Repeat(turns[^2..], 600).SelectMany(last => last)]));
 }

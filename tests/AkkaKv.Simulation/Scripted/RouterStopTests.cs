@@ -6,7 +6,10 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>A router that gets SIGTERM answers what it has sent to a master, and closes each connection between requests.</summary>
+/// <summary>
+/// Tests that a router that gets SIGTERM still answers the requests it has already forwarded to a master, and closes each client connection between two
+/// requests.
+/// </summary>
 public sealed class RouterStopTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private const long DrainTimeoutMs = 8_000;

@@ -60,7 +60,10 @@ public abstract class ScriptedTestBase(ITestOutputHelper output) : IDisposable
         _world.Start();
     }
 
-    /// <summary>Starts one more cluster, and waits until it is healthy. The methods that take a host work with its hosts, too.</summary>
+    /// <summary>
+    /// Starts an additional cluster in the same simulation, and waits until it is healthy. The test helpers that take a host also accept the new cluster's
+    /// hosts.
+    /// </summary>
     private protected ClusterSimulation StartAnother(ClusterOptions options)
     {
         var cluster = World.AddSite(options, World.Random.Fork());

@@ -5,7 +5,9 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Clients of two different routers see each other as if they were connected to one server.</summary>
+/// <summary>
+/// Tests that commands such as CLIENT LIST and CLIENT KILL reach the clients of another router, as if all clients were connected to one server.
+/// </summary>
 public sealed class SeveralRoutersTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     /// <summary>Two keys that hash to different shards in a cluster of two shards.</summary>

@@ -3,7 +3,7 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Elections among sentinels whose disks take so long to save a vote that the configured election timing does not fit.</summary>
+/// <summary>Tests failover elections when the sentinels' disks take longer to save a vote than the configured election timing allows for.</summary>
 public sealed class SlowSentinelDiskTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private const long FailoverMaxMs = 25_000;

@@ -18,7 +18,7 @@ public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : Scripte
         Assert.Equal("1", Ask(replica, "CLIENT", "KILL", "TYPE", "MASTER"));
         AwaitLog(replica, Defect);
 
-        // The replica must reconnect by itself, so the timeout is shorter than the time the sentinels would need to intervene.
+        // Use a timeout that expires before the sentinels would intervene, to prove that the replica reconnects by itself.
         Await("the link", () => Info(replica, "replication", "master_link_status") == "up", timeoutMs: 3_000);
     }
 

@@ -42,8 +42,8 @@ public abstract class ZoneTestBase(ITestOutputHelper output) : ScriptedTestBase(
     }
 
     /// <summary>
-    /// Starts a cluster whose nodes get their zones only after they are assigned to shards, as after an upgrade. Each word of the layout is a shard, and its
-    /// first letter is the master's zone.
+    /// Starts a cluster whose nodes get their zones only after they are assigned to shards, as after an upgrade. <paramref name="layout"/> has one word per
+    /// shard and one letter per node, which names that node's zone; the master comes first.
     /// </summary>
     private protected void StartAs(string layout, bool hasQuorum = true)
     {

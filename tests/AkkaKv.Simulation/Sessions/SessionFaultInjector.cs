@@ -12,7 +12,7 @@ internal sealed class SessionFaultInjector(ClusterSimulation world)
 
     private SimulatedHost? _drained;
 
-    /// <summary>Repeats a disturbance after every pause of about this length, for as long as the simulation runs.</summary>
+    /// <summary>Injects a fault repeatedly until the simulation ends, at random intervals that average <paramref name="pauseMs"/> milliseconds.</summary>
     public void Repeat(long pauseMs, Action upheaval) => world.Queue.AfterMs(world.Random.Between(pauseMs / 2, pauseMs * 3 / 2), () =>
     {
         upheaval();
@@ -64,7 +64,9 @@ internal sealed class SessionFaultInjector(ClusterSimulation world)
         }
     }
 
-    /// <summary>Kills a master, unless a node is still recovering: a quorum keeps acknowledged writes only if one fails at a time.</summary>
+    /// <summary>
+    /// Kills a master, unless a data node is still recovering: a write quorum preserves acknowledged writes only if nodes fail one at a time.
+    /// </summary>
     public void KillMaster() => WithMaster(master =>
     {
         if (!world.DataHosts.All(node => node.IsServing && world.Monitoring.InfoOf(node) is { IsAtWork: true }))

@@ -11,10 +11,10 @@ internal sealed class FinalKeyVerification(WorkloadContext context, SimulationRa
     private const int PipelineLength = 64;
     private const int CountAttemptsMax = 5;
 
-    /// <summary>Time for a master to remove the keys that have expired.</summary>
+    /// <summary>How long to let the masters remove expired keys before DBSIZE is read again.</summary>
     private const long SettleMs = 1000;
 
-    /// <summary>Time for the largest value, of about 10 MB, to pass the narrowest network.</summary>
+    /// <summary>The time allowed for transferring the largest value, about 10 MB, over the slowest simulated network.</summary>
     private const long TransferMs = 10_000;
 
     private readonly SimulatedRedisClient _client = new(context, random, "verifier", needsRouter: true) { ExtraTimeoutMs = TransferMs };

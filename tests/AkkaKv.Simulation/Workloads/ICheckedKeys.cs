@@ -8,7 +8,7 @@ internal interface ICheckedKeys
     /// <summary>The read requests that show the complete final state of the checked keys.</summary>
     IEnumerable<WorkloadRequest> FinalReads { get; }
 
-    /// <summary>Checks one of <see cref="FinalReads"/> that was executed after all clients had stopped.</summary>
+    /// <summary>Checks the reply to one of the <see cref="FinalReads"/>, which run after all workload clients have stopped.</summary>
     void CheckFinal(RequestResult answer);
 
     /// <summary>

@@ -40,7 +40,7 @@ internal sealed class SimulatedRedisClient
 
     public void Send(WorkloadRequest request, Action<RequestResult> done) => Send([request], answers => done(answers[0]));
 
-    /// <summary>Sends a pipeline; the next one may follow when it is done.</summary>
+    /// <summary>Sends a pipeline of requests. The caller may send the next pipeline once this one has completed.</summary>
     public void Send(IReadOnlyList<WorkloadRequest> requests, Action<RequestResult[]> done) =>
         Connect(MasterSearchMax, link => Send(link, requests, RedirectsMax, done));
 

@@ -19,7 +19,7 @@ internal sealed class SimulatedRespClient(IClientNetwork network, EventQueue que
 
     public (string Host, int Port) Address => (host, port);
 
-    /// <summary>Whether the server has ended the last connection in an orderly way.</summary>
+    /// <summary>Whether the server closed this client's last connection gracefully.</summary>
     public bool WasClosedByServer { get; private set; }
 
     /// <summary>Sends one command. <paramref name="done"/> is called once, never from inside this call, with the reply or with null if none arrived.</summary>
@@ -50,7 +50,7 @@ internal sealed class SimulatedRespClient(IClientNetwork network, EventQueue que
         });
     }
 
-    /// <summary>Ends the connection; calls that wait get no answer. The next call connects again.</summary>
+    /// <summary>Closes the connection. Pending calls complete without a reply, and the next call reconnects.</summary>
     public void Close()
     {
         _socket?.Close();

@@ -41,7 +41,7 @@ internal sealed class Workload(
     /// <summary>The simulation time of the last acknowledged write.</summary>
     public long LastAcknowledgedMs => _context.LastAcknowledgedMs;
 
-    /// <summary>The groups of keys that are no longer checked, because they had too many possible states.</summary>
+    /// <summary>The number of key groups that the simulation has stopped checking because they had too many possible states.</summary>
     public int UncheckedGroups => _context.Checked.Count(keys => keys is SingleClientKeyGroup { IsUnchecked: true });
 
     public void Start()
@@ -87,7 +87,7 @@ internal sealed class Workload(
     /// <inheritdoc cref="WorkloadContext.MayHaveLostSince"/>
     public bool MayHaveLostSince(long timeMs) => _context.MayHaveLostSince(timeMs);
 
-    /// <summary>Clients finish the requests that they have begun, and begin no others.</summary>
+    /// <summary>Stops the simulated clients: they finish their running requests and start no new ones.</summary>
     public void Stop() => _context.IsStopped = true;
 
     /// <summary>

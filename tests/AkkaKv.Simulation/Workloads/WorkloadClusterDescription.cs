@@ -9,7 +9,7 @@ internal enum EvictionPolicy
     AllKeysRandom,
 }
 
-/// <summary>The cluster as its clients know it, and what it promises them.</summary>
+/// <summary>Describes the simulated cluster to the workload's clients: its addresses and the guarantees that they can expect.</summary>
 internal sealed record WorkloadClusterDescription
 {
     /// <summary>The routers' addresses; there is at least one.</summary>
@@ -23,7 +23,7 @@ internal sealed record WorkloadClusterDescription
     /// <summary>The Unix time at which the simulation starts.</summary>
     public required long UnixStartMs { get; init; }
 
-    /// <summary>The most by which any node's time of day ever differs from the true one, drift and jumps included. Less than a day.</summary>
+    /// <summary>The maximum error of any node's wall clock, in milliseconds, including drift and jumps. It is less than a day.</summary>
     public long SkewMaxMs { get; init; }
 
     public EvictionPolicy Eviction { get; init; }

@@ -45,7 +45,9 @@ internal sealed class WorkloadContext(
     /// <summary>The simulation time by which all short TTLs have ended at every node.</summary>
     public long ExpiriesEndMs { get; private set; }
 
-    /// <summary>The most by which two nodes disagree about a deadline, with a margin for rounding.</summary>
+    /// <summary>
+    /// The largest possible difference between two nodes' views of an expiry time, in milliseconds: their clock skew plus a margin for rounding.
+    /// </summary>
     public long ClockMarginMs => (2 * Target.SkewMaxMs) + 5;
 
     public long NextNumber() => ++_lastNumber;

@@ -17,7 +17,9 @@ internal enum WorkloadKind
     LargeValues,
     LargeCollections,
 
-    /// <summary>One stream of 9 MB, which a slot move cannot copy in one piece. It is written by a script, so it can exceed maxmemory.</summary>
+    /// <summary>
+    /// A workload with one 9 MB stream, too large for a slot move to copy in a single chunk. A script writes the stream, so it can exceed maxmemory.
+    /// </summary>
     HugeStream,
     Cache,
     ColdKeys,
@@ -37,7 +39,10 @@ internal enum WorkloadKind
     /// <summary>A workload of transactions from a client library that resends them after a disconnect.</summary>
     RetriedTransactions,
 
-    /// <summary>Scripts that do not declare their keys. They reach the right shard only by luck, or over the connection of an earlier request.</summary>
+    /// <summary>
+    /// A workload of scripts that do not declare their keys. Such a script reaches the right shard only by luck, or because it uses the connection of an
+    /// earlier request.
+    /// </summary>
     UndeclaredKeys,
 }
 

@@ -4,7 +4,7 @@ using AkkaKv.Node.Certificates;
 
 namespace AkkaKv.Tests.Certificates;
 
-/// <summary>Which changes to certificate files are applied, and what is logged.</summary>
+/// <summary>Tests which changes to TLS certificate files are reloaded, and what is logged about them.</summary>
 public sealed class CertificateReloadTests : IDisposable
 {
     private readonly TestCertificateAuthority _authority = new();

@@ -140,7 +140,7 @@ public sealed class ClusterCommandTests : IDisposable
     [Fact]
     public void A_master_gives_away_the_slots_that_have_its_memory_or_its_commands()
     {
-        // The keys written here are in the slots 866, 3300 and 5061.
+        // The keys "hello", "b" and "bar" are in the hash slots 866, 3300 and 5061.
         _node.Do("SET", "hello", new string('x', 400_000));
         _node.Do("SET", "b", new string('x', 300_000));
         _node.Do("SET", "bar", "1");

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>The host's clock is changed while clients wait.</summary>
+/// <summary>Tests timeouts and TTLs when the clock jumps or advances while clients are blocked or paused.</summary>
 public sealed class CommandTimingTests : IDisposable
 {
     private const int Hour = 3_600_000;

@@ -3,10 +3,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>FUNCTION RESTORE of what another server has dumped.</summary>
+/// <summary>Tests FUNCTION RESTORE with a payload dumped by another server, such as Valkey.</summary>
 public sealed class ForeignFunctionDumpTests
 {
-    /// <summary>A library as Valkey 9.1 dumps it.</summary>
+    /// <summary>The FUNCTION DUMP payload of one library from Valkey 9.1, in hexadecimal.</summary>
     private const string ValkeyDump =
         "F53823216C7561206E616D653D6C0A72656469732E72656769737465725F66756E6374696F6E282766272C66756E6374696F6E282920656E642950004C47506B75132E89";
 

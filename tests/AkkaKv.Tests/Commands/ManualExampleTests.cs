@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>The examples of the manual give the replies that it shows.</summary>
+/// <summary>Tests that the example commands in the manual really return the replies that the manual shows.</summary>
 public sealed class ManualExampleTests
 {
     [Theory]

@@ -8,7 +8,7 @@ using AkkaKv.Tests.Protocol;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>What INFO, MEMORY STATS and CLIENT LIST say about memory, and the freeing of it in the background.</summary>
+/// <summary>Tests what INFO, MEMORY STATS and CLIENT LIST report about memory, and how memory is freed in the background.</summary>
 [Collection(AllocationTestCollection.Name)]
 public sealed class MemoryReportTests : IDisposable
 {

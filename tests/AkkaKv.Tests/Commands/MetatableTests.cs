@@ -2,7 +2,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>Metatables in scripts have the rules of Lua 5.1. Every reply is redis-server 7.0.15's.</summary>
+/// <summary>Tests that metatables in scripts follow the rules of Lua 5.1. The expected replies are those of redis-server 7.0.15.</summary>
 public sealed class MetatableTests : IDisposable
 {
     private readonly TestNode _node = new();

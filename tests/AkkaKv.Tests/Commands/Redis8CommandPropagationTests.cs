@@ -58,7 +58,10 @@ public sealed class Redis8CommandPropagationTests : IDisposable
         Assert.Equal("[(integer) -1]", _node.Line("HTTL h FIELDS 1 b"));
     }
 
-    /// <summary>The requests are as Redis 8.8 or Valkey 9.1 propagates them. Field b has expired by the replica's clock.</summary>
+    /// <summary>
+    /// The test cases are commands in the form in which Redis 8.8 or Valkey 9.1 propagates them. According to the replica's clock, hash field b has already
+    /// expired.
+    /// </summary>
     [Theory]
     [InlineData("HSETEX h KEEPTTL FIELDS 1 a 12.5", "HGET h a", "\"12.5\"")]
     [InlineData("HSETEX h KEEPTTL FIELDS 1 b 3;HPERSIST h FIELDS 1 b", "HGET h b", "\"3\"")]

@@ -4,7 +4,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>The fields that INFO and MEMORY STATS have in Redis 8 and Valkey.</summary>
+/// <summary>Tests the INFO and MEMORY STATS fields that Redis 8 and Valkey have.</summary>
 public sealed class Redis8InfoFieldTests
 {
     [Fact]

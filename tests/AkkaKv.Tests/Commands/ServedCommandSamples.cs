@@ -5,7 +5,7 @@ namespace AkkaKv.Tests.Commands;
 /// <summary>The type of a reply in RESP2 and RESP3.</summary>
 internal enum ReplyShape
 {
-    /// <summary>The command has no reply: the connection is handed over or ends.</summary>
+    /// <summary>The command gets no ordinary reply, because the connection is closed or is taken over for another purpose.</summary>
     None,
 
     /// <summary>The reply is the simple string OK.</summary>
@@ -58,7 +58,7 @@ internal enum ReplyShape
 /// <param name="Before">The requests that must run before the sample request.</param>
 internal sealed record CommandSample(string Row, string Request, ReplyShape Shape, params string[] Before)
 {
-    /// <summary>All requests that a node must have executed before the sample request.</summary>
+    /// <summary>All setup requests that must be executed before the sample command is tested.</summary>
     public IEnumerable<string> Preparation => ["SET s abc", "SET n 5", "SET t x EX 100", .. Before];
 }
 

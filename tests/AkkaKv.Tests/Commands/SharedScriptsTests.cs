@@ -72,7 +72,7 @@ public sealed class SharedScriptsTests : IDisposable
 
         Assert.Equal(1_000, _node.Replication.TakePropagated().Count());
 
-        // A script beyond the limit of 1,000 replicated EVAL scripts is still replicated when a client loads it with SCRIPT LOAD.
+        // Only 1,000 scripts from EVAL are replicated. A script over that limit is still replicated when a client loads it with SCRIPT LOAD.
         _routed.DoMany("SCRIPT", "LOAD", "return 1499");
         Assert.Single(_node.Replication.TakePropagated());
     }

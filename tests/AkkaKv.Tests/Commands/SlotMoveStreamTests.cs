@@ -187,7 +187,7 @@ public sealed class SlotMoveStreamTests : IDisposable
         Assert.True(stream.IsBroken);
     }
 
-    /// <summary>Whatever commands run during the copy, source and target end up equal.</summary>
+    /// <summary>Tests that a slot move's source and target end up with equal data, whatever commands run while the keys are being copied.</summary>
     [Fact]
     public void Random_commands_during_the_copy_leave_the_same_data_on_both_sides()
     {

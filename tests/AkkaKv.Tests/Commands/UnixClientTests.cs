@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;
 
-/// <summary>How clients of a Unix socket are shown and found, as by redis-server 7.0.15.</summary>
+/// <summary>Tests that clients on a Unix socket are listed and looked up in the same way as in redis-server 7.0.15.</summary>
 public sealed class UnixClientTests : IDisposable
 {
     private const string Address = "/run/akkakv.sock:0";

@@ -3,7 +3,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Fencing;
 
-/// <summary>A master keeps accepting writes after SENTINEL REMOVE has ended its monitoring.</summary>
+/// <summary>Tests that a master keeps accepting writes after SENTINEL REMOVE has made the sentinels stop monitoring it.</summary>
 public class UnwatchedLeaseGrantorTests
 {
     private readonly UnmonitoredMasterLeaseGrantor _leases = new("s1", DeclaredVoters.Of("s1", "s2", "s3"));

@@ -8,7 +8,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Fencing;
 
-/// <summary>Which leases a sentinel grants while it cannot write its state.</summary>
+/// <summary>Tests which leases a sentinel grants while it cannot persist its state.</summary>
 public sealed class UnwritableStateLeaseTests : IMailbox
 {
     private static readonly LeaseRequest First = new("mymaster", "a", 1, 77, MonitorTestDriver.Master, IsDirect: true) { Epoch = 1 };

@@ -9,7 +9,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>Snapshots that visit large values element by element, while these change, move and vanish.</summary>
+/// <summary>Tests snapshots that visit large values element by element while those values are being changed, moved and deleted.</summary>
 public sealed class LargeValueSnapshotTests
 {
     private const int Names = 12;
@@ -359,7 +359,7 @@ public sealed class LargeValueSnapshotTests
         public ExpectedKeyContent Copy() => this with { Elements = new Dictionary<string, string>(Elements), Items = [.. Items] };
     }
 
-    /// <summary>A snapshot with its expected and its actual contents.</summary>
+    /// <summary>A running snapshot under test, with the contents that it should report and those that it has reported so far.</summary>
     private sealed class CollectedSnapshot
     {
         private readonly KeyValueStore _store;

@@ -3,7 +3,7 @@ using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>Large values that are received directly into their final memory.</summary>
+/// <summary>Tests large values that are received directly into the memory in which they will be stored.</summary>
 public sealed unsafe class LargeValueTests
 {
     private const int Length = 100_000;

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>Large string values that a reader holds while the key changes.</summary>
+/// <summary>Tests that a large string value that a reader still references stays intact when its key is changed or deleted.</summary>
 public sealed class SharedValueTests
 {
     private const int Length = 200_000;

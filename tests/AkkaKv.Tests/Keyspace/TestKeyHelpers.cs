@@ -2,7 +2,7 @@ using System.Text;
 
 namespace AkkaKv.Tests.Keyspace;
 
-/// <summary>Short ways to write keys and values in tests.</summary>
+/// <summary>Test helpers that convert keys and values between strings and bytes.</summary>
 internal static class TestKeyHelpers
 {
     public static byte[] Of(string text) => Encoding.UTF8.GetBytes(text);

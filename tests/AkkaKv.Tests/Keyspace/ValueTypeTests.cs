@@ -112,8 +112,8 @@ public sealed class ValueTypeTests : IDisposable
         // The tolerance in bytes for one bucket, which the hash table of keys may gain or lose during the test.
         const int Bucket = 64;
 
-        // Allow a difference of two allocator page headers. If a key's allocation started a page, the page's header counts towards no value, and other
-        // allocations may keep the page in use after the key has moved.
+        // Tolerate a difference of two allocator page headers. A page's header is not counted in any value's size, and a page that was allocated for this key
+        // may stay in use for other allocations after the key has moved.
         const int PageHeaders = 2 * SlabPage.HeaderSize;
         Run("SET other 1");
         var before = Database.UsedMemory;
@@ -128,7 +128,7 @@ public sealed class ValueTypeTests : IDisposable
     [MemberData(nameof(Types))]
     public void Defragmenting_and_expanding_change_no_content(DataType type)
     {
-        // Removing the neighbouring keys leaves the pages sparse.
+        // Interleave the value's allocations with those of other keys, and then delete those keys, so that the memory pages are left fragmented.
         for (var number = 0; number < Large; number++)
         {
             foreach (var key in (string[])["gone1", "gone2", "hello", "gone3"])
@@ -231,7 +231,7 @@ public sealed class ValueTypeTests : IDisposable
 
     private void Add(DataType type, int number, string key = "hello") => Run(ExampleCommand(type, key, number));
 
-    /// <summary>A command that creates a value (number 0) or adds to it (1, 2, …).</summary>
+    /// <summary>Returns a command that creates a value of the given type if <paramref name="number"/> is 0, and otherwise adds to that value.</summary>
     private static string ExampleCommand(DataType type, string key, int number) => type switch
     {
         DataType.String => $"APPEND {key} {number}",

@@ -25,7 +25,7 @@ internal sealed class ScriptedNodeActors : INodeActors, IClusterActorSystem, INo
 
     public TimeSpan? DrainTimeout { get; set; }
 
-    /// <summary>Answers the oldest unanswered call of this name.</summary>
+    /// <summary>Completes the oldest pending call with the given name that the code under test has made to this fake.</summary>
     public void Answer(string name, object? value = null)
     {
         int index = _open.FindIndex(call => call.Name == name);

@@ -4,7 +4,10 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Moves;
 
-/// <summary>No request uses a slot while its ownership is being decided. The key hello is in the moving slot 866; bar does not move.</summary>
+/// <summary>
+/// Tests that no request uses a slot while the slot is being handed over to another shard. The key "hello" is in the moving slot 866; the key "bar" does not
+/// move.
+/// </summary>
 public sealed class SlotHandoverBlockingTests : IDisposable
 {
     private static readonly SlotMove Move = new("m1", "a", "b", [new SlotRange(800, 900)]);

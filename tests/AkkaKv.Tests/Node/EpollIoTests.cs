@@ -34,7 +34,8 @@ public sealed class EpollIoTests
         var unsent = owner.Unsent.Length;
         Assert.True(unsent > 0, "It all fitted into the socket; the test is too small.");
 
-        // Every send that finds the socket buffer full asks to be retried. If the peer's end of stream counted as writability, the retries would never stop.
+        // A send that finds the socket buffer full is retried when the socket becomes writable. The peer's end of stream must not count as writable, or the
+        // retries would never stop.
         Assert.False(SpinWait.SpinUntil(() => owner.Offers > 100, TimeSpan.FromMilliseconds(200)));
 
         var buffer = new byte[1_000_000];

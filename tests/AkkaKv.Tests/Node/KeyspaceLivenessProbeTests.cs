@@ -29,7 +29,7 @@ public sealed class KeyspaceLivenessProbeTests : IMailbox, IDisposable
 
     void IMailbox.Post(object message)
     {
-        // The keyspace never processes the probe.
+        // Discard the posted liveness probe, so that the keyspace never processes it.
     }
 
     [Fact]

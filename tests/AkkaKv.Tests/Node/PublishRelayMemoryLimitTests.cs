@@ -7,7 +7,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>Published messages on their way to another node take bounded memory.</summary>
+/// <summary>Tests that the memory used by pub/sub messages in transit to another node is bounded.</summary>
 public sealed class PublishRelayMemoryLimitTests
 {
     private const int Megabyte = 1024 * 1024;

@@ -2,7 +2,7 @@ using AkkaKv.Node.Cluster;
 
 namespace AkkaKv.Tests.Node;
 
-/// <summary>When two clusters meet, exactly one joins the other.</summary>
+/// <summary>Tests that when two separate clusters discover each other, exactly one of them joins the other.</summary>
 public sealed class RejoinPolicyTests
 {
     private const int ManyAnswers = 100;

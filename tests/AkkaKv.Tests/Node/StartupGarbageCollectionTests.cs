@@ -3,7 +3,7 @@ using AkkaKv.Tests.Protocol;
 
 namespace AkkaKv.Tests.Node;
 
-/// <remarks>A garbage collection stops all threads, so no other test runs beside these.</remarks>
+/// <remarks>A garbage collection stops all threads, so these tests do not run in parallel with any others.</remarks>
 [Collection(AllocationTestCollection.Name)]
 public sealed class StartupGarbageCollectionTests
 {

@@ -49,7 +49,7 @@ public sealed class TcpConnectionTests
         Assert.Equal(sent, await pair.EchoAsync(sent.Length));
         Assert.Equal(sent.Length, pair.Traffic.Received);
 
-        // The peer may have the last bytes before the sender has counted them.
+        // Wait for the sent-bytes counter, because the peer may receive the last bytes before the sender has counted them.
         SpinWait.SpinUntil(() => pair.Traffic.Sent == sent.Length, Deadline);
         Assert.Equal(sent.Length, pair.Traffic.Sent);
     }
@@ -333,7 +333,7 @@ public sealed class TcpConnectionTests
                     var connecting = SecureAsync(await ConnectAsync(port));
                     var server = await listener.AcceptAsync();
                     var accepted = new SslStream(new NetworkStream(server, ownsSocket: true));
-                    // If both sides fail, the first failure is reported: the other side only sees a disconnect.
+                    // Await both sides of the TLS handshake together. If both fail, the first failure is reported; the other side only sees a disconnect.
                     await Task.WhenAll(connecting, accepted.AuthenticateAsServerAsync(Tls.Value.ServerOptions()));
                     return Start(server, accepted, new EchoConnection(await connecting, traffic), traffic);
                 case TransportKind.AcceptedTls:
@@ -409,7 +409,8 @@ public sealed class TcpConnectionTests
         }
 
         /// <summary>
-        /// Does the same as <see cref="TcpConnector"/>, but with the test's deadline: its own is short, and a busy test machine may stall for longer.
+        /// Performs the client's TLS handshake like <see cref="TcpConnector"/>, but with the test's longer timeout, because a busy test machine may stall
+        /// beyond the connector's timeout.
         /// </summary>
         private static async Task<ConnectedSocket> SecureAsync(Socket socket)
         {

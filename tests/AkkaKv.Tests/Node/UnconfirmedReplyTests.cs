@@ -12,8 +12,8 @@ using AkkaKv.Tests.Support;
 namespace AkkaKv.Tests.Node;
 
 /// <summary>
-/// A client never gets a success reply for a write that no majority has, wherever that reply is queued. Uses real connections and a real engine, with a quorum
-/// that the test controls.
+/// Tests that a client never gets a success reply for a write that a majority of the shard's nodes has not confirmed, wherever the reply is queued. Uses real
+/// connections and a real engine, with a quorum that the test controls.
 /// </summary>
 public sealed class UnconfirmedReplyTests : IDisposable
 {

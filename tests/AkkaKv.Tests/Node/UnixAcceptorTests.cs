@@ -97,7 +97,10 @@ public sealed class UnixAcceptorTests : IDisposable
         return client;
     }
 
-    /// <summary>Leaves a socket file behind, as kill -9 does. .NET removes the file that a socket has made, so it is made under another name.</summary>
+    /// <summary>
+    /// Leaves a stale Unix socket file behind, as kill -9 does. .NET deletes a socket's file on close, so the file is created under another name and then
+    /// renamed.
+    /// </summary>
     private void LeaveFileBehind()
     {
         var made = SocketPath + ".made";

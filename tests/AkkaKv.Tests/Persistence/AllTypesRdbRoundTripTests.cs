@@ -164,7 +164,8 @@ public sealed class AllTypesRdbRoundTripTests
     [RequiresProgram("redis-server")]
     public void We_load_redis_file_of_every_type_and_have_the_same_digest()
     {
-        // Redis rewrites our file with its own compression, and with limits that force other encodings.
+        // Have Redis load and save our RDB file, so that the result has Redis's compression. Very low and very high size limits force different value
+        // encodings.
         foreach (var limit in new[] { "2", "100000" })
         {
             var folder = Directory.CreateTempSubdirectory("akkakv-rdb-").FullName;

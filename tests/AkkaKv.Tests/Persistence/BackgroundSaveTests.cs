@@ -30,7 +30,10 @@ public sealed class BackgroundSaveTests
         await system.Terminate();
     }
 
-    /// <summary>Owns a store and handles one message at a time, as the keyspace actor does. It saves repeatedly to a path that cannot be written.</summary>
+    /// <summary>
+    /// A test actor that owns a key-value store and handles one message at a time, as the keyspace actor does. It repeatedly tries to save an RDB file to an
+    /// unwritable path.
+    /// </summary>
     private sealed class SavingActor : ReceiveActor
     {
         private readonly AkkaKv.Keyspace.KeyValueStore _store = RandomStoreGenerator.Create(seed: 1, keysOfEachType: 30);

@@ -4,7 +4,7 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>Damaged values that are loaded into a store, and then read to the last byte.</summary>
+/// <summary>Fuzz tests that load corrupted DUMP payloads into a store, and fully read every value that is accepted.</summary>
 public sealed class DumpPayloadFuzzTests
 {
     private static readonly byte[][] Payloads = CreatePayloads();

@@ -9,7 +9,7 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>Stores with values of every type and size, from a seed.</summary>
+/// <summary>Generates key-value stores with random values of every type and size, from a seed.</summary>
 internal static class RandomStoreGenerator
 {
     private const long FarAway = 1_900_000_000_000;
@@ -17,7 +17,7 @@ internal static class RandomStoreGenerator
     /// <summary>Creates a store with random keys of each type.</summary>
     /// <param name="seed">The random seed.</param>
     /// <param name="keysOfEachType">The number of keys of each type.</param>
-    /// <param name="fieldsExpire">Whether there are hashes of which fields expire, which Redis 7.0 does not know.</param>
+    /// <param name="fieldsExpire">Whether to include hashes with expiring fields, which Redis 7.0 does not support.</param>
     public static KeyValueStore Create(int seed, int keysOfEachType, bool fieldsExpire = false)
     {
         var random = new Random(seed);

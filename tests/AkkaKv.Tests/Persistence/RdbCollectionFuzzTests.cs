@@ -19,7 +19,7 @@ public sealed class RdbCollectionFuzzTests
             Read(Mutated(Samples[round % Samples.Length], random));
         }
 
-        // A length field in the input must not make the reader allocate memory. The limit allows only for the test's own copies, about the size of the input
+        // A corrupt length field must not make the RDB reader allocate memory. The asserted limit leaves room only for the test's own copies, about one input
         // per round.
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 60_000L * 128 * 1024);
     }

@@ -2,7 +2,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Persistence;
 
-/// <summary>Encodings of collections against a real Redis, in both directions.</summary>
+/// <summary>Tests that AkkaKv and a real Redis can read each other's RDB encodings of collections.</summary>
 public sealed class RdbRedisEncodingTests
 {
     [RequiresProgram("redis-server")]

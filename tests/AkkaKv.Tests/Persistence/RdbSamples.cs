@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Persistence;
 /// <summary>RDB bytes for the tests.</summary>
 internal static class RdbSamples
 {
-    /// <summary>One record of every kind that the writer has, and every form of string and length.</summary>
+    /// <summary>Builds an RDB file with every kind of record that the RDB writer supports, and every string and length encoding.</summary>
     public static byte[] EveryRecord()
     {
         var output = new ArrayBufferWriter<byte>();

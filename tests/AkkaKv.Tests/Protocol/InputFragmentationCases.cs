@@ -1,6 +1,6 @@
 namespace AkkaKv.Tests.Protocol;
 
-/// <summary>The ways in which the same bytes can arrive: whole, split in two at every position, and byte by byte.</summary>
+/// <summary>Generates the ways in which a test splits its input across reads: not at all, in two at every position, and byte by byte.</summary>
 internal static class InputFragmentationCases
 {
     public static IEnumerable<int[]> Of(int length)

@@ -32,7 +32,10 @@ public sealed unsafe class OutOfBufferArgumentTests : IDisposable
 
     private static string Text(Random random) => new((char)random.Next('a', 'z' + 1), random.Next(4) == 0 ? random.Next(200) : random.Next(5));
 
-    /// <summary>Simulates a connection whose bytes arrive in pieces. Some incomplete arguments are received outside the buffer, with their line ends.</summary>
+    /// <summary>
+    /// Parses the input as if it arrived on a connection in random fragments. Some partly received arguments are completed, including their CRLF, in memory
+    /// outside the input buffer.
+    /// </summary>
     private List<string> Receive(byte[] input, Random random)
     {
         List<string> requests = [];

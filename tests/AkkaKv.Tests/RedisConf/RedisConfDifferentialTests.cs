@@ -13,7 +13,7 @@ public sealed class RedisConfDifferentialTests
 
     private const int Rounds = 150;
 
-    /// <summary>The lines from which random files are built.</summary>
+    /// <summary>The lines from which the test builds random redis.conf files.</summary>
     private static readonly string[] Lines =
     [
         "", "", "  ", "# a comment", "\t# caf\u00e9 \u00ff", "#", "port 6379", "timeout 10", "TIMEOUT 0", "maxmemory 1048576", "maxmemory 1gb",

@@ -9,7 +9,7 @@ using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Tests.Remoting;
 
-/// <summary>Only listed types are serialised and deserialised.</summary>
+/// <summary>Tests that the Hyperion serializer handles only the types listed in <c>allowed-types</c>.</summary>
 public sealed class HyperionOnDemandTests : IDisposable
 {
     private readonly ExtendedActorSystem _system = Start("");
@@ -77,8 +77,8 @@ public sealed class HyperionOnDemandTests : IDisposable
         Read(bytes);
         for (var at = 0; at < bytes.Length - 5; at++)
         {
-            // Overwrite part of the serialised message with a huge length. With a leading 255 the bytes encode the length of a type name or a long string;
-            // without it, the length of an array.
+            // Overwrite part of the serialised message with a huge length, in both of Hyperion's encodings: with a leading 255 for type names and long strings,
+            // and without it for arrays.
             foreach (var large in new byte[][] { [255, 0, 0, 0, 1], [0, 0, 0, 1] })
             {
                 byte[] changed = [.. bytes[..at], .. large, .. bytes[(at + large.Length)..]];

@@ -106,7 +106,7 @@ public sealed class NodeHandshakeTests
         return (new PipeStream(one.Reader.AsStream(), other.Writer.AsStream()), new PipeStream(other.Reader.AsStream(), one.Writer.AsStream()));
     }
 
-    /// <summary>One end of a connection within the process; it counts what it writes.</summary>
+    /// <summary>One end of an in-memory connection. It counts the bytes written to it.</summary>
     private sealed class PipeStream(Stream input, Stream output) : Stream
     {
         public int Written { get; private set; }

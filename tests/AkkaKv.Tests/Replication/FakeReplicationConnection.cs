@@ -8,7 +8,7 @@ internal sealed class FakeReplicationConnection
 
     public bool IsOpen { get; private set; } = true;
 
-    /// <summary>The link breaks when the replica has received this many bytes.</summary>
+    /// <summary>The simulated replication connection breaks once the replica has received this many bytes.</summary>
     public long CutAfter { get; set; } = long.MaxValue;
 
     /// <summary>The number of bytes that the replica has received.</summary>
@@ -18,7 +18,7 @@ internal sealed class FakeReplicationConnection
 
     public void SendToMaster(ReadOnlySpan<byte> bytes) => Add(_toMaster, bytes);
 
-    /// <summary>The next bytes for the replica, at most <paramref name="max"/>.</summary>
+    /// <summary>Removes and returns up to <paramref name="max"/> of the bytes that are in transit to the replica.</summary>
     public byte[] TakeForReplica(int max)
     {
         var bytes = Take(_toReplica, (int)Math.Min(max, CutAfter - Delivered));

@@ -298,8 +298,8 @@ public sealed class ReplicationScenarioTests
     }
 
     /// <summary>
-    /// Measures how many bytes a replica receives before the command stream begins, when the master has had one write and the replica's reads are not limited
-    /// in size.
+    /// Measures how many bytes a replica receives during a full resynchronisation, before the command stream begins. The master has executed one write, and the
+    /// replica's reads have no size limit.
     /// </summary>
     private static long BytesUntilStreaming()
     {

@@ -10,7 +10,10 @@ public sealed class StreamCompatibilityFilterTests
     /// <summary>The first bytes of the DUMP payload that Redis 8.8 produces for a vector set.</summary>
     private const string VectorSetHead = "\u0007\u0081\u00bd\u00e7-\u00a2\u00bb\u001e\u00b4\0";
 
-    /// <summary>Arguments that are empty, or look like commands, must not mislead the replication stream's filter.</summary>
+    /// <summary>
+    /// A replication stream whose commands have arguments that are empty or look like commands. Such arguments must not mislead the filter that detects
+    /// features a receiver does not support.
+    /// </summary>
     private static readonly string Harmless =
         Encode("PING") + Encode("SET", "", "") + Encode("SET", "XNACK", Encode("HPERSIST", "h")) + Encode("RESTORE", "k", "0", "\u0004\u001b") + Encode(
             "HSET", "h", "f", "\u001b");

@@ -24,7 +24,10 @@ internal sealed class TestMasterLinkEnd(TestNode master, FakeReplicationConnecti
 
     public FakeReplicationConnection Link => link;
 
-    /// <summary>Runs the master's due work for one replica's connection; true if anything happened.</summary>
+    /// <summary>
+    /// Advances the master's side of one replica connection: reads input, runs due timers and sends the replication stream. Returns true if it received or sent
+    /// anything.
+    /// </summary>
     public bool Pump(long now, int pieceMax)
     {
         if (!link.IsOpen)

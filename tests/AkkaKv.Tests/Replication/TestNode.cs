@@ -39,7 +39,7 @@ internal sealed class TestNode
     /// <summary>The outcome of every PSYNC, in order.</summary>
     public List<string> Syncs { get; } = [];
 
-    /// <summary>The connection that the last replica made.</summary>
+    /// <summary>The connection of the replica that connected to this test node most recently.</summary>
     public FakeReplicationConnection LastLink => _downlinks[^1].Link;
 
     /// <summary>The next replication connection is cut after this many bytes have been sent to the replica.</summary>

@@ -93,7 +93,10 @@ internal sealed class TestReplicaLinkEnd
         return used;
     }
 
-    /// <summary>Applies whole commands; a node's data is the list of the commands it has applied.</summary>
+    /// <summary>
+    /// Applies the complete commands received so far from the replication stream. A test node's data set is simply the list of the commands that it has
+    /// applied.
+    /// </summary>
     private void Apply(long now, ReadOnlySpan<byte> bytes)
     {
         _stream = [.. _stream, .. bytes];

@@ -2,7 +2,10 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>A client's connection state applies at every shard and every later master, or the connection ends.</summary>
+/// <summary>
+/// Tests that the router keeps a client's connection state, such as its name and selected database, on every shard and after every failover, or else
+/// disconnects the client.
+/// </summary>
 public sealed class ClientStateTests() : RouterTestBase(shards: 3)
 {
     [Theory]

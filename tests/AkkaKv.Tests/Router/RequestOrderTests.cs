@@ -2,7 +2,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>The requests of a pipeline take effect in their order, also when some of them are sent again.</summary>
+/// <summary>Tests that a pipeline's requests take effect in order, even when the router resends some of them.</summary>
 public sealed class RequestOrderTests() : RouterTestBase(shards: 1)
 {
     [Theory]

@@ -2,7 +2,7 @@ using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;
 
-/// <summary>A transaction runs whole and at most once, whatever happens to its master.</summary>
+/// <summary>Tests that a transaction sent through a router runs atomically and at most once, even if its master fails or is replaced.</summary>
 public sealed class RoutedTransactionTests() : RouterTestBase(shards: 3)
 {
     [Fact]

@@ -14,8 +14,8 @@ public sealed class RouterAllocationTests
         var client = world.Connect();
         client.SendsArrays = sendsArrays;
 
-        // One round without allocation is enough, because an allocation per request would show in every round. Other rounds may allocate, since the first ones
-        // fill the buffer pools and other tests take from those pools at any time.
+        // The test passes if one round of requests allocates nothing, because an allocation per request would show in every round. Other rounds may allocate,
+        // since the first ones fill the buffer pools and other tests take buffers from those pools at any time.
         Assert.Contains(0, Enumerable.Range(0, 200).Select(_ => AllocatedByRound()));
 
         long AllocatedByRound()

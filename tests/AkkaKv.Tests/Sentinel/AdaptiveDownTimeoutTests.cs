@@ -3,7 +3,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>How long a sentinel tolerates silence, with a down-after of one second.</summary>
+/// <summary>Tests how long a sentinel waits for a silent master before it marks the master as down, with <c>down-after</c> set to one second.</summary>
 public class AdaptiveDownTimeoutTests
 {
     [Fact]

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>Nodes that are too busy to answer requests, and report that.</summary>
+/// <summary>Tests how a sentinel treats data nodes that are too busy to answer requests but still report that they are working.</summary>
 public class BusyNodeTests
 {
     private const string SdownMaster = "+sdown master mymaster 127.0.0.1 7001";

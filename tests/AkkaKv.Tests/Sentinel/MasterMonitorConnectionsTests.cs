@@ -8,7 +8,7 @@ using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>A monitor that stops leaves no socket open.</summary>
+/// <summary>Tests that a sentinel's master monitor leaves no socket open when it stops.</summary>
 public sealed class MasterMonitorConnectionsTests
 {
     private readonly FakeMonitorNetworkAndMailbox _outside = new();

@@ -3,7 +3,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>Sentinels agree on the slot map over a network that loses, repeats and reorders, and through restarts.</summary>
+/// <summary>Tests that the sentinels agree on the slot map despite restarts and lost, duplicated or reordered messages.</summary>
 public sealed class SlotMapConsensusTests
 {
     [Fact]
@@ -74,7 +74,10 @@ public sealed class SlotMapConsensusTests
         Assert.All(Enumerable.Range(0, 3), i => Assert.Equal(world.Newest!, world.ChosenBy(i)));
     }
 
-    /// <summary>Whatever happens, there is one map for each version, and in the end every sentinel knows the last one.</summary>
+    /// <summary>
+    /// Tests that, under random faults, the sentinels never agree on two different slot maps with the same version, and that they all eventually learn the
+    /// newest map.
+    /// </summary>
     [Fact]
     public void Worlds_full_of_faults_have_one_map_for_each_version()
     {
@@ -266,7 +269,7 @@ public sealed class SlotMapConsensusTests
 
         public void LoseDisk(int i) => _disks[i] = SlotConsensusState.Empty;
 
-        /// <summary>Proposes a change that no other sentinel proposes.</summary>
+        /// <summary>Makes the given sentinel propose a random slot map change, so that its proposal differs from those of the other sentinels.</summary>
         public void Propose(int i)
         {
             if (_sentinels[i] is { Chosen: { } map } sentinel)

@@ -5,7 +5,7 @@ using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;
 
-/// <summary>A master with a quorum that answers PING, but cannot serve or must not lead.</summary>
+/// <summary>Tests how sentinels handle a master, in a shard with a quorum, that answers PING but cannot serve clients or must not remain master.</summary>
 public class UnfitMasterDetectorTests
 {
     private static readonly string[] Members = ["127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7003"];

@@ -5,7 +5,8 @@ namespace AkkaKv.Tests.Slots;
 
 public sealed class KeySlotTests
 {
-    // CLUSTER KEYSLOT of Redis 7.0.15; 123456789 is the check value that CRC16/XMODEM is published with (0x31C3).
+    // The expected slots are those that CLUSTER KEYSLOT returns in Redis 7.0.15. The key "123456789" is the standard test input of CRC16/XMODEM, whose
+    // published checksum is 0x31C3.
     [Theory]
     [InlineData("123456789", 12739)]
     [InlineData("", 0)]

@@ -104,7 +104,8 @@ public sealed class RebalanceSchedulerTests
     }
 
     /// <summary>
-    /// Creates a scheduler with a hundred shards that have all reported once. The returned list gets the time of each later comparison of their loads.
+    /// Creates a rebalance scheduler with a hundred shards that have each reported their load once. The returned list records the time whenever the scheduler
+    /// later compares the shards' loads.
     /// </summary>
     private static (RebalanceScheduler Sharing, ClusterView View, List<long> Plans) HundredShards()
     {

@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>When a sentinel gives a new cluster its first slot map.</summary>
+/// <summary>Tests when a sentinel gives a new cluster its first slot map.</summary>
 public sealed class ShardAssignerBootstrapTests : IShardAssignerHost
 {
     private bool _isFounded;

@@ -268,7 +268,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     }
 
     /// <summary>
-    /// Simulates announcements from the shard's master and second replica, showing that both are still running while the first replica leaves.
+    /// Simulates announcements from the shard's master and second replica, so that the sentinel sees both as running while the first replica is leaving.
     /// </summary>
     private static void HearOthers(ShardAssigner assignments, long now)
     {

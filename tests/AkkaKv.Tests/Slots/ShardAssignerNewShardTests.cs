@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>How a shard that is added to a running cluster is treated before it has slots.</summary>
+/// <summary>Tests how a shard that was added to a running cluster is handled while it has no hash slots yet.</summary>
 public sealed class ShardAssignerNewShardTests : IShardAssignerHost
 {
     private static readonly ShardNode[] Nodes = [.. Enumerable.Range(7000, 6).Select(port => new ShardNode("127.0.0.1", port))];

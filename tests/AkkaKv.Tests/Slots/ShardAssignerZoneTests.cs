@@ -3,8 +3,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Tests.Slots;
 
 /// <summary>
-/// Tests when a sentinel orders nodes to move so that a shard spans more zones. One shard's nodes are on hosts a, a and b, and the other's on b, c and c. No
-/// node carries the orders out.
+/// Tests when a sentinel reassigns nodes so that a shard spans more zones. One shard's nodes are on hosts a, a and b, and the other shard's on b, c and c. The
+/// sentinel's orders are only recorded, not executed.
 /// </summary>
 public sealed class ShardAssignerZoneTests : IShardAssignerHost
 {

@@ -2,7 +2,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
 
-/// <summary>Properties of placement by zones, for random clusters.</summary>
+/// <summary>Property tests of the planner that spreads each shard's nodes over availability zones, run on random clusters.</summary>
 public sealed class ZonePlannerTests
 {
     private const int Clusters = 600;

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Support;
 
-/// <summary>A connection to a <see cref="RedisServer"/> that shows replies as the tests' own clients do.</summary>
+/// <summary>A test connection to a <see cref="RedisServer"/>. It returns replies in the same form as the test clients for AkkaKv.</summary>
 internal sealed class RedisConnection(RedisServer server) : IDisposable
 {
     private readonly TcpClient _client = new("127.0.0.1", server.Port) { ReceiveTimeout = 30_000 };

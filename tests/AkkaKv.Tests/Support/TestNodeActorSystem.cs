@@ -10,7 +10,7 @@ using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Support;
 
-/// <summary>An actor system with a node's own settings and transport, on a free port of loopback, and Akka's test kit for it.</summary>
+/// <summary>An Akka test kit whose actor system uses a real node's settings and transport, and listens on a free loopback port.</summary>
 internal sealed class TestNodeActorSystem : TestKit
 {
     /// <summary>The default cluster secret of the test's actor systems.</summary>

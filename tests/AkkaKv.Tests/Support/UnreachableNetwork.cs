@@ -3,7 +3,7 @@ using AkkaKv.Network.Tls;
 
 namespace AkkaKv.Tests.Support;
 
-/// <summary>A network without socket threads, in which nothing works that a test does not provide.</summary>
+/// <summary>A stub network for tests. It has no socket threads and supports only the outgoing connections that a subclass implements.</summary>
 internal abstract class UnreachableNetwork : INetwork
 {
     public bool HasEventsLeft => false;

@@ -28,8 +28,8 @@ internal sealed record Manifest(
 internal sealed record ManifestPagedList<T>(ManifestPageLink[] Pages, T[] Items);
 
 /// <summary>
-/// A reference to a page, a file that holds older items of a list in the backup manifest. Pages form a tree; the reference has the page's height in that tree,
-/// and the smallest and largest key of the items below it.
+/// A reference to a page, which is a file that holds the older items of a list in the backup manifest. Pages form a tree. The reference stores the page's
+/// height in the tree, and the smallest and largest item key in its subtree.
 /// </summary>
 internal sealed record ManifestPageLink(ArchiveFileEntry File, int Level, long Min, long Max);
 
@@ -46,7 +46,7 @@ internal sealed record LogSegment(long Offset, ArchiveFileEntry File)
     public long End() => Offset + File.Bytes;
 }
 
-/// <summary>The first and last time of a gapless series of restore points, and the number of shards at the last point.</summary>
+/// <summary>A time range that a backup covers with restore points and no gaps, and the number of shards at the end of the range.</summary>
 internal sealed record RestorableTimeRange(long FromMs, long ToMs, int Shards)
 {
     public const long GapMaxMs = 2_000;

@@ -85,8 +85,8 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Ma
     }
 
     /// <summary>
-    /// The time before which backup data may be pruned. It is never later than the restore point <see cref="LastStored"/>, because a reader may choose that
-    /// point while the next manifest is being stored.
+    /// The time before which backup data may be pruned. It is never later than the last stored restore point (<see cref="LastStored"/>), because a reader of
+    /// the archive may choose that restore point while the next manifest is being stored.
     /// </summary>
     private long? FindRetentionStart() => options.RetentionMs is { } retentionMs && LastStored is { } last
         ? Math.Min(Math.Min(files.Loop.Machine.Clock.UnixMs() - retentionMs, last.TimeMs), KeepFromMs ?? long.MaxValue)

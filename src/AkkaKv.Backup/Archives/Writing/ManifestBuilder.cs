@@ -3,7 +3,8 @@ using AkkaKv.Backup.Archives.Format;
 namespace AkkaKv.Backup.Archives.Writing;
 
 /// <summary>
-/// Builds a backup's next manifest. It stores the new log segments and the files for older manifest entries, and records which files are no longer needed.
+/// Builds a backup's next manifest. It writes the new log segments, moves older manifest entries to separate files, and records which files are no longer
+/// needed.
 /// </summary>
 internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pages, CancellationToken stop)
 {
@@ -13,7 +14,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pa
     /// </summary>
     private const int SmallSegmentBytes = 32 * 1024;
 
-    /// <summary>The interval between the restore points that are kept while no data changes.</summary>
+    /// <summary>While no data changes, the manifest keeps only about one restore point per this many milliseconds.</summary>
     private const long IdleStepMs = 1_000;
 
     private readonly Dictionary<string, PooledBytes> _smallSegments = [];

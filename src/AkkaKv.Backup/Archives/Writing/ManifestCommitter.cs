@@ -42,8 +42,8 @@ internal static class ManifestCommitter
             return false;
         }
 
-        // Creating the manifest file does not prove that this process is still the backup's writer: another "backup follow" process may have used the same
-        // name, committed a later manifest and deleted the earlier file.
+        // Creating the manifest file does not prove that this process is still the backup's writer. Another "backup follow" process may already have created a
+        // manifest with the same number, committed a later one, and deleted the first.
         var entries = await files.ListAsync(backup.Name, stop);
         var isOvertaken = entries.Files.Any(file => ArchivePathNames.SequenceOf(file, ArchivePathNames.ManifestPrefix) > manifest.Sequence);
         var predecessor = manifest.Sequence > 1

@@ -11,7 +11,8 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
     private const int LinksPerPage = 16;
 
     /// <summary>
-    /// How many of a list's newest items stay in the backup manifest itself, where they can still be replaced. Older items move to separate files.
+    /// The minimum number of items that a list in the backup manifest keeps inline. These are its newest items, which can still be replaced; older ones move to
+    /// separate page files.
     /// </summary>
     private const int KeptItems = 2;
 

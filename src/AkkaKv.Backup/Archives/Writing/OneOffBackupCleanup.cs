@@ -31,8 +31,8 @@ internal static class OneOffBackupCleanup
 
     public static async Task DeleteAsync(ArchiveFiles files, string backup, bool keepsFinished, CancellationToken stop)
     {
-        // A backup writer checks for the "deleting" marker file after it has stored its manifest, so either the writer sees that file or this cleanup sees the
-        // manifest.
+        // Create the "deleting" marker file before listing the backup's files. A backup writer checks for that marker after it has stored its manifest, so
+        // either the writer sees the marker or this cleanup sees the manifest.
         var mark = $"{backup}/{ArchivePathNames.Deleting}";
         await files.TryCreateAsync(mark, default, stop);
         var entries = await files.ListAsync(backup, stop);

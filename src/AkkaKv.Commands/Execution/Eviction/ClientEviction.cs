@@ -15,7 +15,8 @@ internal sealed class ClientEviction(CommandEngine engine)
     private long _unevictableBytes;
 
     /// <summary>
-    /// Enforces maxmemory-clients; call between requests. Costs one addition while clients are below the limit, or have not grown since eviction last failed.
+    /// Enforces maxmemory-clients; call it between requests. It is nearly free while the clients' total memory is below the limit, or has not grown since the
+    /// last time that no client could be evicted.
     /// </summary>
     public void Enforce()
     {

@@ -10,7 +10,7 @@ internal sealed class EvictionPool
 {
     public const int Size = 16;
 
-    // The largest key buffer that a pool entry keeps when the pool is cleared.
+    // The largest key buffer, in bytes, that an entry of the eviction pool keeps for reuse when the pool is cleared.
     private const int KeptRoom = 4096;
 
     // The pool's eviction candidates. Used entries come first, by ascending score.
@@ -27,7 +27,9 @@ internal sealed class EvictionPool
 
     public int Count => _count;
 
-    /// <summary>Adds a key if the pool has room or the key scores higher than the worst candidate.</summary>
+    /// <summary>
+    /// Adds a key to the pool of eviction candidates if the pool has room, or if the key's score is higher than the lowest score in the pool.
+    /// </summary>
     /// <param name="database">The number of the key's database.</param>
     /// <param name="key">The name of the candidate key, which the pool copies.</param>
     /// <param name="score">Keys with higher scores are evicted first.</param>

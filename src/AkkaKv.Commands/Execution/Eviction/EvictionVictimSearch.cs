@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Execution.Eviction;
 internal sealed class EvictionVictimSearch(CommandEngine engine)
 {
     /// <summary>
-    /// The search gives up on a database after it has drawn this many keys in a row that belong to other shards' slots, and so may not be evicted.
+    /// The search for a key to evict gives up on a database after this many sampled keys in a row belong to other shards' slots. Such keys must not be evicted.
     /// </summary>
     private const int DrawsMax = 256;
 
@@ -39,7 +39,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
     }
 
     /// <summary>
-    /// Finds the best key to evict in the pool. Candidates are copies of key names, so keys that were removed or used since sampling are skipped.
+    /// Finds the best key to evict among the sampled candidates in the eviction pool. Skips candidates whose keys were removed or used since they were sampled.
     /// </summary>
     private EvictionCandidate? FindBest(long nowMs)
     {
@@ -58,7 +58,9 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         return null;
     }
 
-    /// <summary>Offers a sample of each database to the eviction pool. Returns false if no database has a key to evict.</summary>
+    /// <summary>
+    /// Samples keys from each database and offers them to the eviction pool as candidates. Returns false if no database has a key that may be evicted.
+    /// </summary>
     private bool Sample(long nowMs)
     {
         bool found = false;
@@ -121,8 +123,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
     }
 
     /// <summary>
-    /// Skips keys in other shards' slots, which must not be evicted, by moving them away from the front of the expiry index. Only a limited number of keys is
-    /// moved per call.
+    /// Moves keys in other shards' slots away from the front of the expiry index, because they must not be evicted. Moves a limited number of keys per call.
     /// </summary>
     private void DeferForeignKeys(Database database)
     {

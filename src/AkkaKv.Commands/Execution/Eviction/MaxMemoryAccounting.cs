@@ -6,7 +6,9 @@ namespace AkkaKv.Commands.Execution.Eviction;
 /// The memory that <c>maxmemory</c> limits: data, client connections and buffers, tracked keys and scripts, and the replication backlog. As in Redis, output
 /// pending for replicas does not count, because evicting keys would only add to it.
 /// </summary>
-/// <remarks>Each component keeps its own running total, so the figure is always exact and costs a few additions.</remarks>
+/// <remarks>
+/// Each consumer of memory keeps its own running total, so the sum that is compared with <c>maxmemory</c> is always exact and takes only a few additions.
+/// </remarks>
 internal static class MaxMemoryAccounting
 {
     /// <summary>The bytes that count towards maxmemory now.</summary>

@@ -4,8 +4,8 @@ using AkkaKv.Keyspace;
 namespace AkkaKv.Commands.Execution.Eviction;
 
 /// <summary>
-/// Keeps memory below <c>maxmemory</c> by evicting before every command, and between commands if the time limit was too short. Follows Redis 7.0's
-/// performEvictions.
+/// Keeps memory below <c>maxmemory</c> by evicting keys before every command. If an eviction runs out of time, it continues between commands. Modelled on Redis
+/// 7.0's performEvictions.
 /// </summary>
 internal sealed class MemoryLimit
 {
@@ -132,7 +132,7 @@ internal sealed class MemoryLimit
                 : _victims.Find(nowMs);
             if (victim is null)
             {
-                // Nothing is left to evict. If a slot import can be aborted, its keys become removable, so run eviction again.
+                // Nothing is left to evict. Try to abort a running slot import; if that succeeds, the imported keys can be removed, so run eviction again.
                 return _engine.Slots.Imports.FailForLackOfMemory() ? Evict(nowMs, replyBytes) : EvictionState.Exhausted;
             }
 
@@ -174,8 +174,8 @@ internal sealed class MemoryLimit
     }
 
     /// <summary>
-    /// How long one eviction run may take, from maxmemory-eviction-tenacity. As in Redis: linear up to half a millisecond at 10, then 15 % more per step, and
-    /// unlimited at 100.
+    /// The time limit of one eviction run, derived from maxmemory-eviction-tenacity as in Redis. It grows linearly to half a millisecond at tenacity 10, then
+    /// by 15 % for each further unit, and is unlimited at 100.
     /// </summary>
     private long TimeLimit()
     {
@@ -217,7 +217,7 @@ internal sealed class MemoryLimit
 
     private enum EvictionState
     {
-        /// <summary>The memory is below the limit, or this server does not evict now.</summary>
+        /// <summary>No eviction is under way: memory use is within <c>maxmemory</c>, or this server is currently not evicting keys.</summary>
         Kept,
 
         /// <summary>Memory is above the limit, and eviction continues between commands.</summary>

@@ -8,7 +8,9 @@ namespace AkkaKv.Commands.Execution.Eviction;
 /// </summary>
 internal static class ModificationClock
 {
-    /// <summary>Updates the access clock of a key that the running command has changed, if the key still exists.</summary>
+    /// <summary>
+    /// For the LRM (least recently modified) eviction policies: sets the access time of a key that the running command has changed, if the key still exists.
+    /// </summary>
     public static void Set(CommandContext context, Database database, ReadOnlySpan<byte> key)
     {
         // RESTORE has already set the key's last-access time, from IDLETIME if that was given.

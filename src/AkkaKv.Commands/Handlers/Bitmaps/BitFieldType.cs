@@ -56,8 +56,8 @@ public readonly record struct BitFieldType(bool Signed, int Bits)
         : argument;
 
     /// <summary>
-    /// Fits <paramref name="exact"/> into the type. Returns true if it fits unchanged. Otherwise <paramref name="value"/> is the result of the overflow policy,
-    /// and must not be written under <see cref="OverflowPolicy.Fail"/>.
+    /// Converts <paramref name="exact"/> to this BITFIELD integer type, and returns true if it is in range. If it is not, <paramref name="value"/> is the
+    /// wrapped or saturated result, which the caller must not store under <see cref="OverflowPolicy.Fail"/>.
     /// </summary>
     public bool TryFit(Int128 exact, OverflowPolicy policy, out long value)
     {

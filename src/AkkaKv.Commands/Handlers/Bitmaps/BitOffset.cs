@@ -26,7 +26,7 @@ public static class BitOffset
 
         if (inFields)
         {
-            // As in Redis, there is no overflow check: a product that wraps into the allowed range is accepted.
+            // As in Redis, multiplying a "#n" offset by the field width is not checked for overflow: a result that wraps into the allowed range is accepted.
             offset = unchecked(offset * fieldBits);
         }
 

@@ -114,7 +114,7 @@ internal static class BitOpCommand
         }
     }
 
-    /// <summary>Computes BITOP ONE a block at a time, so that no second buffer of the result's length is needed.</summary>
+    /// <summary>Computes BITOP ONE in fixed-size chunks, so that it needs no scratch buffer as large as the result.</summary>
     private static void CombineOne(CommandContext context, Span<byte> result)
     {
         Span<byte> seen = stackalloc byte[BlockLength];

@@ -7,7 +7,10 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Bitmaps;
 
 /// <summary>BITCOUNT and BITPOS.</summary>
-/// <remarks>Redis 8 checks the range before the key. Redis 7.0 checks the key first, and ignores the range if the key is missing.</remarks>
+/// <remarks>
+/// For BITCOUNT and BITPOS, Redis 8 validates the range arguments before it looks up the key. Redis 7.0 looks up the key first, and ignores the range if the
+/// key is missing.
+/// </remarks>
 internal static class BitRangeCommands
 {
     /// <summary>BITCOUNT key [start [end [BYTE | BIT]]].</summary>
@@ -61,7 +64,7 @@ internal static class BitRangeCommands
 
         if (!entry.Exists)
         {
-            // A missing key is an endless run of zeros: the first 0 bit is at offset 0, and there is no 1 bit.
+            // BITPOS treats a missing key as an endless run of zeros: the first 0 bit is at offset 0, and there is no 1 bit.
             context.Reply.Integer(wanted == 0 ? 0 : -1);
             return;
         }

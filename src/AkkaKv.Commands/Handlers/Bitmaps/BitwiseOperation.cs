@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Commands.Handlers.Bitmaps;
 
-/// <summary>What BITOP does with its sources.</summary>
+/// <summary>The bitwise operations that BITOP can apply to its source strings.</summary>
 public enum BitwiseOperation
 {
     /// <summary>BITOP AND: a result bit is set if it is set in all sources.</summary>

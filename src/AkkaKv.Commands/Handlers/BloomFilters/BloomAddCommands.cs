@@ -102,7 +102,7 @@ internal static class BloomAddCommands
             outcome = filter.Add(item);
         }
 
-        // A Redis master also propagates items that its full filter refused, so this is not an error on a replica.
+        // A full Bloom filter is not an error on a replica, because a Redis master also replicates the items that its own full filter refused.
         if (outcome == FilterInsertResult.Full && !context.IsReplicated)
         {
             context.Reply.Error("ERR non scaling filter is full"u8);
@@ -133,7 +133,8 @@ internal static class BloomAddCommands
     }
 
     /// <summary>
-    /// Signals a Bloom filter's change and propagates the command without the refused items, because a replica with more free memory would add them.
+    /// Signals that a Bloom filter has changed. If some items were refused, the command is replicated without them, because a replica with more free memory
+    /// would otherwise add them.
     /// </summary>
     private static void Changed(CommandContext context, bool isRewritten, int first, int end)
     {

@@ -40,7 +40,8 @@ internal static class ClusterBootstrapCommands
     }
 
     /// <summary>
-    /// CLUSTER SET-CONFIG-EPOCH epoch. Redis uses configuration epochs to resolve conflicts between nodes; in AkkaKv the sentinels prevent such conflicts.
+    /// CLUSTER SET-CONFIG-EPOCH epoch: validates the epoch and ignores it. Redis needs configuration epochs to resolve conflicts between nodes, but AkkaKv's
+    /// sentinels prevent such conflicts.
     /// </summary>
     public static void SetEpoch(CommandContext context)
     {
@@ -63,7 +64,7 @@ internal static class ClusterBootstrapCommands
         }
     }
 
-    /// <summary>CLUSTER BUMPEPOCH.</summary>
+    /// <summary>CLUSTER BUMPEPOCH: accepted during cluster creation for compatibility with Redis, but changes nothing.</summary>
     public static void BumpEpoch(CommandContext context)
     {
         if (Find(context) is not null)
@@ -139,7 +140,7 @@ internal static class ClusterBootstrapCommands
         }
     }
 
-    /// <summary>Updates the cluster topology that clients see with the nodes and slots that have been set up so far for a new cluster.</summary>
+    /// <summary>Shows clients the nodes and slots that have been set up so far for a cluster that is still being created.</summary>
     public static void PublishView(ClusterState cluster, ClusterBootstrap gathering) => cluster.Learn(gathering.View());
 
     private static (ClusterState Cluster, ClusterBootstrap Gathering)? Find(CommandContext context)

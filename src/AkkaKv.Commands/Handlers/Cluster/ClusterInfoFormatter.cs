@@ -23,7 +23,7 @@ internal static class ClusterInfoFormatter
             ("cluster_slots_ok", map.AssignedCount - silent),
             ("cluster_slots_pfail", 0),
             ("cluster_slots_fail", silent),
-            // An unassigned node reports only itself, because redis-cli accepts a node as new only if it knows no others.
+            // A node without a shard reports itself as the only known node, because redis-cli adds a node to a cluster only if it knows no others.
             ("cluster_known_nodes", cluster is { ShardName.Length: 0, Bootstrap: null } ? 1 : cluster.View.Shards.Sum(shard => 1 + shard.Replicas.Count)),
             ("cluster_size", map.Shards.Count(shard => map.RangesOf(shard).Count > 0)),
             ("cluster_current_epoch", Math.Max(map.Version, cluster.View.Shards.Max(shard => shard.Epoch))),
@@ -35,7 +35,7 @@ internal static class ClusterInfoFormatter
         return string.Concat(fields.Select(field => string.Create(CultureInfo.InvariantCulture, $"{field.Name}:{field.Value}\r\n")));
     }
 
-    /// <summary>The fields of Redis 8's CLUSTER INFO by which tools wait for the end of a slot migration.</summary>
+    /// <summary>Formats the Redis 8 fields of CLUSTER INFO that tools poll to see when a slot migration has finished.</summary>
     public static string MigrationInfo(CommandEngine engine)
     {
         int tasks = engine.Server.SlotTasks?.GetAll().Count(task => task.EndedAtMs is null) ?? 0;
@@ -63,8 +63,8 @@ internal static class ClusterInfoFormatter
     }
 
     /// <summary>
-    /// A node's line without its slots. The bus port is 0, because there is no bus. The link state comes from the sentinels. The epoch is the greater of the
-    /// shard's failover epoch and the slot map's version.
+    /// Formats a node's line of CLUSTER NODES, without its slots. The bus port is 0, because there is no cluster bus. The link state comes from the sentinels.
+    /// The epoch is the greater of the shard's failover epoch and the slot map's version.
     /// </summary>
     public static string Node(ClusterState cluster, Shard shard, ShardNode node)
     {

@@ -50,7 +50,9 @@ internal static class ClusterMigrationCommand
         }
     }
 
-    /// <summary>CLUSTER EXPORTSLOTS task-id shard first last [first last ...]: the target's request to the source.</summary>
+    /// <summary>
+    /// Handles CLUSTER EXPORTSLOTS task-id shard first last [first last ...], with which the target of a slot migration asks the source to move the slots.
+    /// </summary>
     public static void Export(CommandContext context)
     {
         if (ClusterCommands.FindKnown(context) is not { } cluster || FindTasks(context) is not { } tasks || ReadSlots(context, 4) is not { } slots)
@@ -178,7 +180,7 @@ internal static class ClusterMigrationCommand
             : $"ERR overlapping import exists for slot range: {slots[overlap].First}-{slots[overlap].Last}";
     }
 
-    /// <summary>Parses "ID id" or "ALL". For ALL the id is null.</summary>
+    /// <summary>Parses the "ID id" or "ALL" arguments that select the tasks of CLUSTER MIGRATION. For ALL, the id is null.</summary>
     private static bool TryReadChoice(CommandContext context, out string? id)
     {
         id = null;

@@ -9,7 +9,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Commands.Handlers.Cluster;
 
 /// <summary>
-/// CLUSTERSCAN. The cursor was routed like a key, so this node serves the cursor's slot. <see cref="ClusterCursor"/> explains why no key is missed.
+/// Implements CLUSTERSCAN. A request is routed by its cursor as if the cursor were a key, so this node serves the hash slot that the cursor names.
+/// <see cref="ClusterCursor"/> explains why no key is missed.
 /// </summary>
 internal static class ClusterScanCommand
 {

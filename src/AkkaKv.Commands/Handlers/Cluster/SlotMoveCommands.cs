@@ -140,7 +140,9 @@ internal static class SlotMoveCommands
         context.Reply.Ok();
     }
 
-    /// <summary>Handles a PING from the source of a slot move whose argument carries <see cref="CopiedKeyMetadataBatch"/>.</summary>
+    /// <summary>
+    /// Applies the metadata of keys imported by a slot move (<see cref="CopiedKeyMetadataBatch"/>), which the source shard sends as the argument of a PING.
+    /// </summary>
     public static void ApplyKeyAttributes(CommandContext context)
     {
         if (CopiedKeyMetadataBatch.TryApply(context.Args[1], context.Database, context.Engine.KeyUseAt(context.NowMs).Adopt))

@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 /// <summary>CLUSTER SLOT-STATS, for the slots of this node's shard.</summary>
 internal static class SlotStatsCommand
 {
-    /// <summary>The metrics, in the order of Redis's reply.</summary>
+    /// <summary>The metrics of CLUSTER SLOT-STATS, in the order in which Redis lists them.</summary>
     private static readonly SlotStatsMetric[] Metrics =
     [
         new("key-count", SlotMetrics.None, (engine, _, slot) => engine.ForeignKeys.CountOf(slot)),
@@ -134,7 +134,9 @@ internal static class SlotStatsCommand
 
     /// <param name="Name">The metric's field name in the reply.</param>
     /// <param name="Needs">The statistics that must be enabled for this metric.</param>
-    /// <param name="Read">Computes the value from the engine, the memory usage per slot, and the slot number.</param>
+    /// <param name="Read">
+    /// Computes the metric's value for one slot. Its arguments are the command engine, the memory usage of all slots, and the slot number.
+    /// </param>
     private sealed record SlotStatsMetric(string Name, SlotMetrics Needs, Func<CommandEngine, long[], int, long> Read);
 
     private sealed record SlotStatsQuery(SlotRange Range, SlotStatsMetric? Order = null, int Limit = KeySlot.Count, bool IsAscending = false);

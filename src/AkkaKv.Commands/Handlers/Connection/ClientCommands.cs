@@ -51,8 +51,8 @@ internal static class ClientCommands
 
         var text = new StringBuilder();
 
-        // A router opens connections to several shards for one client, and normally only one shard lists that client. Also list an additional connection while
-        // it is blocked, so that the router's CLIENT LIST can show the blocked state.
+        // A router opens connections to several shards for one client, and normally only one shard shows that client in CLIENT LIST. List the client's
+        // connection to another shard too while that connection is blocked, so that the router can report the client as blocked.
         foreach (ClientSession session in sessions.Where(
             session => RouterReconnectHistory.IsClientTo(context.Session, session)
                 || session is { Router.Role: RouterConnectionRole.Extra, Blocked: not null }))

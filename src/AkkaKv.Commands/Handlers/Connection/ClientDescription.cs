@@ -56,8 +56,8 @@ internal static class ClientDescription
     };
 
     /// <summary>
-    /// A connection's last command. For a router's client it is usually the one that the router reported, because most of that client's requests use other
-    /// connections.
+    /// Returns a connection's last command for CLIENT LIST. For a client behind a router, this is usually the command that the router reported, because most of
+    /// that client's requests arrive on other connections.
     /// </summary>
     private static CommandRow? LastCommand(ClientSession session, in RequestArguments running) =>
         session is { Router: not null, Blocked: null } && running.Count == 0 && (session.ReportedCommand is not null || session.LastCommand?.Name == "routed")

@@ -13,7 +13,9 @@ internal sealed class ClientFilter
     private const string Negation = "NOT-";
     private const string SyntaxError = "ERR syntax error";
 
-    /// <summary>Valkey's flag letters. Some stand for states that never occur here.</summary>
+    /// <summary>
+    /// The client flag letters that Valkey accepts in the FLAGS filter of CLIENT KILL and CLIENT LIST. Some stand for states that never occur in AkkaKv.
+    /// </summary>
     private const string KnownFlags = "ABEIMNOPRSTUbcdeirtux";
 
     private static readonly string[] Negatable = ["ID", "TYPE", "ADDR", "LADDR", "USER", "NAME", "FLAGS", "LIB-NAME", "LIB-VER", "DB", "CAPA", "IP"];

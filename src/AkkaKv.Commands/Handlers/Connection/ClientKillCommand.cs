@@ -45,8 +45,8 @@ internal static class ClientKillCommand
         int closed = 0;
         foreach (ClientSession session in context.Engine.Sessions.All)
         {
-            // CLIENT KILL normally matches a router's client only on the one shard that shows the client in CLIENT LIST. But that shard does not know that the
-            // client is blocked on this node's shard.
+            // CLIENT KILL normally matches a router's client only on the shard that shows it in CLIENT LIST. A filter for blocked clients must match on other
+            // shards too, because only the shard where the client is blocked knows that it is.
             bool counts = RouterReconnectHistory.IsClientTo(context.Session, session)
                 || (wantsBlocked && session.Router is { Role: RouterConnectionRole.Extra });
             if (session.IsClosing || !counts || !chosen(session))

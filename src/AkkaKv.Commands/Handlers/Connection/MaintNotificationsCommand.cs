@@ -29,8 +29,8 @@ internal static class MaintNotificationsCommand
         }
         else
         {
-            // Do not enable slot move notifications for a client that is connected through a router: it does not deal with slots, and gets its maintenance
-            // notifications from the router.
+            // Do not enable slot move notifications for a client that is connected through a router. Such a client never sees hash slots, and gets its
+            // maintenance notifications from the router.
             context.Engine.Slots.Notices.Set(context.Session, wants && !context.Session.IsRouted);
             context.Reply.Ok();
         }

@@ -15,8 +15,8 @@ internal static class RoutedClientCommand
 
     public static void Run(CommandContext context)
     {
-        // Refuse the command if CLIENT was renamed with rename-command. A router must block CLIENT ROUTED from its own clients, and would not recognize it
-        // under another name.
+        // Refuse CLIENT ROUTED if CLIENT was renamed with rename-command. A router must keep its own clients from sending this command, and would not recognize
+        // it under another name.
         if (!context.IsWord(0, "CLIENT"u8))
         {
             context.Reply.Error(CommonErrorReplies.Syntax);
@@ -36,8 +36,8 @@ internal static class RoutedClientCommand
     }
 
     /// <summary>
-    /// CLIENT ROUTED id: marks the connection as a router's, and sets its client id, so that the router's client has the same id at every master. Only a master
-    /// serves such a connection: a replica refuses its requests, and the router retries them at the next master.
+    /// CLIENT ROUTED id: marks the connection as coming from a router, and sets its client id, so that the router's client has the same id on every master.
+    /// Only masters serve routed connections: a replica refuses their requests, and the router retries them on the new master.
     /// </summary>
     private static void Introduce(CommandContext context)
     {
@@ -57,7 +57,8 @@ internal static class RoutedClientCommand
         // without the id, but still needs the session to count as routed.
         context.Session.IsRouted = true;
 
-        // The routed client may already have written over other connections, so a later WAIT must cover everything up to the current replication offset.
+        // The router's client may already have written over the router's other connections, so a later WAIT on this session must cover all writes up to the
+        // current replication offset.
         context.Session.WriteOffset = context.Engine.Replication.Offset;
         if (!context.Engine.Sessions.TryRename(context.Session, id))
         {
@@ -83,8 +84,9 @@ internal static class RoutedClientCommand
     }
 
     /// <summary>
-    /// CLIENT ROUTED TRUST proof id address local-address age-ms: authenticates a router. An empty address means that many of the router's clients share the
-    /// connection. The reply contains the node's run id, whether the client was deliberately disconnected, and whether the node is a replica.
+    /// CLIENT ROUTED TRUST proof id address local-address age-ms: authenticates a router's connection. The address is that of the router's client; it is empty
+    /// if many clients share the connection. The reply contains the node's run id, whether the node had deliberately disconnected that client, and whether the
+    /// node is a replica.
     /// </summary>
     private static void Trust(CommandContext context)
     {

@@ -78,8 +78,8 @@ internal static class TrustedRouterCommands
             return;
         }
 
-        // A shard that lost its passwords in a restart accepts any login. A login made there without a password must not give access to the other shards, where
-        // the user still has one.
+        // A shard that lost its passwords in a restart accepts any login. So a login that was accepted without a password must not be honoured on this shard if
+        // the user still has a password here.
         RouterReconnectHistory routers = context.Engine.Routers;
         bool isUnproven = context.IsWord(FirstArgument + 2, "NOPASS"u8) && !routers.HaveUsersChangedWithin(ageMs);
         if (context.Engine.Access.Find(name) is not { } user || routers.WasRemovedWithin(name, ageMs) || (isUnproven && !user.NeedsNoPassword))

@@ -40,7 +40,7 @@ internal static class CountMinCommands
         long depth = (long)MathF.Ceiling(MathF.Log10((float)probability) / MathF.Log10(0.5f));
         if (TryCreate(context, width, depth))
         {
-            // Propagate the computed dimensions, because another system's logarithm may round differently.
+            // Replicate the command as CMS.INITBYDIM with the computed width and depth, because another machine may round the logarithm differently.
             context.PropagateInstead(4);
             context.PropagateArgument("CMS.INITBYDIM"u8);
             context.PropagateArgument(context.Args[1]);

@@ -77,8 +77,8 @@ internal static class CuckooChangeCommands
     }
 
     /// <summary>
-    /// Once the filter cannot get a new sub-filter, all further items are refused too, so that the added items are a prefix of the request and can be
-    /// propagated as such.
+    /// Adds several items to a cuckoo filter. Once an item is refused because the filter cannot grow, all later items are refused too, so that the command can
+    /// be replicated with just the items before it.
     /// </summary>
     private static void AddMany(CommandContext context, bool onlyIfAbsent)
     {

@@ -11,7 +11,7 @@ internal static class CuckooChunkCommands
 {
     private static ReadOnlySpan<byte> InvalidPosition => "Invalid position"u8;
 
-    /// <summary>As in Redis, a filter without items has no chunks, not even a header.</summary>
+    /// <summary>Runs CF.SCANDUMP. As in Redis, an empty cuckoo filter returns no chunks, not even its header.</summary>
     public static void ScanDump(CommandContext context)
     {
         if (!DecimalNumber.TryParse(context.Args[2], out long position) || position < 0)

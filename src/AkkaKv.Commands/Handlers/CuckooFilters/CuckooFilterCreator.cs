@@ -81,7 +81,7 @@ internal static class CuckooFilterCreator
         return true;
     }
 
-    /// <summary>An option has the same valid range as the setting that provides its default.</summary>
+    /// <summary>Reads an integer option of CF.RESERVE. The given configuration setting provides both its default and its valid range.</summary>
     private static bool TryReadOption(CommandContext context, ReadOnlySpan<byte> name, Setting<int> setting, out int value)
     {
         value = context.Settings.Get(setting);

@@ -12,7 +12,7 @@ internal static class ProbabilisticFilterHelpers
 
     public static ReadOnlySpan<byte> UnknownArgument => "Unknown argument received"u8;
 
-    /// <summary>Looks up the filter at the command's key for reading. If there is none, writes the error and returns false.</summary>
+    /// <summary>Looks up the Bloom or cuckoo filter at the command's key for reading. If there is none, writes an error reply and returns false.</summary>
     public static bool TryReadExisting(CommandContext context, DataType type, out KeyValueEntry entry) =>
         context.TryRead(context.Args[1], type, out entry) && (entry.Exists || Refuse(context, NotFound));
 
@@ -62,7 +62,8 @@ internal static class ProbabilisticFilterHelpers
     }
 
     /// <summary>
-    /// Replies to SCANDUMP with the first chunk of <paramref name="rest"/>. Positions count bytes from 1, and each chunk is sent with the position after it.
+    /// Replies to BF.SCANDUMP or CF.SCANDUMP with the first chunk of <paramref name="rest"/>, the filter data not yet sent. The reply's iterator is the byte
+    /// position after the chunk, counted from 1, or 0 if no data are left.
     /// </summary>
     public static void ReplyChunk(CommandContext context, long position, ReadOnlySpan<byte> rest)
     {

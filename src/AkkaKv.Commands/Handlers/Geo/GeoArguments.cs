@@ -5,7 +5,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Geo;
 
-/// <summary>Reads coordinates, distances and units; each writes the error itself when it returns false.</summary>
+/// <summary>
+/// Parses the coordinates, distances and units in the arguments of geo commands. A method that returns false has already written the error reply.
+/// </summary>
 internal static class GeoArguments
 {
     /// <summary>Parses a longitude and a latitude from two arguments.</summary>

@@ -21,7 +21,7 @@ internal sealed class GeoPolygon
     /// <summary>The polygon's bounding box.</summary>
     public GeoBounds Bounds { get; }
 
-    /// <summary>The point that distances are measured from.</summary>
+    /// <summary>The polygon's center, from which the distances of geo search results are measured.</summary>
     public GeoPoint Center { get; }
 
     /// <summary>The distance in metres from the polygon's center to the farthest corner of its bounding box.</summary>

@@ -10,7 +10,9 @@ internal readonly record struct GeoMatch(long Rank, double Score, GeoPoint Point
 /// <summary>Finds the members of a sorted set that lie in a shape, by scanning the score ranges of nine geohash cells.</summary>
 internal static class GeoSearch
 {
-    /// <summary>Returns up to <paramref name="limit"/> matches (0: all) in Redis's default order.</summary>
+    /// <summary>
+    /// Returns up to <paramref name="limit"/> members that lie inside the geo search's shape (all of them if the limit is 0), in Redis's default order.
+    /// </summary>
     public static List<GeoMatch> Find(SortedSetView view, in GeoShape shape, long limit)
     {
         List<GeoMatch> matches = [];

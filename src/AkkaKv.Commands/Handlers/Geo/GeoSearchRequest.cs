@@ -79,7 +79,7 @@ internal sealed class GeoSearchRequest
 
     private bool IsSearch => _form is GeoSearchSyntax.Search or GeoSearchSyntax.SearchStore;
 
-    /// <summary>Parses the request in Redis's order. On failure, writes the error and returns null.</summary>
+    /// <summary>Parses a geo search command, checking its arguments in the same order as Redis. On failure, writes an error reply and returns null.</summary>
     public static GeoSearchRequest? TryRead(CommandContext context, GeoSearchSyntax form, bool mayStore)
     {
         int source = form == GeoSearchSyntax.SearchStore ? 2 : 1;
@@ -109,8 +109,8 @@ internal sealed class GeoSearchRequest
             case GeoSearchSyntax.RadiusByMember:
                 next = 5;
 
-                // If the key does not exist, skip the center member and the radius, because the member cannot be looked up. The options are still parsed,
-                // because they determine the reply.
+                // If the key does not exist, skip the geo search's member and radius arguments, because the member cannot be looked up. The options are still
+                // parsed, because they affect the reply.
                 return !Entry.Exists || (TryReadMember(2) && _context.TryReadCircle(3, ref _shape));
             case GeoSearchSyntax.SearchStore:
                 StoreIndex = 1;

@@ -128,7 +128,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
             reach *= 2;
         }
 
-        // Geohash cells get narrower towards the poles.
+        // Use larger geohash cells so that they cover the search area, and larger still near the poles, where cells get narrower.
         step -= 2;
         step -= Center.Latitude is > 66 or < -66 ? 1 : 0;
         step -= Center.Latitude is > 80 or < -80 ? 1 : 0;

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 /// </summary>
 internal sealed class ChangedHashFieldTracker(CommandContext context)
 {
-    /// <summary>The largest buffer of field positions that is kept for the next command.</summary>
+    /// <summary>The largest capacity at which the list of changed hash fields is reused for the next command instead of being released.</summary>
     private const int KeptMax = 4096;
 
     /// <summary>An expiry time in the year 3084, which both Redis and Valkey accept for a hash field.</summary>
@@ -94,8 +94,8 @@ internal sealed class ChangedHashFieldTracker(CommandContext context)
 
     /// <summary>Propagates HPERSIST key FIELDS n field….</summary>
     /// <remarks>
-    /// Redis 8.8 ignores HPERSIST once the old expiry has passed, even from its master or its AOF. It always applies HPEXPIREAT, so an HPEXPIREAT with a
-    /// distant time is propagated first.
+    /// Redis 8.8 ignores HPERSIST on a field whose expiry time has passed, even when the command comes from its master or its AOF. It always applies
+    /// HPEXPIREAT, so an HPEXPIREAT with a far-future time is propagated before the HPERSIST.
     /// </remarks>
     public void PropagatePersist()
     {

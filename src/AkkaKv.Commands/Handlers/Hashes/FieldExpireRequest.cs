@@ -21,8 +21,8 @@ internal readonly record struct FieldExpireRequest(ExpiryConditions Conditions, 
             return true;
         }
 
-        // Redis 7.4 requires a fixed argument order and reports the first argument that is out of place. Unless replies follow Redis 8, that error takes
-        // precedence over ours.
+        // Redis 7.4 requires a fixed argument order and reports the first argument that is out of place. Reply with Redis 7.4's error instead of our parser's,
+        // unless the server is configured to reply like Redis 8.
         int fieldsAt = ConditionAt(context, FirstOption) == ExpiryConditions.None ? FirstOption : FirstOption + 1;
         if (context.Settings.RepliesAsRedis8 || HashFieldListParser.TryRead(context, fieldsAt, NoCount, out _))
         {
@@ -78,7 +78,10 @@ internal readonly record struct FieldExpireRequest(ExpiryConditions Conditions, 
             : "ERR Multiple condition flags specified";
     }
 
-    /// <summary>Redis takes one condition. Valkey also takes XX with GT or LT, as EXPIRE does.</summary>
+    /// <summary>
+    /// Whether the NX, XX, GT and LT conditions of an HEXPIRE family command may be combined. Redis accepts only one condition; Valkey also accepts XX with GT
+    /// or LT, as EXPIRE does.
+    /// </summary>
     private static bool AreCompatible(ExpiryConditions conditions) =>
         BitOperations.PopCount((uint)conditions) <= 1
         || conditions is (ExpiryConditions.IfAny | ExpiryConditions.IfLater) or (ExpiryConditions.IfAny | ExpiryConditions.IfEarlier);

@@ -2,13 +2,16 @@ using AkkaKv.Commands.Handlers.Strings;
 
 namespace AkkaKv.Commands.Handlers.Hashes;
 
-/// <summary>Reads the time at which fields expire.</summary>
+/// <summary>Parses the expiry time argument of the commands that make hash fields expire.</summary>
 internal static class FieldExpiryArgument
 {
     // The latest expiry time that a hash field can have. Redis stores this time in 48 bits and reserves two of them.
     private const long LatestMs = (1L << 46) - 1;
 
-    /// <summary>Reads argument <paramref name="argument"/> as Unix milliseconds. On failure the error is written and false returned.</summary>
+    /// <summary>
+    /// Parses the command argument at index <paramref name="argument"/> as an expiry time, and converts it to Unix milliseconds. If it is invalid, writes an
+    /// error reply and returns false.
+    /// </summary>
     public static bool TryRead(CommandContext context, int argument, bool inSeconds, bool absolute, out long expireAtMs)
     {
         if (!context.TryReadInteger(argument, out expireAtMs))

@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 /// <summary>HSET, HMSET, HSETNX and HDEL.</summary>
 internal static class FieldWriteCommands
 {
-    /// <summary>HSET key field value…: how many fields are new.</summary>
+    /// <summary>HSET key field value…: sets hash fields, and replies with the number of new fields.</summary>
     public static void Set(CommandContext context)
     {
         if (TrySetAll(context, out int added))
@@ -24,7 +24,7 @@ internal static class FieldWriteCommands
         }
     }
 
-    /// <summary>HSETNX key field value: 1 if it was set.</summary>
+    /// <summary>HSETNX key field value: sets a hash field unless it exists, and replies with 1 if it was set.</summary>
     public static void SetIfAbsent(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
@@ -44,7 +44,7 @@ internal static class FieldWriteCommands
         context.Reply.Integer(1);
     }
 
-    /// <summary>HDEL key field…: the number of fields removed.</summary>
+    /// <summary>HDEL key field…: deletes hash fields, and replies with the number deleted.</summary>
     public static void Delete(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];

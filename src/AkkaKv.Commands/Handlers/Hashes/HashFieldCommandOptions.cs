@@ -27,7 +27,7 @@ internal struct HashFieldCommandOptions
     /// <summary>The argument index of the first field.</summary>
     public int First { get; private set; }
 
-    /// <summary>The argument index after the last field or value.</summary>
+    /// <summary>The index just past the command's last hash field or value argument.</summary>
     public int End { get; private set; }
 
     /// <summary>The fields' expiry time in Unix milliseconds, or <see cref="Database.NoExpiry"/> if none was given.</summary>

@@ -27,9 +27,9 @@ internal static class HashLookup
     }
 
     /// <summary>
-    /// Removes the expired hash fields that the command names, at argument <paramref name="first"/> and every <paramref name="step"/> arguments after it. The
-    /// key lookup removes only a limited number of expired fields, and a replica replaying the command must not see a field that the master treated as gone.
-    /// Returns the key's updated entry; the key may no longer exist.
+    /// Removes the expired hash fields that the command names, at argument <paramref name="first"/> and every <paramref name="step"/> arguments after it.
+    /// Returns the key's updated entry; the key may no longer exist. This is needed because looking up a key removes only some of its expired fields, and a
+    /// replica that replays the command must not see a field that the master treated as gone.
     /// </summary>
     public static KeyValueEntry DropExpiredFields(this CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry, int first, int step)
     {

@@ -1,6 +1,8 @@
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 
-/// <summary>The dense encoding: six bits per register, starting at a byte's lowest bits. The methods work on the bytes after the header.</summary>
+/// <summary>
+/// The dense HyperLogLog encoding: six bits per register, starting at a byte's lowest bits. The methods take the bytes that follow the HyperLogLog's header.
+/// </summary>
 internal static class DenseRegisters
 {
     /// <summary>The size in bytes of all registers in the dense encoding.</summary>
@@ -53,7 +55,7 @@ internal static class DenseRegisters
         }
     }
 
-    /// <summary>Counts how many registers have each value.</summary>
+    /// <summary>Builds a histogram of a dense HyperLogLog's register values.</summary>
     public static void CountValues(ReadOnlySpan<byte> registers, Span<int> histogram)
     {
         for (int i = 0; i < HyperLogLogFormat.RegisterCount; i++)

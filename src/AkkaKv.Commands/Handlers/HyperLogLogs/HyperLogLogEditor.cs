@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 /// <summary>Raises registers of a HyperLogLog in place. The value may have spare bytes at its end until <see cref="Complete"/> trims them.</summary>
 internal ref struct HyperLogLogEditor
 {
-    // Spare bytes added at a time, so that a sparse value is not resized for every element.
+    // How many extra bytes are reserved each time a sparse HyperLogLog grows, so that it is not resized for every element.
     private const int Room = 24;
 
     private readonly CommandContext _context;
@@ -107,7 +107,9 @@ internal ref struct HyperLogLogEditor
     /// <summary>Invalidates the HyperLogLog's cached cardinality estimate.</summary>
     public readonly void MarkStale() => HyperLogLogFormat.MarkStale(_buffer);
 
-    /// <summary>Trims the spare bytes from the end of the HyperLogLog. Must always be called after editing, even after a failure.</summary>
+    /// <summary>
+    /// Trims the unused bytes that were reserved at the end of the HyperLogLog for growth. Must always be called after editing, even after a failure.
+    /// </summary>
     public void Complete()
     {
         if (_buffer.Length != _length)

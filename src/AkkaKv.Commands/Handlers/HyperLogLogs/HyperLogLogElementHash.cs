@@ -11,7 +11,9 @@ internal static class HyperLogLogElementHash
 {
     private const ulong Seed = 0xadc83b19;
 
-    /// <summary>Hashes an element to a HyperLogLog register and to the value, from 1 to 51, that this register must at least have.</summary>
+    /// <summary>
+    /// Hashes an element to a HyperLogLog register index and a value from 1 to 51. Adding the element raises that register to at least this value.
+    /// </summary>
     public static (int Register, byte Value) Of(ReadOnlySpan<byte> element)
     {
         ulong hash = MurmurHash.Of64(element, Seed);

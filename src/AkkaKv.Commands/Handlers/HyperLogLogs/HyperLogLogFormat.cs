@@ -8,10 +8,10 @@ namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 /// </summary>
 internal static class HyperLogLogFormat
 {
-    /// <summary>Number of registers: a hash gives 14 bits to choose one.</summary>
+    /// <summary>The number of registers in a HyperLogLog. Fourteen bits of an element's hash select its register.</summary>
     public const int RegisterCount = 1 << IndexBits;
 
-    /// <summary>Bits of a hash that choose the register.</summary>
+    /// <summary>The number of bits of an element's hash that select its HyperLogLog register.</summary>
     public const int IndexBits = 14;
 
     /// <summary>The number of hash bits in which a HyperLogLog looks for the first set bit. The highest register value is this number plus one.</summary>
@@ -31,12 +31,12 @@ internal static class HyperLogLogFormat
 
     private static ReadOnlySpan<byte> Magic => "HYLL"u8;
 
-    /// <summary>Whether a value has a valid header and length. Its registers may still be corrupt.</summary>
+    /// <summary>Whether a string value has the header and length of a valid HyperLogLog. Its registers may still be corrupt.</summary>
     public static bool IsValid(ReadOnlySpan<byte> value) =>
         value.Length >= HeaderSize && value.StartsWith(Magic) && value[EncodingOffset] <= Sparse
             && (value[EncodingOffset] != Dense || value.Length == DenseSize);
 
-    /// <summary>Whether the registers are in the dense form.</summary>
+    /// <summary>Whether the HyperLogLog uses the dense encoding.</summary>
     public static bool IsDense(ReadOnlySpan<byte> value) => value[EncodingOffset] == Dense;
 
     /// <summary>Writes the header of an empty HyperLogLog, with a cached estimate of 0.</summary>
@@ -47,7 +47,7 @@ internal static class HyperLogLogFormat
         value[EncodingOffset] = Sparse;
     }
 
-    /// <summary>Marks the registers as densely encoded.</summary>
+    /// <summary>Sets the encoding in the HyperLogLog's header to dense.</summary>
     public static void MarkDense(Span<byte> value) => value[EncodingOffset] = Dense;
 
     /// <summary>Reads the HyperLogLog's cached cardinality estimate. Returns false if a register has changed since the estimate was computed.</summary>

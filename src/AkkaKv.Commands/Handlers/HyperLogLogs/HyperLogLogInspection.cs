@@ -68,7 +68,7 @@ internal static class HyperLogLogInspection
         }
         else
         {
-            // Redis prints the argument as a C string, so only up to its first zero byte.
+            // Cut the subcommand name at its first zero byte in the error message, because Redis prints it as a C string.
             string word = Encoding.Latin1.GetString(context.Args[1]).Split('\0')[0];
             context.Reply.Error($"ERR Unknown PFDEBUG subcommand '{word}'");
         }

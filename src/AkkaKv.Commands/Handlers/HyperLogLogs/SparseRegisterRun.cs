@@ -43,7 +43,7 @@ internal readonly record struct SparseRegisterRun(int Size, int Length, byte Val
         return new SparseRegisterRun(2, (((first & 63) << 8) | second) + 1, 0);
     }
 
-    /// <summary>Writes a run of <paramref name="length"/> zero registers. Returns the bytes written, 0 for an empty run.</summary>
+    /// <summary>Encodes a run of <paramref name="length"/> zero registers of a sparse HyperLogLog. Returns the bytes written, 0 for an empty run.</summary>
     public static int WriteZeros(Span<byte> bytes, int length)
     {
         if (length == 0)

@@ -30,7 +30,7 @@ internal static class SparseRegisters
     /// encoding.
     /// </summary>
     /// <param name="buffer">The run-length encoded registers, followed by <see cref="MaxGrowth"/> spare bytes.</param>
-    /// <param name="length">The current length of the encoded runs in bytes.</param>
+    /// <param name="length">The current length in bytes of the HyperLogLog's run-length encoded registers.</param>
     /// <param name="position">Where the register is in the run-length encoding of the HyperLogLog.</param>
     /// <param name="register">The index of the register to raise.</param>
     /// <param name="value">The new value, at most <see cref="SparseRegisterRun.MaxValue"/>.</param>

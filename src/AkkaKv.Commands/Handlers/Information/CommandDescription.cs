@@ -110,7 +110,10 @@ internal static class CommandDescription
         }
     }
 
-    /// <summary>First key, last key and step of a command whose keys form a range, for clients that predate key specifications.</summary>
+    /// <summary>
+    /// Returns the argument positions of a command's first and last key and the step between keys, as COMMAND INFO reports them for clients that predate key
+    /// specifications. All are 0 if the keys do not form a simple range.
+    /// </summary>
     public static (int First, int Last, int Step) PlainRange(CommandRow row)
     {
         KeySpec? spec = row.Keys.FirstOrDefault(spec => spec is { Begin: KeyStartAtPosition, Find: KeyArgumentRange });

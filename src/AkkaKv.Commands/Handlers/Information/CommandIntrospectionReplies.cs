@@ -6,7 +6,10 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
-/// <summary>The replies of COMMAND and its subcommands, from the command table of a data node or another port. Only supported commands are listed.</summary>
+/// <summary>
+/// Writes the replies of COMMAND and its subcommands from a given command table, which lists what a data node or another kind of server port offers. Only
+/// supported commands are included.
+/// </summary>
 internal static class CommandIntrospectionReplies
 {
     public static void All(CommandTable table, ReplyWriter reply, RedisVersion version = RedisVersion.Redis70)

@@ -3,7 +3,7 @@ using AkkaKv.Commands.Host;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
-/// <summary>INFO: chooses the sections and has them written, in Redis's order.</summary>
+/// <summary>Implements INFO: writes the requested sections in the same order as Redis.</summary>
 internal static class InfoCommand
 {
     private static readonly (string Name, bool IsDefault, Action<CommandContext, InfoText> Write)[] Sections =

@@ -4,7 +4,7 @@ using AkkaKv.Commands.Parameters;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
-/// <summary>INFO's fields on ports and certificates.</summary>
+/// <summary>Writes the INFO fields that describe the node's listening ports and TLS certificates.</summary>
 internal static class ListenerInfo
 {
     /// <summary>

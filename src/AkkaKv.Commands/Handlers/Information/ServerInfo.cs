@@ -90,8 +90,8 @@ internal static class ServerInfo
     }
 
     /// <summary>
-    /// Writes Valkey's INFO fields about paused clients. A master that pauses writes while it waits for its lease is reported as being in a failover. Neither
-    /// of those two pauses has a known end time.
+    /// Writes Valkey's INFO fields about paused clients. A master that pauses writes while waiting for its lease is reported as <c>failover_in_progress</c>.
+    /// Only CLIENT PAUSE has a known end time; the lease and failover pauses do not.
     /// </summary>
     private static void WritePause(CommandPauseState pause, long nowMs, InfoText text)
     {
@@ -209,7 +209,7 @@ internal static class ServerInfo
                     CultureInfo.InvariantCulture, $"keys={keys},expires={Math.Min(keys, database.ExpiringCount)},avg_ttl={AverageTtl(context, database)}");
                 if (database.ExpiringHashCount > 0 || context.Settings.RepliesAsRedis8)
                 {
-                    // Redis 7.4 added subexpiry. In Redis 7.0 mode it appears only if hash fields have expiry times.
+                    // Redis 7.4 added the subexpiry field to INFO keyspace. In Redis 7.0 mode it is shown only if some hash fields have expiry times.
                     facts += string.Create(CultureInfo.InvariantCulture, $",subexpiry={Math.Min(keys, database.ExpiringHashCount)}");
                 }
 

@@ -136,7 +136,7 @@ internal static class StatisticsInfo
         text.Section("Errorstats");
         foreach ((string code, long count) in context.Engine.Statistics.Errors.OrderBy(pair => pair.Key, StringComparer.Ordinal))
         {
-            // A script can use any error code, which must not break INFO's line format.
+            // Replace '#' and ':' in the error code, because a script can return any code, and those characters would break INFO's line format.
             text.Field("errorstat_" + code.Replace('#', '_').Replace(':', '_'), string.Create(CultureInfo.InvariantCulture, $"count={count}"));
         }
     }

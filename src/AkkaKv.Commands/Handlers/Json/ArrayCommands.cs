@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>JSON.ARRAPPEND, JSON.ARRINSERT and JSON.ARRTRIM. They answer the new lengths.</summary>
 internal static class ArrayCommands
 {
-    /// <summary>A JSON command is charged one unit of its work budget for this many array elements that it moves.</summary>
+    /// <summary>The number of array elements that a JSON command may move per unit of its work budget.</summary>
     private const int ElementsPerStep = 16;
 
     /// <summary>JSON.ARRAPPEND key path value….</summary>
@@ -16,7 +16,9 @@ internal static class ArrayCommands
         Insert(request, firstValue: 3, index: null, "json.arrappend"u8);
     }
 
-    /// <summary>JSON.ARRINSERT key path index value…. The index must lie within every array, or at its end.</summary>
+    /// <summary>
+    /// JSON.ARRINSERT key path index value…. In every array that the path matches, the index must be that of an existing element or equal the array's length.
+    /// </summary>
     public static void Insert(CommandContext context)
     {
         using var request = new JsonCommandContext(context);

@@ -7,7 +7,10 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>JSON.ARRPOP key [FORMAT format] [path [index]]: the removed elements. An index outside of an array means its nearest end.</summary>
 internal static class ArrayPopCommand
 {
-    /// <summary>The result for an empty array. Other results hold the offset of the element's text in the upper 32 bits and its length in the lower.</summary>
+    /// <summary>
+    /// The value recorded when JSON.ARRPOP matches an empty array. For a popped element, the value instead holds the offset of the element's buffered text in
+    /// its upper 32 bits and the text's length in its lower 32 bits.
+    /// </summary>
     private const long NoElement = 0;
 
     public static void Run(CommandContext context)
@@ -21,7 +24,7 @@ internal static class ArrayPopCommand
             return;
         }
 
-        // RedisJSON treats a non-integer index as the last element.
+        // As in RedisJSON, JSON.ARRPOP pops the last element if its index argument is not an integer.
         long index = path + 1 < context.Args.Count && DecimalNumber.TryParse(context.Args[path + 1], out long given) ? given : -1;
 
         // Buffer the JSON text of the popped elements, because they are removed in a different order than the reply lists them. The buffer never exceeds the

@@ -166,7 +166,9 @@ internal static class InspectionCommands
         }
     }
 
-    /// <summary>Evaluates the JSON path in the second argument. Returns false if the reply has already been written.</summary>
+    /// <summary>
+    /// Evaluates the JSON path in the command's second argument. Returns false if it has already replied with an error or null, as for a missing key.
+    /// </summary>
     private static bool TrySelect(in JsonCommandContext request, KeyValueEntry entry, JsonKind kind, JsonInspectionErrors refusals)
     {
         ReadOnlySpan<byte> path = request.PathAt(2);
@@ -248,6 +250,6 @@ internal static class InspectionCommands
 
     /// <param name="NoKey">The error for a JSONPath on a missing key; a legacy path gets null.</param>
     /// <param name="NoMatch">The error for a legacy JSON path that matches nothing. If no error is given, the reply is null.</param>
-    /// <param name="OtherKind">The error for a legacy JSON path whose first match is not of the type that the command expects.</param>
+    /// <param name="OtherKind">The error returned when the first value that a legacy JSON path matches has the wrong type for the command.</param>
     private readonly record struct JsonInspectionErrors(string NoKey, string? NoMatch, string OtherKind);
 }

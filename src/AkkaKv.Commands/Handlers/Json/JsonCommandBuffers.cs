@@ -39,7 +39,7 @@ internal sealed class JsonCommandBuffers
     /// <summary>Returns a reused buffer of JSON values, all initially missing. A command can use one such buffer at a time.</summary>
     public Span<JsonValue> Values(int count) => Filled(_values, count, default);
 
-    /// <summary>Returns a reused buffer of numbers. A command can use one such buffer at a time.</summary>
+    /// <summary>Returns a reused buffer of numbers. Each call overwrites the buffer that the previous call returned.</summary>
     public Span<long> Numbers(int count, long initial) => Filled(_numbers, count, initial);
 
     /// <summary>Resets the JSON buffers at the end of a command, and releases those that have grown large.</summary>

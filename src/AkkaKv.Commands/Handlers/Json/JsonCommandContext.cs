@@ -12,7 +12,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// </summary>
 internal readonly ref struct JsonCommandContext(CommandContext context)
 {
-    /// <summary>The result for a path match whose JSON type the command does not apply to.</summary>
+    /// <summary>The placeholder result for a JSON path match whose value has the wrong type for the command.</summary>
     public const long NoResult = -1;
 
     public CommandContext Context { get; } = context;
@@ -31,7 +31,7 @@ internal readonly ref struct JsonCommandContext(CommandContext context)
 
     public void Dispose()
     {
-        // An edit that was never signalled means that the command ran out of memory between two edits of the JSON document. Tell the engine, because this
+        // If the JSON document was edited but never marked as changed, the command ran out of memory between two edits. Tell the command engine, because this
         // server's data now differ from its replicas'.
         if (Workspace.HasEdited)
         {
@@ -42,8 +42,8 @@ internal readonly ref struct JsonCommandContext(CommandContext context)
     }
 
     /// <summary>
-    /// Records that the JSON document was edited. Call it after any edit that may be followed by another that can run out of memory, so that a partial change
-    /// is still reported.
+    /// Records that the JSON document has been edited. Call it after an edit if a later edit in the same command could run out of memory, so that the partial
+    /// change is still reported to the command engine.
     /// </summary>
     public void Edited() => Workspace.HasEdited = true;
 
@@ -85,7 +85,7 @@ internal readonly ref struct JsonCommandContext(CommandContext context)
         }
     }
 
-    /// <summary>Evaluates the path that was parsed last.</summary>
+    /// <summary>Evaluates the most recently parsed JSON path against the current document.</summary>
     public bool TrySelect(bool withLocations) => Workspace.Evaluator.TrySelect(Path, withLocations) || FailOnBudget();
 
     /// <summary>Parses a JSON path and evaluates it against the document stored in a key's entry.</summary>
@@ -125,7 +125,10 @@ internal readonly ref struct JsonCommandContext(CommandContext context)
         return count > 0 || !Path.IsLegacy || Fail(error);
     }
 
-    /// <summary>Whether a value of this <paramref name="depth"/> fits the nesting limit when stored at this <paramref name="level"/>.</summary>
+    /// <summary>
+    /// Whether a JSON value with nesting depth <paramref name="depth"/> stays within the nesting limit when it is stored <paramref name="level"/> levels deep
+    /// in a document. If not, writes the error reply.
+    /// </summary>
     public bool HasDepthFor(int level, int depth) => level + depth <= JsonLimits.DepthMax || Fail(JsonErrors.TooDeep);
 
     public bool HasRoomFor(JsonEditor editor, long textSize) => (editor.HasRoomFor(textSize) || Fail(JsonErrors.TooLarge)) && HasMemoryFor(textSize);

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Json.Paths;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
-/// <summary>JSON.DEL, JSON.FORGET and JSON.CLEAR. A match that lies inside of another is not counted.</summary>
+/// <summary>JSON.DEL, JSON.FORGET and JSON.CLEAR. If the path matches both a value and something nested in it, the reply counts only the outer value.</summary>
 internal static class JsonDeleteAndClearCommands
 {
     /// <summary>JSON.DEL key [path]: the number of values removed. Removing the root or its last child deletes the key.</summary>
@@ -34,7 +34,9 @@ internal static class JsonDeleteAndClearCommands
         context.Reply.Integer(removed);
     }
 
-    /// <summary>JSON.CLEAR key [path]: how many containers were emptied and numbers set to 0.</summary>
+    /// <summary>
+    /// JSON.CLEAR key [path]. Replies with the number of values cleared: arrays and objects that were emptied, and numbers that were set to 0.
+    /// </summary>
     public static void Clear(CommandContext context)
     {
         if (context.Args.Count > 3)
@@ -70,7 +72,9 @@ internal static class JsonDeleteAndClearCommands
         context.Reply.Integer(cleared);
     }
 
-    /// <summary>Removes all matched children of one parent together, so that later siblings move only once.</summary>
+    /// <summary>
+    /// Removes the JSON values that the path matched. Values with the same parent are removed together, so that their later siblings are shifted only once.
+    /// </summary>
     private static int RemoveMatches(in JsonCommandContext request, JsonEditor editor)
     {
         JsonMatches matches = request.Matches;

@@ -72,8 +72,8 @@ internal static class JsonMergeCommand
     }
 
     /// <summary>
-    /// Applies a merge patch to one JSON value. The start of the location buffer holds that value's location; the rest is used for the locations of its
-    /// members.
+    /// Applies a merge patch to one JSON value. The location buffer starts with the path from the document's root to that value; the rest of the buffer is room
+    /// to extend the path to the value's members.
     /// </summary>
     private readonly ref struct MergePatchApplier(JsonEditor editor, Span<int> location, List<int> removed, JsonValue emptyObject)
     {

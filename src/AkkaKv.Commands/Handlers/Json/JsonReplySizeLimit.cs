@@ -19,12 +19,13 @@ internal ref struct JsonReplySizeLimit(JsonCommandContext request)
     private readonly long BytesLeft => _bytesMax - (_request.Reply.Output.Length - _start);
 
     /// <summary>
-    /// Raises the reply size limit in proportion to one more JSON document. The total is capped, because a request can name the same document many times.
+    /// Raises the reply size limit by an amount proportional to the size of another JSON document that the command reads. The limit is capped, because a
+    /// request can name the same document many times.
     /// </summary>
     public void Add(KeyValueEntry entry) =>
         _bytesMax = Math.Min(_bytesMax + (_request.Context.Database.KnownJsonTextSize(entry) * BytesPerByte), JsonWriter.LengthMax);
 
-    /// <summary>Begins writing a JSON text, which may be as long as the rest of the reply size limit allows.</summary>
+    /// <summary>Returns the writer for the next JSON text in the reply, limited to the bytes that remain under the reply size limit.</summary>
     public readonly JsonWriter BeginText()
     {
         _request.Writer.Reset();
@@ -45,8 +46,8 @@ internal ref struct JsonReplySizeLimit(JsonCommandContext request)
     }
 
     /// <summary>
-    /// Whether to continue writing the JSON reply. False if its size limit was exceeded. Also false if the client's replies are suppressed, because discarded
-    /// output would never reach the limit.
+    /// Whether to continue writing the JSON reply. False if the reply has exceeded its size limit. Also false if the client's replies are suppressed, because
+    /// suppressed output is not counted and the limit would never stop the command.
     /// </summary>
     public readonly bool MayContinue() => !_request.Reply.Muted && (BytesLeft >= 0 || Refuse());
 

@@ -108,7 +108,8 @@ internal static class JsonSetCommand
         JsonMatches matches = request.Matches;
         ReadOnlySpan<int> order = matches.Count == 1 ? [0] : matches.OutermostInEditOrder();
 
-        // Check that the JSON document stays within its size limit. The size of the replaced values is subtracted only if that can change the outcome.
+        // Check that the JSON document stays within its size limit. To save time, the size of a single replaced value is subtracted only if the new value would
+        // not fit otherwise.
         long growth = order.Length * value.TextSize;
         if (order.Length > 1 || !editor.HasRoomFor(growth))
         {

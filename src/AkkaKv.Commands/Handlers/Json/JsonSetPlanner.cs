@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// <summary>The action that JSON.SET, JSON.MSET or JSON.MERGE takes for a path other than the document's root.</summary>
 internal enum JsonSetAction
 {
-    /// <summary>Nothing is set, because a condition fails or there is no object for the new member.</summary>
+    /// <summary>The JSON document is not changed, because the NX or XX condition fails or there is no parent object to add the new member to.</summary>
     None,
 
     /// <summary>The existing values that the JSON path matches are modified.</summary>
@@ -68,7 +68,7 @@ internal static class JsonSetPlanner
         return action == JsonSetAction.None || HasDepth(request, value.Depth + 1);
     }
 
-    /// <summary>The most that the document's text can grow by.</summary>
+    /// <summary>An upper bound on the bytes that setting the value adds to the JSON document's text.</summary>
     public static long GrowthOf(in JsonCommandContext request, JsonSetAction action, JsonValue value)
     {
         // An escaped character takes at most six bytes. A JSON object member also needs two quotes, a colon and a comma.
@@ -91,7 +91,10 @@ internal static class JsonSetPlanner
         return true;
     }
 
-    /// <summary>Records the location of a JSON path match, using the names of the object members that lead to it.</summary>
+    /// <summary>
+    /// Records where a JSON path matched, by object member names rather than positions, so that the location can still be found after the document is edited.
+    /// Returns false if the path's work budget is exceeded.
+    /// </summary>
     public static bool TryKeep(in JsonCommandContext request, JsonValue document, int match) =>
         request.TrySpend(request.Workspace.NamedLocations.Add(document, request.Matches.LocationOf(match)) / 4);
 

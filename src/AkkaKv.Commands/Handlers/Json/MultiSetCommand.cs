@@ -123,8 +123,8 @@ internal static class MultiSetCommand
     }
 
     /// <summary>
-    /// Checks the document size limit. Several triplets may name the same key, so each document, old or new, must have room for the total growth from all of
-    /// the command's non-root paths.
+    /// Checks that JSON.MSET keeps every document within the size limit. Several key-path-value triplets may name the same key, so each existing or new
+    /// document must have room for the combined growth of all triplets whose path is not the root.
     /// </summary>
     private static bool HasRoom(in JsonCommandContext request, ReadOnlySpan<JsonValue> values, long growth)
     {

@@ -32,7 +32,10 @@ internal static class CopyAsRestorePropagation
         return false;
     }
 
-    /// <summary>Propagates the RESTORE after the copy was made. Does nothing without a payload.</summary>
+    /// <summary>
+    /// Propagates a completed COPY as a RESTORE of the serialized value. Does nothing if the payload is empty, which means that the COPY can be propagated as
+    /// it is.
+    /// </summary>
     public static void Propagate(CommandContext context, Database target, ReadOnlySpan<byte> key, ReadOnlySpan<byte> payload)
     {
         if (payload.IsEmpty)

@@ -18,7 +18,7 @@ internal static class ExpireCommands
     /// <summary>PEXPIREAT key unix-milliseconds [NX | XX | GT | LT].</summary>
     public static void AtMilliseconds(CommandContext context) => Expire(context, inSeconds: false, absolute: true);
 
-    /// <summary>PERSIST key: 1 if it had an expiry.</summary>
+    /// <summary>PERSIST key. Replies 1 if the key had an expiry to remove, and 0 otherwise.</summary>
     public static void Persist(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];

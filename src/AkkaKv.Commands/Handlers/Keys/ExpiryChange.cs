@@ -4,11 +4,15 @@ using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>Changes a key's expiry for the EXPIRE family and GETEX, with the keyspace event, WATCH invalidation and propagation.</summary>
+/// <summary>
+/// Changes a key's expiry for the EXPIRE family of commands and for GETEX. It also publishes the keyspace event, invalidates WATCH, and propagates any
+/// resulting deletion.
+/// </summary>
 internal static class ExpiryChange
 {
     /// <summary>
-    /// Whether an expiry time deletes the key at once. Never on a replica, in a slot being imported or while loading: there the key waits for the master's DEL.
+    /// Whether a new expiry time has already passed, so that the key must be deleted at once. Always false on a replica, in a slot being imported, and during
+    /// loading, where the key stays until the master's DEL arrives.
     /// </summary>
     public static bool IsAlreadyPast(CommandContext context, long expireAtMs) =>
         expireAtMs <= context.NowMs && !context.IgnoresExpiry && !context.Engine.Replication.IsReplica;

@@ -45,7 +45,7 @@ public static class ExpiryCondition
             ExpiryConditions condition = Of(word);
             if (condition == ExpiryConditions.None)
             {
-                // Redis quotes the option as a C string, up to the first zero byte.
+                // As in Redis, the error message shows the unsupported option only up to its first zero byte.
                 int end = word.IndexOf((byte)0);
                 return "ERR Unsupported option " + Encoding.Latin1.GetString(end < 0 ? word : word[..end]);
             }

@@ -1,13 +1,13 @@
 namespace AkkaKv.Commands.Handlers.Keys;
 
-/// <summary>Turns the expiry numbers of commands into Unix milliseconds, with Redis's limits.</summary>
+/// <summary>Converts the expiry arguments of commands to Unix milliseconds, with the same range checks as Redis.</summary>
 public static class ExpiryTime
 {
     private const long MillisecondsPerSecond = 1000;
 
     /// <summary>
-    /// For SET, SETEX, PSETEX and GETEX: the number must be positive and the result must fit 64 bits, otherwise Redis says "invalid
-    /// expire time in '…' command".
+    /// Converts the expiry argument of SET, SETEX, PSETEX or GETEX to Unix milliseconds. Returns false unless the number is positive and the result fits in 64
+    /// bits; Redis then replies "invalid expire time in '…' command".
     /// </summary>
     public static bool TryPositive(long number, bool inSeconds, bool absolute, long nowMs, out long expireAtMs)
     {

@@ -17,7 +17,7 @@ internal static class KeyListingCommands
     // Limits the buckets that one SCAN visits in a sparse table.
     private const long StepsPerKeyWanted = 10;
 
-    // Limits RANDOMKEY's draws, which would never end if all keys have expired but are not removed.
+    // The maximum number of random keys that RANDOMKEY tries. Without a limit it would loop forever if all keys have expired but are not deleted.
     private const int RandomTriesMax = 100;
 
     /// <summary>KEYS pattern.</summary>
@@ -56,7 +56,7 @@ internal static class KeyListingCommands
             return;
         }
 
-        // The cursor precedes the keys in the reply, so the keys are buffered first.
+        // Buffer the keys, because the SCAN reply starts with the next cursor, which is known only after the scan.
         OutputBuffer gathered = new();
         List<byte[]> expired = [];
         collector.Reply = new ReplyWriter(gathered);

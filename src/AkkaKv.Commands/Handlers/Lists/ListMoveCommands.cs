@@ -47,7 +47,7 @@ internal static class ListMoveCommands
             return false;
         }
 
-        // Look up the source again: removing an expired target may have invalidated its entry.
+        // Look up the source list again: removing an expired destination key may have invalidated the source's entry.
         ListEditor list = context.Database.EditList(context.Database.Find(source));
         CollectionElement element = list.View.At(from);
         byte[]? rented = element.Length > ScratchSize ? ArrayPool<byte>.Shared.Rent(element.Length) : null;

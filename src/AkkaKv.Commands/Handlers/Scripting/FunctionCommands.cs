@@ -72,7 +72,7 @@ internal static class FunctionCommands
     public static void Dump(CommandContext context) =>
         context.Reply.Bulk(FunctionPayload.Create(context.Engine.Definitions.GetFunctionLibraries()).Span);
 
-    /// <summary>FUNCTION RESTORE payload [FLUSH | APPEND | REPLACE]: all libraries or, when one cannot be loaded, none.</summary>
+    /// <summary>FUNCTION RESTORE payload [FLUSH | APPEND | REPLACE]. It is atomic: if one library cannot be loaded, none is.</summary>
     public static void Restore(CommandContext context)
     {
         bool flush = context.Args.Count == 4 && context.IsWord(3, "FLUSH"u8);
@@ -104,7 +104,7 @@ internal static class FunctionCommands
 
         if (context.Engine.Scripts.Functions.LoadAll(sources, keepsOthers: !flush, replace, out string name) is { } error)
         {
-            // Redis omits the quotes around the name in this error.
+            // In FUNCTION RESTORE's "already exists" error, Redis puts no quotes around the name, so remove them.
             context.Reply.Error(error.Replace($"'{name}' already", $"{name} already", StringComparison.Ordinal));
             return;
         }

@@ -50,7 +50,8 @@ internal static class DropIndexCommands
 
         context.Engine.Indexes.Drop(entry);
 
-        // A replica's index may still be building, so the deleted keys are propagated explicitly.
+        // Propagate the index drop and each key's deletion as separate commands, because a replica's index may still be building and so may not list all the
+        // keys.
         context.PropagateInstead("FT.DROPINDEX"u8, System.Text.Encoding.Latin1.GetBytes(entry.Definition.Name));
         Keyspace.Database database = context.Store[0];
         foreach (byte[] key in keys)
@@ -67,7 +68,8 @@ internal static class DropIndexCommands
     }
 
     /// <summary>
-    /// Lists this shard's keys that the search index would contain if it were fully built. The drop command is atomic, so the keys are listed in one go.
+    /// Lists this shard's keys that the search index covers, first finishing the index's build if necessary. It does not yield to other clients, because
+    /// FT.DROPINDEX is atomic.
     /// </summary>
     private static List<byte[]> FindKeys(CommandContext context, SearchIndexCatalogEntry entry)
     {

@@ -100,7 +100,8 @@ internal static class IndexDefinitionCommands
     }
 
     /// <summary>
-    /// Builds a new search index for a short time before replying, so that an index over few keys is already complete when the client gets the reply.
+    /// Spends a short time indexing keys for a new search index before replying, so that an index over few keys is already complete when the client gets the
+    /// reply.
     /// </summary>
     private static void BuildFirstSlice(CommandContext context, SearchIndexCatalogEntry entry)
     {

@@ -7,8 +7,8 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Commands.Handlers.Search;
 
 /// <summary>
-/// FT._RESTORE payload FLUSH|REPLACE, which a restore, a copy or the source of a slot move uses to send all index definitions at once. REPLACE keeps indexes
-/// with other names. It is idempotent, and the sender need not know the server's indexes.
+/// FT._RESTORE payload FLUSH|REPLACE: sets all search index definitions at once, for a restore, a cluster copy or a slot move. FLUSH drops the indexes that the
+/// payload does not name; REPLACE keeps them. The command is idempotent, and the sender need not know which indexes the server has.
 /// </summary>
 internal static class RestoreIndexDefinitionsCommand
 {

@@ -51,8 +51,8 @@ internal static class SearchCommand
     }
 
     /// <summary>
-    /// Replies with a search command's error. For a command from a Redis master the error is only logged: it would mark this replica as diverged until the next
-    /// full resynchronisation, which would bring the same failing index definition again.
+    /// Replies with a search command's error. If the command was replicated from a Redis master, the error is only logged. An error reply would mark this
+    /// replica as diverged, and a full resynchronisation would only bring the same failing index definition again.
     /// </summary>
     private static void Refuse(CommandContext context, string error)
     {

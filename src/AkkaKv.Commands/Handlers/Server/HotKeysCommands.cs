@@ -34,7 +34,9 @@ internal static class HotKeysCommands
         context.Reply.Ok();
     }
 
-    /// <summary>HOTKEYS GET replies with an array of one report. A router joins the arrays of its shards.</summary>
+    /// <summary>
+    /// Implements HOTKEYS GET. The reply is an array that holds this node's report, so that a router can concatenate the replies of all shards.
+    /// </summary>
     public static void Get(CommandContext context)
     {
         ReplyWriter reply = context.Reply;

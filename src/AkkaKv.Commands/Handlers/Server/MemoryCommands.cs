@@ -41,7 +41,7 @@ internal static class MemoryCommands
         }
     }
 
-    /// <summary>Gives free memory back to the operating system, which otherwise happens bit by bit.</summary>
+    /// <summary>MEMORY PURGE: returns free memory to the operating system at once, instead of gradually.</summary>
     public static void Purge(CommandContext context)
     {
         context.Store.ReleaseIdleMemory();

@@ -83,7 +83,7 @@ internal static class MemoryStatsCommand
         Write(reply, "overhead.hashtable.expires", database.ExpiryMemory);
         if (!asRedis8)
         {
-            // Redis 7.0 reports <c>overhead.hashtable.slot-to-keys</c> only in cluster mode.
+            // Redis 7.0 reports overhead.hashtable.slot-to-keys only in cluster mode.
             Write(reply, "overhead.hashtable.slot-to-keys", 0);
         }
     }

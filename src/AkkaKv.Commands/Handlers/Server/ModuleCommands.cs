@@ -25,7 +25,9 @@ internal static class ModuleCommands
         }
     }
 
-    /// <summary>Native modules cannot be loaded. The error is that of a Redis with the MODULE command disabled.</summary>
+    /// <summary>
+    /// Refuses a MODULE subcommand, because AkkaKv cannot load native modules. The error is the one that Redis gives when its MODULE command is disabled.
+    /// </summary>
     public static void NotAllowed(CommandContext context) => context.Reply.Error(
         "ERR MODULE command not allowed. If the enable-module-command option is set to \"local\", you can run it from a local connection, "u8
         + "otherwise you need to set this option in the configuration file, and then restart the server."u8);

@@ -83,7 +83,10 @@ internal static class ReplicationCommands
         Answer(context, error);
     }
 
-    /// <summary>Returns an error if the master belongs to another shard or to none; null if this cluster node may follow it.</summary>
+    /// <summary>
+    /// Checks the master named in REPLICAOF. Returns an error if this cluster node may not replicate from it, for example because it belongs to another shard;
+    /// otherwise null.
+    /// </summary>
     private static string? CheckMasterShard(CommandContext context, string host, int port)
     {
         if (context.Engine.Cluster is not { } cluster)
@@ -91,7 +94,7 @@ internal static class ReplicationCommands
             return null;
         }
 
-        // A sentinel that has not yet learned that this node is unassigned would attach it to its old shard again.
+        // Refuse REPLICAOF while this node belongs to no shard. Otherwise a sentinel with outdated information could attach the node to its old shard again.
         if (cluster is { IsAssignedBySentinels: true, ShardName.Length: 0 })
         {
             return "ERR This node belongs to no shard; use CLUSTER REPLICATE to assign it to one";
@@ -194,7 +197,8 @@ internal static class ReplicationCommands
         ClientSession session = context.Session;
         long deadlineMs = timeoutMs == 0 || timeoutMs > long.MaxValue - context.NowMs ? long.MaxValue : context.NowMs + timeoutMs;
 
-        // WAITAOF waits for the current end of the append-only file, which includes other clients' later writes, since one fsync covers them all.
+        // WAITAOF waits until the append-only file is fsynced up to its current end. That includes later writes by other clients, but one fsync covers them
+        // all.
         var wait = new BlockedForFsync(local > 0, (int)Math.Min(replicas, int.MaxValue), aof.EndOffset, session.WriteOffset) { DeadlineMs = deadlineMs };
         (int localNow, int replicasNow) = context.Engine.Waiting.CountFsyncs(wait);
         if ((localNow >= local && replicasNow >= replicas) || !context.MayWait)

@@ -91,7 +91,7 @@ internal static class PopCommand
         context.SignalChanged(Math.Min(count, size) - 1);
     }
 
-    /// <summary>Pops one member: writes it to the reply and propagates its removal.</summary>
+    /// <summary>Pops one random member from the set, writes it to the reply, and propagates the removal as SREM.</summary>
     private static void TakeOne(CommandContext context, ReadOnlySpan<byte> key, SetEditor set)
     {
         CollectionElement member = set.View.Random(context.Engine.Random.Next());

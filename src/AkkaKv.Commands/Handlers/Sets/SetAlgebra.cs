@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Sets;
 /// </summary>
 internal static class SetAlgebra
 {
-    /// <summary>Adds all members of all sets to the result.</summary>
+    /// <summary>Computes a set union by adding the members of every input set to <paramref name="result"/>.</summary>
     public static void Unite(in SetOperands sets, SetBuilder result)
     {
         for (int i = 0; i < sets.Count; i++)
@@ -25,7 +25,7 @@ internal static class SetAlgebra
         }
     }
 
-    /// <summary>Whether a member of the first set is in all the others.</summary>
+    /// <summary>For a set intersection: whether a member of the first set is also in all the other sets.</summary>
     public static bool IsCommon(in SetOperands sets, CollectionElement member)
     {
         for (int i = 1; i < sets.Count; i++)

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.Sets;
 
 namespace AkkaKv.Commands.Handlers.Sets;
 
-/// <summary>The sets that an operation on sets works with, in the order of its keys. A missing key is an empty set.</summary>
+/// <summary>The input sets of a multi-key set command, in the order of the command's keys. A missing key counts as an empty set.</summary>
 internal readonly ref struct SetOperands
 {
     /// <summary>The maximum number of operand sets that fit in the caller's stack buffer; more need a heap array.</summary>
@@ -43,7 +43,7 @@ internal readonly ref struct SetOperands
     /// <param name="context">The running command.</param>
     /// <param name="firstKey">The argument index of the first key.</param>
     /// <param name="count">The number of operand keys.</param>
-    /// <param name="room">The caller's buffer for the entries of up to <see cref="StackMax"/> sets.</param>
+    /// <param name="room">A buffer, provided by the caller, with room for the keyspace entries of up to <see cref="StackMax"/> sets.</param>
     /// <param name="operands">Receives the operand sets.</param>
     public static bool TryRead(CommandContext context, int firstKey, int count, Span<KeyValueEntry> room, out SetOperands operands)
     {
@@ -70,7 +70,7 @@ internal readonly ref struct SetOperands
     /// <summary>Whether the key of the operand set at this index does not exist.</summary>
     public bool IsMissing(int index) => !_entries[index].Exists;
 
-    /// <summary>The operand set at an index, whose key must exist.</summary>
+    /// <summary>Returns the set command's input set at the given index. The key of that set must exist.</summary>
     public SetView Set(int index) => _database.ReadSet(_entries[index]);
 
     /// <summary>The number of members in the operand set at an index.</summary>

@@ -28,7 +28,8 @@ internal static class SketchCommandValidation
     }
 
     /// <summary>
-    /// Limits the total size of a merge's sources. Other clients wait during a merge, and a short request can name a large source many times.
+    /// Refuses to merge sketches whose total size exceeds the limit. A merge blocks other clients, and a short request can name a large source sketch many
+    /// times.
     /// </summary>
     public static bool RequireMergeable(this CommandContext context, long bytes, int megabytesMax)
     {

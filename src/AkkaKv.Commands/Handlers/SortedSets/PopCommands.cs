@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>ZPOPMIN, ZPOPMAX and ZMPOP: takes the lowest or highest members out.</summary>
+/// <summary>ZPOPMIN, ZPOPMAX and ZMPOP, which remove and return the sorted set members with the lowest or highest scores.</summary>
 internal static class PopCommands
 {
     /// <summary>ZPOPMIN key [count].</summary>
@@ -69,7 +69,7 @@ internal static class PopCommands
     /// <param name="fromTop">Whether the members with the highest scores are popped.</param>
     /// <param name="count">The maximum number of members to pop; at least 1.</param>
     /// <param name="asPairs">Whether each member and its score are written as a nested array.</param>
-    /// <param name="withHeader">Whether the array's header is written.</param>
+    /// <param name="withHeader">Whether to write the RESP array header before the popped members.</param>
     public static long Take(
         CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry, bool fromTop, long count, bool asPairs, bool withHeader)
     {

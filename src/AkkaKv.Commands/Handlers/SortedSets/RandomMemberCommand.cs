@@ -4,11 +4,13 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>ZRANDMEMBER key [count [WITHSCORES]]. A negative count allows repetition. It draws ranks, so each member is equally likely.</summary>
+/// <summary>
+/// Implements ZRANDMEMBER key [count [WITHSCORES]]. A negative count allows repeated members. Members are picked by random rank, so each is equally likely.
+/// </summary>
 internal static class RandomMemberCommand
 {
-    // If ZRANDMEMBER wants at least 1/n of the sorted set, where n is this constant, one pass over the set is cheaper than drawing random ranks until enough
-    // are distinct.
+    // ZRANDMEMBER scans the whole sorted set once if the requested count is at least the set's size divided by this value. For such counts, a scan is cheaper
+    // than drawing random ranks until enough are distinct.
     private const int WalkFromPart = 3;
 
     public static void Execute(CommandContext context)

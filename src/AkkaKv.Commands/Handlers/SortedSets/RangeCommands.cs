@@ -60,8 +60,8 @@ internal static class RangeCommands
         long left = request.Kind == ZRangeKind.Rank && range.Count > limits.ZsetMaxListpackEntries ? 0 : limits.ZsetMaxListpackEntries;
         for (SortedSetEnumerator walk = view.Walk(downwards ? range.First + range.Count - 1 : range.First, range.Count, downwards); walk.MoveNext();)
         {
-            // Match Redis: it builds the result as a listpack, which stores the score -0 as 0, until the result outgrows that encoding. It skips the listpack
-            // only if it knows in advance that the result is too large.
+            // Store a score of -0 as 0 while the result would still fit in a listpack, to match Redis. Redis builds the result as a listpack, which drops the
+            // sign, unless it knows in advance that the result is too large.
             left = walk.Member.Length <= limits.ZsetMaxListpackValue ? left - 1 : -1;
             result.Add(walk.Member.AsBytes(scratch), left >= 0 ? walk.Score + 0.0 : walk.Score);
         }

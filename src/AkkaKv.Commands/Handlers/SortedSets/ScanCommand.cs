@@ -22,7 +22,7 @@ internal static class ScanCommand
         SortedSetView view = context.Database.ReadSortedSet(entry);
         do
         {
-            // Even Redis 8 writes 17 digits for the scores of a large sorted set.
+            // ZSCAN writes the scores of a large sorted set with 17 digits, as all Redis versions do, including Redis 8.
             cursor = view.Scan(
                 cursor, ref scan, scan.OmitsValues ? WriteMember : !entry.IsCompact ? Write : context.Reply.ShortestDoubles ? WriteShortest : WriteCompact);
         }

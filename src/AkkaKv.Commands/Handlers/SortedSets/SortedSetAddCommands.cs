@@ -36,7 +36,8 @@ internal static class SortedSetAddCommands
                 context.Touch(context.Database.Find(key));
             }
 
-            // Redis 8 converts the encoding based on the number of arguments, even if few members are new.
+            // Like Redis 8, convert the sorted set from listpack to the large encoding if ZADD names more members than a listpack may hold, even if few of them
+            // are new.
             if (elements.Length > context.Store.Limits.ZsetMaxListpackEntries && context.Settings.RepliesAsRedis8 && context.Database.Find(key).IsCompact)
             {
                 editor.Expand();

@@ -27,7 +27,7 @@ internal enum AggregateOptionFlags
     /// <summary>The command accepts WITHSCORES.</summary>
     WithScores = 2,
 
-    /// <summary>The command accepts LIMIT.</summary>
+    /// <summary>The sorted set command accepts a LIMIT option, as ZINTERCARD does.</summary>
     Limit = 4,
 }
 

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>An input of ZUNION and its relatives: a sorted set, a set, whose members have the score 1, or a missing key.</summary>
+/// <summary>One input key of ZUNION, ZINTER or ZDIFF. It may be a sorted set, a plain set (whose members count as having score 1), or missing.</summary>
 /// <param name="Entry">The entry of the input's key.</param>
 /// <param name="Weight">The factor by which the input's scores are multiplied.</param>
 internal readonly record struct SortedSetOperationInput(KeyValueEntry Entry, double Weight)
@@ -56,7 +56,7 @@ internal ref struct AggregateSourceEnumerator
     /// <summary>The current member of the input set.</summary>
     public readonly CollectionElement Member => _isSet ? _members.Current : _elements.Member;
 
-    /// <summary>The current member's unweighted score.</summary>
+    /// <summary>The score of the input set's current member, before WEIGHTS is applied.</summary>
     public readonly double Score => _isSet ? 1 : _elements.Score;
 
     /// <summary>Advances to the next member. The first call moves to the first member.</summary>

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
-/// <summary>ZREM and ZREMRANGEBYRANK, ZREMRANGEBYSCORE, ZREMRANGEBYLEX: how many were removed.</summary>
+/// <summary>ZREM, ZREMRANGEBYRANK, ZREMRANGEBYSCORE and ZREMRANGEBYLEX. Each replies with the number of members removed.</summary>
 internal static class SortedSetRemoveCommands
 {
     /// <summary>ZREM key member [member ...].</summary>

@@ -74,8 +74,8 @@ internal static class SortedSetResultStorage
     }
 
     /// <summary>
-    /// Propagates the members whose score is -0 a second time, because the replica's sorted set starts in the compact encoding, which turns -0 into 0. Each is
-    /// first set to another score, because ZADD treats a change from 0 to -0 as no change.
+    /// Replicates sorted set members whose score is -0 a second time, because the replica's set starts in the compact encoding, which turns -0 into 0. Each
+    /// such member is first given a different score, because ZADD ignores a change from 0 to -0.
     /// </summary>
     private static void PropagateNegativeZeros(CommandContext context, ReadOnlySpan<byte> key, SortedSetView view)
     {

@@ -65,8 +65,8 @@ internal ref struct ZRangeArguments
     /// <summary>Parses the bounds and options. On failure the error is written.</summary>
     /// <param name="context">The running range command.</param>
     /// <param name="firstEnd">The argument index of the first bound.</param>
-    /// <param name="kind">The kind of range that the command's name implies.</param>
-    /// <param name="direction">The direction that the command's name implies.</param>
+    /// <param name="kind">The kind of range (by rank, score or member) that the command's name implies, such as by score for ZRANGEBYSCORE.</param>
+    /// <param name="direction">The sort direction that the command's name implies, such as descending for ZREVRANGE.</param>
     /// <param name="mayWithScores">Whether WITHSCORES is allowed.</param>
     /// <param name="request">Receives the parsed range request.</param>
     public static bool TryRead(

@@ -6,7 +6,7 @@ internal readonly struct SortBufferSlice(byte[] chunk, int offset, int length)
     /// <summary>Whether the slice holds a SORT element or weight, possibly empty; false for a missing value.</summary>
     public bool Exists => chunk is not null;
 
-    /// <summary>The bytes of the copied element or weight.</summary>
+    /// <summary>The bytes of the element or weight that SORT copied into its buffer.</summary>
     public ReadOnlySpan<byte> Bytes => chunk.AsSpan(offset, length);
 }
 

@@ -14,7 +14,7 @@ internal static class SortCommands
     /// <summary>SORT; see <see cref="SortRequest"/>.</summary>
     public static void Sort(CommandContext context) => Run(context, mayStore: true);
 
-    /// <summary>SORT_RO: without STORE.</summary>
+    /// <summary>SORT_RO: the read-only form of SORT, which does not accept STORE.</summary>
     public static void SortReadOnly(CommandContext context) => Run(context, mayStore: false);
 
     private static void Run(CommandContext context, bool mayStore)
@@ -70,7 +70,8 @@ internal static class SortCommands
             return true;
         }
 
-        // Redis 8 rejects SORT weights that are empty or begin with a space. A replicated SORT must accept them, because an older master may have done so.
+        // Redis 8 rejects SORT weights that are empty or begin with a space. A SORT from the replication stream must still accept them, because an older master
+        // may have accepted them.
         bool isStrict = context.Settings.RepliesAsRedis8 && !context.IsReplicated;
         bool allAreNumbers = true;
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];

@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Sorting;
 /// <param name="Weight">The element's weight in a sort with ALPHA and BY; missing if the lookup found nothing.</param>
 internal readonly record struct SortItem(SortBufferSlice Text, int Number, double Score, SortBufferSlice Weight);
 
-/// <summary>Redis's order of elements (sortCompare of sort.c).</summary>
+/// <summary>Compares the elements of a SORT command as Redis does (<c>sortCompare</c> in sort.c).</summary>
 internal sealed class SortOrder(SortRequest request) : IComparer<SortItem>
 {
     /// <inheritdoc/>

@@ -18,8 +18,8 @@ internal static class SortPattern
     public static bool HasAsterisk(ReadOnlySpan<byte> pattern) => IndexOfAsterisk(pattern) >= 0;
 
     /// <summary>
-    /// Looks up the pattern's value for an element. False if the key or field is missing, the key has another type, or the pattern has no asterisk. The value
-    /// is valid until the next lookup.
+    /// Looks up the value that a SORT BY or GET pattern selects for an element. Returns false if the key or field is missing, the key has the wrong type, or
+    /// the pattern is not "#" and has no asterisk. The value is valid until the next lookup.
     /// </summary>
     public static bool TryFind(CommandContext context, ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> element, out CollectionElement value)
     {

@@ -11,7 +11,9 @@ internal static class SortPropagation
     // The most elements in one propagated RPUSH, which keeps each command small however large the result is.
     private const int ElementsPerCommand = 512;
 
-    /// <summary>Whether some Redis or Valkey version would refuse this sort weight. For strtod a subnormal number is out of range.</summary>
+    /// <summary>
+    /// Whether some Redis or Valkey version would refuse this SORT weight. That includes subnormal numbers, which strtod reports as out of range.
+    /// </summary>
     public static bool IsNonPortable(ReadOnlySpan<byte> weight, double score) => !DoubleReader.IsPortable(weight) || double.IsSubnormal(score);
 
     /// <summary>

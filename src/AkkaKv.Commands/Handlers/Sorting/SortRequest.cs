@@ -6,15 +6,15 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Sorting;
 
 /// <summary>
-/// The arguments of SORT: key [BY pattern] [LIMIT offset count] [GET pattern]… [ASC|DESC] [ALPHA] [STORE destination]. Patterns are kept as the numbers of
-/// their arguments.
+/// The arguments of SORT: key [BY pattern] [LIMIT offset count] [GET pattern]… [ASC|DESC] [ALPHA] [STORE destination]. Each pattern is stored as its index in
+/// the request's arguments.
 /// </summary>
 internal sealed class SortRequest
 {
     /// <summary>Whether SORT has the DESC option.</summary>
     public bool IsDescending { get; private set; }
 
-    /// <summary>ALPHA: texts are compared, not numbers.</summary>
+    /// <summary>Whether SORT has the ALPHA option, which compares elements as strings instead of as numbers.</summary>
     public bool IsAlphabetic { get; private set; }
 
     /// <summary>Whether SORT's BY pattern has no asterisk, so that the elements are left in their stored order.</summary>
@@ -130,7 +130,10 @@ internal sealed class SortRequest
         return ((int)first, (int)Math.Min(count, length - first));
     }
 
-    /// <summary>The position of STORE's key in a request that need not be valid; 0 if there is none. The last STORE counts.</summary>
+    /// <summary>
+    /// Returns the argument index of the STORE destination key in a SORT request, which may be invalid; 0 if there is none. If STORE occurs more than once, the
+    /// last one is used.
+    /// </summary>
     public static int FindTarget(in RequestArguments request)
     {
         int target = 0;

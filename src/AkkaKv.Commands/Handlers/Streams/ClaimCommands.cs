@@ -16,7 +16,7 @@ internal static class ClaimCommands
     private const long AttemptsPerEntry = 10;
     private const long CountMax = long.MaxValue / 16;
 
-    // The largest COUNT for XAUTOCLAIM that Redis can handle. It preallocates COUNT ids, and more than this would exceed the address space.
+    // The largest COUNT for XAUTOCLAIM that Redis can handle. Redis preallocates COUNT entry ids, and a larger count would exceed the address space.
     private const long AllocatableCountMax = 1L << 43;
 
     /// <summary>XCLAIM key group consumer min-idle-time id… [IDLE ms] [TIME ms] [RETRYCOUNT n] [FORCE] [JUSTID] [LASTID id].</summary>
@@ -32,8 +32,8 @@ internal static class ClaimCommands
         ReadOnlySpan<byte> key = context.Args[1];
         bool positionChanged = options.LastId > group.LastId;
 
-        // A replica may mistake this XCLAIM for a delivery by XREADGROUP and advance the group's entries-read counter, so a correction must be propagated too.
-        // In Redis 7.0 mode none is sent, because Redis 7.0 sends none.
+        // A replica may mistake a propagated XCLAIM for a delivery by XREADGROUP and advance the consumer group's entries-read counter, so also propagate a
+        // correction of that counter. In Redis 7.0 mode no correction is sent, to match Redis 7.0.
         bool correctsCount = positionChanged && context.Settings.RepliesAsRedis8;
         if (positionChanged)
         {
@@ -182,8 +182,8 @@ internal static class ClaimCommands
     }
 
     /// <summary>
-    /// Creates the consumer and marks it as seen before any entry is claimed, as Redis 7.2 and later do. In Redis 7.0 mode this does nothing, and the consumer
-    /// is created at the first successful claim.
+    /// Creates the stream consumer and marks it as seen before XCLAIM or XAUTOCLAIM claims any entry, as Redis 7.2 and later do. Does nothing in Redis 7.0
+    /// mode, where the first successful claim creates the consumer.
     /// </summary>
     private static StreamConsumer OpenEarly(CommandContext context, in StreamEditor stream, StreamGroup group) =>
         context.Settings.RepliesAsRedis8 ? context.OpenAndPropagateConsumer(stream, group, context.Args[1], context.Args[3]) : default;

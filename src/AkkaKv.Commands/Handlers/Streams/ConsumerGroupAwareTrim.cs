@@ -78,8 +78,8 @@ internal ref struct ConsumerGroupAwareTrim : ITrimFilter
     }
 
     /// <summary>
-    /// A trim that is propagated as XDEL would raise the stream's largest deleted id on replicas but not on the master, so an XSETID is propagated to reset
-    /// that id. XSETID cannot set 0-0, so the master and its replicas use 0-1 instead, which gives consumer groups the same lag.
+    /// Propagates an XSETID that resets the stream's largest deleted id, which a trim propagated as XDEL raises on replicas but not on the master. XSETID
+    /// cannot set 0-0, so in that case master and replicas both use 0-1, which gives consumer groups the same lag.
     /// </summary>
     private static void KeepMaxDeletedId(CommandContext context, in StreamEditor stream)
     {

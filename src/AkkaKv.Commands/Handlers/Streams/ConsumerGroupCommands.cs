@@ -79,8 +79,8 @@ internal static class ConsumerGroupCommands
             return;
         }
 
-        // A replica stores the consumer group's entries-read without capping it, so that it matches the master's. After a wrong ENTRIESREAD, the master's value
-        // may exceed the number of entries ever added.
+        // A replica stores the consumer group's entries-read counter exactly as its master sent it. After a wrong ENTRIESREAD option, that counter may exceed
+        // the number of entries ever added to the stream.
         stream.Groups.SetPosition(group, id, context.IsReplicated ? entriesRead : Limited(context, stream.View, entriesRead));
         if (group.EntriesRead != entriesRead)
         {
@@ -92,7 +92,7 @@ internal static class ConsumerGroupCommands
         context.Reply.Ok();
     }
 
-    /// <summary>XGROUP DESTROY key group: 1 if there was one.</summary>
+    /// <summary>XGROUP DESTROY key group: deletes a consumer group, and replies with 1 if it existed.</summary>
     public static void Destroy(CommandContext context)
     {
         if (!TryFindGroup(context, isNeeded: false, out StreamEditor stream, out StreamGroup group))
@@ -115,7 +115,7 @@ internal static class ConsumerGroupCommands
         context.Reply.Integer(1);
     }
 
-    /// <summary>XGROUP CREATECONSUMER key group consumer: 1 if it is new.</summary>
+    /// <summary>XGROUP CREATECONSUMER key group consumer: creates a consumer, and replies with 1 if it did not exist before.</summary>
     public static void CreateConsumer(CommandContext context)
     {
         if (!TryFindGroup(context, isNeeded: true, out StreamEditor stream, out StreamGroup group))
@@ -132,7 +132,7 @@ internal static class ConsumerGroupCommands
         context.Reply.Integer(isNew ? 1 : 0);
     }
 
-    /// <summary>XGROUP DELCONSUMER key group consumer: the number of pending entries that the consumer had.</summary>
+    /// <summary>XGROUP DELCONSUMER key group consumer: deletes a consumer, and replies with the number of pending entries that it had.</summary>
     public static void DeleteConsumer(CommandContext context)
     {
         if (!TryFindGroup(context, isNeeded: true, out StreamEditor stream, out StreamGroup group))
@@ -153,7 +153,7 @@ internal static class ConsumerGroupCommands
         context.Reply.Integer(pending);
     }
 
-    /// <summary>XACK key group id…: how many were pending.</summary>
+    /// <summary>XACK key group id…: acknowledges stream entries, and replies with how many of them were pending.</summary>
     public static void Acknowledge(CommandContext context)
     {
         if (!context.TryRead(context.Args[1], DataType.Stream, out KeyValueEntry entry))
@@ -196,10 +196,12 @@ internal static class ConsumerGroupCommands
             $"ERR unknown subcommand or wrong number of arguments for '{StreamReplies.Shown(context.Args[1])}'. Try {container} HELP.");
     }
 
-    /// <summary>Redis 8 caps a group's entries-read at the number of entries ever added. Older replicas do not, so the capped value is propagated.</summary>
+    /// <summary>
+    /// Caps a consumer group's entries-read counter at the number of entries ever added to the stream, as Redis 8 does. The capped value is replicated, because
+    /// older replicas do not apply the cap.
+    /// </summary>
     /// <remarks>
-    /// On a replica, whether a consumer group's entries-read is capped depends on the master's Redis version, not on the version that the replica itself
-    /// reports.
+    /// A replica caps a consumer group's entries-read counter only if its master is Redis 8. The Redis version that the replica itself reports does not matter.
     /// </remarks>
     private static long Limited(CommandContext context, StreamView stream, long entriesRead) =>
         (context.IsReplicated ? context.Session.IsFromRedis8 : context.Settings.RepliesAsRedis8) ? Math.Min(entriesRead, stream.EntriesAdded) : entriesRead;

@@ -2,10 +2,10 @@ using AkkaKv.Keyspace.Values.Streams;
 
 namespace AkkaKv.Commands.Handlers.Streams;
 
-/// <summary>How a deletion treats an entry that consumer groups still need.</summary>
+/// <summary>How the deletion of a stream entry treats an entry that consumer groups still need.</summary>
 internal enum PendingEntryDeletionPolicy
 {
-    /// <summary>No option was given, which means <see cref="Keep"/>.</summary>
+    /// <summary>None of KEEPREF, DELREF and ACKED was given, so the deletion behaves as with <see cref="Keep"/>.</summary>
     None,
 
     /// <summary>KEEPREF: the stream entry is deleted, but its id stays in the consumer groups' pending lists.</summary>
@@ -50,7 +50,7 @@ internal static class ConsumerGroupReferences
         return false;
     }
 
-    /// <summary>Whether an id is pending in some group.</summary>
+    /// <summary>Whether a stream entry's id is in the pending list of any consumer group.</summary>
     public static bool IsPending(this StreamView stream, StreamId id)
     {
         foreach (StreamGroup group in stream.Groups)
@@ -64,7 +64,9 @@ internal static class ConsumerGroupReferences
         return false;
     }
 
-    /// <summary>Removes an id from a group's pending entries, and propagates that. False if it was not pending.</summary>
+    /// <summary>
+    /// Removes a stream entry's id from a consumer group's pending list, and propagates the removal as XACK. Returns false if the id was not pending.
+    /// </summary>
     public static bool Acknowledge(this CommandContext context, in StreamEditor stream, StreamGroup group, StreamId id)
     {
         if (!stream.Groups.RemovePending(group, id))
@@ -81,7 +83,7 @@ internal static class ConsumerGroupReferences
         return true;
     }
 
-    /// <summary>Removes an id from the pending entries of all groups, and propagates that.</summary>
+    /// <summary>Removes a stream entry's id from the pending lists of all consumer groups, and propagates each removal as XACK.</summary>
     public static void AcknowledgeEverywhere(this CommandContext context, in StreamEditor stream, StreamId id)
     {
         foreach (StreamGroup group in stream.View.Groups)

@@ -33,7 +33,9 @@ internal static class DeleteCommands
         }
     }
 
-    /// <summary>If a consumer group is given, only the stream entries that are pending in that group are affected.</summary>
+    /// <summary>
+    /// Runs XDELEX or XACKDEL for each given entry id. With a consumer group (XACKDEL), only the stream entries that are pending in that group are affected.
+    /// </summary>
     private static void DeleteAll(CommandContext context, KeyValueEntry entry, StreamGroup group, PendingEntryDeletionPolicy policy, StreamIdListArgument ids)
     {
         if (!entry.Exists)

@@ -6,7 +6,10 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>Writes XREADGROUP's reply for one stream.</summary>
 internal static class GroupReadReplies
 {
-    /// <summary>The delivery count, incremented if the entry is delivered. It saturates at the maximum, which XNACK FATAL sets.</summary>
+    /// <summary>
+    /// Returns a stream entry's delivery count, plus one if the entry is being delivered now. The count never goes beyond <c>long.MaxValue</c>, the value that
+    /// XNACK FATAL sets.
+    /// </summary>
     public static long Counted(long deliveries, bool isDelivered = true) => isDelivered && deliveries < long.MaxValue ? deliveries + 1 : deliveries;
 
     /// <summary>Whether the group has a pending entry, last delivered at or before the given time, that XREADGROUP CLAIM can take.</summary>
@@ -24,7 +27,8 @@ internal static class GroupReadReplies
     }
 
     /// <summary>
-    /// Delivers the idle pending entries (with CLAIM), then the entries that the group has not seen. All of them become pending for the consumer.
+    /// Writes XREADGROUP's reply: first, if CLAIM is given, the idle pending entries that the consumer takes over, then the entries not yet delivered to the
+    /// group. Unless NOACK is given, the new entries become pending for the consumer.
     /// </summary>
     public static void ReplyNew(
         CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group,

@@ -48,8 +48,8 @@ internal static class IdempotencyCommands
             return;
         }
 
-        // Require the stream entry to exist only if a client sent the command. The deduplication ids of an imported stream may refer to entries that have been
-        // deleted.
+        // Check that the stream entry exists only when the command comes from a client, not when it is replicated: the deduplication ids of an imported stream
+        // may refer to deleted entries.
         if (!context.IsReplicated && !stream.View.Contains(entryId))
         {
             context.Reply.Error("ERR No such message in stream"u8);
@@ -115,8 +115,8 @@ internal static class IdempotencyCommands
         IdempotencyState state = context.IdempotencyOf(stream.View);
         if (state.ProducerCount == 0)
         {
-            // Fix the stream's deduplication limits and send them to the replicas. A replica with different default limits could forget ids that the master
-            // still knows, and add a retried entry twice after a failover.
+            // Store the deduplication limits in the stream itself, and send them to the replicas. Otherwise a replica with different default limits could
+            // forget ids that the master still knows, and add a retried entry twice after a failover.
             stream.Producers.SetLimits(state.DurationSeconds, state.MaxSize);
             PropagateLimits(context, state);
         }

@@ -27,8 +27,8 @@ internal static class NackCommand
             return;
         }
 
-        // With FORCE, accept a replicated XNACK of a single id even if the stream lacks that entry, because it is propagated only if it took effect. An
-        // imported stream receives its nacked pending entries this way, including entries that were deleted.
+        // A replicated XNACK FORCE of a single id is applied even if the stream has no such entry, because XNACK is propagated only if it took effect. An
+        // imported stream receives its released pending entries this way, including those whose stream entries were deleted.
         bool isCopied = context.IsReplicated && ids.Count == 1;
         int nacked = 0;
         for (int i = 0; i < ids.Count; i++)

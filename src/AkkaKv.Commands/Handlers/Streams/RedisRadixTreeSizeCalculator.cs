@@ -14,7 +14,7 @@ internal static class RedisRadixTreeSizeCalculator
     /// <summary>The number of radix tree nodes that Redis would need for a stream's keys; 1 for an empty tree.</summary>
     public static long NodesFor(StreamNodeEnumerator keys)
     {
-        // The stack holds the radix tree's branch nodes on the path to the most recent key, each represented by its depth.
+        // This stack holds the depths of the radix tree's branch nodes on the path from the root to the last key visited.
         Span<int> branches = stackalloc int[KeySize + 1];
         int depth = 0;
         long nodes = 0;

@@ -33,7 +33,7 @@ internal readonly record struct StreamIdListArgument(int First, int Count)
         return true;
     }
 
-    /// <summary>Whether all ids are valid. If not, the error is written.</summary>
+    /// <summary>Whether all stream entry ids in the argument list are valid. If not, writes an error reply.</summary>
     public bool TryCheck(CommandContext context)
     {
         for (int i = First; i < First + Count; i++)

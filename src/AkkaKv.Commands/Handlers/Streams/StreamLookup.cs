@@ -7,7 +7,8 @@ namespace AkkaKv.Commands.Handlers.Streams;
 internal static class StreamLookup
 {
     /// <summary>
-    /// Finds the group named by argument 2 in the stream at argument 1. If it is missing or the key has another type, writes the error and returns false.
+    /// Finds the consumer group named by argument 2 in the stream whose key is argument 1. If either is missing or the key is not a stream, writes the error
+    /// and returns false.
     /// </summary>
     public static bool TryFindGroup(this CommandContext context, out StreamEditor stream, out StreamGroup group, bool countsAsRead = true)
     {

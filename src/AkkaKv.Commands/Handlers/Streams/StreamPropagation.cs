@@ -71,8 +71,8 @@ internal static class StreamPropagation
     }
 
     /// <summary>
-    /// Propagates an XSETID that set the last id below the highest deleted id, <paramref name="deletedBefore"/>. Redis 8 and Valkey refuse that. If the command
-    /// also lowers the highest deleted id, they accept it in two steps; otherwise only RESTORE can give them this state.
+    /// Replicates an XSETID that set a stream's last id below its highest deleted id, <paramref name="deletedBefore"/>, which Redis 8 and Valkey would refuse.
+    /// If the command also lowered the highest deleted id, it is sent as two XSETID commands; otherwise the whole stream must be sent with RESTORE.
     /// </summary>
     public static void PropagateIdBelowDeleted(this CommandContext context, in StreamEditor stream, StreamId deletedBefore)
     {

@@ -16,7 +16,7 @@ internal struct StreamReadRequest
     /// <summary>The maximum number of entries per stream; 0 for all.</summary>
     public long Count;
 
-    /// <summary>Whether to block if there are no entries.</summary>
+    /// <summary>Whether XREAD or XREADGROUP blocks if there are no entries to return.</summary>
     public bool Waits;
 
     /// <summary>The deadline for blocking, in Unix milliseconds.</summary>
@@ -28,7 +28,7 @@ internal struct StreamReadRequest
     /// <summary>Whether XREADGROUP has the CLAIM option, which claims idle pending entries before it reads new ones.</summary>
     public bool Claims;
 
-    /// <summary>The minimum idle time of entries to claim.</summary>
+    /// <summary>The minimum time, in milliseconds, that a pending stream entry must have been idle for XREADGROUP's CLAIM option to claim it.</summary>
     public long MinIdleMs;
 
     /// <summary>The argument index of the first stream key.</summary>
@@ -65,8 +65,8 @@ internal struct StreamReadRequest
     }
 
     /// <summary>
-    /// Parses the id after which reading starts in each stream; <see cref="StreamId.Max"/> means the group's undelivered entries. On failure the error is
-    /// written.
+    /// Parses, for each stream, the id after which reading starts; <see cref="StreamId.Max"/> stands for the entries not yet delivered to the consumer group.
+    /// On failure, writes the error reply.
     /// </summary>
     /// <param name="context">The running XREAD or XREADGROUP command.</param>
     /// <param name="ids">Receives the start id for each stream.</param>

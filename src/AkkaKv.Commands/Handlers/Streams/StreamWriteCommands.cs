@@ -271,7 +271,8 @@ internal static class StreamWriteCommands
         }
         else if (!options.HasSequence && id.Ms == lastId.Ms)
         {
-            // The client gave the stream id's millisecond part, so use the next sequence number, but never carry over into the next millisecond.
+            // XADD gave only the millisecond part of the id, and it equals that of the stream's last id. Use the next sequence number, but do not overflow into
+            // the next millisecond.
             id = lastId.Sequence < ulong.MaxValue ? new StreamId(id.Ms, lastId.Sequence + 1) : lastId;
         }
 

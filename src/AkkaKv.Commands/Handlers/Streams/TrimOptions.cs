@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// <summary>The options shared by XADD and XTRIM, MAXLEN | MINID [= | ~] threshold [LIMIT count], plus XADD's other options and its id.</summary>
 internal struct TrimOptions
 {
-    // By default, an approximate stream trim removes at most as many entries as fit in this many stream nodes, and never more than <c>DefaultEntriesMax</c>.
+    // By default, an approximate stream trim removes at most as many entries as fit in this many stream nodes, and never more than DefaultEntriesMax.
     private const long DefaultNodes = 100;
     private const long DefaultEntries = 10_000;
     private const long DefaultEntriesMax = 1_000_000;
@@ -14,7 +14,7 @@ internal struct TrimOptions
     /// <summary>The argument index of the MAXLEN or MINID threshold; 0 if the stream is not trimmed.</summary>
     public int ThresholdArgument;
 
-    /// <summary>The trim's strategy, threshold and limit.</summary>
+    /// <summary>How the stream is trimmed: the MAXLEN or MINID strategy, its threshold, and the LIMIT.</summary>
     public StreamTrimOptions Trim;
 
     /// <summary>How trimming treats entries that consumer groups still need.</summary>
@@ -23,7 +23,10 @@ internal struct TrimOptions
     /// <summary>The argument index of the producer id in XADD's IDMP or IDMPAUTO option; 0 if there is none.</summary>
     public int ProducerArgument;
 
-    /// <summary>IDMPAUTO: the idempotent id is derived from the fields. With IDMP it is the argument after the producer.</summary>
+    /// <summary>
+    /// Whether XADD has the IDMPAUTO option, which derives the idempotency id from the entry's fields. With IDMP, that id is instead the argument after the
+    /// producer id.
+    /// </summary>
     public bool DerivesIdempotentId;
 
     /// <summary>XADD's NOMKSTREAM: a missing stream is not created.</summary>

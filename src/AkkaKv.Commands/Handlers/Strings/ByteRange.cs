@@ -4,8 +4,8 @@ namespace AkkaKv.Commands.Handlers.Strings;
 internal static class ByteRange
 {
     /// <summary>
-    /// Converts start and end to positions in a value of <paramref name="length"/> units. Returns false if the range is empty. A reversed pair of negative
-    /// positions is empty, even if both lie before the start.
+    /// Converts a range's start and end to positions in a value that is <paramref name="length"/> bytes or bits long. Returns false if the range is empty. If
+    /// both are negative and start is greater than end, the range is empty, even if both would be clamped to position 0.
     /// </summary>
     public static bool TryClamp(ref long start, ref long end, long length) =>
         !(start < 0 && end < 0 && start > end) && TryClampEach(ref start, ref end, length);

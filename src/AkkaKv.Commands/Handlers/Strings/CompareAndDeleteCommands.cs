@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Strings;
 /// </summary>
 internal static class CompareAndDeleteCommands
 {
-    /// <summary>DIGEST key: null if the key is missing.</summary>
+    /// <summary>DIGEST key: replies with a hash of the string value, or null if the key is missing.</summary>
     public static void Digest(CommandContext context)
     {
         if (!context.TryReadString(context.Args[1], out KeyValueEntry entry))
@@ -28,7 +28,8 @@ internal static class CompareAndDeleteCommands
     }
 
     /// <summary>
-    /// DELEX key [IFEQ value | IFNE value | IFDEQ digest | IFDNE digest]: 1 if it was removed. Without a condition the key may have any type.
+    /// DELEX key [IFEQ value | IFNE value | IFDEQ digest | IFDNE digest]: deletes the key if the condition holds, and replies with 1 if it was deleted. Without
+    /// a condition, the key may have any type.
     /// </summary>
     public static void DeleteIf(CommandContext context)
     {
@@ -65,7 +66,7 @@ internal static class CompareAndDeleteCommands
         }
     }
 
-    /// <summary>DELIFEQ key value, Valkey's form: 1 if it was removed.</summary>
+    /// <summary>Valkey's DELIFEQ key value: deletes the key if it has the given value, and replies with 1 if it was deleted.</summary>
     public static void DeleteIfEqual(CommandContext context)
     {
         if (context.TryWriteString(context.Args[1], out KeyValueEntry entry))

@@ -10,7 +10,8 @@ namespace AkkaKv.Commands.Handlers.Strings;
 internal static class DeterministicPropagation
 {
     /// <summary>
-    /// Propagates a SET that Redis 7.0 understands, for a value stored by a newer command or option. With <paramref name="keepsExpiry"/> the time is ignored.
+    /// Propagates a newer command or option as a SET that Redis 7.0 understands. If <paramref name="keepsExpiry"/> is true, it uses KEEPTTL and ignores the
+    /// given expiry time.
     /// </summary>
     public static void Set(CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs, bool keepsExpiry)
     {

@@ -26,13 +26,13 @@ internal struct IncrementRequest
     /// <summary>The argument index of INCREX's UBOUND value; 0 if there is none.</summary>
     public int UpperArgument { get; private set; }
 
-    /// <summary>SATURATE: a result beyond a bound becomes that bound.</summary>
+    /// <summary>Whether INCREX has the SATURATE option, which clamps an out-of-range result to the nearest bound.</summary>
     public bool Saturates { get; private set; }
 
-    /// <summary>ENX: a key that has an expiry keeps it.</summary>
+    /// <summary>Whether INCREX has the ENX option, with which a key that already has an expiry keeps it.</summary>
     public bool KeepsOldExpiry { get; private set; }
 
-    /// <summary>The expiry option: a time, PERSIST or none.</summary>
+    /// <summary>INCREX's expiry option: an expiry time, PERSIST, or none.</summary>
     public StringOptions Expiry { get; private set; }
 
     /// <summary>Parses INCREX's options. On failure, writes the error and returns false.</summary>
@@ -79,7 +79,7 @@ internal struct IncrementRequest
         return true;
     }
 
-    /// <summary>Parses an option and its number. Returns the error, or an empty span on success.</summary>
+    /// <summary>Parses an INCREX option that takes a value, such as BYINT or LBOUND. Returns the error message, or an empty span on success.</summary>
     private ReadOnlySpan<byte> ReadPair(CommandContext context, int i)
     {
         if (!_hasIncrement && (context.IsWord(i, "BYINT"u8) || context.IsWord(i, "BYFLOAT"u8)))

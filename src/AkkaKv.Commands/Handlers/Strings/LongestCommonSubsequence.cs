@@ -8,8 +8,8 @@ public readonly record struct LcsMatchRange(int FirstStart, int FirstEnd, int Se
 }
 
 /// <summary>
-/// LCS: the classic table of (n+1)*(m+1) lengths, walked back from its end. Where two longest subsequences exist the walk prefers to
-/// step back in the second string, so the answer is the one that Redis gives.
+/// Computes the longest common subsequence for LCS by backtracking through the classic (n+1)*(m+1) table of lengths. On a tie it steps back in the second
+/// string, so that the result matches Redis's.
 /// </summary>
 public sealed class LongestCommonSubsequence
 {

@@ -58,7 +58,10 @@ internal static class ReadCommands
             : default);
     }
 
-    /// <summary>Replies with the first key's value, or null. If the key is not a string, writes the error and returns false.</summary>
+    /// <summary>
+    /// Replies with the string value of the key in the command's first argument, or with null if the key is missing. If the key holds another type, writes an
+    /// error reply and returns false.
+    /// </summary>
     internal static bool TryReplyValue(CommandContext context)
     {
         if (!context.TryReadString(context.Args[1], out KeyValueEntry entry))

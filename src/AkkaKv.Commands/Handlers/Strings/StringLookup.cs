@@ -76,7 +76,8 @@ internal static class StringLookup
     }
 
     /// <summary>
-    /// Like <see cref="ReplaceString"/> for a key that was not looked up yet. If it has expired, its removal is published first, as for any other access.
+    /// Like <see cref="ReplaceString"/>, but for a key that has not been looked up yet. If the key has expired, its removal is published first, as on any other
+    /// access.
     /// </summary>
     public static KeyValueEntry OverwriteString(this CommandContext context, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long expireAtMs)
     {
@@ -112,7 +113,7 @@ internal static class StringLookup
     public static void ReplyInvalidExpiry(this CommandContext context) =>
         context.Reply.Error($"ERR invalid expire time in '{context.Row.FullName}' command");
 
-    /// <summary>Whether an entry is a string or missing. If it has another type, writes the error.</summary>
+    /// <summary>Returns true if the key holds a string or does not exist. Otherwise writes the WRONGTYPE error.</summary>
     public static bool IsStringOrMissing(this CommandContext context, KeyValueEntry entry)
     {
         if (!entry.Exists || entry.Type == DataType.String)

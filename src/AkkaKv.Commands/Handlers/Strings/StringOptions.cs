@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.Strings;
 [Flags]
 public enum StringOptionFlags
 {
-    /// <summary>No option was given.</summary>
+    /// <summary>The SET, MSETEX or GETEX command has no options.</summary>
     None = 0,
 
     /// <summary>NX: only if the key does not exist.</summary>
@@ -53,7 +53,7 @@ public enum StringOptionFlags
 /// <summary>The options of SET (from argument 3), GETEX (from argument 2) and MSETEX (after its values).</summary>
 /// <param name="Flags">The options that were given.</param>
 /// <param name="ExpiryArgument">The argument index of the time after EX, PX, EXAT or PXAT; 0 if there is none.</param>
-/// <param name="ComparedArgument">The index of the value or digest after IFEQ and its relatives; 0 if there is none.</param>
+/// <param name="ComparedArgument">The argument index of the value or digest after IFEQ, IFNE, IFDEQ or IFDNE; 0 if there is none.</param>
 public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryArgument, int ComparedArgument = 0)
 {
     private const StringOptionFlags AnyComparison =
@@ -62,7 +62,7 @@ public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryA
     private const StringOptionFlags AnyTime =
         StringOptionFlags.Seconds | StringOptionFlags.Milliseconds | StringOptionFlags.AtSeconds | StringOptionFlags.AtMilliseconds;
 
-    /// <summary>Whether an expiry was given.</summary>
+    /// <summary>Whether the command has an EX, PX, EXAT or PXAT option.</summary>
     public bool HasExpiry => ExpiryArgument != 0;
 
     /// <summary>Whether the expiry was given as a point in time.</summary>
@@ -71,18 +71,22 @@ public readonly record struct StringOptions(StringOptionFlags Flags, int ExpiryA
     /// <summary>Whether the expiry was given in seconds.</summary>
     public bool ExpiryIsInSeconds => (Flags & (StringOptionFlags.Seconds | StringOptionFlags.AtSeconds)) != 0;
 
-    /// <summary>Whether <paramref name="flag"/> was given.</summary>
+    /// <summary>Whether the command has the option <paramref name="flag"/>.</summary>
     public bool Has(StringOptionFlags flag) => (Flags & flag) != 0;
 
-    /// <summary>Reads SET's options; false is Redis's "syntax error". A repeated option counts once, its last number is taken.</summary>
+    /// <summary>
+    /// Parses SET's options; returns false where Redis replies "syntax error". An option may be repeated, in which case its last value applies.
+    /// </summary>
     public static bool TryParseSet(in RequestArguments arguments, out StringOptions options) =>
         TryParse(arguments, 3, forSet: true, mixesTimes: false, out options);
 
-    /// <summary>Reads GETEX's options; false is Redis's "syntax error".</summary>
+    /// <summary>Parses GETEX's options; returns false where Redis replies "syntax error".</summary>
     public static bool TryParseGetEx(in RequestArguments arguments, out StringOptions options) =>
         TryParse(arguments, 2, forSet: false, mixesTimes: false, out options);
 
-    /// <summary>Reads MSETEX's options, which are SET's without GET and comparisons; false is Redis's "syntax error".</summary>
+    /// <summary>
+    /// Parses MSETEX's options, which are those of SET except GET and the comparisons such as IFEQ. Returns false where Redis replies "syntax error".
+    /// </summary>
     /// <param name="arguments">The arguments of MSETEX.</param>
     /// <param name="first">The index of the first option, which follows the last key-value pair.</param>
     /// <param name="mixesTimes">

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.TDigests;
 
-/// <summary>The TDIGEST commands that read.</summary>
+/// <summary>The read-only TDIGEST commands.</summary>
 internal static class TDigestReadCommands
 {
     private const long RankInEmptyDigest = -2;
@@ -137,8 +137,7 @@ internal static class TDigestReadCommands
             return (value > digest.Max) == reverse ? RankBeforeFirst : total;
         }
 
-        // Round a rank that ends in .5 towards the end from which ranks are counted (the minimum, or the maximum in reverse), so that the first observation has
-        // rank 0.
+        // Round a t-digest rank that ends in .5 towards the minimum, or towards the maximum for a reverse rank, so that the first observation has rank 0.
         double below = digest.FractionBelow(value) * total;
         long whole = (long)below;
         return reverse ? total - whole - (below - whole >= 0.5 ? 1 : 0) : whole + (below - whole > 0.5 ? 1 : 0);

@@ -85,8 +85,8 @@ internal static class TDigestWriteCommands
             return;
         }
 
-        // It is safe to collect the entries of several keys here. A lookup that deletes an expired key invalidates the earlier entries, but the command then
-        // fails because that key is missing.
+        // It is safe to keep the keyspace entries of earlier keys while looking up later ones. A lookup that deletes an expired key does invalidate them, but
+        // the command then fails anyway, because that key is missing.
         using var room = new PooledBuffer<KeyValueEntry>(1 + (int)count);
         room.Span[0] = target;
         (int highest, long bytes) = (0, 0);

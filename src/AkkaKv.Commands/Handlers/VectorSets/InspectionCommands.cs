@@ -54,7 +54,7 @@ internal static class InspectionCommands
         context.ReplyField("max-level"u8, set.MaxLevel);
         context.ReplyField("attributes-count"u8, set.AttributeCount);
 
-        // Redis gives each vector set a unique id for its threads. Our sets have none, so the id is 0.
+        // Redis gives each vector set a unique id, which its background threads use. AkkaKv has no such id, so VINFO reports 0.
         context.ReplyField("vset-uid"u8, 0);
         context.ReplyField("hnsw-max-node-uid"u8, set.Insertions);
     }

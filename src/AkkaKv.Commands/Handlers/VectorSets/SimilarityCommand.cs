@@ -38,7 +38,7 @@ internal static class SimilarityCommand
             return;
         }
 
-        // The set's size bounds the memory of a search, whatever COUNT and EF say.
+        // Cap COUNT and EF at the vector set's size, so that huge values cannot inflate the memory that a search uses.
         int count = (int)Math.Min(options.Count, set.Count);
         var limits = new VectorSearchLimits(
             count, (int)Math.Clamp(options.Ef, count, set.Count),
@@ -158,7 +158,7 @@ internal static class SimilarityCommand
         return isScores || isAttributes || isTruth || context.IsWord(index, "NOTHREAD"u8);
     }
 
-    /// <summary>Parses an option and its value. On failure, writes the error and returns false.</summary>
+    /// <summary>Parses a VSIM option that takes a value. On failure, writes the error reply and returns false.</summary>
     private static bool TryReadValue(CommandContext context, int index, ref SimilarityOptions options)
     {
         if (context.IsOption(index, "COUNT"u8))

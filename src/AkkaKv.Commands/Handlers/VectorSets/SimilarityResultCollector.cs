@@ -11,8 +11,8 @@ internal readonly record struct SimilaritySearchMatch(byte[] Name, float Distanc
 /// </summary>
 internal sealed class SimilarityResultCollector(int countMax, SimilarityOptions options) : IMatchCollector
 {
-    // The matches are ordered by the bitwise complement of their rank, so that the farthest is dequeued first. The queue and the name set are preallocated,
-    // because resizing them would make one step of the incremental search too slow.
+    // The search results so far, queued by the bitwise complement of their distance rank, so that the farthest is dequeued first. This queue and the set of
+    // result names are preallocated, because a resize would make one step of the incremental search too slow.
     private readonly PriorityQueue<SimilaritySearchMatch, long> _matches = new(countMax);
     private readonly HashSet<byte[]> _names = new(countMax, ByteKeyComparer.Instance);
 

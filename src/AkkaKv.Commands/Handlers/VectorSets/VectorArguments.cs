@@ -42,7 +42,7 @@ internal static class VectorArguments
         return squaredLength <= SquaredLengthMax;
     }
 
-    /// <summary>Whether the argument is this option and a value follows it.</summary>
+    /// <summary>Whether the argument at the index is the named option and is followed by a value.</summary>
     public static bool IsOption(this CommandContext context, int index, ReadOnlySpan<byte> name) =>
         index + 1 < context.Args.Count && context.IsWord(index, name);
 

@@ -21,7 +21,9 @@ internal sealed class VectorCommandScratchBuffers
     /// <summary>The ranks that VRANDMEMBER has drawn.</summary>
     public HashSet<int> Drawn { get; } = [];
 
-    /// <summary>Returns the reused buffer for a command's input vector. A command can use one at a time.</summary>
+    /// <summary>
+    /// Returns the reusable buffer for a command's input vector. Each call returns the same memory, so a command can use only one such vector at a time.
+    /// </summary>
     public Span<float> Vector(int dimensions) => Room(ref _input, dimensions);
 
     public Span<float> Project(ReadOnlySpan<float> vector, int dimensions)

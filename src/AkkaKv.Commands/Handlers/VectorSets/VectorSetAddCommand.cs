@@ -6,8 +6,8 @@ using AkkaKv.Keyspace.Vectors;
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
 /// <summary>
-/// VADD key [REDUCE dimensions] FP32|VALUES vector element [option …]. It is propagated as it came, since nothing in it is random. Unlike in Redis, that
-/// includes a VADD of an element that exists.
+/// VADD key [REDUCE dimensions] FP32|VALUES vector element [option …]. The command is deterministic, so it is propagated unchanged. Unlike in Redis, it is
+/// propagated even if the element already exists.
 /// </summary>
 internal static class VectorSetAddCommand
 {
@@ -110,7 +110,7 @@ internal static class VectorSetAddCommand
 
     private static bool MayCreate(CommandContext context, VectorSetParameters shape)
     {
-        // Only the projection's size can be invalid here; the set's other parameters were checked during parsing.
+        // The only parameter of the new vector set that can be invalid here is the size of its REDUCE projection; the others were checked during parsing.
         if (!shape.IsValid)
         {
             context.Reply.Error(

@@ -8,8 +8,8 @@ namespace AkkaKv.Commands.Search.Shards;
 internal static class RoutedSearchRequests
 {
     /// <summary>
-    /// Whether a router has sent the request to all shards. A router does not know the names from <c>rename-command</c>, and sends a renamed command to just
-    /// one shard.
+    /// Whether a router has sent this search request to all shards. False for a command renamed with <c>rename-command</c>: the router does not know the new
+    /// name, and so sends it to just one shard.
     /// </summary>
     public static bool IsFromRouter(CommandContext context) =>
         context is { Session.IsRouted: true, IsInTransaction: false, IsInScript: false } && context.IsWord(0, context.Row.NameBytes.Span);

@@ -19,7 +19,7 @@ internal sealed class SearchedSlots
     private readonly IReadOnlyList<SlotSpan> _spans;
     private SlotMap _checkedMap;
 
-    /// <exception cref="SearchException">Another master may still serve some of the slots to search.</exception>
+    /// <exception cref="SearchException">The ownership of some of the hash slots to search is changing, so another master may still serve them.</exception>
     public SearchedSlots(ClusterState cluster, long monotonicMs)
     {
         SlotMap map = RequireAny(cluster);

@@ -2,13 +2,14 @@ namespace AkkaKv.Commands.Search.Shards;
 
 /// <summary>The protocol by which a router asks each shard's master for its part of an FT.SEARCH or FT.AGGREGATE query.</summary>
 /// <remarks>
+/// The router wraps the client's command in a request for one stage of the query:
 /// <code>
 /// FT.SEARCH index @@shard stage fingerprint count input… FT.SEARCH index query…
 /// </code>
-/// The request is a form of the client's own command, so it passes the same checks and needs the same permissions, whether or not the router is trusted. Forged
-/// inputs change only the sender's own reply. <see cref="Merge"/> is answered as the client's request is. The other stages are answered by four values: the
-/// fingerprint of the index's definition (empty without the index), the stage that follows, the slots that were searched, and the input for that stage or an
-/// error.
+/// The request has the same command name as the client's, so it passes the same checks and needs the same permissions, whether or not the router is trusted. A
+/// client that forges such a request can falsify only its own reply. The <see cref="Merge"/> stage returns the reply for the client. The other stages return
+/// four values: the fingerprint of the index's definition (empty if the master lacks the index), the name of the next stage, the hash slots that were searched,
+/// and either the input for the next stage or an error.
 /// </remarks>
 public static class ShardQueryProtocol
 {
@@ -23,12 +24,16 @@ public static class ShardQueryProtocol
     /// </summary>
     public const string Begin = "BEGIN";
 
-    /// <summary>The scoring stage of a sharded query: the master gets the text statistics of all shards and returns its partial result.</summary>
+    /// <summary>
+    /// The scoring stage of a search query over several shards. Each master receives the text statistics of all shards, and returns its partial result.
+    /// </summary>
     public const string Score = "SCORE";
 
     /// <summary>The last stage of a sharded query: one master gets the partial results of all shards and returns the client's reply.</summary>
     public const string Merge = "MERGE";
 
-    /// <summary>The number of arguments that precede the inputs in a router's request for a query stage.</summary>
+    /// <summary>
+    /// The number of fixed arguments at the start of a router's request for one stage of a sharded search query. The data for that stage follows them.
+    /// </summary>
     public const int HeadCount = 6;
 }

@@ -17,7 +17,7 @@ internal sealed record ShardQueryStageRequest(string Name, string Fingerprint, R
 
     private const int FingerprintBytes = 16;
 
-    /// <summary>The argument index at which the client's own request begins inside the router's request.</summary>
+    /// <summary>The index of the argument at which the client's original search request starts within the router's request to a shard.</summary>
     public int RequestAt => ShardQueryProtocol.HeadCount + Inputs.Length;
 
     /// <summary>Parses a router's request for one query stage; null if the running command is a whole query.</summary>

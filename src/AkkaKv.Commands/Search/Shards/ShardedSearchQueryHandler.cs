@@ -18,7 +18,8 @@ internal delegate IQueryRequest RequestReader(CommandContext context, in Request
 internal static class ShardedSearchQueryHandler
 {
     /// <summary>
-    /// The size limit for a shard's partial query result. The router and the merging master each hold the partial results of all shards, more than once.
+    /// The size limit for one shard's partial result of a search query. It is needed because the router and the master that merges the results each hold
+    /// several copies of all shards' results.
     /// </summary>
     private const long PartBytesMax = 256 * 1024 * 1024;
 

@@ -18,7 +18,10 @@ public readonly unsafe struct BloomEditor
 
     private BloomFilterHeader* Root => (BloomFilterHeader*)_location.Address;
 
-    /// <summary>Each layer has half the error rate of the one before, so that their sum stays below the rate that was asked for.</summary>
+    /// <summary>
+    /// The parameters of the Bloom filter's next layer. Each layer has half the error rate of the one before, so that the sum of the rates stays below the
+    /// requested error rate.
+    /// </summary>
     private BloomLayer NextLayer
     {
         get

@@ -9,7 +9,9 @@ internal enum BloomOptions : uint
 {
     None = 0,
 
-    /// <summary>The size of a Bloom filter's layer is not rounded up to a power of two. Only filters of early RedisBloom versions lack this option.</summary>
+    /// <summary>
+    /// The Bloom filter option that keeps layer sizes from being rounded up to a power of two. Only filters created by early RedisBloom versions lack it.
+    /// </summary>
     ExactSize = 1,
 
     /// <summary>Items are hashed to 64 bits instead of 32. Only Bloom filters of early RedisBloom versions lack this option.</summary>

@@ -9,7 +9,7 @@ public struct BloomLayer
 {
     internal const int Length = 53;
 
-    // Redis's roundings of ln 2 and its square. More digits would change the size of some filters.
+    // ln 2 and its square, rounded as in Redis. More digits would make some Bloom filters differ in size from Redis's.
     private const double Ln2 = 0.693147180559945;
     private const double Ln2Squared = 0.480453013918201;
 
@@ -53,7 +53,9 @@ public struct BloomLayer
         && Hashes is > 0 and <= HashesMax && Hashes == Math.Ceiling(Ln2 * BitsPerItem)
         && Capacity is > 0 and <= CapacityMax && Items <= Capacity;
 
-    /// <summary>Describes an empty Bloom layer, sized as in Redis. Its byte count is 0 if it cannot be built.</summary>
+    /// <summary>
+    /// Computes the parameters of an empty Bloom filter layer, sized as in Redis. The result has a size of 0 bytes if the layer would be too large.
+    /// </summary>
     internal static BloomLayer For(double capacity, double errorRate, BloomOptions options)
     {
         var bitsPerItem = -(Math.Log(errorRate) / Ln2Squared);

@@ -69,7 +69,8 @@ internal unsafe struct BloomLayerBitAccessor(BloomLayer layer)
     }
 
     /// <summary>
-    /// The remainder of <paramref name="hash"/> by the number of bits, without a division (Barrett reduction). The estimated quotient is at most one too small.
+    /// Computes <paramref name="hash"/> modulo the Bloom filter layer's number of bits without a division, by Barrett reduction. The estimated quotient is at
+    /// most one too small.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly ulong PositionOf(ulong hash)

@@ -2,7 +2,7 @@ using AkkaKv.Keyspace.Values.Sketches;
 
 namespace AkkaKv.Keyspace.Values.CountMinSketches;
 
-/// <summary>A sketch that takes part in a merge, and the factor of its counters.</summary>
+/// <summary>A source count-min sketch of a merge, and the weight by which its counters are multiplied.</summary>
 public readonly record struct SketchMergeSource(KeyValueEntry Entry, long Weight);
 
 /// <summary>Modifies a count-min sketch in place. The sketch's size never changes, so references to its keyspace entry stay valid.</summary>
@@ -46,8 +46,8 @@ public readonly ref struct CountMinEditor
     }
 
     /// <summary>
-    /// Replaces the content by the weighted sum of sketches of the same dimensions, which may include this one. False, and nothing changed, if a
-    /// counter or the total would be negative or too large.
+    /// Replaces this count-min sketch with the weighted sum of the source sketches, which have the same dimensions and may include this sketch. Returns false,
+    /// and changes nothing, if a counter or the total would be negative or overflow.
     /// </summary>
     public bool TryMerge(ReadOnlySpan<SketchMergeSource> sources)
     {

@@ -45,7 +45,9 @@ public readonly ref struct CountMinView
     /// <summary>The size in bytes of a count-min sketch with these dimensions, which must be within the limits.</summary>
     public static int SizeOf(int width, int depth) => CountMinHeader.Size + (width * depth * sizeof(uint));
 
-    /// <summary>The estimated count of an item, which is never too low unless it is <see cref="uint.MaxValue"/>.</summary>
+    /// <summary>
+    /// The count-min sketch's estimate of an item's count. It is never below the true count, unless it has saturated at <see cref="uint.MaxValue"/>.
+    /// </summary>
     public uint Estimate(ReadOnlySpan<byte> item)
     {
         var least = uint.MaxValue;

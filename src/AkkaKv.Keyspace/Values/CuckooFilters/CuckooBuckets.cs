@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
-/// <summary>An item's fingerprint, and a hash whose low bits select the first of its two buckets in any layer.</summary>
+/// <summary>An item as a cuckoo filter sees it: its fingerprint, and a hash whose low bits select the first of its two buckets in each sub-filter.</summary>
 internal readonly record struct CuckooItem(byte Fingerprint, ulong Home)
 {
     /// <summary>
@@ -36,7 +36,10 @@ internal readonly unsafe struct CuckooBuckets(uint count, int size)
         return slot != null ? slot : FindIn(At(data, item.Alternative), content);
     }
 
-    /// <summary>How often the item's fingerprint occurs in its two buckets. As in Redis, it counts twice if both are the same bucket.</summary>
+    /// <summary>
+    /// Counts the occurrences of an item's fingerprint in its two cuckoo filter buckets. As in Redis, each occurrence counts twice if the two buckets are the
+    /// same.
+    /// </summary>
     public int CountOf(byte* data, CuckooItem item) =>
         new ReadOnlySpan<byte>(At(data, item.Home), size).Count(item.Fingerprint) + new ReadOnlySpan<byte>(At(data, item.Alternative), size)
             .Count(item.Fingerprint);

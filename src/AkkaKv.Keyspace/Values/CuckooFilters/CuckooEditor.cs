@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values.CuckooFilters;
 /// </summary>
 public readonly unsafe struct CuckooEditor
 {
-    // A cuckoo filter tries to empty and free its newest layer once the deletions exceed this fraction of its remaining items.
+    // A cuckoo filter tries to empty and free its newest sub-filter once the number of deletions exceeds this fraction of the number of remaining items.
     private const double CompactedFromShare = 0.1;
 
     private readonly ValueLocation _location;
@@ -110,7 +110,8 @@ public readonly unsafe struct CuckooEditor
     }
 
     /// <summary>
-    /// Overwrites the cuckoo filter's buckets at an offset with a loaded chunk, which must fit into what <see cref="CuckooView.DataFrom"/> returns.
+    /// Copies a chunk from CF.LOADCHUNK into the cuckoo filter's buckets at a byte offset. The chunk must not be longer than what
+    /// <see cref="CuckooView.DataFrom"/> returns for that offset.
     /// </summary>
     public void Overwrite(long offset, ReadOnlySpan<byte> chunk)
     {

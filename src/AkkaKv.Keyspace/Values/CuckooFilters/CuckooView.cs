@@ -14,7 +14,7 @@ internal struct CuckooFilterHeader(CuckooHeader header)
     public ushort Expansion = header.Expansion;
 }
 
-/// <summary>Reads a cuckoo filter in place. Valid as long as its entry.</summary>
+/// <summary>A read-only view of a cuckoo filter. It is valid only as long as the keyspace entry that holds the filter.</summary>
 public readonly unsafe struct CuckooView
 {
     private readonly CuckooFilterHeader* _root;

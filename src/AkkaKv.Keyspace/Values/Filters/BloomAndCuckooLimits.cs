@@ -18,10 +18,12 @@ public static class BloomAndCuckooLimits
     /// <summary>The largest filter capacity that a command may ask for, as in Redis.</summary>
     public const int CapacityMax = 1 << 30;
 
-    /// <summary>The largest factor between the sizes of two layers that a command may ask for, as in Redis.</summary>
+    /// <summary>
+    /// The largest EXPANSION (the size ratio of a new sub-filter to the previous one) that a Bloom or cuckoo filter command accepts, as in Redis.
+    /// </summary>
     public const int ExpansionMax = 32768;
 
-    /// <summary>Bytes of one chunk of SCANDUMP, as in Redis.</summary>
+    /// <summary>The maximum size in bytes of one chunk of a Bloom or cuckoo filter that SCANDUMP returns, as in Redis.</summary>
     public const int ChunkBytesMax = 16 * 1024 * 1024;
 
     /// <summary>

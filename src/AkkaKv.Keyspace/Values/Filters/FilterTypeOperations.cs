@@ -16,7 +16,7 @@ internal abstract unsafe class FilterTypeOperations<TShape>(string moduleName, i
     // several copies of its payload.
     private const int MovedChunkBytes = 1024 * 1024;
 
-    /// <summary>The name of the command that loads a filter's header or one chunk of its data.</summary>
+    /// <summary>The name of the command that loads a Bloom or cuckoo filter's header, or one chunk of its data.</summary>
     protected abstract ReadOnlySpan<byte> LoadCommand { get; }
 
     public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget)

@@ -31,7 +31,7 @@ public readonly unsafe ref struct HashEditor
 
     private ExpiringHashTable ExpiringTable => new((ExpiringHashHeader*)_location.Address, _location.Heap, _location.Hasher);
 
-    /// <summary>Gives a field a value, and takes its expiry away. Returns whether the field is new.</summary>
+    /// <summary>Sets a hash field's value and removes the field's expiry. Returns whether the field is new.</summary>
     public bool Set(ReadOnlySpan<byte> field, ReadOnlySpan<byte> value) => Set(field, value, keepsExpiry: false);
 
     /// <summary>Sets a hash field's value. Returns whether the field is new.</summary>
@@ -270,7 +270,10 @@ public readonly unsafe ref struct HashEditor
         return true;
     }
 
-    /// <summary>Updates the database's index of field expiries. A hash without expiring fields becomes an ordinary hash again.</summary>
+    /// <summary>
+    /// Updates the database's index of field expiries after a hash has changed. If the hash has no expiring fields left, converts it back to the ordinary
+    /// encoding.
+    /// </summary>
     private void EndExpiringChange(long nextBefore)
     {
         var next = View.NextFieldExpiryMs;

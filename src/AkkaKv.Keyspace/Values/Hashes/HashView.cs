@@ -13,7 +13,7 @@ public readonly unsafe ref struct HashView
     // A timestamp earlier than any expiry, used as the current time so that no hash field counts as expired.
     private const long BeforeAll = long.MinValue;
 
-    // How many random draws may hit expired fields before falling back to a linear scan.
+    // How many random picks of a hash field may hit expired fields before the hash is scanned for a live one instead.
     private const int DrawsAtRandom = 16;
 
     private readonly EntryBlock _block;

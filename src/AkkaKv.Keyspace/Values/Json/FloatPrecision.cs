@@ -19,7 +19,7 @@ public enum FloatPrecision
     F64,
 }
 
-/// <summary>Rounds to a <see cref="FloatPrecision"/>.</summary>
+/// <summary>Rounds JSON numbers to a floating-point precision (<see cref="FloatPrecision"/>).</summary>
 internal static class FloatRounding
 {
     /// <summary>Rounds a value to a float precision, with ties to even; the result is infinite if the value is beyond that precision's range.</summary>

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>The binary form of a JSON value: one tag byte, then its content. It exists only in memory; files have Redis's forms.</summary>
+/// <summary>The in-memory binary encoding of a JSON value: one tag byte, then the content. It is never written to files, which use Redis's formats.</summary>
 /// <remarks>
 /// A <i>packed</i> value is one run of bytes without addresses. A packed array holds its elements one after the other, and a packed object its names and values
 /// in turn. A stored container of more than <see cref="PackedMax"/> bytes is a <see cref="JsonContainerTableHeader"/> instead, which has a <i>cell</i> of
@@ -44,13 +44,13 @@ internal static unsafe class JsonBinaryFormat
     public const byte ObjectTable = 0xCC;
 
     /// <summary>
-    /// The tag of a JSON decimal, to which a scale of 0 to <see cref="DecimalScaleMax"/> is added. The value is a 32-bit integer divided by that power of ten.
-    /// Prices and coordinates would take more room as doubles than as text.
+    /// The base tag byte for a JSON decimal number; the tag is this value plus a scale from 0 to <see cref="DecimalScaleMax"/>. The number is a 32-bit integer
+    /// divided by 10^scale. This form exists because prices and coordinates would take more room as doubles than as text.
     /// </summary>
     public const byte Decimal = 0xD0;
     public const int DecimalScaleMax = 15;
 
-    // The tag bytes of a JSON string, array and object. The tag is followed by the content length: 16 bits, or 32 bits if the tag has the <c>Wide</c> flag.
+    // The tag bytes of a JSON string, array and object. The tag is followed by the content length: 16 bits, or 32 bits if the tag has the Wide flag.
     public const byte String = 0xE0;
     public const byte Array = 0xE1;
     public const byte Object = 0xE2;
@@ -119,11 +119,17 @@ internal static unsafe class JsonBinaryFormat
 
     public static bool IsPackedContainer(byte* value) => (*value & ~Wide) is Array or Object;
 
-    /// <summary>The address of a cell's JSON value: the separate block (box) if the cell has one, otherwise the cell itself.</summary>
+    /// <summary>
+    /// Returns the address of the JSON value that a fixed-size cell represents: the separately allocated copy if the value is boxed, and otherwise the cell
+    /// itself.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static byte* Unbox(byte* cell) => *cell == Box ? BlockOf(cell) : cell;
 
-    /// <summary>The address of the separate block (a box or a table) that a JSON cell refers to.</summary>
+    /// <summary>
+    /// The address stored in a fixed-size JSON cell. It points to separately allocated memory that holds either one encoded value or the children of a large
+    /// array or object.
+    /// </summary>
     public static byte* BlockOf(byte* cell) => (byte*)(Read<ulong>(cell) & ((1UL << AddressBits) - 1));
 
     /// <summary>

@@ -22,7 +22,10 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, LargeJsonHea
         }
     }
 
-    /// <summary>Converts a packed JSON array or object to a table of its children, and stores the table in an unused cell.</summary>
+    /// <summary>
+    /// Converts a JSON array or object from its packed encoding to a table of its children, and stores the table in <paramref name="cell"/>, which must be
+    /// unused.
+    /// </summary>
     public void StoreAsTable(byte* cell, JsonValue container)
     {
         var table = CreateTable(cell, JsonContainerTableHeader.Empty(container.Kind == JsonKind.Object, container.Count));
@@ -223,7 +226,10 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, LargeJsonHea
         return table;
     }
 
-    /// <summary>Reserves room for a packed JSON value: in the unused cell itself if it fits, otherwise in a separate block (a box).</summary>
+    /// <summary>
+    /// Reserves room for a packed JSON value. The value goes in the given unused table cell if it fits, and otherwise in a separate memory block to which the
+    /// cell points.
+    /// </summary>
     private byte* Reserve(byte* cell, int size) => size <= JsonBinaryFormat.CellSize ? cell : Allocate(cell, JsonBinaryFormat.Box, size);
 
     private byte* Allocate(byte* cell, byte tag, long size)

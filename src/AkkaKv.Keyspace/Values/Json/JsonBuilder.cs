@@ -134,8 +134,8 @@ internal sealed unsafe class JsonBuilder
     }
 
     /// <summary>
-    /// Shifts the bytes of a JSON value, which begin at <paramref name="start"/>, to make room for a header of the given size in front of them. Returns a
-    /// pointer to the header.
+    /// Makes room for a header of the given size by shifting the JSON value's content, which begins at <paramref name="start"/>. Returns a pointer to the
+    /// header.
     /// </summary>
     private byte* ResizeHead(int start, int headSize, out int length)
     {
@@ -169,7 +169,7 @@ internal sealed unsafe class JsonBuilder
             return;
         }
 
-        // The object's members, with duplicate names merged, are written to the buffer after the object and then moved back to replace the original members.
+        // Append a copy of the JSON object's members, with duplicate names merged, to the buffer. Then move that copy over the original members.
         _bytes.Reserve(end - start);
         for (var name = start; name < end; name = Behind(Behind(name)))
         {

@@ -15,8 +15,8 @@ public readonly unsafe struct JsonChild
     }
 
     /// <summary>
-    /// The child's position in its parent, one step of a location for <see cref="JsonEditor"/>. For an array element it is the index. Positions of object
-    /// members ascend, but may have gaps.
+    /// The position of an element or member in its JSON array or object; <see cref="JsonEditor"/> locates a value by a sequence of such positions. For an array
+    /// element it is the index. Positions of object members ascend, but may have gaps.
     /// </summary>
     public int Position { get; }
 
@@ -59,7 +59,7 @@ public unsafe struct JsonChildEnumerator
         }
     }
 
-    /// <summary>The child that <see cref="MoveNext"/> has reached.</summary>
+    /// <summary>The current JSON array element or object member, as reached by <see cref="MoveNext"/>.</summary>
     public readonly JsonChild Current => new(_position, _name, _value);
 
     /// <summary>Advances to the next array element or object member; false at the end.</summary>

@@ -4,8 +4,9 @@ using AkkaKv.Keyspace.Table;
 namespace AkkaKv.Keyspace.Values.Json;
 
 /// <summary>
-/// The header of a large array or object. Its rows follow: one cell for an element, two for a member's name and value. An object then has a linear-probing hash
-/// index of row numbers plus one. A removed member leaves a vacant row, so that the others keep their order and index slots.
+/// The header of the table that stores a large JSON array or object. The rows follow it: one encoded value per array element, or a name and a value per object
+/// member. An object's rows are followed by a linear-probing hash index that stores row numbers plus one. A removed member leaves a vacant row, so that the
+/// other members keep their order and their index entries.
 /// </summary>
 internal unsafe struct JsonContainerTableHeader
 {
@@ -19,7 +20,9 @@ internal unsafe struct JsonContainerTableHeader
     /// <summary>The number of elements of the JSON array, or of members of the JSON object.</summary>
     public int Count;
 
-    /// <summary>The number of table rows in use, including those left vacant by removed members.</summary>
+    /// <summary>
+    /// The number of rows in use in the table that stores a large JSON array or object, including rows left vacant by removed object members.
+    /// </summary>
     public int Rows;
 
     /// <summary>The number of rows that fit into the JSON table's block.</summary>

@@ -8,14 +8,14 @@ namespace AkkaKv.Keyspace.Values.Json;
 internal unsafe ref struct JsonEditTarget
 {
     /// <summary>
-    /// Points to the fixed-size cell, in the innermost large JSON array or object, that holds or contains the edited value. Null if the whole document is
-    /// stored as one contiguous byte sequence.
+    /// A large JSON array or object has one fixed-size cell per child. This points to the innermost such cell that holds or contains the edited value; null if
+    /// the whole document is stored contiguously.
     /// </summary>
     public byte* Cell;
 
     /// <summary>
-    /// The start of the contiguously stored JSON data that the edit falls in: the value in <see cref="Cell"/>, or the whole document if it is stored
-    /// contiguously. It is either the edited <see cref="Value"/> itself, or an array or object that contains it.
+    /// The start of the contiguous JSON bytes that contain the edited <see cref="Value"/>, or are that value. These bytes are the value in <see cref="Cell"/>,
+    /// or the whole document if it is stored contiguously.
     /// </summary>
     public byte* Outer;
 
@@ -55,8 +55,8 @@ internal unsafe ref struct JsonEditTarget
     }
 
     /// <summary>
-    /// The address at which a child of a packed JSON array or object begins, including a member's name. For the position after the last child, it is the
-    /// container's end.
+    /// Returns the address of the child at the given position in a contiguously stored JSON array or object; an object's member starts at its name. The
+    /// position after the last child gives the container's end.
     /// </summary>
     public static byte* StartOf(byte* container, int position)
     {

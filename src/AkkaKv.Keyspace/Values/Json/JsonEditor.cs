@@ -27,7 +27,10 @@ public readonly unsafe struct JsonEditor
 
     private JsonBlockAllocator Blocks => new(_location.Heap, LargeJsonHeader.Of(_location.Block));
 
-    /// <summary>Whether the document's <see cref="JsonValue.TextSize"/> may grow by this amount. It walks the document only when close to the limit.</summary>
+    /// <summary>
+    /// Whether the JSON document's <see cref="JsonValue.TextSize"/> can grow by <paramref name="textSize"/> without exceeding its limit. The document is
+    /// traversed only if it may be close to the limit.
+    /// </summary>
     public bool HasRoomFor(long textSize)
     {
         if (IsStructured)
@@ -211,7 +214,10 @@ public readonly unsafe struct JsonEditor
         }
     }
 
-    /// <summary>Finds a JSON array or object that is about to grow. If it is packed and has no room for the added bytes, it is restructured first.</summary>
+    /// <summary>
+    /// Finds a JSON array or object that is about to grow. If it is encoded contiguously and the added bytes would exceed that encoding's size limit, it is
+    /// converted to a layout with room for them.
+    /// </summary>
     private JsonEditTarget FindContainer(ReadOnlySpan<int> location, JsonKind kind, long growth)
     {
         var target = JsonEditTarget.Find(_location.Block, location);

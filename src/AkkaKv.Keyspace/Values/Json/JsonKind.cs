@@ -12,7 +12,7 @@ public enum JsonKind : byte
     /// <summary>A JSON number stored as a signed 64-bit integer.</summary>
     Integer,
 
-    /// <summary>An integer above the signed range that fits 64 bits.</summary>
+    /// <summary>A JSON integer that is too large for a signed 64-bit integer but fits in an unsigned one.</summary>
     Unsigned,
 
     /// <summary>A JSON number stored as a finite double.</summary>

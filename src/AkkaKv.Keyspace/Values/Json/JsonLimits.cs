@@ -8,7 +8,10 @@ public static class JsonLimits
     /// <summary>The maximum nesting depth of JSON arrays and objects, as in Redis.</summary>
     public const int DepthMax = 128;
 
-    /// <summary>The largest <see cref="JsonValue.TextSize"/>. A document is saved and moved as one string, which has at most 512 MB.</summary>
+    /// <summary>
+    /// The maximum <see cref="JsonValue.TextSize"/> of a JSON document. It is limited because a document is saved and migrated as one string, and a string
+    /// holds at most 512 MB.
+    /// </summary>
     public const long TextSizeMax = 500L * 1024 * 1024;
 
     /// <summary>The error for a value that is nested too deeply, in Redis's words.</summary>

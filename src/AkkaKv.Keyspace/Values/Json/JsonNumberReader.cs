@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>Reads a number of JSON text. One without a fraction and an exponent is an integer if it fits 64 bits; any other is the nearest double.</summary>
+/// <summary>
+/// Parses a number in JSON text. A number with no fraction or exponent becomes an integer if it fits in 64 bits; any other number becomes the nearest double.
+/// </summary>
 internal static class JsonNumberReader
 {
     // The largest number of decimal digits that always fits in a signed 64-bit integer.
@@ -104,7 +106,10 @@ internal static class JsonNumberReader
         return true;
     }
 
-    /// <summary>Reads a run of decimal digits and returns its length. The value in <paramref name="digits"/> overflows for a long run.</summary>
+    /// <summary>
+    /// Reads consecutive decimal digits, accumulates their value in <paramref name="digits"/>, and returns how many were read. The value overflows silently if
+    /// there are too many digits.
+    /// </summary>
     private static int ReadDigits(ReadOnlySpan<byte> text, ref int at, ref long digits)
     {
         var start = at;

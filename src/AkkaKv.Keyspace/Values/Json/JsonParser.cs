@@ -75,7 +75,7 @@ public sealed class JsonParser
         return _builder.Finish();
     }
 
-    /// <summary>Parses the CBOR in which Redis 8.8 saves a document.</summary>
+    /// <summary>Parses a JSON document from CBOR, the binary format in which Redis 8.8 saves it.</summary>
     internal bool TryParseCbor(ReadOnlySpan<byte> cbor, out JsonValue value, [NotNullWhen(false)] out string? error)
     {
         error = JsonCborReader.Read(cbor, Begin());

@@ -5,7 +5,7 @@ using System.Text.Unicode;
 
 namespace AkkaKv.Keyspace.Values.Json;
 
-/// <summary>Reads one JSON text into a builder. The errors and their positions are those of Redis, which clients compare.</summary>
+/// <summary>Parses one JSON text into a <c>JsonBuilder</c>. Error messages and error positions match Redis's, because clients compare them.</summary>
 internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder, FloatPrecision precision)
 {
     private const int EndOfText = -1;
@@ -20,7 +20,7 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
     private int _at;
     private string? _problem;
 
-    /// <summary>Reads the whole text. Returns null, or an error message that includes the position.</summary>
+    /// <summary>Parses the whole JSON text. Returns null on success, or else an error message that includes the error's position.</summary>
     public string? Read()
     {
         if (_text.Length > JsonLimits.TextSizeMax)

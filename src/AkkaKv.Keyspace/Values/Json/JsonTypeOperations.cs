@@ -5,7 +5,8 @@ using AkkaKv.Keyspace.Values.Types;
 namespace AkkaKv.Keyspace.Values.Json;
 
 /// <summary>
-/// The operations of JSON documents. They are saved as text (version 3), which every Redis 8 and Valkey can load; Redis 8.8 itself saves CBOR (version 4).
+/// The type-specific operations for JSON documents, such as loading and saving. Documents are saved as text (encoding version 3), which every Redis 8 and
+/// Valkey can load, although Redis 8.8 itself saves CBOR (version 4).
 /// </summary>
 internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON-RL", TextVersion), IMultiBlockValueOperations
 {

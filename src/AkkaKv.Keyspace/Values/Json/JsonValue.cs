@@ -11,7 +11,9 @@ public readonly unsafe struct JsonValue
 {
     private readonly byte* _at;
 
-    /// <param name="cell">The address of a packed JSON value or of a table cell.</param>
+    /// <param name="cell">
+    /// The address of a JSON value stored as contiguous bytes, or of the fixed-size cell that holds one child of a large JSON array or object.
+    /// </param>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     internal JsonValue(byte* cell)
     {
@@ -62,7 +64,8 @@ public readonly unsafe struct JsonValue
         JsonBinaryFormat.Float32 => (double)JsonBinaryFormat.Read<float>(_at),
         JsonBinaryFormat.UInt64 => (double)Unsigned,
 
-        // The stored digits and the power of ten are both exact as doubles, so their quotient is the double nearest to the original decimal number.
+        // The number is stored as an integer to be divided by a power of ten. Both are exact as doubles, so their quotient is the double nearest to the
+        // original decimal number.
         >= JsonBinaryFormat.Decimal => JsonBinaryFormat.Read<int>(_at) / PowersOfTen[*_at - JsonBinaryFormat.Decimal],
         _ => (double)Integer,
     };
@@ -105,7 +108,10 @@ public readonly unsafe struct JsonValue
     /// <summary>Bytes of memory that the JSON value takes. Computing it visits the whole value.</summary>
     public long MemoryUsage => JsonValueMetrics.MemoryOf(this);
 
-    /// <summary>The address of the packed JSON value, or of the cell that refers to its table.</summary>
+    /// <summary>
+    /// The address of the JSON value's bytes. For a large array or object, which is stored as a table of its children, it is the address of the reference to
+    /// that table.
+    /// </summary>
     internal byte* Address => _at;
 
     /// <summary>The binary form of a packed JSON value.</summary>
@@ -193,7 +199,7 @@ public readonly unsafe struct JsonValue
     /// <summary>Enumerates a JSON array's elements or an object's members in order; nothing for a scalar.</summary>
     public JsonChildEnumerator GetEnumerator() => new(_at);
 
-    /// <summary>Whether two values have the same content, whatever the order of their members.</summary>
+    /// <summary>Whether two JSON values have the same content, ignoring the order of object members.</summary>
     /// <param name="other">The JSON value to compare with. Pass a parsed value here, because its objects have no index and are only enumerated.</param>
     /// <param name="numbersByValue">Whether <c>1</c> equals <c>1.0</c>.</param>
     public bool DeepEquals(JsonValue other, bool numbersByValue = false) => JsonValueMetrics.AreEqual(this, other, numbersByValue);

@@ -18,7 +18,7 @@ internal unsafe struct LargeJsonHeader
     /// <summary>The total size in bytes of all memory blocks allocated for the JSON document's contents.</summary>
     public long Bytes;
 
-    /// <summary>The <see cref="JsonValue.TextSize"/> of the document.</summary>
+    /// <summary>An upper bound on the length of the document's compact JSON text; see <see cref="JsonValue.TextSize"/>.</summary>
     public long TextSize;
 
     public static LargeJsonHeader* Of(EntryBlock entry) => (LargeJsonHeader*)entry.ValueAddress;

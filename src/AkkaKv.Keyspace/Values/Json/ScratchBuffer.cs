@@ -20,10 +20,10 @@ internal sealed unsafe class ScratchBuffer
         Reset();
     }
 
-    /// <summary>The address of the buffer's content. The content may move whenever room is reserved.</summary>
+    /// <summary>The address of the bytes appended since the buffer was last sealed or reset. They may move whenever more room is reserved.</summary>
     public byte* Start { get; private set; }
 
-    /// <summary>The length of the buffer's current content, in bytes.</summary>
+    /// <summary>The number of bytes appended to the buffer since it was last sealed or reset.</summary>
     public int Length { get; set; }
 
     /// <summary>Reserves room after the buffer's content and returns its address, without changing <see cref="Length"/>.</summary>
@@ -38,7 +38,7 @@ internal sealed unsafe class ScratchBuffer
         return Start + Length;
     }
 
-    /// <summary>Extends the buffer's content by bytes that the caller fills, and returns their address.</summary>
+    /// <summary>Appends <paramref name="size"/> uninitialised bytes to the buffer, and returns their address for the caller to fill.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte* Take(int size)
     {
@@ -50,7 +50,9 @@ internal sealed unsafe class ScratchBuffer
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Append(ReadOnlySpan<byte> bytes) => bytes.CopyTo(new Span<byte>(Take(bytes.Length), bytes.Length));
 
-    /// <summary>Returns the buffer's content, which stays at its address until <see cref="Reset"/>, and starts new empty content.</summary>
+    /// <summary>
+    /// Returns the address of the bytes appended since the last call. They do not move until <see cref="Reset"/>; later appends start a new byte sequence.
+    /// </summary>
     public byte* Seal()
     {
         var content = Start;
@@ -60,7 +62,7 @@ internal sealed unsafe class ScratchBuffer
         return content;
     }
 
-    /// <summary>Drops all contents, and frees the native memory.</summary>
+    /// <summary>Discards everything in the scratch buffer, and frees its native memory.</summary>
     public void Reset()
     {
         while (_blocks.Count > 0)
@@ -86,8 +88,8 @@ internal sealed unsafe class ScratchBuffer
         var room = (int)Math.Clamp(needed + (needed / 2), 4 * PinnedSize, int.MaxValue);
         if (_blocks.Count > 0 && _blocks[^1] == (nint)Start)
         {
-            // Growing the buffer's current memory block with realloc may move the block. That is safe here, because no caller holds finished content in that
-            // block.
+            // Calling realloc may move the memory block. That is safe, because the block holds only the bytes still being appended, and none that Seal has
+            // returned to a caller.
             _blocks[^1] = (nint)NativeMemory.Realloc(Start, (nuint)room);
         }
         else

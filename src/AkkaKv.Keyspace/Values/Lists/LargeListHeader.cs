@@ -20,7 +20,7 @@ internal unsafe struct LargeListHeader
     /// <summary>The number of nodes in the list.</summary>
     public long NodeCount;
 
-    /// <summary>Bytes of the heap that the list's nodes take.</summary>
+    /// <summary>The native heap memory used by the nodes of the linked list, in bytes.</summary>
     public long Bytes;
 
     /// <summary>
@@ -32,8 +32,8 @@ internal unsafe struct LargeListHeader
     public bool IsQuicklist;
 
     /// <summary>
-    /// Frees part of a large list; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>. A node counts as one element, because freeing it does not read
-    /// its elements.
+    /// Frees part of a large list; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>. Each linked list node costs one unit of the budget, because its
+    /// elements are freed without being read.
     /// </summary>
     public static bool FreeSome(LargeListHeader* root, NativeHeap heap, ref int budget)
     {
@@ -89,7 +89,8 @@ internal unsafe struct LargeListHeader
     }
 
     /// <summary>
-    /// Whether all elements fit into one listpack of at most this many elements and bytes. The check stops reading nodes once the byte limit is exceeded.
+    /// Whether all of the list's elements fit into one listpack of at most <paramref name="count"/> elements and <paramref name="length"/> bytes. The check
+    /// stops as soon as the byte limit is exceeded.
     /// </summary>
     public readonly bool FitsListpack(int count, int length)
     {

@@ -103,7 +103,7 @@ public readonly unsafe ref struct ListEditor
         root->NoteShrinking(limit);
     }
 
-    /// <summary>Replaces the element at an existing index.</summary>
+    /// <summary>Replaces the list element at the given index, which must exist.</summary>
     public void Set(long index, ReadOnlySpan<byte> bytes)
     {
         _location.BeginChange();

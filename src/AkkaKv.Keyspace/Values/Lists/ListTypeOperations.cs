@@ -94,7 +94,7 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
 
     public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
     {
-        // A list grows a node at a time, so there is nothing to reserve in advance.
+        // A list grows one quicklist node at a time, so there is no memory to reserve in advance.
     }
 
     internal override bool IsExpanded(KeyValueEntry entry) => !entry.IsCompact;

@@ -3,7 +3,10 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>A list for reading without a copy: a listpack, or a chain of nodes. Valid until the next change to its database.</summary>
+/// <summary>
+/// A read-only view of a list, which is stored as one listpack or a linked list of listpacks. It copies nothing, and is valid until the list's database next
+/// changes.
+/// </summary>
 public readonly unsafe ref struct ListView
 {
     private readonly EntryBlock _block;

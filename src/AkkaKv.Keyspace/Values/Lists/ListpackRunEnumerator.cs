@@ -2,7 +2,9 @@ using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Keyspace.Values.Lists;
 
-/// <summary>Enumerates the pieces that a list is stored in: runs of listpack entries, without header or terminator.</summary>
+/// <summary>
+/// Enumerates the chunks in which a list is stored. Each chunk is a sequence of listpack entries, without the listpack's header or terminator.
+/// </summary>
 public ref struct ListpackRunEnumerator
 {
     private readonly ReadOnlySpan<byte> _pack;
@@ -20,13 +22,13 @@ public ref struct ListpackRunEnumerator
         _next = first;
     }
 
-    /// <summary>The encoded listpack entries of the current run of list elements.</summary>
+    /// <summary>The encoded listpack entries of the current chunk of the list.</summary>
     public readonly ReadOnlySpan<byte> Entries => _pack.IsEmpty ? _node.Entries : _pack[Listpack.HeadSize..^1];
 
-    /// <summary>The number of list elements in the current run of listpack entries.</summary>
+    /// <summary>The number of elements in the current chunk of the list.</summary>
     public readonly int Count => _pack.IsEmpty ? _node.Count : Listpack.Count(_pack);
 
-    /// <summary>Advances to the list's next run of listpack entries; false at the end.</summary>
+    /// <summary>Advances to the next chunk in which the list is stored; false at the end.</summary>
     public bool MoveNext()
     {
         if (!_pack.IsEmpty)

@@ -3,8 +3,8 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Keyspace.Values.Lists;
 
 /// <summary>
-/// Enumerates a list as the quicklist nodes of an RDB file: runs of listpack entries, or a single long element (a plain node). Our own nodes are used as they
-/// are unless they contain a long element.
+/// Enumerates a list as the quicklist nodes of an RDB file. Each node is a run of listpack entries, or a single long element (a plain node). Each run that the
+/// list has in memory becomes one node, unless it must be split around a long element.
 /// </summary>
 /// <param name="list">The list to enumerate as quicklist nodes.</param>
 /// <param name="plainLength">Elements of at least this many bytes become plain nodes; see <see cref="EncodingLimits.ListPlainLength"/>.</param>
@@ -57,8 +57,8 @@ public ref struct QuicklistNodeEnumerator(ListView list, long plainLength)
     }
 
     /// <summary>
-    /// Measures the listpack entries that precede the next element long enough to be saved as its own quicklist node. Returns their total size in bytes and
-    /// their number.
+    /// Scans the list's remaining listpack entries up to the first element that is long enough to need its own quicklist node. Returns the size in bytes and
+    /// the number of the entries before that element.
     /// </summary>
     private readonly (int Length, int Count) BeforePlain()
     {

@@ -4,8 +4,8 @@ using System.Diagnostics;
 namespace AkkaKv.Keyspace.Values.Packed;
 
 /// <summary>
-/// A sorted row of different integers in Redis's own byte format: the header (<see cref="IntsetHeader"/>), then the integers, little-endian, all of one width.
-/// The width is the smallest that the integers ever needed: it grows with the first integer that does not fit, and never shrinks.
+/// Redis's intset format: a header (<see cref="IntsetHeader"/>), then distinct little-endian integers in sorted order, all of the same width. The width grows
+/// when a new integer does not fit, and never shrinks.
 /// </summary>
 /// <remarks>
 /// Pure functions over bytes. A modifying method uses the buffer after the set as spare room and returns the set's new length. Only <see cref="Validate"/>
@@ -39,7 +39,7 @@ internal static class Intset
         return Read(set, IntsetHeader.Width(set), index);
     }
 
-    /// <summary>An integer at random, each equally likely; the set must not be empty.</summary>
+    /// <summary>Returns a uniformly random integer from the intset, which must not be empty.</summary>
     /// <param name="set">The intset's bytes.</param>
     /// <param name="random">64 random bits that select the integer.</param>
     public static long Random(ReadOnlySpan<byte> set, ulong random) => Get(set, (int)Math.BigMul(random, (ulong)Count(set), out _));
@@ -80,7 +80,7 @@ internal static class Intset
     /// <summary>Whether the integer is in the set.</summary>
     public static bool Contains(ReadOnlySpan<byte> set, long value) => Find(set, value) >= 0;
 
-    /// <summary>The set's length in bytes after adding a new integer, which is the room that <see cref="Insert"/> needs.</summary>
+    /// <summary>The intset's size in bytes once a new integer is added, which is the buffer size that <see cref="Insert"/> needs.</summary>
     public static int SizeWith(ReadOnlySpan<byte> set, long value) =>
         Size(Math.Max(IntsetHeader.Width(set), WidthOf(value)), IntsetHeader.Count(set) + 1);
 

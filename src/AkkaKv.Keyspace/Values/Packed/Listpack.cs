@@ -15,7 +15,7 @@ internal static class Listpack
     /// <summary>Size of an empty listpack.</summary>
     public const int EmptySize = HeadSize + 1;
 
-    /// <summary>Size of the header, which is the offset of the first entry.</summary>
+    /// <summary>The size of a listpack's header in bytes, which is also the offset of its first entry.</summary>
     public const int HeadSize = 6;
 
     /// <summary>The size in bytes beyond which Redis does not grow a listpack.</summary>

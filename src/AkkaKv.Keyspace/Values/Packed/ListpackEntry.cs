@@ -6,7 +6,7 @@ using System.Runtime.InteropServices;
 namespace AkkaKv.Keyspace.Values.Packed;
 
 /// <summary>
-/// One entry of a listpack, in Redis's format: what it is and its data (the body), then the body's size, readable backwards.
+/// One entry of a listpack, in Redis's format: an encoding byte and the data (together the body), then the body's size, readable backwards.
 /// <code>
 /// 0xxxxxxx                      integer 0 to 127
 /// 10xxxxxx data                 up to 63 bytes
@@ -16,15 +16,15 @@ namespace AkkaKv.Keyspace.Values.Packed;
 /// F1, F2, F3, F4 and 2, 3, 4, 8 bytes   integer, little-endian
 /// FF                            no entry: the end of the listpack
 /// </code>
-/// The body's size follows in groups of seven bits, the most significant first; every byte but the first has its high bit set. Reading trusts the bytes:
-/// what comes from outside passes <see cref="TryValidate"/> first.
+/// The body's size follows in groups of seven bits, the most significant first; every byte but the first has its high bit set. Reading checks nothing,
+/// so untrusted bytes must pass <see cref="TryValidate"/> first.
 /// </summary>
 internal static class ListpackEntry
 {
     /// <summary>The byte that ends a listpack.</summary>
     public const byte End = 0xFF;
 
-    /// <summary>Bytes of the longest entry that holds an integer.</summary>
+    /// <summary>The size in bytes of the largest listpack entry that holds an integer.</summary>
     public const int MaxIntegerSize = 10;
 
     /// <summary>The maximum overhead of a listpack entry in bytes, on top of the length of the element that it stores.</summary>
@@ -48,7 +48,7 @@ internal static class ListpackEntry
     /// <summary>The size in bytes of the listpack entry for a string, using the integer encoding if the string is an integer.</summary>
     public static int Size(ReadOnlySpan<byte> element) => Size(CollectionElement.Canonical(element));
 
-    /// <summary>Bytes of a whole entry that holds an integer.</summary>
+    /// <summary>The size in bytes of the listpack entry for an integer, including its trailing length field.</summary>
     public static int Size(long integer)
     {
         var size = IntegerBodySize(integer);
@@ -124,7 +124,7 @@ internal static class ListpackEntry
     {
         if (!element.IsInteger)
         {
-            // The common case: a short text, whose length is in the first byte.
+            // Fast path for the common case: a listpack entry with a short string, whose length is in the entry's first byte.
             var text = element.Text;
             int first = entry;
             if (first is >= SixBitText and < ThirteenBitInteger)
@@ -145,7 +145,9 @@ internal static class ListpackEntry
         return size + WriteBackLength(target[size..], size);
     }
 
-    /// <summary>Validates the entry at <paramref name="at"/> in untrusted bytes, and returns the next entry's offset. Never reads out of bounds.</summary>
+    /// <summary>
+    /// Validates the listpack entry at offset <paramref name="at"/> in untrusted bytes, and outputs the next entry's offset. Never reads out of bounds.
+    /// </summary>
     public static bool TryValidate(ReadOnlySpan<byte> bytes, int at, out int next)
     {
         next = 0;

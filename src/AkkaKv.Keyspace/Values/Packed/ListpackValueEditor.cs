@@ -12,14 +12,17 @@ internal readonly ref struct ListpackValueEditor(ValueLocation location)
     /// <summary>Whether the listpack can take this many bytes more.</summary>
     public bool HasRoomFor(long size) => location.Bytes.Length + size <= EntryBlock.MaxLength;
 
-    /// <summary>Inserts an element before the entry or end at an offset.</summary>
+    /// <summary>Inserts an element into the listpack at a byte offset, which must be that of an entry or of the end marker.</summary>
     public void Insert(int at, CollectionElement element) =>
         Listpack.Insert(location.Resize(location.Bytes.Length + ListpackEntry.Size(element)), at, element);
 
     /// <summary>Appends an element to the listpack.</summary>
     public void Append(CollectionElement element) => Insert(location.Bytes.Length - 1, element);
 
-    /// <summary>Inserts two elements before the entry or end at an offset: a field and its value, a member and its score.</summary>
+    /// <summary>
+    /// Inserts a pair of elements, such as a field and its value or a member and its score, into the listpack. The byte offset must be that of an entry or of
+    /// the end marker.
+    /// </summary>
     public void InsertPair(int at, CollectionElement first, CollectionElement second)
     {
         var firstSize = ListpackEntry.Size(first);
@@ -49,6 +52,6 @@ internal readonly ref struct ListpackValueEditor(ValueLocation location)
         }
     }
 
-    /// <summary>Removes up to <paramref name="count"/> entries from an offset on.</summary>
+    /// <summary>Removes up to <paramref name="count"/> listpack entries, starting at the given byte offset.</summary>
     public void Delete(int at, int count) => location.Resize(Listpack.Delete(location.Bytes, at, count));
 }

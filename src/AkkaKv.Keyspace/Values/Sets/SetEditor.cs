@@ -4,9 +4,10 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Keyspace.Values.Sets;
 
 /// <summary>
-/// Edits a set. It is an intset until it exceeds <see cref="EncodingLimits.SetMaxIntsetEntries"/> or gets a non-integer member. In the second case it is a
-/// listpack up to <see cref="EncodingLimits.SetMaxListpackEntries"/> members of <see cref="EncodingLimits.SetMaxListpackValue"/> bytes, as in Redis 8. Beyond
-/// these limits it is permanently a table. The caller must remove a set that has become empty.
+/// Edits a set and chooses its encoding. A set of up to <see cref="EncodingLimits.SetMaxIntsetEntries"/> integers is an intset. A non-integer member turns it
+/// into a listpack, as in Redis 8, which holds up to <see cref="EncodingLimits.SetMaxListpackEntries"/> members of up to
+/// <see cref="EncodingLimits.SetMaxListpackValue"/> bytes. A set that exceeds any of these limits becomes a hash table permanently. The caller must remove a
+/// set that has become empty.
 /// </summary>
 public readonly unsafe ref struct SetEditor
 {
@@ -145,7 +146,8 @@ public readonly unsafe ref struct SetEditor
     }
 
     /// <summary>
-    /// Converts the set's encoding in advance for the number of members about to be added. As in Redis 8, all of them count, even if few turn out to be new.
+    /// Converts the set in advance to the encoding needed for the members about to be added. As in Redis 8, the choice assumes that all of those members are
+    /// new.
     /// </summary>
     /// <param name="count">The number of members that will be added to the set.</param>
     /// <param name="first">The first member to add, which determines the encoding of an empty set.</param>
@@ -248,7 +250,7 @@ public readonly unsafe ref struct SetEditor
         return added;
     }
 
-    /// <summary>Adds a member that is no integer to a set of integers.</summary>
+    /// <summary>Converts an intset to a listpack or hash table, and adds a non-integer member.</summary>
     private bool AddToConverted(ReadOnlySpan<byte> member)
     {
         _location.BeginChange();

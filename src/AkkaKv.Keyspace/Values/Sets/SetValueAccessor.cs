@@ -21,7 +21,7 @@ public static class SetValueAccessor
         return new SetEditor(database.Create(key, DataType.Set, ValueLayout.Integers, empty));
     }
 
-    /// <summary>Adds a new key with a set of integers given as an intset that has been checked.</summary>
+    /// <summary>Adds a new key whose value is a set of integers, given in Redis's intset format. The caller must have validated the intset.</summary>
     public static void CreateSet(this Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> integers) =>
         database.Create(key, DataType.Set, ValueLayout.Integers, integers);
 

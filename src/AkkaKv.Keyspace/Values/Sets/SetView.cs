@@ -5,8 +5,8 @@ using AkkaKv.Keyspace.Values.Packed;
 namespace AkkaKv.Keyspace.Values.Sets;
 
 /// <summary>
-/// A set for reading without a copy: integers in ascending order, a listpack of members in the order in which they were added, or a table of members. Valid
-/// until the next change to its database.
+/// A read-only, zero-copy view of a set, valid until the next change to its database. The set is stored as a sorted array of integers, a listpack in insertion
+/// order, or a hash table.
 /// </summary>
 public readonly unsafe ref struct SetView
 {
@@ -31,7 +31,7 @@ public readonly unsafe ref struct SetView
     /// <summary>Whether the set is a compact set of integers.</summary>
     public bool IsIntset => _block.Layout == ValueLayout.Integers;
 
-    /// <summary>Whether the set is one compact buffer, of integers or of any members.</summary>
+    /// <summary>Whether the set is stored as an intset or a listpack rather than as a hash table.</summary>
     public bool IsCompact => !_block.IsStructured;
 
     /// <summary>The set's bytes in Redis's intset format. Must only be read if the set is an intset.</summary>

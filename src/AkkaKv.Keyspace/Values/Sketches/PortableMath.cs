@@ -9,7 +9,8 @@ internal static class PortableMath
     private const double Ln2 = 0.6931471805599453;
     private const double Sqrt2 = 1.4142135623730951;
 
-    // Coefficients of the logarithm's series. Its argument is at most 0.172, so higher powers are below the precision of a double.
+    // The coefficients of the power series that computes the natural logarithm. The series' argument is at most 0.172, so further terms would be below the
+    // precision of a double.
     private static ReadOnlySpan<double> OddReciprocals => [1.0 / 21, 1.0 / 19, 1.0 / 17, 1.0 / 15, 1.0 / 13, 1.0 / 11, 1.0 / 9, 1.0 / 7, 1.0 / 5, 1.0 / 3, 1];
 
     /// <summary>The natural logarithm of a positive, finite number.</summary>

@@ -1,9 +1,12 @@
 namespace AkkaKv.Keyspace.Values.Sketches;
 
-/// <summary>A sketch is one buffer without pointers, so the database frees, measures, copies and defragments it as bytes.</summary>
+/// <summary>
+/// Allocates the values of probabilistic data types (sketches). Each is a single buffer without pointers, so the database can free, measure, copy and
+/// defragment it as plain bytes.
+/// </summary>
 internal static class ZeroFilledSketchAllocator
 {
-    /// <summary>Gives a key a value filled with zeros and no expiry, whatever it had before. If there is no memory, nothing changes.</summary>
+    /// <summary>Stores a zero-filled value without an expiry at a key, replacing any existing value. If memory runs out, nothing changes.</summary>
     public static ValueLocation Create(Database database, ReadOnlySpan<byte> key, DataType type, int length)
     {
         Database.CheckLength(key.Length);

@@ -9,7 +9,9 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// A large sorted set: a hash table finds an element by its member, and a B+ tree with subtree counts keeps the elements in order. This struct is only a
 /// handle; the sorted set's state is in native memory.
 /// </summary>
-/// <remarks>The heap may be null if the sorted set is only read, and the hasher may be null if the sorted set is only enumerated.</remarks>
+/// <remarks>
+/// The allocator (<c>heap</c>) may be null if the sorted set is only read. The hash function (<c>hasher</c>) may be null if the set is only enumerated.
+/// </remarks>
 internal readonly unsafe struct LargeSortedSet(LargeSortedSetHeader* root, NativeHeap? heap, KeyHasher? hasher)
 {
     /// <summary>Frees about as many of the sorted set's elements as the budget allows. Returns true when only the sorted set's header is left.</summary>
@@ -83,7 +85,7 @@ internal readonly unsafe struct LargeSortedSet(LargeSortedSetHeader* root, Nativ
         root->Bytes += heap.UsedBytes - before;
     }
 
-    /// <summary>Removes the element at an existing rank, without comparisons.</summary>
+    /// <summary>Removes the sorted set element at the given rank, which must exist. No scores or members are compared.</summary>
     public void RemoveAt(long rank)
     {
         var before = heap!.UsedBytes;

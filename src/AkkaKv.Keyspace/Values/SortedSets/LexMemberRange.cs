@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>An end of a range of members, compared as bytes.</summary>
+/// <summary>The lower or upper bound of a lexicographic range of sorted set members, which are compared byte by byte.</summary>
 public readonly ref struct LexRangeLimit
 {
     private readonly ReadOnlySpan<byte> _member;

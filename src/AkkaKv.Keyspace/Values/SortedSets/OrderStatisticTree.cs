@@ -73,7 +73,7 @@ internal readonly unsafe struct OrderStatisticTree(OrderStatisticTreeHeader* roo
     public void Insert(double score, EntryBlock element) =>
         Insert(new ScoreAndMemberBound(score, element.Key, behind: false), new SortedSetLeafEntry(score, element));
 
-    /// <summary>Adds an element that is after all others; nothing is compared.</summary>
+    /// <summary>Appends an element to the sorted set's B+ tree without any comparisons. The element must sort after all existing ones.</summary>
     public void Append(double score, EntryBlock element) => Insert(default(AfterLastElementBound), new SortedSetLeafEntry(score, element));
 
     /// <summary>Removes an existing element from the B+ tree.</summary>
@@ -81,7 +81,7 @@ internal readonly unsafe struct OrderStatisticTree(OrderStatisticTreeHeader* roo
     public void Remove(double score, EntryBlock element) => Remove(new TreePathByMember(score, element.Key), element);
 
     /// <summary>Removes the element at a rank.</summary>
-    /// <exception cref="InvalidOperationException">Another element has that rank: the tree is corrupt.</exception>
+    /// <exception cref="InvalidOperationException">The element at the rank is not the given one, which means that the B+ tree is corrupt.</exception>
     public void RemoveAt(long rank, EntryBlock element) => Remove(new TreePathByRank(rank), element);
 
     /// <summary>Changes the score of an existing element.</summary>

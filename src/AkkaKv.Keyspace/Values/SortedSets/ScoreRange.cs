@@ -13,6 +13,6 @@ public readonly record struct ScoreRange(double Min, double Max, bool WithoutMin
     /// <summary>Whether a sorted set score is below the lower end of the range.</summary>
     public bool IsBefore(double score) => WithoutMin ? score <= Min : score < Min;
 
-    /// <summary>Whether a score is after the range.</summary>
+    /// <summary>Whether a sorted set score is above the upper end of the range.</summary>
     public bool IsBehind(double score) => WithoutMax ? score >= Max : score > Max;
 }

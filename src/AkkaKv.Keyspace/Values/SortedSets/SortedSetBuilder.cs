@@ -14,8 +14,8 @@ public readonly unsafe ref struct SortedSetBuilder
     private readonly Database _database;
     private readonly DatabaseContents _contents;
 
-    // A stand-in hash bucket for the sorted set being built, which has no key in the database yet. The editor updates the set's address in this bucket when the
-    // set moves in memory. The bucket is cleared once the set is stored under a key, which all copies of this struct can see.
+    // A temporary hash table bucket that holds the address of the sorted set being built, which has no key in the database yet. The address is updated when the
+    // set moves in memory, and cleared once the set is stored under a key. All copies of this struct share the bucket.
     private readonly HashTableBucket* _bucket;
     private readonly byte _bucketClass;
 
@@ -66,7 +66,7 @@ public readonly unsafe ref struct SortedSetBuilder
         _bucket->Clear(0);
     }
 
-    /// <summary>Frees the sorted set unless it was stored; a large one incrementally.</summary>
+    /// <summary>Frees the sorted set that was being built, unless it was stored under a key. A large set is freed incrementally.</summary>
     public void Dispose()
     {
         if (!IsStored)

@@ -13,14 +13,16 @@ public readonly unsafe ref struct SortedSetEditor
         _location = location;
     }
 
-    /// <summary>The sorted set as it is now.</summary>
+    /// <summary>A read-only view of the sorted set's current contents.</summary>
     public SortedSetView View => new(_location.Block, _location.Heap, _location.Hasher);
 
     private bool IsLarge => _location.Block.IsStructured;
 
     private LargeSortedSet Large => new((LargeSortedSetHeader*)_location.Address, _location.Heap, _location.Hasher);
 
-    /// <summary>Finds a member. The result can be used to change its score or remove it, until the next change.</summary>
+    /// <summary>
+    /// Finds a member of the sorted set. The result can be used to change the member's score or to remove it, and is valid until the sorted set changes.
+    /// </summary>
     public SortedSetElement Find(ReadOnlySpan<byte> member)
     {
         if (IsLarge)
@@ -112,7 +114,7 @@ public readonly unsafe ref struct SortedSetEditor
         return true;
     }
 
-    /// <summary>Removes the elements in a range of existing ranks.</summary>
+    /// <summary>Removes the sorted set members in a range of ranks, which must lie within the set.</summary>
     public void Remove(RankRange range)
     {
         Debug.Assert(range.First >= 0 && range.Count >= 0 && range.First + range.Count <= View.Count);
@@ -136,7 +138,8 @@ public readonly unsafe ref struct SortedSetEditor
     }
 
     /// <summary>
-    /// Converts an empty sorted set to the large encoding and reserves room for this many members, however few they are; see <see cref="PackIfSmall"/>.
+    /// Converts an empty sorted set to the large encoding and reserves room for <paramref name="count"/> members, even if they would fit the compact encoding.
+    /// <see cref="PackIfSmall"/> converts it back.
     /// </summary>
     public void Grow(long count)
     {

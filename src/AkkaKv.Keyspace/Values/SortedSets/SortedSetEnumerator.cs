@@ -33,7 +33,7 @@ public ref struct SortedSetEnumerator
     /// <summary>The member's score.</summary>
     public readonly double Score => _isLarge ? _cursor.Score : PackedSortedSet.ScoreAt(_pack, _at);
 
-    /// <summary>The enumerator itself, positioned at the current element.</summary>
+    /// <summary>Returns the enumerator itself, from which <c>foreach</c> reads the current sorted set member and its score.</summary>
     public readonly SortedSetEnumerator Current => this;
 
     /// <summary>Advances to the next sorted set member; false at the end.</summary>

@@ -17,7 +17,7 @@ internal unsafe struct SortedSetTreeCursor
         _index = index;
     }
 
-    /// <summary>Whether the cursor is at an element of the tree.</summary>
+    /// <summary>Whether the cursor points to an element of the sorted set.</summary>
     public readonly bool Exists => _leaf != null;
 
     public readonly double Score => _leaf->At(_index)->Score;

@@ -217,8 +217,8 @@ internal unsafe struct SortedSetTreeNode
     }
 
     /// <summary>
-    /// Binary search in a B+ tree node, starting at an entry that must exist. Each step is computed arithmetically, because a conditional branch would be
-    /// mispredicted half of the time.
+    /// Finds by binary search the first entry of a B+ tree node whose score is at least <paramref name="score"/>, starting at index <paramref name="from"/>,
+    /// which must exist. The search is branchless, because a branch would be mispredicted half of the time.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private int FirstNotBelow(double score, int from)

@@ -40,7 +40,7 @@ internal sealed unsafe class SortedSetTypeOperations : HashTableValueOperations,
 
     public override HashTableHeader* TableOf(EntryBlock entry) => &RootOf(entry)->Table;
 
-    /// <summary>Compaction cannot move a sorted set's members, because the tree also points to them.</summary>
+    /// <summary>Memory compaction cannot move a sorted set's members, because the B+ tree points to them as well as the hash table.</summary>
     public override HashTableHeader* MovableElementsOf(EntryBlock entry) => null;
 
     public override byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.SortedSet2;
@@ -108,7 +108,7 @@ internal sealed unsafe class SortedSetTypeOperations : HashTableValueOperations,
     {
         if (entry.IsCompact)
         {
-            // The buffer of a packed value may be longer than the listpack.
+            // Save only the listpack's own bytes; the buffer that holds it may be longer.
             output.String(entry.Block.Value[..Listpack.TotalBytes(entry.Block.Value)]);
             return;
         }

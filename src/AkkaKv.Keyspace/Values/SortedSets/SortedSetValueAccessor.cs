@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 public static class SortedSetValueAccessor
 {
     /// <summary>Opens an entry's sorted set for reading.</summary>
-    /// <param name="database">The database that the entry is from.</param>
+    /// <param name="database">The database that holds the sorted set's key.</param>
     /// <param name="entry">The entry that holds the sorted set; it may come from a snapshot.</param>
     public static SortedSetView ReadSortedSet(this Database database, KeyValueEntry entry) =>
         new(entry.Block, database.Contents.Heap, database.Contents.Hasher);

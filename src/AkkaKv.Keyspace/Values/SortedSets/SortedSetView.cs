@@ -48,7 +48,7 @@ public readonly unsafe ref struct SortedSetView
         return at >= 0;
     }
 
-    /// <summary>How many elements are before a member; -1 if there is no such member.</summary>
+    /// <summary>The rank of a member in the sorted set, counting from 0; -1 if the member does not exist.</summary>
     public long RankOf(ReadOnlySpan<byte> member)
     {
         if (_isLarge)
@@ -134,7 +134,8 @@ public readonly unsafe ref struct SortedSetView
     }
 
     /// <summary>
-    /// Visits the elements of one bucket, or all of a compact sorted set, and returns the cursor to continue with; as <see cref="Database.Scan"/>.
+    /// Performs one step of a cursor scan over the sorted set, like <see cref="Database.Scan"/>. Visits one hash table bucket, or the whole set if it is a
+    /// listpack, and returns the next cursor.
     /// </summary>
     public ulong Scan<TState>(ulong cursor, ref TState state, SortedSetVisitor<TState> visit)
     {
@@ -195,7 +196,7 @@ public readonly unsafe ref struct SortedSetView
     }
 }
 
-/// <summary>A run of consecutive elements: the lowest rank and the count.</summary>
+/// <summary>A range of consecutive elements in a sorted set, given as the lowest rank and the number of elements.</summary>
 /// <param name="First">The rank of the range's lowest element.</param>
 /// <param name="Count">The number of elements in the rank range.</param>
 public readonly record struct RankRange(long First, long Count);

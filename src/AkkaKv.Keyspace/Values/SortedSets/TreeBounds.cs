@@ -42,7 +42,7 @@ internal readonly unsafe struct ScoreBound(double score, bool behind) : ITreeRan
     public bool Follows(SortedSetLeafEntry* slot) => slot->Score < score || (behind && slot->Score == score);
 }
 
-/// <summary>A boundary just before or after a member, in a tree whose elements all have the same score.</summary>
+/// <summary>A range boundary just before or after a member of a sorted set in which all scores are equal, as in ZRANGEBYLEX.</summary>
 internal readonly unsafe ref struct LexicographicTreeBound(ReadOnlySpan<byte> member, bool behind) : ITreeRangeBoundary
 {
     private readonly ReadOnlySpan<byte> _member = member;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Values.SortedSets;
 
-/// <summary>The path from a tree's root to an element that is to be removed.</summary>
+/// <summary>The path from the root of a sorted set's B+ tree to an element that is to be removed.</summary>
 internal unsafe interface ITreeRemovalPath
 {
     /// <summary>The index of the branch's child that leads to the element to remove.</summary>

@@ -32,10 +32,10 @@ internal unsafe struct ConsumerGroupState
     /// </summary>
     public IdTreeHeader ByTime;
 
-    /// <summary>The <see cref="PendingEntryState.Serial"/> for the group's next delivery or release.</summary>
+    /// <summary>The <see cref="PendingEntryState.Serial"/> for the next stream entry that the consumer group delivers or that XNACK releases.</summary>
     public ulong NextSerial;
 
-    /// <summary>The consumers by name: a <see cref="ConsumerState"/> each.</summary>
+    /// <summary>The consumer group's hash table from consumer name to <see cref="ConsumerState"/>.</summary>
     public HashTableHeader Consumers;
 
     /// <summary>Bytes of heap memory that the consumer group takes, excluding its own hash table entry.</summary>
@@ -85,7 +85,7 @@ internal unsafe struct ConsumerGroupState
         return FreeIndex(&group->Nacked, heap, ref budget) && FreeIndex(&group->ByTime, heap, ref budget);
     }
 
-    /// <summary>Frees a group, in which nothing is pending any more, with its consumers.</summary>
+    /// <summary>Frees a consumer group and its consumers. The group must have no pending entries left.</summary>
     public static void Free(EntryBlock element, NativeHeap heap)
     {
         var unlimited = int.MaxValue;

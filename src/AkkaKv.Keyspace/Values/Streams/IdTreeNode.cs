@@ -5,8 +5,8 @@ using AkkaKv.Keyspace.Memory;
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>
-/// A node of an <see cref="StreamIdTree"/> in native memory: this header, the sorted ids, then one address per id. In a leaf the addresses are values. In a
-/// branch they are children, each holding the ids from its own id up to, but excluding, the next one.
+/// A node of a <see cref="StreamIdTree"/>, laid out in native memory as this header, the sorted stream ids, and one pointer per id. In a leaf, each pointer is
+/// the id's value. In a branch, it is the child that covers the range from that id up to, but excluding, the next id.
 /// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdTreeNode
@@ -89,14 +89,14 @@ internal unsafe struct IdTreeNode
         return low;
     }
 
-    /// <summary>Which child of a branch an id belongs to.</summary>
+    /// <summary>Returns the index of the child that covers a stream id in a branch node of the id tree.</summary>
     public static int ChildOf(IdTreeNode* branch, StreamId id)
     {
         var below = CountBelow(branch, id);
         return below < branch->Count && Ids(branch)[below] == id ? below : Math.Max(below - 1, 0);
     }
 
-    /// <summary>Inserts a stream id at an index of a tree node that is not full.</summary>
+    /// <summary>Inserts a stream id and its value at the given index in a node of the id tree. The node must not be full.</summary>
     public static void Insert(IdTreeNode* node, int index, StreamId id, nint value)
     {
         Debug.Assert(!node->IsFull && index <= node->Count);

@@ -1,8 +1,10 @@
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>A stream's limits and counters for idempotent XADD. All zero for a stream that has never used it.</summary>
-/// <param name="DurationSeconds">How long an idempotent id is kept, counted from the time in its entry's id; 0 if the server's setting applies.</param>
-/// <param name="MaxSize">How many ids are kept for each producer; 0 if the server's setting applies.</param>
+/// <param name="DurationSeconds">
+/// How long the deduplication id of an idempotent XADD is kept, counted from the timestamp in its stream entry's id; 0 if the server's setting applies.
+/// </param>
+/// <param name="MaxSize">How many deduplication ids of idempotent XADD the stream keeps per producer; 0 if the server's setting applies.</param>
 /// <param name="ProducerCount">The number of the stream's producers that have idempotent ids.</param>
 /// <param name="IdCount">The number of idempotent ids of all the stream's producers.</param>
 /// <param name="Added">The number of idempotent ids ever recorded in the stream.</param>
@@ -22,8 +24,8 @@ public readonly record struct IdempotencyState(int DurationSeconds, int MaxSize,
     public bool HasLimits => MaxSize > 0;
 
     /// <summary>
-    /// Whether the idempotency state must be saved, because a stream loaded without it would answer an XADD differently. The counters alone do not justify a
-    /// newer RDB type.
+    /// Whether a stream's state for idempotent XADD must be saved, which is the case if XADD would behave differently without it. Its statistics alone do not
+    /// justify using a newer RDB type.
     /// </summary>
     public bool MustBeSaved => ProducerCount > 0 || (HasLimits && (DurationSeconds != DefaultLimit || MaxSize != DefaultLimit));
 }

@@ -21,8 +21,8 @@ internal unsafe struct IdempotentProducerState
     public byte* Newest;
 
     /// <summary>
-    /// The sort key that orders stream producers by expiry: the time of this producer's oldest deduplication id at the last expiry check, plus a serial number.
-    /// Evicting an id leaves the key unchanged, so that XADD need not reorder producers.
+    /// The key by which producers of idempotent XADD are sorted for expiry: the time of this producer's oldest deduplication id as of the last expiry check,
+    /// plus a serial number. It is not updated when an id is evicted, so that XADD need not reorder the producers.
     /// </summary>
     public StreamId ExpiryKey;
 
@@ -36,7 +36,9 @@ internal unsafe struct IdempotentProducerState
         return element;
     }
 
-    /// <summary>Copies a stream producer with its ids, without adding the copy to a table.</summary>
+    /// <summary>
+    /// Copies the state of a producer of idempotent XADD, including its deduplication ids, without adding the copy to a stream's table of producers.
+    /// </summary>
     public static EntryBlock Copy(EntryBlock source, NativeHeap heap, KeyHasher hasher)
     {
         var copy = Create(heap, source.Key, Of(source)->ExpiryKey);

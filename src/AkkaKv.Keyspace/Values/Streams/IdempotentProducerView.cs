@@ -10,7 +10,7 @@ public readonly unsafe struct IdempotentProducerView
         _element = element;
     }
 
-    /// <summary>The producer's name.</summary>
+    /// <summary>The name of the producer that uses idempotent XADD.</summary>
     public ReadOnlySpan<byte> Name => _element.Key;
 
     /// <summary>The number of XADD deduplication ids that the stream remembers for the producer.</summary>

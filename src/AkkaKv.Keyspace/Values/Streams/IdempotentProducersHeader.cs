@@ -8,8 +8,8 @@ namespace AkkaKv.Keyspace.Values.Streams;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdempotentProducersHeader
 {
-    // The cap on the timestamps from which the expiry of XADD deduplication ids is computed. It is later than any real time, and exactly representable as a
-    // double.
+    // The upper limit for the timestamps used to compute when XADD deduplication ids expire. The limit is later than any real time, and is exactly
+    // representable as a double.
     private const ulong LatestMs = 1UL << 52;
 
     /// <summary>
@@ -23,7 +23,9 @@ internal unsafe struct IdempotentProducersHeader
     /// </summary>
     public IdTreeHeader ByExpiry;
 
-    /// <summary>The serial number for the next producer. It breaks ties between producers whose deduplication ids expire at the same time.</summary>
+    /// <summary>
+    /// The serial number for the stream's next producer of idempotent XADD. It breaks ties between producers whose deduplication ids expire at the same time.
+    /// </summary>
     public ulong NextSerial;
 
     public long IdCount;

@@ -1,8 +1,8 @@
 namespace AkkaKv.Keyspace.Values.Streams;
 
 /// <summary>
-/// Enumerates a consumer group's pending entries in the order in which XREADGROUP CLAIM takes them: first the nacked entries, in the order of their release,
-/// then the others, longest idle first. An entry that is claimed during the enumeration is not returned again.
+/// Enumerates a consumer group's pending entries in the order in which XREADGROUP CLAIM takes them: first those released by XNACK, in order of release, then
+/// the others, longest idle first. An entry that is claimed during the enumeration is not returned again.
 /// </summary>
 public unsafe struct IdlePendingEntries
 {

@@ -111,7 +111,7 @@ internal sealed class StreamCommandRewriter(ICommandWriter commands) : IIncremen
                     Claim(key, delivery);
                 }
 
-                // XCLAIM updates the consumer's last-seen time, so set that time back to its original value.
+                // Restore the consumer's original last-seen time, because XCLAIM has just updated it.
                 output.ConsumerSeen(key, _group, _consumer, _seenAtMs);
                 break;
             case StreamGroupPartKind.Nacked:

@@ -14,7 +14,7 @@ public readonly unsafe ref struct StreamEditor
         _location = location;
     }
 
-    /// <summary>The stream as it is now.</summary>
+    /// <summary>A read-only view of the stream's current state.</summary>
     public StreamView View => new(_location.Block, _location.Hasher);
 
     /// <summary>The up-to-date database entry of the key that holds this stream.</summary>
@@ -23,7 +23,7 @@ public readonly unsafe ref struct StreamEditor
     /// <summary>An editor for the stream's consumer groups.</summary>
     public StreamGroupEditor Groups => new(_location);
 
-    /// <summary>An editor for the idempotent ids of the stream's producers.</summary>
+    /// <summary>An editor for the ids that idempotent XADD remembers for each producer of the stream, to detect duplicates.</summary>
     public StreamProducerEditor Producers => new(_location);
 
     private StreamValueHeader* Root => (StreamValueHeader*)_location.Address;
@@ -95,7 +95,7 @@ public readonly unsafe ref struct StreamEditor
         return true;
     }
 
-    /// <summary>Removes old entries and returns how many.</summary>
+    /// <summary>Trims the stream by removing its oldest entries, and returns how many were removed.</summary>
     public long Trim(in StreamTrimOptions trim)
     {
         _location.BeginChange();

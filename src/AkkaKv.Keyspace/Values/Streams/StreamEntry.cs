@@ -20,7 +20,7 @@ public readonly ref struct StreamEntry
     /// <summary>The number of fields of the stream entry.</summary>
     public int FieldCount => _entry.FieldCount;
 
-    /// <summary>Enumerates the fields in their order.</summary>
+    /// <summary>Enumerates the stream entry's fields in order.</summary>
     public StreamFieldEnumerator GetEnumerator() => new(_node, _entry);
 
     /// <summary>Enumerates the fields of a stream entry.</summary>

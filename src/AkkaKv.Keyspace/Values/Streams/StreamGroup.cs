@@ -31,7 +31,7 @@ public readonly unsafe struct StreamGroup
     /// <summary>How many entries the consumer group has read, or <see cref="UnknownRead"/>.</summary>
     public long EntriesRead => State->EntriesRead;
 
-    /// <summary>Number of deliveries that were not acknowledged.</summary>
+    /// <summary>The number of entries delivered to the consumer group and not yet acknowledged.</summary>
     public long PendingCount => State->Pending.Count;
 
     /// <summary>Number of pending entries that no consumer has.</summary>
@@ -47,7 +47,7 @@ public readonly unsafe struct StreamGroup
 
     internal ConsumerGroupState* State => ConsumerGroupState.Of(_element);
 
-    /// <summary>Finds a consumer; see <see cref="StreamConsumer.Exists"/>.</summary>
+    /// <summary>Finds a consumer of the group by name. If there is none, the result's <see cref="StreamConsumer.Exists"/> is false.</summary>
     public StreamConsumer FindConsumer(ReadOnlySpan<byte> name) =>
         new(new ElementTable(&State->Consumers, null, _hasher).Find(name));
 
@@ -64,7 +64,7 @@ public readonly unsafe struct StreamGroup
         return [.. consumers];
     }
 
-    /// <summary>The group's first pending entry with at least this id.</summary>
+    /// <summary>Finds the consumer group's first pending entry whose id is greater than or equal to the given id.</summary>
     public PendingEntry SeekPending(StreamId id) => new(new StreamIdTree(&State->Pending, null).Seek(id));
 
     /// <summary>Finds the group's pending entry with this id.</summary>
@@ -104,7 +104,7 @@ public readonly unsafe struct StreamConsumer
 
     internal ConsumerState* State => ConsumerState.Of(Element);
 
-    /// <summary>The consumer's first pending entry with at least this id.</summary>
+    /// <summary>Finds the consumer's first pending entry whose id is greater than or equal to the given id.</summary>
     public PendingEntry SeekPending(StreamId id) => new(new StreamIdTree(&State->Pending, null).Seek(id));
 
     /// <summary>Whether two views refer to the same stream consumer.</summary>

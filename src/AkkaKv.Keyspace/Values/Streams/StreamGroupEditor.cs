@@ -238,8 +238,8 @@ public readonly unsafe ref struct StreamGroupEditor
     }
 
     /// <summary>
-    /// Called before a consumer group changes. Preserves the old state of the group's position, a consumer or one pending entry for running snapshots that have
-    /// not written it yet.
+    /// Call before changing a consumer group. Running snapshots that have not yet written the part being changed (the group's read position, a consumer or a
+    /// pending entry) keep a copy of its old state.
     /// </summary>
     private void BeginChange(StreamGroup group, StreamConsumer consumer = default, StreamId? delivery = null)
     {

@@ -183,7 +183,9 @@ internal readonly unsafe struct StreamIdTree(IdTreeHeader* root, NativeHeap? hea
         IdTreeNode.Insert(node, index, id, value);
     }
 
-    /// <summary>Merges an underfull child node with a neighbour, or removes an empty child. False if neither is possible.</summary>
+    /// <summary>
+    /// Merges an underfull child of a B+ tree node with a sibling, or removes the child if it is empty. Returns false if neither is possible.
+    /// </summary>
     private bool TryJoin(IdTreeNode* branch, int index)
     {
         var child = ChildAt(branch, index);

@@ -95,7 +95,7 @@ internal readonly ref struct StreamNode
         return countAt;
     }
 
-    /// <summary>The id of the last entry, deleted or not.</summary>
+    /// <summary>The id of the stream node's last entry, even if that entry is marked as deleted.</summary>
     public StreamId LastId
     {
         get
@@ -105,7 +105,7 @@ internal readonly ref struct StreamNode
         }
     }
 
-    /// <summary>The id of the first entry that is not deleted.</summary>
+    /// <summary>The id of the stream node's first entry that is not marked as deleted; null if there is none.</summary>
     public StreamId? FirstLiveId
     {
         get

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Table;
 
 namespace AkkaKv.Keyspace.Values.Streams;
 
-/// <summary>Changes the idempotent ids of a stream's producers, and the limits on them.</summary>
+/// <summary>Edits the XADD deduplication ids that a stream stores for each producer, and the limits on how many are kept and for how long.</summary>
 public readonly unsafe ref struct StreamProducerEditor
 {
     private readonly ValueLocation _location;
@@ -120,8 +120,8 @@ public readonly unsafe ref struct StreamProducerEditor
     }
 
     /// <summary>
-    /// Removes some expired XADD deduplication ids from the stream producer whose ids expire first. Call it only after the stream's next id expiry time has
-    /// been reached.
+    /// Removes some expired XADD deduplication ids of one producer of the stream: the producer whose oldest id expires first. Call only once the stream's
+    /// earliest deduplication id has expired.
     /// </summary>
     internal void ExpireSome(long nowMs, int budget)
     {

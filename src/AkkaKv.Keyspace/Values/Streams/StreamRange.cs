@@ -31,7 +31,9 @@ public ref struct StreamRange
     /// <summary>The entry at the enumerator's position.</summary>
     public readonly StreamEntry Current => new(_node, _entry);
 
-    /// <summary>The location of the enumerator's current stream entry: its listpack's position in the id tree, and its offsets within that listpack.</summary>
+    /// <summary>
+    /// The location of the current stream entry: the position of its listpack in the stream's tree of listpacks, and the entry's offsets within that listpack.
+    /// </summary>
     internal readonly (IdTreeCursor Place, StreamNodeEntry Entry) Found => (_position, _entry);
 
     /// <summary>The enumerator itself, for foreach.</summary>

@@ -60,7 +60,7 @@ internal static class StreamSaver
         }
     }
 
-    /// <summary>Writes the stream's RDB fields that follow its idempotent producers.</summary>
+    /// <summary>Writes a stream's counters of added and duplicate idempotent entries, which follow the list of producers in the RDB format.</summary>
     public static void EndProducers(IRdbValueOutput output, in IdempotencyState state)
     {
         output.Number((ulong)state.Added);

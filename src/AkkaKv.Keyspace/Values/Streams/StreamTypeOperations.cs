@@ -14,8 +14,8 @@ internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrem
     // consumer groups have many pending entries.
     private const long WalkedFromBytes = 64 * 1024;
 
-    // When keys are written as commands, as in a slot move, a stream of up to this many bytes is written as one serialised payload. That is quicker, and at
-    // this size does not block for long.
+    // The maximum size in bytes of a stream that is sent as one serialised payload when keys are rewritten as commands, as in a slot move. One payload is
+    // faster than many commands, and at this size does not block for long.
     private const long PayloadBytesMax = 8 * 1024 * 1024;
 
     public override DataType Type => DataType.Stream;
@@ -86,7 +86,7 @@ internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrem
 
     public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
     {
-        // A stream grows a node at a time, so there is nothing to reserve in advance.
+        // A stream allocates its listpack nodes one at a time as it grows, so there is no memory to reserve in advance.
     }
 
     internal override bool IsExpanded(KeyValueEntry entry) => true;
@@ -122,6 +122,6 @@ internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrem
 
     private static StreamValueHeader* RootOf(EntryBlock entry) => (StreamValueHeader*)entry.ValueAddress;
 
-    /// <summary>Creates a stream view that is only enumerated, and so needs no hash function.</summary>
+    /// <summary>Creates a view of a key's stream value for iteration only. Iterating needs no hash function, so the view gets none.</summary>
     private static StreamView ViewOf(KeyValueEntry entry) => new(entry.Block, hasher: null);
 }

@@ -3,7 +3,7 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>Reads, edits and creates a stream in a database.</summary>
 public static class StreamValueAccessor
 {
-    // How many idempotent ids expire in one step, which takes some tens of microseconds.
+    // The maximum number of expired idempotent-XADD ids that one call removes. Removing this many takes some tens of microseconds.
     private const int IdsExpiredAtOnce = 200;
 
     /// <summary>Reads the stream of an entry from the database or a snapshot.</summary>

@@ -130,7 +130,10 @@ internal unsafe struct StreamValueHeader
         return entry;
     }
 
-    /// <summary>Sets one snapshot's visited bit in all of the stream's nodes, groups, consumers and producers.</summary>
+    /// <summary>
+    /// Sets or clears the bit that records whether a given snapshot has visited an item, in all of the stream's listpack nodes, consumer groups, consumers and
+    /// producers.
+    /// </summary>
     public static void MarkAll(StreamValueHeader* root, byte bit, byte marks)
     {
         for (var position = new StreamIdTree(&root->Nodes, null).First; position.Exists; position = position.Next)

@@ -38,7 +38,7 @@ public readonly unsafe ref struct StreamView
     /// <summary>The number of listpack nodes that hold the stream's entries.</summary>
     public long NodeCount => Root->Nodes.Count;
 
-    /// <summary>The limits and counters of idempotent XADD.</summary>
+    /// <summary>The stream's limits and counters for idempotent XADD.</summary>
     public IdempotencyState Idempotency => Root->Producers == null ? default : Root->Producers->State;
 
     /// <summary>Enumerates the stream's consumer groups, in unspecified order. No group may be added or destroyed during the enumeration.</summary>

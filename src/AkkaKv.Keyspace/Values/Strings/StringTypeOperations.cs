@@ -29,8 +29,8 @@ internal sealed class StringTypeOperations : ValueTypeOperations
 
     internal override void Expand(Database database, KeyValueEntry entry)
     {
-        // Nothing to do: a string migrated from another server already has the right encoding. The encoding is derived from the string's bytes and from a hint
-        // about how it was created, and that hint is migrated with the key's eviction data.
+        // Nothing to do: a string migrated from another server keeps its encoding, which follows from its bytes and from a hint that is migrated with the key's
+        // eviction data.
     }
 
     internal override void Digest(KeyValueEntry entry, ref ValueDigest digest) => digest.Mix(entry.StringValue);

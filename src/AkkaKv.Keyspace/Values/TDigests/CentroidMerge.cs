@@ -10,7 +10,7 @@ internal static class CentroidMerge
 
     /// <summary>Merges a sorted batch into a t-digest's centroids, and returns the new number of centroids.</summary>
     /// <param name="head">The digest's header, which is brought up to date.</param>
-    /// <param name="centroids">The t-digest's centroids, followed by exactly as many unused elements as the batch has centroids.</param>
+    /// <param name="centroids">The t-digest's centroids, followed by free space for exactly the number of centroids in <paramref name="batch"/>.</param>
     /// <param name="batch">The centroids to add, ordered by mean; not empty.</param>
     public static int Add(ref TDigestHeader head, Span<Centroid> centroids, ReadOnlySpan<Centroid> batch)
     {
@@ -42,7 +42,9 @@ internal static class CentroidMerge
         return count;
     }
 
-    /// <summary>The point at <paramref name="share"/> of the way between two numbers whose difference may be too large for a double.</summary>
+    /// <summary>
+    /// Interpolates linearly between two numbers, at the fraction <paramref name="share"/>. It works even if their difference would overflow a double.
+    /// </summary>
     public static double Between(double low, double high, double share) => Math.Clamp((low * (1 - share)) + (high * share), low, high);
 
     /// <summary>Merges a sorted batch into the centroids from the back, which needs no extra memory. Returns the weight of the batch.</summary>

@@ -4,9 +4,9 @@ namespace AkkaKv.Keyspace.Values.TDigests;
 
 /// <summary>Changes a t-digest.</summary>
 /// <remarks>
-/// Redis buffers new values and compresses them on each read or save, so its content depends on reads, and its files cannot hold the buffer. Here every write
-/// ends compressed, as if Redis were read after it. Reads and saves then change and sort nothing, and a saved digest is the whole state. The price is one pass
-/// over the centroids per write command.
+/// Redis buffers a t-digest's new values and compresses them on each read or save, so the digest's content depends on when it is read, and the buffer is never
+/// saved. AkkaKv compresses after every write, which gives the same result as reading from Redis after every write. Reads and saves therefore change and sort
+/// nothing, and a saved digest is the complete state. The cost is one pass over the centroids per write command.
 /// </remarks>
 public readonly ref struct TDigestEditor
 {
@@ -116,8 +116,8 @@ public readonly ref struct TDigestEditor
     }
 
     /// <summary>
-    /// Truncates the t-digest to the given number of centroids. That number is derived from the stored value's length, so the length is set first; moving to a
-    /// smaller allocation afterwards may fail.
+    /// Truncates the t-digest to the given number of centroids. The stored value's length, which determines the centroid count, is set first, because the
+    /// subsequent move to a smaller allocation may fail.
     /// </summary>
     private void Truncate(int count)
     {
@@ -136,7 +136,8 @@ public readonly ref struct TDigestEditor
         }
         catch (OutOfMemoryException)
         {
-            // Out of memory while shrinking: the change is already complete, so the t-digest keeps its larger block.
+            // Ignore running out of memory while moving the t-digest to a smaller allocation: the change is already complete, and the t-digest keeps its larger
+            // allocation.
         }
     }
 }

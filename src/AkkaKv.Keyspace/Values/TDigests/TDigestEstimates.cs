@@ -146,7 +146,7 @@ public static class TDigestEstimates
         ? weight * (value - from) / (to - from)
         : weight * (((value / 2) - (from / 2)) / ((to / 2) - (from / 2)));
 
-    /// <summary>Counts by binary search how many leading centroids satisfy a condition.</summary>
+    /// <summary>Uses binary search to count how many centroids at the start of a t-digest satisfy a condition.</summary>
     private static int CountWhile(ReadOnlySpan<Centroid> centroids, double bound, Func<Centroid, double, bool> holds)
     {
         var (low, high) = (0, centroids.Length);

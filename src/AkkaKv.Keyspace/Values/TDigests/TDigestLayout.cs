@@ -20,7 +20,10 @@ internal struct TDigestHeader
     /// <summary>The total weight of the centroids added since the t-digest's last compression; see <see cref="UnmergedCount"/>.</summary>
     public long UnmergedWeight;
 
-    /// <summary>The number of centroids added since the last compression. Only TDIGEST.INFO may depend on it: as in Redis, it is zero after loading.</summary>
+    /// <summary>
+    /// The number of centroids added since the t-digest's last compression. It is zero after loading, as in Redis, so nothing but TDIGEST.INFO may depend on
+    /// it.
+    /// </summary>
     public int UnmergedCount;
 
     public int Compression;

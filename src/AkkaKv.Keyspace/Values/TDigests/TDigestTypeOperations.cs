@@ -24,8 +24,8 @@ internal sealed class TDigestTypeOperations() : ModuleTypeOperations("TDIS-TYPE"
         Require(weight == head.Weight, "a weight that is not that of its centroids");
         if (bufferedCount != 0 || bufferedWeight != 0)
         {
-            // Redis merges a t-digest's buffered values into centroids before it saves, unless the digest has only one observation. No other buffered values
-            // are valid.
+            // A saved t-digest may have a buffered value only if that is its sole observation. In every other case, Redis merges the buffered values into
+            // centroids before it saves.
             Require(count == 0 && bufferedCount == 1 && bufferedWeight == 1, "buffered values");
             centroids = new[] { new Centroid(min, Weight: 1) };
             head.Weight = 1;

@@ -2,13 +2,17 @@ using System.Runtime.InteropServices;
 
 namespace AkkaKv.Keyspace.Values.TDigests;
 
-/// <summary>Reads a t-digest. Nothing here changes it; see <see cref="TDigestEditor"/>. The estimates are in <see cref="TDigestEstimates"/>.</summary>
+/// <summary>
+/// A read-only view of a t-digest. <see cref="TDigestEditor"/> modifies a digest, and <see cref="TDigestEstimates"/> computes estimates from it.
+/// </summary>
 public readonly ref struct TDigestView
 {
-    /// <summary>Highest compression. A digest has about half as many centroids as its compression, and at most six times as many.</summary>
+    /// <summary>
+    /// The maximum compression parameter of a t-digest. A digest's number of centroids is about half its compression, and at most six times its compression.
+    /// </summary>
     public const int CompressionMax = 1_000_000;
 
-    /// <summary>The most observations in a t-digest. Files hold weights as doubles, which count exactly up to this number.</summary>
+    /// <summary>The maximum number of values that a t-digest can count. Saved digests store weights as doubles, which are exact up to this number.</summary>
     public const long ObservationsMax = 1L << 53;
 
     private readonly Span<byte> _bytes;
@@ -36,10 +40,10 @@ public readonly ref struct TDigestView
     /// <summary>The count and weight of the centroids added since the t-digest's last compression.</summary>
     public (int Count, long Weight) Unmerged => (Head.UnmergedCount, Head.UnmergedWeight);
 
-    /// <summary>The least observation; NaN if there is none.</summary>
+    /// <summary>The smallest value added to the t-digest; NaN if the digest is empty.</summary>
     public double Min => Observations == 0 ? double.NaN : Head.Min;
 
-    /// <summary>The greatest observation; NaN if there is none.</summary>
+    /// <summary>The largest value added to the t-digest; NaN if the digest is empty.</summary>
     public double Max => Observations == 0 ? double.NaN : Head.Max;
 
     internal ref TDigestHeader Head => ref MemoryMarshal.AsRef<TDigestHeader>(_bytes);

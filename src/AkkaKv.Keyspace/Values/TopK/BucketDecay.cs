@@ -3,12 +3,13 @@ using AkkaKv.Keyspace.Values.Sketches;
 namespace AkkaKv.Keyspace.Values.TopK;
 
 /// <summary>
-/// Decays the buckets held by other items during one addition. Each unit of the increment is a try that lowers the bucket's count by one, with probability
-/// decay^count.
+/// When an item is added to a top-k list, decays the counts of the buckets that other items occupy. Each unit of the item's increment is one attempt, which
+/// lowers the bucket's count by one with probability decay^count.
 /// </summary>
 /// <remarks>
-/// The random numbers derive from the item and the list's addition counter, which is saved with the value. So the command can be replicated as it is: a replica
-/// draws the same numbers, wherever its snapshot began. The counter advances even when no bucket changes, so a repeated try gets a new number.
+/// The random numbers are seeded from the item and the top-k list's count of additions, which is saved with the list. A replica therefore draws the same
+/// numbers, whenever its snapshot was taken, and the command can be replicated unchanged. The count grows even if no bucket changes, so adding the same item
+/// again draws new numbers.
 /// </remarks>
 internal struct BucketDecay(double decay, uint additions, uint fingerprint)
 {
@@ -25,8 +26,8 @@ internal struct BucketDecay(double decay, uint additions, uint fingerprint)
     private ulong _state = ((ulong)additions << 32) | fingerprint;
 
     /// <summary>
-    /// Decays a top-k bucket's count. If the count reaches zero, the new item takes over the bucket, and the result is its initial count: the number of tries
-    /// left, including the one that emptied the bucket.
+    /// Decays a top-k bucket's count with up to <paramref name="tries"/> random attempts. If the count reaches zero, the new item takes over the bucket, and
+    /// the method returns that item's initial count: the attempts left, including the one that emptied the bucket. Otherwise it returns 0.
     /// </summary>
     public uint Apply(ref uint count, uint tries)
     {

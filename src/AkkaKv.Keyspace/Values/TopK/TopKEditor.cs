@@ -26,7 +26,9 @@ public readonly ref struct TopKEditor
     }
 
     /// <summary>Counts an item in the top-k list. Returns whether the item has expelled another from the list.</summary>
-    /// <param name="item">The item to count. Together with the listed items it may have at most <see cref="TopKView.ItemBytesMax"/> bytes.</param>
+    /// <param name="item">
+    /// The item to count. Its length plus that of all items already in the top-k list must not exceed <see cref="TopKView.ItemBytesMax"/> bytes.
+    /// </param>
     /// <param name="increment">The amount to add to the item's count, at most <see cref="IncrementMax"/>.</param>
     /// <param name="expelled">The item that was expelled from the top-k list; valid until the next change.</param>
     public bool Add(ReadOnlySpan<byte> item, uint increment, out ReadOnlySpan<byte> expelled)
@@ -60,7 +62,9 @@ public readonly ref struct TopKEditor
         return wasTaken;
     }
 
-    /// <summary>Counts an item in the top-k list's buckets, and returns the highest count among the buckets that then have the item's fingerprint.</summary>
+    /// <summary>
+    /// Adds an item to the counters of the top-k sketch. Returns the item's estimated count: the highest count among its buckets that now hold its fingerprint.
+    /// </summary>
     private static uint CountInBuckets(TopKView list, ReadOnlySpan<byte> item, uint fingerprint, uint increment)
     {
         var decay = new BucketDecay(list.Decay, list.Head.Additions++, fingerprint);

@@ -20,7 +20,7 @@ internal struct TopKHeader
     /// </summary>
     public uint Additions;
 
-    /// <summary>Bytes used in the top-k list's text buffer, including the text of expelled items.</summary>
+    /// <summary>The bytes used in the buffer that stores the text of a top-k list's items, including items that have since dropped out of the list.</summary>
     public int TextEnd;
 
     /// <summary>The total size in bytes of the items currently in the top-k list.</summary>

@@ -55,7 +55,10 @@ internal sealed class TopKTypeOperations() : ModuleTypeOperations("TopK-TYPE", v
         }
     }
 
-    /// <summary>A Redis master and its replica draw different random numbers when they add an item, so only the top-k list's parameters are digested.</summary>
+    /// <summary>
+    /// Hashes only the top-k list's parameters, not its content. The content can differ between a Redis master and its replica, because they draw different
+    /// random numbers when adding an item.
+    /// </summary>
     internal override void DigestReplicated(KeyValueEntry entry, ref ValueDigest digest)
     {
         var list = new TopKView(entry);

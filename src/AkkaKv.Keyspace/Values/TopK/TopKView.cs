@@ -15,7 +15,9 @@ public readonly ref struct TopKView
     /// <summary>The maximum total size in bytes of the items in a top-k list.</summary>
     public const int ItemBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>The most rows of a top-k list. Every item is hashed, and may decay a bucket, once per row.</summary>
+    /// <summary>
+    /// The maximum number of bucket rows in a top-k list. It is limited because adding an item computes a hash, and may decay a bucket, in every row.
+    /// </summary>
     public const int DepthMax = 4096;
 
     private const uint FingerprintSeed = 1919;

@@ -9,7 +9,8 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// </summary>
 internal abstract unsafe class HashTableValueOperations : ValueTypeOperations, IIncrementalSaveOperations, IIncrementalCommandRewriter
 {
-    // Snapshots visit a table of this many elements in parts. A smaller table is copied or visited whole, which is too quick to delay requests.
+    // A value whose hash table has at least this many elements is written to a snapshot incrementally. A smaller one is copied or written at once, which is too
+    // quick to delay requests.
     private const long WalkedFromElements = 512;
 
     /// <summary>The name of the command that adds elements to a value of this type, such as SADD.</summary>

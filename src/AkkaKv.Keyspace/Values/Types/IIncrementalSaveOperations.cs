@@ -24,14 +24,17 @@ internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperation
     /// </summary>
     uint* SnapshotLinkOf(EntryBlock entry);
 
-    /// <summary>Sets one snapshot's visited bit in all elements and nodes of a large value.</summary>
+    /// <summary>
+    /// Sets or clears the bit that records whether a given snapshot has visited an item, in all elements and internal nodes of a large value.
+    /// </summary>
     void MarkAll(EntryBlock entry, byte bit, byte marks);
 
     /// <summary>Begins a snapshot's incremental iteration over a large value.</summary>
     LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap);
 
     /// <summary>
-    /// Returns the <see cref="RdbValueType"/> under which <see cref="SavePart"/> saves a large value, given the value's first chunk in the snapshot.
+    /// Returns the <see cref="RdbValueType"/> under which <see cref="SavePart"/> saves a large value, given the first part of the value that the snapshot
+    /// reports.
     /// </summary>
     byte RdbTypeOfParts(in SnapshotPart start);
 
@@ -47,6 +50,9 @@ internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperation
 /// <summary>Writes one large value as a series of commands that recreate it, each small enough to execute quickly.</summary>
 internal interface IIncrementalCommandRewriter
 {
-    /// <summary>Writes the next piece of a large value as commands. It is called for each snapshot part between the value's start and end markers.</summary>
+    /// <summary>
+    /// Writes the next part of a large value as commands that recreate it. It is called for each part that a snapshot reports between the value's start and end
+    /// markers.
+    /// </summary>
     void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, IValueRewriteOutput output);
 }

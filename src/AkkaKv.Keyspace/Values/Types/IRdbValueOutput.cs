@@ -3,7 +3,9 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// <summary>The output to which a value is saved, in the primitives of the RDB format.</summary>
 internal interface IRdbValueOutput
 {
-    /// <summary>The size from which a list element is saved as its own node; see <see cref="EncodingLimits.ListPlainLength"/>.</summary>
+    /// <summary>
+    /// The size in bytes from which a list element is saved in a quicklist node of its own; see <see cref="EncodingLimits.ListPlainLength"/>.
+    /// </summary>
     long ListPlainLength { get; }
 
     /// <summary>Writes raw bytes, without a length prefix.</summary>

@@ -7,12 +7,12 @@ internal interface IValueRewriteOutput
     ICommandWriter Commands { get; }
 
     /// <summary>
-    /// The writer for commands that must follow the creation of the next collection element. Elements are sent in batches, so these commands are delayed until
-    /// that element's batch has been sent.
+    /// The writer for commands that must run after the next collection element has been created. They are delayed until the batch that contains that element
+    /// has been sent.
     /// </summary>
     ICommandWriter AfterBatch { get; }
 
-    /// <summary>Writes a whole key as one RESTORE of what <see cref="ValueTypeOperations.Save"/> writes.</summary>
+    /// <summary>Writes a whole key as a single RESTORE command, with the payload produced by <see cref="ValueTypeOperations.Save"/>.</summary>
     void Restore(KeyValueEntry entry);
 
     /// <summary>

@@ -1,6 +1,6 @@
 namespace AkkaKv.Keyspace.Values.Types;
 
-/// <summary>The number by which RDB files name a module's type: nine characters of six bits, then ten bits of a version.</summary>
+/// <summary>The 64-bit id by which RDB files identify a module's data type: a name of nine 6-bit characters, followed by a 10-bit version.</summary>
 internal static class ModuleId
 {
     private const int Length = 9;

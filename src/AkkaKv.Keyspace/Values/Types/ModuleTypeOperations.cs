@@ -40,7 +40,8 @@ internal abstract class ModuleTypeOperations(string moduleName, int version) : V
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => false;
 
     /// <summary>
-    /// Digests only the state that is equal on a Redis master and its replica. A type whose commands Redis replicates inexactly omits the rest.
+    /// Adds to the digest only those parts of a value that are identical on a Redis master and its replica. By default that is the whole value; a type that
+    /// Redis does not replicate exactly overrides this method.
     /// </summary>
     internal virtual void DigestReplicated(KeyValueEntry entry, ref ValueDigest digest) => Digest(entry, ref digest);
 

@@ -29,7 +29,7 @@ internal static class RdbValueType
     public const byte HashMetadata = 24;
     public const byte HashListpackExpiry = 25;
 
-    /// <summary>Redis 8.6: a stream with the producer ids of idempotent XADD.</summary>
+    /// <summary>The RDB type that Redis 8.6 uses for a stream that stores the producer ids of idempotent XADD.</summary>
     public const byte StreamListpacks4 = 26;
 
     /// <summary>The RDB type that Redis 8.8 uses for a stream with negatively acknowledged (nacked) entries.</summary>

@@ -1,8 +1,8 @@
 namespace AkkaKv.Keyspace.Values.Types;
 
 /// <summary>
-/// Everything that the server does with a value without knowing its type. There is one stateless instance per <see cref="DataType"/>, in
-/// <see cref="ValueTypeRegistry"/>. No operation has a default, so a type that lacks one does not compile.
+/// The operations that the server performs on a value without knowing its type. There is one stateless instance per <see cref="DataType"/>, in
+/// <see cref="ValueTypeRegistry"/>. Nearly all operations are abstract, so a type that forgets one does not compile.
 /// </summary>
 /// <remarks>
 /// A value stored in the same allocation as its key is freed, measured, copied and defragmented as plain bytes. A type whose values need further allocations
@@ -15,7 +15,7 @@ public abstract class ValueTypeOperations
     /// <summary>Redis frees a value in its background thread if the value consists of more than this number of allocations (lazyfree.c).</summary>
     public const long LazyFreeThreshold = 64;
 
-    /// <summary>The type's number in the header of an entry.</summary>
+    /// <summary>The data type that this class handles, as stored in the header of a key's entry.</summary>
     public abstract DataType Type { get; }
 
     /// <summary>The name that TYPE answers and SCAN … TYPE takes.</summary>
@@ -33,7 +33,7 @@ public abstract class ValueTypeOperations
     /// <summary>What OBJECT ENCODING answers: the encoding that Redis 7.0 would have chosen.</summary>
     public abstract ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry);
 
-    /// <summary>What OBJECT ENCODING answers in Redis 8.8.</summary>
+    /// <summary>The value's encoding name, as OBJECT ENCODING reports it in Redis 8.8.</summary>
     public virtual ReadOnlySpan<byte> Redis8EncodingOf(KeyValueEntry entry) => EncodingOf(entry);
 
     /// <summary>Whether the value is empty and keys of this type vanish with their last element.</summary>
@@ -57,7 +57,7 @@ public abstract class ValueTypeOperations
     /// <summary>The <see cref="RdbValueType"/> under which <see cref="Save"/> writes the value.</summary>
     internal abstract byte RdbTypeOf(KeyValueEntry entry);
 
-    /// <summary>Writes the value as RDB files and DUMP have it. The entry may be one of a snapshot.</summary>
+    /// <summary>Serialises the value in the format of RDB files and DUMP. The entry may come from the database or from a snapshot.</summary>
     internal abstract void Save(KeyValueEntry entry, IRdbValueOutput output);
 
     /// <summary>Writes the commands that recreate the key, with its expiry, on another server. The key may already exist there with another value.</summary>

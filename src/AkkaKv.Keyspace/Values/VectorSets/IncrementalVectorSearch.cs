@@ -13,8 +13,8 @@ public readonly record struct VectorSearchLimits(int Count, int Ef, long Effort,
 public interface IMatchCollector
 {
     /// <summary>
-    /// Whether a vector set element with this sort key could still be among the search's results. The key orders elements by their distance from the query,
-    /// nearest first.
+    /// Whether an element with the given sort key could still be among the results of the vector search. Sort keys order elements by their distance from the
+    /// query, nearest first.
     /// </summary>
     bool Wants(long rank);
 
@@ -23,12 +23,12 @@ public interface IMatchCollector
 }
 
 /// <summary>
-/// An incremental search of a vector set. It holds no addresses, so the set may change or move between steps. An exact search visits every element that stays
-/// unchanged.
+/// A vector set search that runs in small steps. It keeps no memory addresses, so the set may be modified or moved in memory between steps. An exact search
+/// still visits every element that stays unchanged.
 /// </summary>
 public sealed unsafe class IncrementalVectorSearch : IGraphNodeLabeler
 {
-    // The query vector, encoded as a graph node.
+    // The query vector, encoded in the same format as a node of the HNSW graph.
     private readonly byte[] _query;
     private readonly VectorFormat _format;
     private readonly IAttributeFilter? _filter;
@@ -37,8 +37,8 @@ public sealed unsafe class IncrementalVectorSearch : IGraphNodeLabeler
     // The state of the HNSW graph search; null for an exact search, which compares the query with every element.
     private readonly IncrementalGraphSearch? _walk;
 
-    // An exact vector search still has to compare the elements whose ids are below this value. It goes from high ids to low so that it misses none, because
-    // removing an element can only lower another element's id.
+    // The progress of an exact vector search: elements with ids below this value have not been compared yet. The search goes from high ids to low, so it misses
+    // no element, because a removal can only lower another element's id.
     private int _idsLeft = int.MaxValue;
 
     /// <summary>

@@ -67,12 +67,14 @@ public readonly unsafe ref struct VectorMatches
     /// <summary>The number of matches that the vector search found.</summary>
     public int Count => _candidates.Length;
 
-    /// <summary>Whether the vector search stopped at its limit on the number of elements whose links it follows.</summary>
+    /// <summary>Whether the vector search stopped because it reached the maximum number of HNSW graph nodes that it may expand.</summary>
     public bool HasUsedUpEffort { get; internal init; }
 
-    /// <summary>The vector set element of the search match at an index.</summary>
+    /// <summary>The vector set element at the given index in the search results.</summary>
     public VectorElement this[int index] => new(_graph, _graph->Nodes[PackedNeighborCandidate.IdOf(_candidates[index])]);
 
-    /// <summary>The distance of a match, from 0 to 2. Redis's score is <c>1.0 - distance / 2.0</c>.</summary>
+    /// <summary>
+    /// The distance between the query vector and the search result at an index, from 0 to 2. Redis's similarity score is <c>1.0 - distance / 2.0</c>.
+    /// </summary>
     public float DistanceAt(int index) => PackedNeighborCandidate.DistanceOf(_candidates[index]);
 }

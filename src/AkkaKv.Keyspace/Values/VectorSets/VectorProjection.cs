@@ -9,7 +9,7 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// </summary>
 public static class VectorProjection
 {
-    /// <summary>Projects a vector to the length of <paramref name="output"/>, which must not overlap it.</summary>
+    /// <summary>Reduces a vector to as many dimensions as <paramref name="output"/> has. The input and output must not overlap.</summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public static void Apply(ReadOnlySpan<float> input, Span<float> output)
     {

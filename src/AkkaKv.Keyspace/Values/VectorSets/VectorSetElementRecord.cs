@@ -33,7 +33,7 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
     public static int BytesMax(VectorFormat format) =>
         sizeof(VectorRecordHeader) + format.Bytes + ((HnswGraphHeader.LevelMax + 1) * HnswGraphHeader.LinksMax * sizeof(SavedGraphNeighbor));
 
-    /// <summary>Encodes a graph node as a VLOAD record, and returns the record's length.</summary>
+    /// <summary>Encodes a vector set element and its HNSW links as the binary argument of VLOAD, and returns the encoded length.</summary>
     public static int Write(VectorSetHeader* set, GraphNode* node, Span<byte> record)
     {
         var shape = set->Shape;

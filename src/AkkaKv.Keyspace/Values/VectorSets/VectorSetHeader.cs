@@ -17,13 +17,13 @@ internal unsafe struct VectorSetHeader
     /// <summary>The bytes of native memory that the vector set uses, not counting its top-level struct.</summary>
     public long Bytes;
 
-    /// <summary>How many vectors were added or replaced; see <see cref="VectorSetView.Insertions"/>.</summary>
+    /// <summary>The number of vectors that were added to the vector set or replaced in it; see <see cref="VectorSetView.Insertions"/>.</summary>
     public long Insertions;
 
     /// <summary>The vector set's process-wide unique number, or 0 until first requested; see <see cref="VectorSetView.GetIdentity"/>.</summary>
     public long Identity;
 
-    /// <summary>How many elements have attributes.</summary>
+    /// <summary>The number of the vector set's elements that have attributes.</summary>
     public int AttributeCount;
 
     /// <summary>The vectors' dimensions before REDUCE; see <see cref="VectorSetParameters.ProjectedFrom"/>.</summary>

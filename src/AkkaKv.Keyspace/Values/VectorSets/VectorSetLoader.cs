@@ -6,15 +6,15 @@ using AkkaKv.Keyspace.Vectors;
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
 /// <summary>
-/// Loads a vector set with its graph, in the format that <see cref="VectorSetSaver"/> describes. No node is linked before all are loaded, because links also
-/// name later nodes.
+/// Loads a vector set and its HNSW graph from the format that <see cref="VectorSetSaver"/> describes. Graph nodes are linked only after all are loaded, because
+/// a link may refer to a node later in the file.
 /// </summary>
 internal sealed unsafe class VectorSetLoader(VectorSetHeader* set, VectorSetAllocator blocks, RdbModuleFieldBuffer fields)
 {
     // The maximum number of links that Redis accepts for one graph node in one layer when it loads a vector set.
     private const int SavedLinksMax = 4 * VectorSetParameters.MMax;
 
-    // For each graph node of the vector set being loaded, in file order: its saved id, and the index in <c>_links</c> at which its links start.
+    // For each graph node of the vector set being loaded, in file order: its saved id, and the index in _links at which its links start.
     private readonly List<ulong> _savedIds = [];
     private readonly List<int> _starts = [];
 
@@ -129,7 +129,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetHeader* set, VectorSetAllo
         Expect(numbers == 0, "a node has the wrong count of numbers");
         var scale = fields.TakeNumber();
 
-        // Only Q8 quantization has a range; for other vectors Redis saves an undefined value.
+        // Read the vector's quantization range only if the set uses Q8. For other vector formats, Redis saves an undefined value in that field.
         var range = set->Graph.Format.Quantization == Quantization.Q8 ? BitConverter.UInt32BitsToSingle((uint)(scale >> 32)) : 0;
         var node = blocks.Graph.Allocate(level, baseRoom, upperRoom);
         node->Scale = new VectorScale(BitConverter.UInt32BitsToSingle((uint)scale), range);
@@ -143,7 +143,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetHeader* set, VectorSetAllo
         var graph = &set->Graph;
         var savedIds = CollectionsMarshal.AsSpan(_savedIds);
 
-        // Graph nodes are numbered in the order of their ids in the file, so a vector set that this server saved keeps its ids.
+        // Number the HNSW graph's nodes in the order of their saved ids, so that the nodes of a vector set saved by this server keep their ids.
         var nodes = new Span<nint>(graph->Nodes, graph->Count);
         savedIds.Sort(nodes);
         var starts = new int[graph->Count];

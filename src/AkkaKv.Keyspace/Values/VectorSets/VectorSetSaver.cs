@@ -25,7 +25,8 @@ internal static unsafe class VectorSetSaver
     public const int MShift = 8;
 
     /// <summary>
-    /// In a saved vector set, a graph node's format version is stored in the bits above its level. Version 0 does not record each layer's longest link.
+    /// The bit offset of the format version in the number that holds an HNSW graph node's level in a saved vector set. Version 0 of the format does not store
+    /// the longest link of each graph layer.
     /// </summary>
     public const int NodeVersionShift = 24;
 

@@ -8,7 +8,9 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// </summary>
 public interface IAttributeFilter
 {
-    /// <summary>Whether an element with these attributes may be returned. It must not search a vector set.</summary>
+    /// <summary>
+    /// Whether a vector set element with the given attributes passes the search filter. An implementation must not run a vector set search itself.
+    /// </summary>
     bool Accepts(ReadOnlySpan<byte> attributes);
 }
 
@@ -34,7 +36,8 @@ public readonly unsafe ref struct VectorSetView
     public int MaxLevel => Count == 0 ? 0 : _root->Graph.Entry->Level;
 
     /// <summary>
-    /// How many vectors were added or replaced, which is VINFO's <c>hnsw-max-node-uid</c>. A loaded set starts at the largest node id of its file.
+    /// The number of vectors that were added to or replaced in the vector set, which VINFO reports as <c>hnsw-max-node-uid</c>. After loading, the count starts
+    /// at the largest HNSW node id in the file.
     /// </summary>
     public long Insertions => _root->Insertions;
 
@@ -73,7 +76,7 @@ public readonly unsafe ref struct VectorSetView
     /// <param name="query">A vector of <see cref="VectorSetParameters.Dimensions"/> components: the caller applies the <see cref="VectorProjection"/>.</param>
     /// <param name="ef">The number of nearest elements to find, at least 1. A higher number takes longer and improves recall.</param>
     /// <param name="filter">Which elements may be returned; null: all.</param>
-    /// <param name="effort">FILTER-EF: the most elements whose links a search with a filter follows; 0: no limit.</param>
+    /// <param name="effort">FILTER-EF: the maximum number of HNSW graph nodes whose neighbours a filtered search explores; 0 for no limit.</param>
     public VectorMatches Search(ReadOnlySpan<float> query, int ef, IAttributeFilter? filter = null, long effort = 0)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(ef);

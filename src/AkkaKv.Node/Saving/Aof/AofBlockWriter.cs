@@ -7,7 +7,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// Appends blocks of propagated commands to the append-only file, each preceded by its <see cref="AofChecksum"/> line. A block is written completely or not at
 /// all. Used by one thread at a time.
 /// </summary>
-/// <param name="scout">A cursor on the stream that only this class uses, for reading ahead.</param>
+/// <param name="scout">A cursor on the replication stream that only this class uses, to read a block's bytes ahead of writing them.</param>
 internal sealed class AofBlockWriter(ReplicationCursor scout)
 {
     /// <summary>The size limit in bytes up to which a block of the append-only file and its checksum line are written with a single system call.</summary>
@@ -20,7 +20,7 @@ internal sealed class AofBlockWriter(ReplicationCursor scout)
     /// Appends the next bytes of the replication stream to the append-only file, and advances the cursor <paramref name="next"/> past them. The bytes must end
     /// at a command boundary.
     /// </summary>
-    /// <exception cref="IOException">The disk is full or broken. The stream cursor has not moved.</exception>
+    /// <exception cref="IOException">The disk is full or broken. The cursor in the replication stream has not been advanced.</exception>
     public void Write(IAofFile file, ReplicationCursor next, long length)
     {
         CutOffInvalid(file);

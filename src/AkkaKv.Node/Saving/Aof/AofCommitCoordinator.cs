@@ -4,8 +4,8 @@ using AkkaKv.Persistence.Aof;
 namespace AkkaKv.Node.Saving.Aof;
 
 /// <summary>
-/// Connects the keyspace with the open <see cref="AofStream"/>: hands the commands of each keyspace message to the writer, and passes the writer's progress on
-/// to the clients, the master and the quorum that wait for it. Used only inside the keyspace actor.
+/// Passes the commands executed in each keyspace message to the open <see cref="AofStream"/>, and reports how far the file is written and fsynced to the
+/// clients, the master and the quorum that are waiting for that. Used only inside the keyspace actor.
 /// </summary>
 internal sealed class AofCommitCoordinator
 {
@@ -97,7 +97,7 @@ internal sealed class AofCommitCoordinator
         _monitor.Reset();
     }
 
-    /// <summary>Ends the open stream to the append-only file without waiting for the disk.</summary>
+    /// <summary>Stops appending commands to the append-only file, without waiting for the disk.</summary>
     public void Close()
     {
         _commits.Use(null);
@@ -148,7 +148,7 @@ internal sealed class AofCommitCoordinator
             stream.AppendPosition(position);
             stream.Writer.TryWriteHere();
 
-            // Bytes written before appendfsync became "always" may not be fsynced yet.
+            // When appendfsync changes to "always", reset the offset that counts as durable, because earlier writes may not be fsynced yet.
             if (stream.IsAlways && !_keepsByFsync)
             {
                 _keptOffsets.Reset();
@@ -164,7 +164,7 @@ internal sealed class AofCommitCoordinator
 
         if (isComplete)
         {
-            // Ask the AOF writer for progress reports (<c>Await</c>) before reading its fsynced offset, so that no later progress is missed.
+            // Ask the AOF writer for progress reports (Await) before reading its fsynced offset, so that no later progress is missed.
             if (_host.AwaitsFsync)
             {
                 stream.Writer.Await();
@@ -187,7 +187,7 @@ internal sealed class AofCommitCoordinator
         }
     }
 
-    /// <summary>With a quorum, appends the current replication position to the file's stream.</summary>
+    /// <summary>If the shard has a quorum, writes the current replication position to the append-only file.</summary>
     public void AppendPosition()
     {
         if (Stream is { } stream && _host.GetAofPosition() is { } position)
@@ -196,7 +196,7 @@ internal sealed class AofCommitCoordinator
         }
     }
 
-    /// <summary>Blocks until the whole stream is fsynced. Returns the error, or null.</summary>
+    /// <summary>Blocks until all commands appended to the append-only file are fsynced. Returns the error, or null.</summary>
     public string? Flush()
     {
         if (Stream is not { } stream)
@@ -210,7 +210,10 @@ internal sealed class AofCommitCoordinator
         return error;
     }
 
-    /// <summary>With <c>appendfsync always</c>, fsyncs the clients' writes as a separate keyspace message and sends their replies.</summary>
+    /// <summary>
+    /// With <c>appendfsync always</c>, fsyncs the append-only file and then sends the replies that were waiting for it. Runs as a separate message to the
+    /// keyspace actor.
+    /// </summary>
     private void Fsync()
     {
         if (Stream is not { } stream)

@@ -39,7 +39,10 @@ internal sealed class AofFileReader
     /// <summary>The offset in the append-only file at which the next checksum line is expected; null if this part of the file may have no checksums.</summary>
     public long? NextBlockAt { get; set; }
 
-    /// <summary>Whether the checksummed block expected at this offset is a torn write: it is the file's last block and lacks a disk sector.</summary>
+    /// <summary>
+    /// Whether the append-only file's checksummed block at this offset was only partly written: it is the file's last block, and one of its disk sectors is
+    /// missing.
+    /// </summary>
     /// <exception cref="IOException">The append-only file cannot be read.</exception>
     public bool IsTornAt(long offset) => offset == NextBlockAt && TornBlockDetector.IsAt(_file, offset);
 

@@ -12,7 +12,7 @@ internal sealed class AofMonitor(ILog log)
     /// <summary>The number of times that a slow fsync of the append-only file has held up replies to writes.</summary>
     public long Delays { get; private set; }
 
-    /// <summary>Gives the longest write and fsync since the last call to the engine's latency monitor.</summary>
+    /// <summary>Reports to the engine's latency monitor the longest write and the longest fsync of the append-only file since the previous call.</summary>
     public static void ObserveLatency(AofStream stream, CommandEngine engine, long nowMs)
     {
         var (write, fsync) = stream.Writer.TakeLongest();
@@ -23,7 +23,7 @@ internal sealed class AofMonitor(ILog log)
         }
     }
 
-    /// <summary>Forgets the last disk error when a new stream to the append-only file begins.</summary>
+    /// <summary>Forgets the last logged disk error. Called when the node starts appending to a newly opened append-only file.</summary>
     public void Reset() => _shownError = null;
 
     /// <summary>

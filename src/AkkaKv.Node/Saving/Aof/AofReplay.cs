@@ -27,11 +27,13 @@ internal sealed class AofReplay : IDisposable
 
     /// <param name="clock">The clock that gives the time at which replayed commands are executed.</param>
     /// <param name="store">The store to load into.</param>
-    /// <param name="settings">Settings that only the replaying engine uses.</param>
+    /// <param name="settings">
+    /// The server settings for the command engine that replays the append-only file. They must not be shared with another engine.
+    /// </param>
     /// <param name="log">Receives warnings about data that are left out.</param>
     public AofReplay(IClock clock, KeyValueStore store, ServerSettings settings, ILog? log = null)
     {
-        // Disable <c>maxmemory</c> while the append-only file is replayed: the limit was enforced when the commands were first executed.
+        // Disable maxmemory while the append-only file is replayed: the limit was enforced when the commands were first executed.
         settings.MaxMemory = 0;
         (_clock, _host) = (clock, new AofReplayEngineHost(clock, log));
         _engine = new CommandEngine(store, settings, _host, _host, _host, randomSeed: 1);
@@ -41,7 +43,7 @@ internal sealed class AofReplay : IDisposable
     /// <summary>Whether a checksum mismatch in the append-only file makes the replay fail.</summary>
     public bool VerifiesChecksums { get; init; } = true;
 
-    /// <summary>The replication position of the loaded data; null if none is recorded after the last command.</summary>
+    /// <summary>The replication position of the data loaded from the append-only file; null if the file records no position after its last command.</summary>
     public AofPosition? Position => _hasRest ? null : _position;
 
     /// <summary>The number of replayed commands that returned an error. Redis ignores such errors too.</summary>
@@ -69,8 +71,8 @@ internal sealed class AofReplay : IDisposable
     /// <param name="progressed">Called with the number of bytes of each part of the file that has been replayed.</param>
     /// <param name="cancellation">Cancels the replay of the append-only file.</param>
     /// <returns>
-    /// The length of the intact part: <paramref name="size"/>, or less if an interrupted write or an open transaction follows. No command of a truncated block
-    /// is executed.
+    /// The length of the intact part of the file. It is less than <paramref name="size"/> if the file ends in a partial write or an unfinished transaction. No
+    /// command in a truncated checksum block is executed.
     /// </returns>
     /// <exception cref="AofFormatException">The file is damaged; the message says where. The commands before the damage have been executed.</exception>
     /// <exception cref="IOException">The append-only file cannot be read.</exception>

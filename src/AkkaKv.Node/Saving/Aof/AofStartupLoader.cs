@@ -78,7 +78,7 @@ internal sealed class AofStartupLoader(
     /// <inheritdoc/>
     public bool IsDamaged => _isDamaged || rdb is { IsDamaged: true };
 
-    /// <summary>Whether the node is running and its writer owns the append-only files, so that loading may only read them.</summary>
+    /// <summary>Whether the append-only files are being loaded by a running node that is still writing to them. The loader must then not modify them.</summary>
     public bool IsLive { get; init; }
 
     /// <summary>
@@ -250,7 +250,7 @@ internal sealed class AofStartupLoader(
     /// <summary>Loads the RDB at the beginning of a file; returns where it ends.</summary>
     private long LoadRdb(AofReplay replay, IDiskFile handle, CancellationToken cancellation)
     {
-        // Expired keys are loaded too, because later commands rely on them.
+        // Keys in the append-only file's RDB part are loaded even if they have expired, because the logged commands that follow may rely on them.
         var reader = new RdbReader(_loader, RdbLimits.Default with { VerifyChecksum = settings.Get(Setting.RdbChecksum) });
         var chunk = new byte[1024 * 1024];
         for (long at = 0; ;)

@@ -7,7 +7,7 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.Saving.Aof;
 
 /// <summary>
-/// The keyspace's end of the command stream to the append-only file. Appended commands wait in memory for the writer. Used only inside the keyspace actor.
+/// Queues the keyspace's write commands in memory until the AOF writer writes them to the append-only file. Used only inside the keyspace actor.
 /// </summary>
 internal sealed class AofStream
 {
@@ -38,7 +38,7 @@ internal sealed class AofStream
         _clock = machine.Clock;
     }
 
-    /// <summary>The writer that writes and fsyncs the stream to the append-only file.</summary>
+    /// <summary>The AOF writer, which writes the queued commands to the append-only file and fsyncs it.</summary>
     public AofWriter Writer => _writer;
 
     /// <summary>The offset of the end of the command stream to the append-only file, including bytes that are not yet written.</summary>
@@ -50,10 +50,13 @@ internal sealed class AofStream
     /// <summary>The memory, in bytes, used by commands that are waiting to be written to the append-only file.</summary>
     public long MemoryUsage => _queue.MemoryUsage;
 
-    /// <summary>The stream offset up to which writes may be acknowledged.</summary>
+    /// <summary>The offset in the AOF's command stream up to which writes may be acknowledged to clients.</summary>
     public long AnswerableOffset => IsAlways ? _writer.Fsynced : _writer.Written;
 
-    /// <summary>Whether an fsync has failed for bytes that could not be written again. A later fsync does not make them durable; only a rewrite does.</summary>
+    /// <summary>
+    /// Whether an fsync of the append-only file has failed and the affected bytes could not be written again. A later fsync does not make them durable; only an
+    /// AOF rewrite does.
+    /// </summary>
     public bool HasUnrepairedFsyncFailure => _writer.UnrepairedFsyncFailures != _doubtsSettled;
 
     /// <summary>The offset up to which the append-only file's stream is known to survive a loss of power.</summary>
@@ -65,7 +68,7 @@ internal sealed class AofStream
     /// <summary>Whether writes must be fsynced before any reply is sent.</summary>
     public bool IsAlways => _writer is { Policy: FsyncPolicy.Always, IsFsyncSuspended: false };
 
-    /// <summary>Whether replies to writes have been waiting for long, because the disk is busy.</summary>
+    /// <summary>Whether writes are waiting for the append-only file while one disk operation has been running for more than a second.</summary>
     public bool IsStalled =>
         EndOffset > _writer.Written && _writer.BusySinceMs is var since and not 0 && _clock.MonotonicMs - since > StallMs;
 
@@ -76,7 +79,7 @@ internal sealed class AofStream
     /// <param name="isAfterWrite">Whether the reply belongs to a request that wrote, or follows one.</param>
     public bool HoldsReplies(bool isAfterWrite) => (isAfterWrite || (IsAlways && _writer.Error is null)) && EndOffset > AnswerableOffset;
 
-    /// <summary>Appends a piece of a command to the append-only file's stream.</summary>
+    /// <summary>Queues bytes of a command, possibly only a part of it, to be written to the append-only file.</summary>
     public void Append(ReadOnlySpan<byte> bytes, long nowMs)
     {
         if (!_isInsideCommand)

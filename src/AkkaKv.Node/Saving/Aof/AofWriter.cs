@@ -16,7 +16,7 @@ namespace AkkaKv.Node.Saving.Aof;
 /// </remarks>
 internal sealed class AofWriter
 {
-    /// <summary>The most bytes written to the append-only file on the keyspace's thread, for which every client waits.</summary>
+    /// <summary>The most bytes that the keyspace's thread writes to the append-only file itself, because all clients wait during that write.</summary>
     private const int HereBytesMax = 64 * 1024;
 
     /// <summary>
@@ -119,7 +119,7 @@ internal sealed class AofWriter
 
             Volatile.Write(ref _isFsyncSuspended, value);
 
-            // A client may be waiting for the fsync of bytes that were written while fsyncs were suspended.
+            // Wake the worker, because a client may be waiting for an fsync of bytes that were written while fsyncs were suspended.
             _worker.Wake();
         }
     }
@@ -134,7 +134,7 @@ internal sealed class AofWriter
     /// </summary>
     public void Release(long offset) => Volatile.Write(ref _released, offset);
 
-    /// <summary>Wakes the writer's worker because bytes were appended to the stream. Cheap while the worker is awake.</summary>
+    /// <summary>Wakes the append-only file's worker after new commands were appended. The call is cheap if the worker is already awake.</summary>
     public void Wake()
     {
         Interlocked.MemoryBarrier();
@@ -181,7 +181,7 @@ internal sealed class AofWriter
             _work.Exit();
         }
 
-        // The worker sleeps while there is nothing to fsync, so wake it for the first unsynced bytes.
+        // Wake the append-only file's worker if these are the first bytes that need an fsync, because it sleeps while there are none.
         if (isFirst)
         {
             _worker.Wake();
@@ -189,7 +189,8 @@ internal sealed class AofWriter
     }
 
     /// <summary>
-    /// With <c>always</c> and a fast disk, writes and fsyncs the pending bytes on the appending thread. Returns false if that is left to the worker.
+    /// With <c>appendfsync always</c> and a fast disk, writes and fsyncs the append-only file's pending bytes on the calling thread. Returns false if it leaves
+    /// them to the background worker.
     /// </summary>
     /// <remarks>
     /// No client is answered before the fsync, so fsyncing on the appending thread makes no client wait longer, and it saves two thread switches.

@@ -6,10 +6,10 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <param name="Offset">The stream offset that must be fsynced before the action is performed.</param>
 internal abstract record AofWriterAction(long Offset)
 {
-    /// <summary>Performs the action on the writer's thread. Returns the file in which the stream continues, or null if the stream ends.</summary>
+    /// <summary>Performs the action on the AOF writer's thread. Returns the append-only file for further commands, or null if writing ends.</summary>
     public abstract IAofFile? Perform(IAofFile file);
 
-    /// <summary>Continues the stream of commands in another append-only file.</summary>
+    /// <summary>Tells the AOF writer to write all further commands to a new append-only file.</summary>
     /// <param name="Offset">The stream offset at which the new file begins.</param>
     /// <param name="Open">Creates the new append-only file. If this function throws an I/O error, the old file stays in use.</param>
     /// <param name="Done">Called on the AOF writer's thread after the attempt to switch to the new file, with an error message, or null on success.</param>
@@ -44,7 +44,7 @@ internal abstract record AofWriterAction(long Offset)
     }
 
     /// <summary>Ends the stream of commands and closes the append-only file.</summary>
-    /// <param name="Offset">The offset at which the stream ends.</param>
+    /// <param name="Offset">The stream offset up to which commands are fsynced before the append-only file is closed.</param>
     internal sealed record CloseAofFile(long Offset) : AofWriterAction(Offset)
     {
         public override IAofFile? Perform(IAofFile file) => null;

@@ -26,7 +26,7 @@ internal sealed class BackgroundFsync(IBackgroundWorkRunner workers, Action ende
 
     /// <summary>Begins an fsync; none may be running.</summary>
     /// <param name="file">The append-only file to fsync, which must stay open until the fsync has ended.</param>
-    /// <param name="offset">The stream offset written to the file so far.</param>
+    /// <param name="offset">The offset in the AOF's command stream up to which the file has been written.</param>
     /// <param name="nowNanoseconds">The current monotonic time in nanoseconds.</param>
     public void Begin(IAofFile file, long offset, long nowNanoseconds)
     {
@@ -81,7 +81,7 @@ internal sealed class BackgroundFsync(IBackgroundWorkRunner workers, Action ende
     }
 
     /// <summary>The outcome of an fsync.</summary>
-    /// <param name="Offset">The stream offset that is fsynced, unless the fsync failed.</param>
+    /// <param name="Offset">The offset in the AOF's command stream up to which the file is now fsynced, unless the fsync failed.</param>
     /// <param name="Length">How long the file was when the fsync began.</param>
     /// <param name="BegunAtNanoseconds">When the fsync began.</param>
     /// <param name="Failure">The error; null if the fsync succeeded.</param>

@@ -1,8 +1,8 @@
 namespace AkkaKv.Node.Saving.Aof;
 
 /// <summary>
-/// The periods in which CHECKPOINT MARK holds back replies for a backup, numbered in their order. A reply waits only for the periods that began before it, so
-/// overlapping periods cannot starve a client.
+/// Tracks the periods during which a backup's CHECKPOINT MARK delays client replies. They are numbered in order, and a reply waits only for those that began
+/// before it was written, so overlapping periods cannot starve a client.
 /// </summary>
 internal sealed class CheckpointReplyDelays
 {

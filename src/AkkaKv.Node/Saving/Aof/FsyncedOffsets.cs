@@ -14,7 +14,9 @@ internal sealed class FsyncedOffsets
     /// <summary>The replication offset up to which all writes are persisted.</summary>
     public long Reached { get; private set; }
 
-    /// <summary>Records the append-only file's offset and the replication offset after each keyspace message.</summary>
+    /// <summary>
+    /// Records which replication offset corresponds to the current end of the append-only file. Called after the keyspace has handled each message.
+    /// </summary>
     /// <param name="file">The append-only file's offset after the last command appended to it.</param>
     /// <param name="replication">The replication offset after the current keyspace message.</param>
     /// <param name="fsynced">The offset up to which the append-only file has been fsynced.</param>
@@ -42,7 +44,7 @@ internal sealed class FsyncedOffsets
         }
     }
 
-    /// <summary>Forgets the recorded offsets when a new append-only file begins.</summary>
+    /// <summary>Clears the recorded pairs of file offset and replication offset. Called when a new append-only file begins.</summary>
     public void Reset()
     {
         _pairs.Clear();

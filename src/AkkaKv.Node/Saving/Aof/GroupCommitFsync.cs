@@ -17,8 +17,8 @@ internal sealed class GroupCommitFsync(INetwork network, IMailbox keyspace, Acti
     private bool _isComing;
 
     /// <summary>
-    /// Whether the appended bytes will be fsynced at the end of the socket thread's event loop iteration. If false, the append-only file's writer must be
-    /// woken.
+    /// Whether group commit will fsync the bytes appended to the append-only file, at the end of the socket thread's event loop iteration. If not, the caller
+    /// must wake the file's background writer.
     /// </summary>
     public bool Takes(AofStream stream)
     {
@@ -31,7 +31,7 @@ internal sealed class GroupCommitFsync(INetwork network, IMailbox keyspace, Acti
         return _isComing;
     }
 
-    /// <summary>Resets the state when a new stream to the append-only file begins.</summary>
+    /// <summary>Resets the group commit state when the node starts a new stream of writes to the append-only file.</summary>
     public void Reset() => _leftAt = -1;
 
     /// <summary>Excludes the bytes appended so far from group commit, so that the append-only file's background writer fsyncs them instead.</summary>

@@ -7,7 +7,8 @@ internal interface IWriteQuorumState
     bool IsOn { get; }
 
     /// <summary>
-    /// Whether this node is the quorum's master and has permission to write. The value is fixed while the keyspace actor handles one message.
+    /// Whether this node is the master of a shard with a quorum, and is allowed to write. The value does not change while the keyspace actor handles one
+    /// message.
     /// </summary>
     bool ServesByLease { get; }
 
@@ -19,7 +20,7 @@ internal interface IWriteQuorumState
     /// <summary>The replication offset after the commands executed so far.</summary>
     long Offset { get; }
 
-    /// <summary>The replication offset up to which clients may be answered.</summary>
+    /// <summary>The replication offset up to which writes may be acknowledged to clients.</summary>
     long AnswerableOffset { get; }
 
     /// <summary>How long a reply waits for a majority.</summary>

@@ -6,7 +6,7 @@ using AkkaKv.Persistence.Aof;
 namespace AkkaKv.Node.Saving.Aof;
 
 /// <summary>
-/// The append-only file of a node: whether it is on, which file takes the stream of commands, and when it is rewritten. <see cref="AofState"/> lists the
+/// Manages a node's append-only file: whether it is enabled, which file commands are appended to, and when it is rewritten. <see cref="AofState"/> lists the
 /// states. Used only inside the keyspace actor.
 /// </summary>
 internal sealed class NodeAof
@@ -48,7 +48,7 @@ internal sealed class NodeAof
     /// <summary>The error returned to write commands while the append-only file cannot be written; otherwise null.</summary>
     public string? WriteError => Commits.AreWritesRefused ? $"MISCONF Errors writing to the AOF file: {_errorOfTurn}" : null;
 
-    /// <summary>The open stream to the append-only file, or null.</summary>
+    /// <summary>The writer stream through which commands are appended to the append-only file; null if none is open.</summary>
     public AofStream? Stream => _feed.Stream;
 
     /// <summary>Whether the append-only files contain all of the node's data, so that appending a command to them makes it durable.</summary>
@@ -57,7 +57,7 @@ internal sealed class NodeAof
     /// <summary>Whether the files can be loaded: they are complete and in use, or BGREWRITEAOF wrote them while <c>appendonly</c> is off.</summary>
     public bool IsLoadable => IsComplete || (_state == AofState.Off && !_directory.Manifest.IsEmpty);
 
-    /// <summary>The replication offset up to which the file is fsynced.</summary>
+    /// <summary>The replication offset up to which the append-only file is fsynced.</summary>
     public long FsyncedReplicationOffset => _feed.FsyncedReplicationOffset;
 
     /// <summary>
@@ -231,7 +231,7 @@ internal sealed class NodeAof
             return null;
         }
 
-        // Cancel any AOF rewrite that began while <c>appendonly</c> was off. When it finished, it would replace the new base file that is started here.
+        // Cancel any AOF rewrite that began while appendonly was off. When it finished, it would replace the new base file that is started here.
         _rewrite.Cancel();
         _state = AofState.AwaitsBase;
         if (IsSaving || _context.Engine.Propagation.IsInGroup)

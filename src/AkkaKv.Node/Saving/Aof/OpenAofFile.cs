@@ -28,7 +28,7 @@ internal sealed class OpenAofFile
     private long _fsyncNanosecondsMax;
 
     /// <param name="stream">The stream of commands. The append-only file gets the bytes that are appended from now on.</param>
-    /// <param name="file">The first append-only file that the stream is written to.</param>
+    /// <param name="file">The append-only file to which commands are written initially.</param>
     /// <param name="clock">The clock that times writes and fsyncs.</param>
     public OpenAofFile(ReplicationBuffer stream, IAofFile file, IClock clock)
     {
@@ -138,7 +138,10 @@ internal sealed class OpenAofFile
         _file.Dispose();
     }
 
-    /// <summary>The system reports a failed fsync only once and may have dropped the pages, so the bytes that are still in memory are written again.</summary>
+    /// <summary>
+    /// Recovers from a failed fsync by arranging for the unsynced bytes to be written again, if they are still in memory. Retrying the fsync alone is not
+    /// enough: the operating system reports the failure only once and may have dropped the dirty pages.
+    /// </summary>
     private void WriteAgain()
     {
         if (_unsynced.Offset != _fsynced)

@@ -17,12 +17,14 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
     private readonly Queue<HeldReply> _held = new();
 
     /// <summary>
-    /// Replies that need no majority have their own queue, so that they do not wait behind those that do. One of them may be the handshake reply to the very
-    /// replica that is needed for a majority.
+    /// The replies that need no confirmation from a majority. They have their own queue because one may be a replica's handshake reply, which must not wait
+    /// behind replies that need that replica's confirmation.
     /// </summary>
     private readonly Queue<HeldReply> _heldForFile = new();
 
-    /// <summary>The stream of commands that is written to the append-only file; null if there is no such stream or replies do not wait for the file.</summary>
+    /// <summary>
+    /// The stream of commands to the append-only file, which replies wait for; null if there is no append-only file, or replies need not wait for it.
+    /// </summary>
     public AofStream? Stream { get; private set; }
 
     /// <summary>The periods in which CHECKPOINT MARK holds back replies for a backup. Call <see cref="ReleaseReady"/> after one of them ends.</summary>
@@ -32,8 +34,8 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
     public IWriteQuorumState? Quorum => quorum;
 
     /// <summary>
-    /// Whether client writes are being refused because the append-only file cannot be written; valid while the keyspace handles its current message. Replies
-    /// then do not wait for changes that are still appended, such as deletions of expired keys, because no client is told about those.
+    /// Whether client writes are being refused because the append-only file cannot be written; valid only while the keyspace actor handles its current message.
+    /// The node's own changes, such as deleting expired keys, are still appended then, but replies do not wait for them, because no client is told of them.
     /// </summary>
     public bool AreWritesRefused { get; set; }
 
@@ -43,13 +45,14 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
     /// </summary>
     public long WriteOffset => AreWritesRefused ? long.MaxValue : Stream?.EndOffset ?? 0;
 
-    /// <summary>Whether no reply is held.</summary>
+    /// <summary>Whether no reply is waiting for writes to become durable or for a backup checkpoint.</summary>
     public bool IsEmpty => _held.Count == 0 && _heldForFile.Count == 0;
 
     private long Now => clock.MonotonicMs;
 
     /// <summary>
-    /// Switches the append-only file stream that new replies wait for. Replies that were waiting for the previous stream no longer wait for any file.
+    /// Sets the <c>AofStream</c> whose commands must reach the append-only file before new replies are sent. Replies that were waiting for the previous
+    /// <c>AofStream</c> stop waiting for the file.
     /// </summary>
     public void Use(AofStream? stream)
     {
@@ -62,10 +65,12 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
     /// <summary>Whether a client has written since the append-only file's stream of commands ended at the given offset.</summary>
     public bool HasWrittenSince(long position) => Stream is { } stream && stream.EndOffset > position;
 
-    /// <summary>Whether a connection's output must wait until its writes are durable. If so, the commit gate releases the output later.</summary>
+    /// <summary>
+    /// Returns true if a connection's replies must wait until its writes are durable. In that case the replies are queued, and released later.
+    /// </summary>
     /// <param name="connection">The client's connection, whose output must not be held already.</param>
-    /// <param name="isAfterWrite">Whether the output belongs to a request that wrote.</param>
-    /// <param name="isAboutData">Whether the output may expose data.</param>
+    /// <param name="isAfterWrite">Whether the output is the reply to a write request.</param>
+    /// <param name="isAboutData">Whether the reply may reveal data from the keyspace.</param>
     public bool Holds(IConnectionAwaitingCommit connection, bool isAfterWrite, bool isAboutData)
     {
         // With a quorum, a reply need not wait separately for the master's append-only file, because that file is already part of the wait for a majority.
@@ -93,8 +98,8 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
     public void HoldInDoubt(IConnectionAwaitingCommit connection) => _held.Enqueue(new HeldReply(connection, 0, 0, long.MaxValue, IsInDoubt: true));
 
     /// <summary>
-    /// Sends the waiting replies that are ready, and returns whether any are still waiting. It first ends all CHECKPOINT MARK pauses, which delay replies for a
-    /// backup, because a failover does not wait for those.
+    /// Sends the held replies that are ready, and returns whether any remain. Replies held by CHECKPOINT MARK for a backup are released from that wait first,
+    /// because a failover does not wait for a backup.
     /// </summary>
     public bool OwesAnswers()
     {
@@ -113,7 +118,8 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
     }
 
     /// <summary>
-    /// Releases or fails the held replies that are due. Call it when the file or the quorum has made progress, the file has failed, or time has passed.
+    /// Sends the delayed replies whose writes are now durable, and fails those that can wait no longer. Call it when the append-only file or the quorum has
+    /// made progress, when writing the file has failed, or when time has passed.
     /// </summary>
     public void ReleaseReady()
     {
@@ -136,8 +142,8 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
         // First release the replies whose writes a majority already has.
         ReleaseReady();
 
-        // Releasing a connection's replies may immediately queue its next replies for the quorum. The loop must fail those too, because once this node is a
-        // replica it would send them as successes.
+        // Releasing a connection's replies may immediately add its next replies to the queue that waits for a majority. The loop must fail those too, or this
+        // node would send them as successes once it is a replica.
         while (_held.TryDequeue(out var held))
         {
             held.Connection.FailHeldUnknown(endsAnyway: true);
@@ -218,9 +224,7 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
     /// </param>
     /// <param name="Elsewhere">The replication offset that a majority must reach; 0: none.</param>
     /// <param name="Until">The deadline after which the reply fails with an unknown outcome.</param>
-    /// <param name="Checkpoint">
-    /// The number of the latest CHECKPOINT MARK pause, during which replies are delayed for a backup, that must end before the reply is sent; 0 for none.
-    /// </param>
+    /// <param name="Checkpoint">The number of the last backup checkpoint (CHECKPOINT MARK) that must end before the reply is sent; 0 for none.</param>
     /// <param name="IsInDoubt">
     /// Whether the reply must become an error because this node was replaced as master before a majority had its writes; see <see cref="HoldInDoubt"/>.
     /// </param>

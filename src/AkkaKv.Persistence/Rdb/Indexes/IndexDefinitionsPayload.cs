@@ -4,7 +4,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Persistence.Rdb.Indexes;
 
 /// <summary>
-/// The definitions of search indexes as one string, for an RDB and for other shards: the FT.CREATE and FT.ALIASADD requests that make them, in RESP.
+/// Encodes search index definitions as one byte string, which is stored in an RDB or sent to other shards. It holds the FT.CREATE and FT.ALIASADD requests that
+/// recreate the indexes, in RESP.
 /// </summary>
 public static class IndexDefinitionsPayload
 {

@@ -84,7 +84,7 @@ internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
         Requests.AddRange(aliases.Select(alias => (byte[][])["FT.ALIASADD"u8.ToArray(), alias, _name]));
     }
 
-    /// <summary>Reads which keys the index covers. Returns whether their language is English.</summary>
+    /// <summary>Reads the part of a saved search index definition that selects the keys to index. Returns whether the index's language is English.</summary>
     private bool ReadRule(RequestArgumentList create)
     {
         create.Add("ON").Add(fields.TakeText());

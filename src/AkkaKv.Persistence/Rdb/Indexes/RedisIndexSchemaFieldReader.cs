@@ -121,7 +121,8 @@ internal static class RedisIndexSchemaFieldReader
         var attributes = new RequestArgumentList().Add("TYPE").Add(TakeName(fields, VectorTypes)).Add("DIM").Add(fields.TakeNumber()).Add("DISTANCE_METRIC")
             .Add(TakeName(fields, Metrics));
 
-        // Skip the multi-vector flag, which follows from the field's JSON path. The older encodings also store allocation sizes.
+        // Skip the multi-vector flag, which can be derived from the field's JSON path. Older encoding versions also store allocation sizes, which are skipped
+        // as well.
         Skip(fields, version >= MultiVectorVersion ? 1 : 0);
         words.Add("VECTOR");
         switch (algorithm)

@@ -2,7 +2,9 @@ using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb.Indexes;
 
-/// <summary>The search indexes in an RDB, from our auxiliary field or from the data of Redis's and Valkey's search modules.</summary>
+/// <summary>
+/// The search index definitions found in an RDB file, either in AkkaKv's auxiliary field or in the data saved by Redis's or Valkey's search module.
+/// </summary>
 public sealed class SavedIndexes
 {
     /// <summary>The module type of the keys that FT.SUGADD makes.</summary>
@@ -16,7 +18,7 @@ public sealed class SavedIndexes
     private readonly List<string> _losses = [];
     private long _suggestionKeys;
 
-    /// <summary>The requests that make the indexes and their aliases, each index before its aliases.</summary>
+    /// <summary>The commands that recreate the saved search indexes and their aliases. Each index comes before its aliases.</summary>
     public List<byte[][]> Requests { get; } = [];
 
     /// <summary>Whether the search indexes were saved by Redis, which supports index options that AkkaKv refuses.</summary>

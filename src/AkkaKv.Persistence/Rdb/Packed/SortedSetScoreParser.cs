@@ -18,7 +18,7 @@ internal static class SortedSetScoreParser
             return true;
         }
 
-        // Require a digit or a point first, to reject names that .NET accepts and C does not.
+        // The score must start with a digit or a decimal point after its sign, which rejects words that .NET parses as numbers and C does not.
         return Utf8Parser.TryParse(text, out score, out var used) && used == text.Length && unsigned[0] is (>= (byte)'0' and <= (byte)'9') or (byte)'.'
             && !double.IsNaN(score);
     }

@@ -29,7 +29,7 @@ internal ref struct StreamNode
     /// Checks that a well-formed listpack is a valid node of a Redis stream. Each entry id must be greater than <paramref name="last"/>, the id of the last
     /// non-deleted entry so far, which this method updates.
     /// </summary>
-    /// <remarks>Later ids need not be greater than the id of a deleted stream entry, because XSETID allows lower ids to follow it.</remarks>
+    /// <remarks>A deleted stream entry's id is not a lower bound for the ids after it, because XSETID allows smaller ids to be added later.</remarks>
     /// <returns>The number of entries that are not deleted, or -1 if the node is damaged.</returns>
     public static int Check(ReadOnlySpan<byte> listpack, RdbStreamId master, ref RdbStreamId? last) => new StreamNode(listpack).Check(master, ref last);
 

@@ -6,7 +6,7 @@ using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Aggregation.Planning;
 
-/// <summary>Reads the arguments after the query of one FT.AGGREGATE.</summary>
+/// <summary>Parses the arguments that follow the query string in an FT.AGGREGATE command.</summary>
 internal sealed class AggregateParser(int defaultDialect)
 {
     public const int QueryPosition = 2;

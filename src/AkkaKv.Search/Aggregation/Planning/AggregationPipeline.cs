@@ -22,14 +22,16 @@ internal sealed record AggregationPipeline(PipelineStage[] Stages, LoadStep[] La
     /// </summary>
     public const int RankColumn = 0;
 
-    /// <summary>The column with the document's key, or with the encoded values of a group.</summary>
+    /// <summary>The index of the aggregation column that holds the document's key or, after GROUPBY, the group's encoded values.</summary>
     public const int KeyColumn = 1;
 
-    /// <summary>The first column after the rank and key columns.</summary>
+    /// <summary>The index of an aggregation row's first data column, after the two columns reserved for the row's rank and its document key.</summary>
     public const int FirstColumn = 2;
 }
 
-/// <summary>A property in the FT.AGGREGATE reply. If it has no name, its column holds all the names and values that <c>LOAD *</c> has read.</summary>
+/// <summary>
+/// A property in the FT.AGGREGATE reply, with the pipeline column that holds its value. A null name stands for all the fields read by <c>LOAD *</c>.
+/// </summary>
 internal sealed record PipelineOutput(byte[]? Name, int Column);
 
 /// <summary>
@@ -38,7 +40,7 @@ internal sealed record PipelineOutput(byte[]? Name, int Column);
 /// </summary>
 internal sealed record PipelineStage(PipelineRowOperation[] Steps, PipelineStageTerminator End, int Width);
 
-/// <summary>An operation on one row.</summary>
+/// <summary>An operation that an FT.AGGREGATE pipeline applies to each row: LOAD, APPLY or FILTER.</summary>
 internal abstract record PipelineRowOperation;
 
 /// <summary>An APPLY step, which stores an expression's value in a column.</summary>
@@ -53,13 +55,15 @@ internal abstract record LoadStep(int Column) : PipelineRowOperation;
 /// <summary>A pipeline step that loads one hash field or JSON path.</summary>
 /// <param name="Column">The column that receives the loaded value.</param>
 /// <param name="Source">The document field or path to load.</param>
-/// <param name="IsSortValue">Whether to load the normalized sort value of a SORTABLE field, as Redis does when no LOAD names the field.</param>
+/// <param name="IsSortValue">
+/// Whether to load a SORTABLE field's normalized sort value instead of its original value. Redis does so for a field that no LOAD clause names.
+/// </param>
 internal sealed record LoadFieldStep(int Column, DocumentFieldLocation Source, bool IsSortValue) : LoadStep(Column);
 
 /// <summary>A pipeline step for <c>LOAD *</c>. It omits fields that have the same name as another property of the reply.</summary>
 internal sealed record LoadAllStep(int Column, HashSet<string> Excluded) : LoadStep(Column);
 
-/// <summary>The final operation of a stage, which collects its rows.</summary>
+/// <summary>The operation that ends a stage of an aggregation pipeline and collects its rows: a sort or a GROUPBY.</summary>
 internal abstract record PipelineStageTerminator;
 
 /// <summary>Ends a pipeline stage by applying SORTBY and LIMIT.</summary>
@@ -68,7 +72,9 @@ internal abstract record PipelineStageTerminator;
 /// </param>
 /// <param name="Offset">The number of sorted rows to skip.</param>
 /// <param name="Count">The number of rows to keep after the offset; null for all.</param>
-/// <param name="IsNearest">Whether the sort picks KNN's k nearest rows across all shards; the other rows then do not count as matches.</param>
+/// <param name="IsNearest">
+/// Whether this sort selects the k nearest rows of a KNN query from all shards' results. Rows beyond those k are not counted as matches.
+/// </param>
 internal sealed record SortStageTerminator(SortColumn[] Keys, int Offset, int? Count, bool IsNearest = false) : PipelineStageTerminator;
 
 /// <summary>One property of SORTBY.</summary>

@@ -166,8 +166,8 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
     }
 
     /// <summary>
-    /// Sets the row width of the FT.AGGREGATE stages up to a GROUPBY. These stages share their columns, so the width is known only when the last of them is
-    /// built.
+    /// Sets the row width (number of columns) of all FT.AGGREGATE stages up to a GROUPBY. Those stages share their columns, so the width is known only after
+    /// the last stage has been built.
     /// </summary>
     private void SettleWidth()
     {

@@ -5,7 +5,7 @@ namespace AkkaKv.Search.Aggregation.Planning;
 /// </summary>
 internal abstract record PipelineClause;
 
-/// <summary>One field after LOAD.</summary>
+/// <summary>One field of an FT.AGGREGATE LOAD clause.</summary>
 internal sealed record LoadClause(string Path, string Name) : PipelineClause;
 
 /// <summary>A parsed <c>LOAD *</c> clause.</summary>

@@ -7,8 +7,8 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Reducers;
 
 /// <summary>
-/// The COUNT_DISTINCT reducer, and the base class of other reducers that need each group's distinct values. Each state that it exports is a value and its
-/// number of occurrences.
+/// The COUNT_DISTINCT reducer, and the base class of other reducers that need each aggregation group's distinct values. It exports its partial results as pairs
+/// of a value and its number of occurrences.
 /// </summary>
 internal class DistinctReducer(int column, AggregationBudget budget) : Reducer(column)
 {

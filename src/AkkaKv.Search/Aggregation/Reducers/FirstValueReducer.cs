@@ -11,7 +11,7 @@ namespace AkkaKv.Search.Aggregation.Reducers;
 /// </summary>
 internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationBudget budget) : Reducer(column)
 {
-    // For each group of rows, the row that sorts first so far: its sort value, rank, key and the value to return, in encoded form.
+    // For each group, the best FIRST_VALUE candidate row so far, encoded as its sort value, rank, document key and the value to return.
     private readonly ChunkedList<byte[]?> _firsts = new(budget);
     private readonly ExpressionValueWriter _encoded = new();
 

@@ -6,8 +6,8 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Reducers;
 
 /// <summary>
-/// Keeps the items with the lowest hashes in each group. They form a uniform sample that is the same on every node, and the shards' samples can be merged into
-/// one. Each exported state is a hash and its item.
+/// An aggregation reducer that samples each GROUPBY group by keeping the items with the lowest hashes. The sample is uniform and the same on every node, and
+/// the samples of several shards can be merged. Each exported partial result is a hash and its item.
 /// </summary>
 internal abstract class LowestHashReducer(int column, int size, AggregationBudget budget) : Reducer(column)
 {
@@ -25,8 +25,8 @@ internal abstract class LowestHashReducer(int column, int size, AggregationBudge
         _samples.Add([]);
     }
 
-    // Exports each group's sampled items as partial results. An empty group yields a placeholder, so that the export can still pause during a long run of empty
-    // groups.
+    // Exports the sampled items of each GROUPBY group as partial results. An empty group yields a placeholder, so that the caller can still yield to other
+    // requests during a long run of empty groups.
     public override IEnumerable<ReducerState> Export() => Enumerable.Range(0, _samples.Count).SelectMany(group =>
         _samples[group].Select(entry => new ReducerState(group, ExpressionValue.Of(entry.Hash), entry.Item)).DefaultIfEmpty(new ReducerState(group, default)));
 

@@ -20,7 +20,7 @@ internal enum NumericStatistic
 /// </summary>
 internal sealed class NumberReducer(NumericStatistic statistic, int column, AggregationBudget budget) : Reducer(column)
 {
-    // The running totals for each result group. <c>Level</c> is the sum, minimum, maximum or mean, depending on the statistic. <c>Squares</c> is the sum of
+    // The running totals for each result group. Level is the sum, minimum, maximum or mean, depending on the statistic. Squares is the sum of
     // squared differences from the mean.
     private readonly ChunkedList<(double Count, double Level, double Squares)> _states = new(budget);
 

@@ -14,7 +14,7 @@ internal readonly record struct ReducerState(
 /// <param name="column">The column of the property to reduce.</param>
 internal abstract class Reducer(int column)
 {
-    /// <summary>The fixed cost of processing one value, in addition to its bytes.</summary>
+    /// <summary>The fixed cost, in bytes, that is charged to the query's work budget for each value on top of the value's length.</summary>
     private const int ValueBytes = 128;
 
     /// <summary>Whether the reducer processes each item of a list value separately.</summary>
@@ -46,7 +46,7 @@ internal abstract class Reducer(int column)
     /// </summary>
     public abstract void Import(in ReducerState state);
 
-    /// <summary>Does the reducer's remaining work after the last row, in steps.</summary>
+    /// <summary>Finishes the reducer's work after the last input row, yielding periodically so that other requests can run.</summary>
     public virtual IEnumerable<WorkYieldPoint> Finish() => [];
 
     public abstract ExpressionValue ResultOf(int group);

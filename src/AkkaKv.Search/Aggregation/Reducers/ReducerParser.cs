@@ -9,7 +9,7 @@ internal sealed class ReducerParser(string function, string[] arguments, Func<st
 {
     private int _position;
 
-    /// <summary>Returns a factory that creates the reducer for a run.</summary>
+    /// <summary>Parses the arguments of a REDUCE clause, and returns a factory that creates its reducer each time the aggregation runs.</summary>
     public static Func<AggregationBudget, Reducer> Parse(string function, string[] arguments, Func<string, int> columnOf)
     {
         var parser = new ReducerParser(function, arguments, columnOf);

@@ -3,10 +3,10 @@ using AkkaKv.Search.Execution;
 
 namespace AkkaKv.Search.Aggregation.Running;
 
-/// <summary>Counts the memory that one aggregation holds, and the work since its last yield.</summary>
+/// <summary>Tracks how much memory one FT.AGGREGATE query uses, and how much work it has done since it last yielded to other requests.</summary>
 internal sealed class AggregationBudget(long bytesMax, SharedQueryMemoryBudget.QueryMemoryReservation share)
 {
-    /// <summary>The overhead of an array beyond its content, including references to it.</summary>
+    /// <summary>The bytes charged to an aggregation for each array on top of its content, including the references to the array.</summary>
     public const int ArrayOverheadBytes = 48;
 
     public QueryWorkMeter Meter { get; } = new();

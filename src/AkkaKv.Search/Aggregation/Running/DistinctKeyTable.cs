@@ -4,8 +4,8 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Running;
 
 /// <summary>
-/// Assigns consecutive numbers from 0 to distinct byte strings. It uses linear hashing: each new key splits one bucket, so no step waits for a resize. Keys are
-/// packed into blocks, which avoids a managed object for each.
+/// Assigns consecutive numbers from 0 to distinct byte strings. It uses linear hashing, in which each new key splits one bucket, so no insertion waits for a
+/// full resize. Keys are packed into shared byte arrays, to avoid one managed object per key.
 /// </summary>
 internal sealed class DistinctKeyTable(AggregationBudget budget)
 {
@@ -25,7 +25,7 @@ internal sealed class DistinctKeyTable(AggregationBudget budget)
     /// <summary>Returns the sequential number that the table has assigned to a key, adding the key with the next number if it is new.</summary>
     public int NumberOf(ReadOnlySpan<byte> key)
     {
-        // <c>HashCode</c> has a random seed per process, so no client can choose keys that collide. Query results do not depend on the hash values.
+        // HashCode has a random seed per process, so no client can choose keys that collide. Query results do not depend on the hash values.
         var hasher = default(HashCode);
         hasher.AddBytes(key);
         uint hash = (uint)hasher.ToHashCode();

@@ -20,7 +20,9 @@ internal sealed class DocumentLoader(AggregationPipeline pipeline, SearchIndex i
     private int _document;
     private bool? _isOpen;
 
-    /// <summary>Starts the row of a matching document, and sets the columns that need no key lookup.</summary>
+    /// <summary>
+    /// Starts the FT.AGGREGATE row for a matching document, and fills the columns that can be set without reading the document from the database.
+    /// </summary>
     public void Begin(in ScoredDocumentMatch match, RowExpressionContext evaluation)
     {
         (_document, _isOpen) = (match.Document, null);
@@ -39,7 +41,7 @@ internal sealed class DocumentLoader(AggregationPipeline pipeline, SearchIndex i
         }
     }
 
-    /// <summary>Loads a value from the document into the row. Returns false if the key no longer exists.</summary>
+    /// <summary>Loads a value from a document into its FT.AGGREGATE row. Returns false if the document's key no longer exists.</summary>
     public bool TryLoad(LoadStep load, RowExpressionContext evaluation)
     {
         ref ExpressionValue target = ref evaluation.Row[load.Column];

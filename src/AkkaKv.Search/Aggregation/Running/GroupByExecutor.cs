@@ -6,8 +6,8 @@ using AkkaKv.Search.Expressions;
 namespace AkkaKv.Search.Aggregation.Running;
 
 /// <summary>
-/// Executes GROUPBY. Groups are numbered, and each reducer keeps its states by group number. A shard's partial result has the groups' keys first, then the
-/// states.
+/// Executes the GROUPBY stage of an aggregation. Groups are numbered, and each reducer stores its state for a group under that number. A shard's partial result
+/// lists the group keys first, then the reducer states.
 /// </summary>
 internal sealed class GroupByExecutor(GroupByStageTerminator grouping, AggregationBudget budget) : RowCollector
 {
@@ -140,7 +140,9 @@ internal sealed class GroupByExecutor(GroupByStageTerminator grouping, Aggregati
         return group;
     }
 
-    /// <summary>Rows that lack the property, or have an empty list, are grouped under null.</summary>
+    /// <summary>
+    /// Resets one GROUPBY property to the row's value, or to the first item if that value is a list. A missing value or an empty list is grouped under null.
+    /// </summary>
     private void Restart(int place, ExpressionValue[] row)
     {
         ExpressionValue value = row[grouping.Columns[place]];

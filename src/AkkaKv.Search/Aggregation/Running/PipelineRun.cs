@@ -9,15 +9,16 @@ using AkkaKv.Search.Queries;
 namespace AkkaKv.Search.Aggregation.Running;
 
 /// <summary>
-/// One run of an aggregation pipeline. The first stage is fed by an index or by the shards' partial results; later stages are the same in both cases.
+/// One execution of an FT.AGGREGATE pipeline. Its first stage gets its rows from a local index or from the shards' partial results; later stages work the same
+/// either way.
 /// </summary>
 internal sealed class PipelineRun
 {
-    // The version of the record format, so that servers with different formats refuse each other's partial results.
+    // The format version of the partial aggregation results that shards send, so that servers with different formats refuse each other's results.
     private const ulong PartVersion = 1;
 
-    // The amount of work to report to the query matcher to force it to yield after the current match. It is larger than the matcher's work budget between two
-    // yields.
+    // The cost in microseconds that is reported to the query matcher to make it yield after the current match. It exceeds the time that the matcher may run
+    // between two yields.
     private const int StepMicroseconds = 200;
 
     private readonly AggregationPipeline _pipeline;
@@ -37,7 +38,9 @@ internal sealed class PipelineRun
     /// <summary>The number of results before any LIMIT, after <see cref="Finish"/>.</summary>
     public long Total { get; private set; }
 
-    /// <summary>A fingerprint of a pipeline, which distinguishes the partial results of different pipelines.</summary>
+    /// <summary>
+    /// A fingerprint of an aggregation pipeline's row layout, used to recognise a shard's partial result that belongs to a different pipeline.
+    /// </summary>
     public static ulong ShapeOf(AggregationPipeline pipeline) =>
         (PartVersion << 48) | ((ulong)pipeline.Stages[0].Width << 32)
         | (pipeline.Stages[0].End is GroupByStageTerminator grouping ? ((ulong)grouping.Columns.Length << 16) | ((ulong)grouping.Reducers.Length + 1) : 0);

@@ -20,7 +20,7 @@ internal abstract class RowCollector
     /// </summary>
     public virtual bool Offer(ExpressionValue[] row) => true;
 
-    /// <summary>Adds the current row, whose bytes are overwritten after the call.</summary>
+    /// <summary>Adds the current aggregation row to the collector. The row's bytes are overwritten after the call, so anything kept must be copied.</summary>
     public abstract void Add(RowExpressionContext evaluation);
 
     /// <summary>Writes the collected rows or groups as the records of a shard's partial result.</summary>

@@ -17,7 +17,7 @@ internal sealed class RowSorter : RowCollector
     private readonly ExpressionValue[] _scratch;
     private readonly List<byte[]> _rows = [];
 
-    // A priority queue of the result rows that sort first so far, with the one that sorts last on top; null if the sort has no LIMIT.
+    // A priority queue of the best rows so far in sort order, with the worst of those rows on top; null if the sort has no LIMIT.
     private readonly PriorityQueue<byte[], byte[]>? _best;
     private long _offered;
     private bool _isSorted = true;

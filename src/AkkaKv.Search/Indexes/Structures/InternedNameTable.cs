@@ -38,7 +38,7 @@ internal sealed unsafe class InternedNameTable<TValue>
     /// <summary>Returns the id that the table has assigned to a name, or -1 if the name is not in the table.</summary>
     public int Find(ReadOnlySpan<byte> name) => _table.Find(name, _table.Hash(name)) is { Exists: true } slot ? IdOf(slot.Entry) : -1;
 
-    /// <summary>Adds a new name, with a value of zeros. If memory runs out, nothing is added.</summary>
+    /// <summary>Adds a new name to the table with a zero-filled value, and returns the name's id. If memory runs out, nothing is added.</summary>
     public int Add(ReadOnlySpan<byte> name)
     {
         _table.Step();

@@ -3,8 +3,8 @@ using AkkaKv.Keyspace.Memory;
 namespace AkkaKv.Search.Indexes.Structures;
 
 /// <summary>
-/// A set in native memory: a B+tree that counts its entries, so the size of any range is known in logarithmic time. It has no cursors. A reader copies
-/// some entries and later asks for those after the last one, so writes in between do no harm.
+/// A sorted set in native memory, implemented as a B+tree with subtree counts, so the size of any range is known in logarithmic time. It has no cursors: a
+/// reader copies a batch of entries and later asks for the entries after the last one copied, so the tree may change between batches.
 /// </summary>
 /// <remarks>
 /// Callers define the tree's order by passing a comparer that compares the sought key with an entry. An inner node holds a copy of each child's first entry,
@@ -239,7 +239,7 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     }
 
     /// <summary>
-    /// Merges a child node with its next sibling, but only if a quarter of the merged node stays free, so that the next insertion does not split it again.
+    /// Merges a B+tree node with its next sibling, but only if a quarter of the merged node stays free, so that the next insertion does not split it again.
     /// </summary>
     private bool TryMerge(OrderedTreeNode* parent, int index)
     {

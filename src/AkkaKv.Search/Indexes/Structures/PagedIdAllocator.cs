@@ -22,7 +22,7 @@ internal sealed unsafe class PagedIdAllocator(NativeHeap heap)
 
     public int Count { get; private set; }
 
-    /// <summary>One more than the highest id in use.</summary>
+    /// <summary>The highest allocated id in the table plus one; 0 if the table is empty.</summary>
     public int End
     {
         get
@@ -34,7 +34,7 @@ internal sealed unsafe class PagedIdAllocator(NativeHeap heap)
 
     private Span<short> Used => new(_pages + _capacity, _capacity);
 
-    /// <summary>The memory address stored for an id; null if the id is not in use.</summary>
+    /// <summary>The memory address that this table stores for the given id; null if the id is not allocated.</summary>
     public byte* this[int id]
     {
         get
@@ -44,7 +44,7 @@ internal sealed unsafe class PagedIdAllocator(NativeHeap heap)
         }
     }
 
-    /// <summary>The first id in use from <paramref name="id"/> on, or -1.</summary>
+    /// <summary>Returns the smallest allocated id that is at least <paramref name="id"/>, or -1 if there is none.</summary>
     public int Next(int id)
     {
         if (this[id] != null)

@@ -87,7 +87,9 @@ internal sealed class AndCondition(MatchContext context, AndQueryNode node, Quer
 
     public override IReadOnlyList<byte[]>? NeededTerms { get; } = children.Select(child => child.NeededTerms).FirstOrDefault(terms => terms is not null);
 
-    /// <summary>An AND reads candidates only from the child with the fewest, and tests the other children on those candidates.</summary>
+    /// <summary>
+    /// For an AND, take the candidate documents from the operand that has the fewest. The other operands are only tested against those candidates.
+    /// </summary>
     public override IEnumerable<WorkYieldPoint> Plan(long limit)
     {
         Candidates = null;
@@ -161,7 +163,9 @@ internal sealed class OrCondition(MatchContext context, double weight, QueryMatc
 
     protected override double Add(double sum, double score) => Context.Scoring.AddAlternative(sum, score);
 
-    /// <summary>An OR does not stop at the first matching child, because every matching child contributes to the score and the positions.</summary>
+    /// <summary>
+    /// Test all alternatives of an OR, even after one has matched, because each matching one contributes to the document's score and matched word positions.
+    /// </summary>
     public override bool Test()
     {
         Matched.Clear();

@@ -40,7 +40,8 @@ internal sealed class OrBranchTermIndex
     }
 
     /// <summary>
-    /// The positions of the OR alternatives that the document can match, ascending; null if the document has so many terms that testing all is cheaper.
+    /// The indexes of the OR query's branches that the document might match, in ascending order; null if the document has so many terms that testing every
+    /// branch is cheaper.
     /// </summary>
     public List<int>? FindPossible(MatchContext context)
     {

@@ -4,7 +4,7 @@ using AkkaKv.Search.Queries;
 
 namespace AkkaKv.Search.Matching.Conditions;
 
-/// <summary>How costly it is to test a condition or to find its candidates. A conjunction starts with the cheapest.</summary>
+/// <summary>How costly it is to test a search condition or to find its candidate documents. An AND query evaluates its cheapest condition first.</summary>
 internal enum ConditionCost
 {
     Lookup,
@@ -19,7 +19,7 @@ internal enum ConditionCost
 internal abstract class QueryMatchCondition(MatchContext context, double weight)
 {
     /// <summary>
-    /// The condition's candidate documents, set by <see cref="Plan"/>; null if all documents must be tested or the candidates exceed the limit.
+    /// The documents that may match this search condition, set by <see cref="Plan"/>; null if all documents must be tested or there are too many candidates.
     /// </summary>
     public CandidateDocuments? Candidates { get; protected set; }
 

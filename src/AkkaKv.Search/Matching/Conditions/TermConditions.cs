@@ -14,7 +14,10 @@ internal abstract class TermCondition(MatchContext context, double weight, byte[
 
     public override IReadOnlyList<byte[]> NeededTerms => [name];
 
-    /// <summary>The term's current id, or -1. The term may be added or removed during the query, and its id may be reused.</summary>
+    /// <summary>
+    /// The search term's current id in the index, or -1 if the index does not contain it. The id can change during a query, because terms are added and removed
+    /// and their ids are reused.
+    /// </summary>
     protected int Term
     {
         get
@@ -92,10 +95,12 @@ internal sealed class MissingFieldCondition(MatchContext context, MissingFieldQu
 /// </summary>
 internal abstract class PatternCondition(MatchContext context, double weight, TermExpansion expansion) : QueryMatchCondition(context, weight)
 {
-    /// <summary>The most terms that a pattern is expanded to. If it selects more, all documents are tested.</summary>
+    /// <summary>
+    /// The maximum number of index terms that a query pattern is expanded to. If more terms match, every document is tested against the pattern instead.
+    /// </summary>
     public const int TermsMax = 1 << 18;
 
-    // The number of terms that can be scanned for the cost of testing one candidate document.
+    // A cost estimate for query planning: scanning this many index terms costs as much as testing one candidate document.
     private const int TermsPerCandidate = 8;
 
     public override ConditionCost Effort => ConditionCost.Pattern;
@@ -154,7 +159,7 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
 internal sealed class WordPatternCondition(MatchContext context, WordQueryNode node)
     : PatternCondition(context, node.Weight, new TermExpansion(TermKind.Word, 0, node.Pattern))
 {
-    // For each word that has matched the pattern, the range of its entries in the document's list of term occurrences.
+    // For each word of the document that matches the query's pattern, the index range of that word's occurrences in the document's list of term occurrences.
     private readonly List<Range> _words = [];
     private readonly List<double> _scores = [];
 

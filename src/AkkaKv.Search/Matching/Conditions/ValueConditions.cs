@@ -45,7 +45,10 @@ internal sealed class RangeCondition(MatchContext context, NumericRangeQueryNode
         (node.ExcludesMin ? number > node.Min : number >= node.Min) && (node.ExcludesMax ? number < node.Max : number <= node.Max);
 }
 
-/// <summary>A query condition that a point lies in a circle. As in Redis, a point counts as the middle of its cell, which is less than a metre wide.</summary>
+/// <summary>
+/// A query condition that matches GEO points inside a circle. As in Redis, a point is rounded to the center of its geohash cell, which is less than a metre
+/// wide.
+/// </summary>
 internal sealed class CircleCondition(MatchContext context, GeoRadiusQueryNode node) : NumberCondition(context, node.Weight, node.Field, unitsPerNumber: 24)
 {
     private readonly GeoPoint _center = new(node.Longitude, node.Latitude);
@@ -62,8 +65,8 @@ internal sealed class CircleCondition(MatchContext context, GeoRadiusQueryNode n
 
 internal sealed class VectorRangeCondition(MatchContext context, VectorRangeQueryNode node) : QueryMatchCondition(context, node.Weight)
 {
-    // A VECTOR_RANGE clause is estimated to match the number of vectors divided by this constant. If another condition has fewer candidates, the query reads
-    // those instead of searching the HNSW graph.
+    // The query planner estimates that a VECTOR_RANGE clause matches one in this many vectors. If another condition has fewer candidate documents, the query
+    // checks those instead of searching the HNSW graph.
     private const int GraphShare = 16;
 
     private readonly VectorQuery _query = new(context.Index.VectorsOf(node.Field), node.Vector);

@@ -69,7 +69,7 @@ internal sealed class ComparedSessionServer(ISessionTestServer server, SessionCo
             : "no reply";
     }
 
-    /// <summary>Requests that read everything that this server has.</summary>
+    /// <summary>Builds the requests that read every key on the server under test, with its value and expiry time.</summary>
     public List<DifferentialTestCommand> ReadsOfAllData()
     {
         List<DifferentialTestCommand> reads = [];

@@ -63,8 +63,8 @@ internal sealed class DifferentialSessionRunner(ISessionTestServer singleServer,
         {
             _clients[number] = client = new SessionClient(number, _single, _router, options);
 
-            // Do one round trip first. After it, the standalone server reads from the new client's connection as promptly as from the test's control
-            // connection.
+            // Send a PING on the new connection first, so that the standalone reference server has accepted it and reads from it as promptly as from the test's
+            // control connection.
             client.AtSingle.Ask([DifferentialTestCommand.Of("PING")]);
         }
 
@@ -111,7 +111,8 @@ internal sealed class DifferentialSessionRunner(ISessionTestServer singleServer,
     }
 
     /// <summary>
-    /// Runs a pipeline on the standalone reference server, one request at a time, and returns the requests that must then be sent to the router.
+    /// Runs a pipeline on the standalone reference server, one request at a time. Returns the requests that were not skipped, which the test then sends to the
+    /// router for comparison.
     /// </summary>
     private List<DifferentialTestCommand> PlayAtSingle(SessionClient client, List<DifferentialTestCommand> drawn)
     {

@@ -5,7 +5,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>How a generated request is treated.</summary>
+/// <summary>Whether the differential test compares the replies to a generated request, expects the router to refuse it, or skips it.</summary>
 internal enum RequestComparisonMode
 {
     Compared,
@@ -18,8 +18,8 @@ internal enum RequestComparisonMode
 }
 
 /// <summary>
-/// Decides, for one connection, which requests the router may answer differently from a single server according to docs/compatibility.md. The connection's
-/// state is derived from the single server's replies, so a session stays valid when steps are removed.
+/// Decides which of a connection's requests the router may answer differently from a standalone server, according to docs/compatibility.md. The connection's
+/// state is derived from the standalone server's replies, so a test session stays valid when some of its requests are removed.
 /// </summary>
 internal sealed class DocumentedDifferences(SessionComparisonOptions options)
 {
@@ -48,10 +48,10 @@ internal sealed class DocumentedDifferences(SessionComparisonOptions options)
     /// <summary>Whether some client has named this connection as the REDIRECT target of CLIENT TRACKING.</summary>
     public bool IsRedirectTarget { get; set; }
 
-    /// <summary>Whether a request ever got NOAUTH.</summary>
+    /// <summary>Whether any request on this connection has ever received a NOAUTH error.</summary>
     public bool HasReceivedNoAuth { get; private set; }
 
-    /// <summary>Whether WATCH was ever sent.</summary>
+    /// <summary>Whether this connection has ever sent WATCH.</summary>
     public bool HasWatched { get; private set; }
 
     /// <summary>
@@ -146,7 +146,7 @@ internal sealed class DocumentedDifferences(SessionComparisonOptions options)
         _ when IsInTransaction && (_hasSubscribed || (IsRedirectTarget && _isResp3)) && !options.HasNewerCommands
             && row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript) => true,
 
-        // Redis notifies a NOLOOP client of its own scripts' writes.
+        // Do not compare scripts from a client that tracks keys with NOLOOP, because Redis still sends it invalidations for its own scripts' writes.
         { Group: CommandGroup.Scripting, Parent: null } => _ignoresOwnBroadcasts,
 
         // Redis 7.0 crashes when a subscriber revokes its own channel permissions, and skips the key permission check for a PFMERGE without sources.

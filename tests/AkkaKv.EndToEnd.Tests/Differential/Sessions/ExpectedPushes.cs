@@ -3,9 +3,9 @@ using AkkaKv.Protocol;
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 /// <summary>
-/// The pub/sub messages and cache invalidations that the single server has sent on one connection, and that the router must still send. Messages of one channel
-/// keep their order. The router must invalidate a key at least once for each pipeline in which the single server did, and no more often in total, because a
-/// server may merge the invalidations of one pipeline.
+/// The pub/sub messages and cache invalidations that a standalone reference server has sent on one connection, and that the router under test must still send.
+/// Messages of one channel must keep their order. Servers may merge a pipeline's invalidations, so the router must invalidate a key at least once per pipeline
+/// in which the reference server did, and no more often in total.
 /// </summary>
 internal sealed class ExpectedPushes(SessionComparisonOptions options)
 {
@@ -17,8 +17,8 @@ internal sealed class ExpectedPushes(SessionComparisonOptions options)
     private readonly HashSet<string> _due = [];
 
     /// <summary>
-    /// The keys invalidated since the router last sent an unprompted invalidation of the client's whole cache. Keys that the client read before that flush need
-    /// no further invalidation.
+    /// The keys that the standalone server has invalidated since the router last invalidated the client's whole cache. The router need not send a key's first
+    /// such invalidation, because the client has already dropped that key.
     /// </summary>
     private HashSet<string>? _invalidatedSinceFlush;
 
@@ -77,7 +77,10 @@ internal sealed class ExpectedPushes(SessionComparisonOptions options)
         : push.Items[^1].IsNull ? [AllKeys]
         : [.. push.Items[^1].Items.Select(key => DifferentialTestCommand.Quote(key.Bytes))];
 
-    /// <summary>Scripts and transactions publish at the shard of their keys, and shards have no order among each other.</summary>
+    /// <summary>
+    /// Returns a name that is shared by all pub/sub messages that must arrive in order with this one. With several shards not all messages are ordered, because
+    /// scripts and transactions publish on the shard of their keys, and different shards' messages can overtake each other.
+    /// </summary>
     private string SequenceOf(RespFrame message)
     {
         IReadOnlyList<RespValue> parts = message.Value.Items;

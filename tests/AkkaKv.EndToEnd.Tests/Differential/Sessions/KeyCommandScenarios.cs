@@ -4,7 +4,9 @@ using static AkkaKv.EndToEnd.Tests.Differential.Sessions.SessionStep;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>Scenarios about keys: plain commands of all types, transactions, scripts and blocking commands.</summary>
+/// <summary>
+/// Generates differential test scenarios that operate on keys: plain commands for all data types, transactions, scripts and blocking commands.
+/// </summary>
 internal sealed class KeyCommandScenarios(ArgumentPool pool, SessionComparisonOptions options)
 {
     /// <summary>The timeout of blocking commands that are meant to time out, in seconds.</summary>
@@ -29,7 +31,9 @@ internal sealed class KeyCommandScenarios(ArgumentPool pool, SessionComparisonOp
         "INCREX #2 BYINT 2 UBOUND 9", "DELEX #1 IFEQ 2", "DELIFEQ #2 4",
     ];
 
-    /// <summary>The stream's first id lies in the future, so that automatic ids do not depend on the clock.</summary>
+    /// <summary>
+    /// Commands that set up a test stream. Its first entry id lies in the future, so that automatically generated ids do not depend on the clock.
+    /// </summary>
     private static readonly string[] NewerStreamSetUp = ["XADD # 9000000000000-1 f v", "XCFGSET # IDMP-DURATION 86400", "XGROUP CREATE # g 0"];
 
     private static readonly string[] NewerStreamCommands =

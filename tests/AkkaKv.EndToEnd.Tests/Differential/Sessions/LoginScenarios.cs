@@ -5,7 +5,7 @@ namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 /// <summary>Scenarios about the beginning and the end of connections, and about users.</summary>
 internal sealed class LoginScenarios(ArgumentPool pool, SessionComparisonOptions options)
 {
-    /// <summary>Passwords that sessions set for the default user.</summary>
+    /// <summary>The passwords that the generated test sessions set for the ACL user <c>default</c>.</summary>
     public static readonly string[] DefaultPasswords = ["first", "second"];
 
     /// <summary>The keys that test clients write to just before closing their connections.</summary>

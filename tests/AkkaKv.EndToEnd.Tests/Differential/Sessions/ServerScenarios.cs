@@ -3,7 +3,7 @@ using static AkkaKv.EndToEnd.Tests.Differential.Sessions.SessionStep;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>Scenarios about the server and the connection themselves, and requests that every server refuses.</summary>
+/// <summary>Generates differential test scenarios for server and connection commands, and requests that both compared servers must refuse.</summary>
 internal sealed class ServerScenarios(ArgumentPool pool, SessionComparisonOptions options)
 {
     /// <summary>Requests whose replies describe a particular server, so that only their type is compared.</summary>

@@ -1,7 +1,9 @@
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
 /// <summary>A difference between the router and the single server.</summary>
-/// <param name="Kind">The category of the difference, which stays the same when the session is shortened.</param>
+/// <param name="Kind">
+/// The category of the difference between the two servers. It stays the same when the failing test session is shrunk to fewer commands.
+/// </param>
 /// <param name="Text">The description for the failure message.</param>
 /// <param name="IsDocumented">Whether docs/compatibility.md allows the difference. The session still ends, because the data may differ from then on.</param>
 internal sealed record SessionDifference(string Kind, string Text, bool IsDocumented = false);
@@ -25,7 +27,10 @@ internal sealed class SessionClient(int number, ComparedSessionServer single, Co
     /// <summary>Whether the standalone reference server has yet to answer this client's blocking command.</summary>
     public bool IsBlocked { get; set; }
 
-    /// <summary>The reply or push that the router has not sent yet; null if none. Pushes may be lost when a connection closes.</summary>
+    /// <summary>
+    /// Describes the first output that the router still owes this client, compared with the reference server: a reply, a push message or the closing of the
+    /// connection. Null if nothing is missing. Push messages may be lost when a connection closes.
+    /// </summary>
     public SessionDifference? Missing =>
         _replies.TryPeek(out var next) ? Difference($"no reply to {next.Request?.Name}", $"{next.Request}", next.Reply, "nothing")
         : AtSingle.IsClosed ? (AtRouter.IsClosed ? null : Difference("not closed", "the end of the connection", "closed", "open"))

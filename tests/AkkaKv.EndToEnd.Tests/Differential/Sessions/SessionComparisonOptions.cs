@@ -5,13 +5,13 @@ internal enum ClusterDisturbance
 {
     None,
 
-    /// <summary>Slots move between shards during the sessions.</summary>
+    /// <summary>Hash slots move between shards while the test's client sessions run.</summary>
     Moves,
 
     /// <summary>Slots move, and masters hand their role over to replicas.</summary>
     Handovers,
 
-    /// <summary>Masters are killed.</summary>
+    /// <summary>Masters are killed while the test's client sessions run.</summary>
     Crashes,
 }
 

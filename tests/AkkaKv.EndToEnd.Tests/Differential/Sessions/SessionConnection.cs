@@ -3,7 +3,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;
 
-/// <summary>A reply or a push.</summary>
+/// <summary>One RESP reply or push message, both as raw bytes and parsed.</summary>
 internal sealed record RespFrame(byte[] Bytes, RespValue Value)
 {
     private const int ShownBytesMax = 400;
@@ -35,7 +35,7 @@ internal sealed class SessionConnection(ISessionTestServer server) : IDisposable
 
     public void Send(DifferentialTestCommand request) => _socket.Send(Encode([request]));
 
-    /// <summary>Sends a pipeline in pieces that are cut anywhere, and some of its requests in the inline form.</summary>
+    /// <summary>Sends a pipeline split at random byte offsets, with some of its requests encoded as inline commands.</summary>
     public void SendInPieces(IEnumerable<DifferentialTestCommand> requests, Random random)
     {
         byte[] bytes =

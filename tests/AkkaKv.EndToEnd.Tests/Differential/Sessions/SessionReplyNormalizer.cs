@@ -21,8 +21,8 @@ internal static class SessionReplyNormalizer
                 return value.Text.Split(' ')[0];
             }
 
-            // Drop the prefix that this CLIENT TRACKING error names. If several existing prefixes overlap with the new one, the servers may name different
-            // ones.
+            // Cut this CLIENT TRACKING error off before it names the existing key prefix. If several existing prefixes overlap with the new one, the two
+            // servers may name different ones.
             return reply.Text.Split("with an existing prefix")[0];
         }
 

@@ -30,7 +30,9 @@ internal sealed record SessionStep(IReadOnlyList<DifferentialTestCommand> Reques
     /// <summary>The number of the client that sends the step's requests. It connects if it has no connection.</summary>
     public int Client { get; init; }
 
-    /// <summary>Whether the step needs a pipeline of its own, because in a real Redis it would race with the requests around it.</summary>
+    /// <summary>
+    /// Whether these test requests must be sent in a pipeline of their own, because in a real Redis they would race with the requests before and after them.
+    /// </summary>
     public bool IsAlone { get; init; }
 
     /// <summary>Creates a test session step from request lines whose arguments are separated by spaces.</summary>

@@ -41,7 +41,8 @@ internal sealed class AclRulesFuzzTarget : IFuzzTarget
             return;
         }
 
-        // A pattern that ends with a parenthesis cannot be written in a selector, because it would close the selector. Redis has the same limit.
+        // Skip users with a key or channel pattern that ends in ")". Such a pattern cannot be written in an ACL selector, because it would close the selector;
+        // Redis has the same limit.
         if (user.Selectors.SelectMany(selector => selector.Keys.Select(keys => keys.Pattern).Concat(selector.Channels))
             .Any(pattern => pattern is [.., (byte)')']))
         {

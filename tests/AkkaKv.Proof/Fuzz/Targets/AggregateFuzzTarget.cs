@@ -14,9 +14,9 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Proof.Fuzz.Targets;
 
 /// <summary>
-/// Fuzzes the clauses of FT.AGGREGATE, one argument per line. A request must be refused, or get the same answer directly from the index as from merging a
-/// shard's partial result. Input bytes after a zero byte are (step, value) pairs that corrupt the partial result; the merge must then fail or give a complete
-/// reply.
+/// Fuzzes the clauses of FT.AGGREGATE; each input line is one argument. Unless the request is refused, running it directly on the index must give the same
+/// reply as merging a shard's partial result. Input after a zero byte is read as (distance, byte value) pairs that corrupt the partial result; the merge must
+/// then either fail or give a complete reply.
 /// </summary>
 internal sealed class AggregateFuzzTarget : IFuzzTarget
 {

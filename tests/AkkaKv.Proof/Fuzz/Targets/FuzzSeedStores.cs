@@ -11,7 +11,7 @@ using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 
-/// <summary>A store with a value of every type, small and large, as a source of well-formed bytes.</summary>
+/// <summary>Builds key-value stores with small and large values of every type, from which the fuzzer gets well-formed seed inputs.</summary>
 internal static class FuzzSeedStores
 {
     private const long FarAway = 1_900_000_000_000;

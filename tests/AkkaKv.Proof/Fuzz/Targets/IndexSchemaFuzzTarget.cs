@@ -6,7 +6,8 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Proof.Fuzz.Targets;
 
 /// <summary>
-/// Fuzzes the space-separated arguments of FT.CREATE and, after a line feed, of FT.ALTER. A schema is refused, or survives a round trip unchanged.
+/// Fuzzes index schemas. An input is the space-separated arguments of FT.CREATE, optionally followed by a line feed and those of FT.ALTER. Each schema must
+/// either be refused or survive a round trip unchanged.
 /// </summary>
 internal sealed class IndexSchemaFuzzTarget : IFuzzTarget
 {

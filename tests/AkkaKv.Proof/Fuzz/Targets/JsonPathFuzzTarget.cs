@@ -25,8 +25,8 @@ internal sealed class JsonPathFuzzTarget : IFuzzTarget
 
     public JsonPathFuzzTarget()
     {
-        // The long string forces the top-level JSON object into the hash table encoding, while its children stay packed. The string is an invalid regular
-        // expression, so a filter that uses it as a pattern fails quickly.
+        // The long string forces the top-level JSON object into the hash table encoding, while its children keep the contiguous encoding. The string is also an
+        // invalid regular expression, so a filter that uses it as a pattern fails quickly.
         string text = $$"""{"a":[1,-2.5,{"a":[[],{},null],"b":true}],"b":{"a":18446744073709551615,"s":"x"},"q\"":"é","s":"{{new string(')', 5000)}}"}""";
         var parser = new JsonParser();
         if (!parser.TryParse(Encoding.UTF8.GetBytes(text), out JsonValue document, out string? error))

@@ -10,7 +10,8 @@ using AkkaKv.Search.Searching;
 namespace AkkaKv.Proof.Fuzz.Targets;
 
 /// <summary>
-/// Fuzzes the arguments of FT.SEARCH and, after a line feed, a shard's partial result. They are refused with an error, or merged into exactly one reply.
+/// Fuzzes the merging of shards' search results. The input is the arguments of FT.SEARCH, a line feed, and one shard's partial result. It must either be
+/// refused with an error or produce exactly one reply.
 /// </summary>
 internal sealed class PartialSearchResultFuzzTarget : IFuzzTarget
 {

@@ -89,7 +89,7 @@ internal sealed class RemotingFuzzTarget : IFuzzTarget
     {
         try
         {
-            // The status page must be able to render whatever Hyperion decoded.
+            // Also render a decoded sentinel status message, because the status page must cope with anything that the Hyperion deserializer accepts.
             if (_system.Serialization.Deserialize(bytes, layout.Serializer, layout.Manifest) is SentinelOutlook outlook)
             {
                 SentinelViewWriter.Write(outlook);
@@ -120,7 +120,7 @@ internal sealed class RemotingFuzzTarget : IFuzzTarget
         }
         catch (SocketException e) when (e.SocketErrorCode is SocketError.ConnectionReset or SocketError.Shutdown or SocketError.ConnectionAborted)
         {
-            // The peer disconnected while we were still sending.
+            // Ignore the error: the node under test closed the connection while the fuzz input was still being sent.
         }
     }
 }

@@ -8,8 +8,8 @@ using AkkaKv.Search.Text;
 namespace AkkaKv.Proof.Fuzz.Targets;
 
 /// <summary>
-/// Fuzzes FT.SEARCH queries in both dialects. Each is refused, or parses to a tree with the invariants that matching relies on. It is also tokenised and
-/// stemmed as text.
+/// Fuzzes FT.SEARCH queries in both query dialects. Each query must either be refused or parse to a tree that satisfies the invariants of the matching code.
+/// The input is also run through the tokeniser and the stemmer as plain text.
 /// </summary>
 internal sealed class SearchQueryFuzzTarget : IFuzzTarget
 {

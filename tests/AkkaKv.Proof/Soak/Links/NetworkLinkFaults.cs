@@ -10,7 +10,10 @@ internal readonly record struct LinkFaultState(bool IsHeld, int DelayMs);
 /// <summary>The state of every link in each direction, and the connections on them. Links are healthy by default.</summary>
 internal sealed class NetworkLinkFaults(SocketOwnerLookup owners)
 {
-    /// <summary>A wildcard for any peer, including clients. It is checked first, which avoids looking up the connection's owner.</summary>
+    /// <summary>
+    /// A wildcard that makes a network fault apply to any peer, including clients. It is checked first, to avoid looking up which process opened the
+    /// connection.
+    /// </summary>
     public const string Anybody = "*";
 
     private readonly ConcurrentDictionary<(string From, string To), LinkFaultState> _states = new();
@@ -28,7 +31,7 @@ internal sealed class NetworkLinkFaults(SocketOwnerLookup owners)
     /// <summary>Injects a network fault that blocks or delays the bytes that one process sends to another, in that direction only.</summary>
     public void InjectFault(string from, string to, LinkFaultState state) => _states[(from, to)] = state;
 
-    /// <summary>Heals all links, and delivers the held bytes.</summary>
+    /// <summary>Removes all injected network faults, so that the bytes which they blocked are delivered.</summary>
     public void HealAll() => _states.Clear();
 
     /// <summary>Breaks all connections between two processes.</summary>

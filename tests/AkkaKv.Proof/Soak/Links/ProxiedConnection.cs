@@ -12,7 +12,7 @@ internal sealed class ProxiedConnection(NetworkLinkFaults rules, Socket near, So
     private volatile bool _isBroken;
     private volatile string? _source;
 
-    /// <summary>The process that opened the connection, looked up lazily.</summary>
+    /// <summary>The name of the process that opened the proxied connection, looked up on first use.</summary>
     private string Source => _source ??= rules.Owner(sourcePort, _openedAt);
 
     /// <summary>Whether the connection runs between the two named processes, in either direction.</summary>
@@ -106,7 +106,7 @@ internal sealed class ProxiedConnection(NetworkLinkFaults rules, Socket near, So
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException)
         {
-            // The socket is already closed.
+            // Ignore the error: the socket is already closed, so there is nothing to reset.
         }
     }
 }

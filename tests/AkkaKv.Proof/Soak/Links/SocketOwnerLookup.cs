@@ -6,10 +6,10 @@ using AkkaKv.Proof.Soak.Topology;
 namespace AkkaKv.Proof.Soak.Links;
 
 /// <summary>
-/// Finds the process that owns a loopback connection, from Linux's /proc. That is expensive with many connections, so all are looked up at once and cached. It
-/// is only needed while a link has a fault.
+/// Finds the process that owns a loopback connection, using Linux's /proc. Reading /proc is expensive with many connections, so all owners are looked up at
+/// once and cached. The lookup is needed only while a network fault is being injected.
 /// </summary>
-/// <param name="nodes">The processes to search.</param>
+/// <param name="nodes">Returns the test cluster's processes, among which a socket's owner is looked for.</param>
 internal sealed class SocketOwnerLookup(Func<IEnumerable<NodeProcess>> nodes)
 {
     /// <summary>The process name reported for connections that no process of the test cluster opened.</summary>
@@ -24,7 +24,8 @@ internal sealed class SocketOwnerLookup(Func<IEnumerable<NodeProcess>> nodes)
     /// <summary>The name of the process that has the socket with this local port.</summary>
     /// <param name="port">The socket's local port, which other processes may have used earlier.</param>
     /// <param name="sinceTimestamp">
-    /// A <c>Stopwatch</c> timestamp at which the process already had the port. The cached socket owners are looked up again unless they are newer.
+    /// A <c>Stopwatch</c> timestamp at which the process is known to have had the port. The cache of socket owners is refreshed unless it was filled after this
+    /// time.
     /// </param>
     public string Find(int port, long sinceTimestamp)
     {
@@ -79,7 +80,7 @@ internal sealed class SocketOwnerLookup(Func<IEnumerable<NodeProcess>> nodes)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The process has just exited.
+            // The process has just exited, so its open files can no longer be listed.
         }
         return inodes;
     }

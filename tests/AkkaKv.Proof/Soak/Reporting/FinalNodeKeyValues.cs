@@ -49,7 +49,7 @@ internal sealed record FinalNodeKeyValues(
         Task<RespValue> Call(params string[] request) => client.CallAsync(deadline.Token, request);
     }
 
-    /// <summary>How another node's state differs from this one; null if it does not.</summary>
+    /// <summary>Describes how another node's final key values differ from this node's; null if they are the same.</summary>
     public string? Difference(FinalNodeKeyValues other)
     {
         foreach ((string key, string[] elements) in Collections)

@@ -7,7 +7,9 @@ namespace AkkaKv.Proof.Soak.Reporting;
 /// <summary>The results of the history checks.</summary>
 /// <param name="Acknowledged">Additions to lists and sets that were acknowledged.</param>
 /// <param name="Lost">The number of acknowledged additions that were lost during a failover.</param>
-/// <param name="Safe">Additions that all replicas had when they were acknowledged; none of them may be lost.</param>
+/// <param name="Safe">
+/// The number of acknowledged list additions that were known to have reached all replicas, so that none may be lost even in a failover.
+/// </param>
 /// <param name="Stretches">The number of history segments (between failovers) that were checked for linearizability.</param>
 /// <param name="Undecided">
 /// The number of history segments (between failovers) whose linearizability check was abandoned because it reached the search limit.

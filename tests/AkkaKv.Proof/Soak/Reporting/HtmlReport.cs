@@ -3,7 +3,7 @@ using System.Text;
 
 namespace AkkaKv.Proof.Soak.Reporting;
 
-/// <summary>The Markdown report as one HTML page. It knows the Markdown that <see cref="MarkdownReport"/> writes and no other.</summary>
+/// <summary>Renders the soak test's Markdown report as one HTML page. It supports only the Markdown syntax that <see cref="MarkdownReport"/> writes.</summary>
 internal static class HtmlReport
 {
     private const string Style =

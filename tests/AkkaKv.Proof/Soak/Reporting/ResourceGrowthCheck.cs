@@ -13,7 +13,10 @@ internal static class ResourceGrowthCheck
     /// <summary>Allowed growth in handles after warm-up, because connections come and go.</summary>
     public const int HandlesMax = 100;
 
-    /// <summary>Allowed growth in memory, in kilobytes: the data, and memory that the runtime has not released yet.</summary>
+    /// <summary>
+    /// The allowed growth of a process's resident memory, in kilobytes. It leaves room for the stored data and for memory that the runtime has not released
+    /// yet.
+    /// </summary>
     public const long ResidentKbMax = 200 * 1024;
 
     private const long WarmUs = 20_000_000;

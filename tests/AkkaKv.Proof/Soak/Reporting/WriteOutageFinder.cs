@@ -5,7 +5,7 @@ namespace AkkaKv.Proof.Soak.Reporting;
 /// <summary>A time without any acknowledged write.</summary>
 /// <param name="FromUs">The time of the last acknowledged write before the gap, in microseconds.</param>
 /// <param name="ToUs">The time of the first acknowledged write after the gap, or the end of the load, in microseconds.</param>
-/// <param name="StoodStillUs">For how much of the gap the whole machine was stalled.</param>
+/// <param name="StoodStillUs">How long the whole machine was stalled during the write outage, in microseconds.</param>
 internal readonly record struct WriteOutagePeriod(long FromUs, long ToUs, long StoodStillUs = 0)
 {
     /// <summary>The gap's length in milliseconds, excluding machine stalls.</summary>

@@ -2,7 +2,10 @@ using System.CommandLine;
 
 namespace AkkaKv.Proof.Soak.Scaling;
 
-/// <summary><c>scaling</c>: a cluster that grows, shrinks and loses processes while clients work; the exit code is the verdict.</summary>
+/// <summary>
+/// The <c>scaling</c> soak test command: adds, removes and kills a cluster's processes while clients send requests. Exits with 0 if the test passes and 1 if it
+/// fails.
+/// </summary>
 internal static class ScalingCommand
 {
     public const string Name = "scaling";

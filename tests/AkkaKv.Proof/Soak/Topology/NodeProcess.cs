@@ -26,7 +26,7 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
     /// <summary>The process's private file system; null if it has none.</summary>
     public FillableInMemoryDisk? Disk => disk;
 
-    /// <summary>The process's adjustable time of day; null if it cannot be changed.</summary>
+    /// <summary>The fake wall clock through which the test changes the process's time of day; null if the process has none.</summary>
     public FakeClock? Clock => clock;
 
     /// <summary>The operating system's process id; 0 while the process is not running.</summary>

@@ -79,7 +79,7 @@ internal sealed class SoakTestCluster : IDisposable
     public NetworkLinkFaults Links { get; }
 
     /// <summary>
-    /// The number to add to a process's own port to get the port that clients connect to, which is a proxy's if network faults are simulated.
+    /// The offset from a process's own port to the port that clients connect to. If network faults are simulated, clients connect to a proxy's port.
     /// </summary>
     public int ClientOffset { get; }
 

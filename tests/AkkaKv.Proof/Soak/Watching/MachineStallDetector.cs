@@ -1,8 +1,8 @@
 namespace AkkaKv.Proof.Soak.Watching;
 
 /// <summary>
-/// Detects stalls of the whole machine, as when a virtual machine's host is busy or copies it. A service gap during such a stall says nothing about the
-/// product.
+/// Detects stalls of the whole machine, as when the host of a virtual machine is overloaded or copies the VM. An outage during such a stall is not AkkaKv's
+/// fault.
 /// </summary>
 internal sealed class MachineStallDetector : IDisposable
 {
@@ -63,6 +63,6 @@ internal sealed class MachineStallDetector : IDisposable
 /// <summary>A period in which the whole machine was stalled.</summary>
 internal readonly record struct MachineStall(long FromUs, long ToUs)
 {
-    /// <summary>The overlap of the stall with a period, in microseconds.</summary>
+    /// <summary>Returns how many microseconds of this machine stall fall within the given time range.</summary>
     public long Within(long fromUs, long toUs) => Math.Max(0, Math.Min(ToUs, toUs) - Math.Max(FromUs, fromUs));
 }

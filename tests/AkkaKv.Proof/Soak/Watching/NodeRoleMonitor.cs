@@ -38,7 +38,7 @@ internal sealed class NodeRoleMonitor(SoakTestCluster topology, RunClock clock, 
         }
     }
 
-    /// <summary>All replacements of the master so far.</summary>
+    /// <summary>The time windows of all failovers observed so far.</summary>
     public IReadOnlyList<FailoverWindow> Disturbances()
     {
         lock (_gate)

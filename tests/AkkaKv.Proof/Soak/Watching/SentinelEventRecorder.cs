@@ -3,7 +3,10 @@ using AkkaKv.Server.Local;
 
 namespace AkkaKv.Proof.Soak.Watching;
 
-/// <summary>Subscribes to the events of all sentinels. All are written to a file, and the decisive ones to the timeline.</summary>
+/// <summary>
+/// Subscribes to the events of all sentinels and writes them to a file. The important events, such as failover steps, are also added to the soak test's
+/// timeline.
+/// </summary>
 internal sealed class SentinelEventRecorder(SoakTestCluster topology, RunClock clock, SoakEventLog timeline, string file)
 {
     private const long SameUs = 3_000_000;
@@ -16,7 +19,7 @@ internal sealed class SentinelEventRecorder(SoakTestCluster topology, RunClock c
     private readonly Dictionary<string, long> _noted = [];
     private int _switches;
 
-    /// <summary>How often the master was switched.</summary>
+    /// <summary>The number of master changes that the sentinels have announced with +switch-master.</summary>
     public int Switches => _switches;
 
     /// <summary>Records the sentinels' events until cancelled.</summary>

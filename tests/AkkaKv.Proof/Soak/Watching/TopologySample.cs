@@ -1,6 +1,6 @@
 namespace AkkaKv.Proof.Soak.Watching;
 
-/// <summary>What one data node says of itself in INFO.</summary>
+/// <summary>The replication state that one data node reports in INFO.</summary>
 /// <param name="Name">The name of the data node's process.</param>
 /// <param name="IsMaster">Whether the node reports the role master.</param>
 /// <param name="IsLinkUp">On a replica: whether the link to its master is up.</param>

@@ -21,7 +21,7 @@ internal sealed class ClientOperationHistory(RunClock clock)
     /// <summary>The violations that clients observed.</summary>
     public IEnumerable<ConsistencyViolation> Violations => _violations;
 
-    /// <summary>How often each session guarantee was checked and held.</summary>
+    /// <summary>The number of successful checks of each session consistency guarantee, by the guarantee's name.</summary>
     public IReadOnlyDictionary<string, int> Kept => _kept;
 
     /// <summary>The run's clock.</summary>

@@ -10,7 +10,9 @@ internal static class ReplyOutcomeClassifier
     private static readonly HashSet<string> Refusals =
         ["TRYAGAIN", "READONLY", "NOREPLICAS", "LOADING", "MASTERDOWN", "MISCONF", "OOM", "BUSY", "NOAUTH", "NOPERM", "WRONGTYPE"];
 
-    /// <summary>The write was applied in memory and may survive, but the disk failed (<c>appendfsync always</c>).</summary>
+    /// <summary>
+    /// The prefix of the error that means a write was applied in memory and may survive, although writing it to disk failed (<c>appendfsync always</c>).
+    /// </summary>
     private const string Executed = "MISCONF The command was executed";
 
     /// <summary>The first word of an error; empty for all other replies.</summary>

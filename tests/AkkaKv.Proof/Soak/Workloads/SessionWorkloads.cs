@@ -100,7 +100,7 @@ internal sealed class BlockingPopWorkload(string queue) : IWorkload
         long from = Stopwatch.GetTimestamp();
         RespValue? reply = await client.AskAsync("BLPOP", queue, $"{Seconds}");
         double waited = Stopwatch.GetElapsedTime(from).TotalSeconds;
-        // Allow a nil reply slightly early, because the clocks of client and server may differ a little.
+        // Accept a BLPOP that times out slightly early, because the client's and the server's clocks may differ a little.
         if (reply is { IsError: false })
         {
             client.Check(SessionGuarantees.WaitersStay, !reply.IsNull || waited > 0.9 * Seconds,

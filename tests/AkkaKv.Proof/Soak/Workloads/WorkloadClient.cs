@@ -64,7 +64,7 @@ internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, C
             RespValue? reply = await AskAsync(requests[i]);
             replies[i] = reply ?? RespValue.Null;
             outcome = reply is null ? OperationOutcome.Unknown : ReplyOutcomeClassifier.OutcomeOf(reply);
-            // If a later request of the operation is refused, the earlier ones have already run, so the operation's outcome is unknown.
+            // If a request other than the operation's first is refused, the earlier requests have already run, so the operation's outcome is unknown.
             if (i > 0 && outcome == OperationOutcome.Refused)
             {
                 outcome = OperationOutcome.Unknown;
@@ -82,7 +82,7 @@ internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, C
         return outcome == OperationOutcome.Acknowledged ? replies[0] : null;
     }
 
-    /// <summary>Records whether a session guarantee held, and if not, what happened.</summary>
+    /// <summary>Records whether a consistency guarantee for the client's session was kept, with a description of the violation if it was not.</summary>
     public void Check(string promise, bool isKept, string otherwise)
     {
         if (isKept)

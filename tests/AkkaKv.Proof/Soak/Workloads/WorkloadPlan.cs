@@ -12,10 +12,10 @@ internal sealed class WorkloadPlan(SoakTestCluster topology, int replicas)
     /// <summary>The prefix of the keys that the soak test's workloads delete.</summary>
     public const string DeletePrefix = "del:";
 
-    /// <summary>Lists and sets whose additions may be lost when the master is replaced.</summary>
+    /// <summary>The keys of the lists and sets that are allowed to lose acknowledged additions in a failover.</summary>
     public static readonly IReadOnlyList<string> Collections = ["list:router", "list:sentinels", "set:router"];
 
-    /// <summary>The list whose additions count as acknowledged only when all replicas have them.</summary>
+    /// <summary>The key of the list whose pushes count as acknowledged only once all replicas have them.</summary>
     public const string SafeList = "list:wait";
 
     /// <summary>The keys of the counters that the workloads increment.</summary>

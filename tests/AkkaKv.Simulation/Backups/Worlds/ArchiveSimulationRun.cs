@@ -42,7 +42,7 @@ internal abstract class ArchiveSimulationRun(ClusterSimulation source, BackupSim
 
     protected static DirectoryStore StoreOf(JobEventLoop loop) => new(loop, "/backups/archive");
 
-    /// <summary>Runs until the archive has the source's present data.</summary>
+    /// <summary>Runs the simulation until the backup archive contains the source cluster's current data.</summary>
     protected abstract void StoreFinalData();
 
     /// <summary>Picks random Unix times to which the backup archive must be restorable.</summary>
@@ -130,8 +130,8 @@ internal abstract class ArchiveSimulationRun(ClusterSimulation source, BackupSim
             throw new InvariantViolation("point in time", $"{what} does not say that writes are missing");
         }
 
-        // A FLUSHALL or FLUSHDB is timestamped by its master's clock. If a clock has jumped, a restore that stops before the flush is only known to be complete
-        // up to the preceding restore point.
+        // A restore that stops before a FLUSHALL or FLUSHDB reports the time by the master's clock. If a clock has jumped, that time is unreliable, so only
+        // require the writes up to the preceding restore point.
         var completeUntilMs = Warns("were moving") ? 0 : report.EndsBeforeFlush && Source.Counts.ContainsKey("date-jump")
             ? FindPointBefore(report.TimeMs.Value)
             : timeMs;

@@ -7,7 +7,7 @@ using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Backups.Worlds;
 
-/// <summary><c>backup create</c> runs again and again during the faults, and once after them.</summary>
+/// <summary>Simulates running <c>akkakv backup create</c> repeatedly while faults are injected, and once more after they end.</summary>
 internal sealed class BackupCreateRun(ClusterSimulation source, BackupSimulationOptions plan, DataLossBudget budget)
     : ArchiveSimulationRun(source, plan, budget)
 {

@@ -39,8 +39,8 @@ internal sealed class BackupFollowRun(ClusterSimulation source, BackupSimulation
     }
 
     /// <summary>
-    /// Without a retention period, <c>backup follow</c> keeps running while the test restores from the archive. With one it is stopped first, because it would
-    /// expire the restore points that the test needs.
+    /// Waits until the archive has the final data. With a retention period, it then stops <c>backup follow</c>, which would expire the restore points that the
+    /// test needs. Without a retention period, <c>backup follow</c> keeps running during the test's restores.
     /// </summary>
     protected override void StoreFinalData()
     {

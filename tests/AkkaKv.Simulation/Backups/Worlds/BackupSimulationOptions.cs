@@ -32,7 +32,10 @@ internal sealed record BackupSimulationOptions
     /// <inheritdoc cref="FlushAndSwapClient"/>
     public bool HasScratchClient { get; init; }
 
-    /// <summary>The copy ends with <c>--promote</c> during faults, instead of a cutover.</summary>
+    /// <summary>
+    /// Whether the simulated live copy ends by promoting the destination cluster with <c>--promote</c> while faults are being injected, instead of with a
+    /// normal cutover.
+    /// </summary>
     public bool HasPromotion { get => field && Job == Copy && Target.HasQuorum; init; }
 
     /// <summary>The backup plan's feature names, by which <c>--with</c> selects simulations.</summary>
@@ -49,7 +52,8 @@ internal sealed record BackupSimulationOptions
     ];
 
     /// <summary>
-    /// Draws a backup plan; null if the simulation has no backup tool. Bulk traffic excludes one, since it would take too long to archive and replay.
+    /// Picks random backup options; null if the simulation runs no backup tool. Simulations with bulk traffic never run the tool, since that traffic would take
+    /// too long to archive and replay.
     /// </summary>
     public static BackupSimulationOptions? Draw(ulong seed, ClusterOptions source)
     {

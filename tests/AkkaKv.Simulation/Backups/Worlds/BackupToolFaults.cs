@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Backups.Worlds;
 
-/// <summary>Faults that hit a tool's process, its connections and the disk with its archive.</summary>
+/// <summary>Simulated faults that hit a backup tool's process, its connections and the disk that holds its archive.</summary>
 internal sealed class BackupToolFaults(BackupToolMachine host, IReadOnlyList<string> names, FaultContext scene)
 {
     private static readonly (string Name, Action<BackupToolFaults, SimulatedBackupToolProcess> Happen)[] All =

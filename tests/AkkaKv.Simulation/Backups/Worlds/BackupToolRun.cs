@@ -82,7 +82,10 @@ internal abstract class BackupToolRun
     protected ServerConnectionOptions DrawAccess(ClusterSimulation cluster) =>
         BackupToolMachine.AccessTo(Random.Pick([.. Random.Chance(0.5) && !HasForeignNode ? cluster.DataHosts : cluster.Hosts.Where(host => host.HasRouter)]));
 
-    /// <summary>Starts a job again and again, as a service manager would, until <paramref name="isDone"/> accepts a process that has ended.</summary>
+    /// <summary>
+    /// Runs a backup or copy job and restarts it whenever it exits, as a service manager would, until <paramref name="isDone"/> returns true for the exited
+    /// process.
+    /// </summary>
     protected void Supervise<T>(Func<SimulatedBackupToolProcess<T>> start, Func<SimulatedBackupToolProcess<T>, bool> isDone)
     {
         var (startedAtMs, process) = (Source.Queue.NowMs, start());
@@ -105,7 +108,7 @@ internal abstract class BackupToolRun
             }
         });
 
-        // A tool's process is busiest at its start, which faults at random times would seldom hit.
+        // Often inject a fault just after the backup tool starts: the tool is busiest then, and randomly timed faults would seldom hit that moment.
         if (Random.Chance(0.5))
         {
             Faults.StrikeAfter(Random.Between(0, 100 * Source.Options.Weather.DelayMaxUs / 1000));

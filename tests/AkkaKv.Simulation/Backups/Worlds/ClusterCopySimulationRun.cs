@@ -6,7 +6,10 @@ using AkkaKv.Simulation.Failures;
 
 namespace AkkaKv.Simulation.Backups.Worlds;
 
-/// <summary><c>copy</c> runs as a service while both clusters have faults, and cuts over at the end while clients write.</summary>
+/// <summary>
+/// Simulates <c>akkakv copy</c> running as a service while faults are injected into both clusters. At the end, the job cuts over to the target cluster while
+/// clients are writing.
+/// </summary>
 internal sealed class ClusterCopySimulationRun(ClusterSimulation source, BackupSimulationOptions plan, DataLossBudget budget)
     : BackupToolRun(source, plan, budget)
 {
@@ -69,8 +72,8 @@ internal sealed class ClusterCopySimulationRun(ClusterSimulation source, BackupS
     }
 
     /// <summary>
-    /// Whether a failure of the copy job is acceptable in this simulation. The job may ask for --replace if either cluster may have lost data, or if a cutover
-    /// was interrupted while taking the target out of import mode.
+    /// Whether a failure of the cluster copy job is acceptable in this simulation. An error that demands <c>--replace</c> is acceptable if either cluster may
+    /// have lost data, or once a cutover was requested, because it may be interrupted while taking the target cluster out of import mode.
     /// </summary>
     protected override bool IsExpected(BackupException failure, long startedAtMs)
     {
@@ -101,7 +104,8 @@ internal sealed class ClusterCopySimulationRun(ClusterSimulation source, BackupS
         Await("cutover", () => _isCutOver);
         Ledger.IsPaused = true;
 
-        // The cutover repairs differences between source and target, which would hide a bug in replaying the source's commands.
+        // Fail if the cutover had to repair differences between the source and target clusters, because the repair would hide a bug in replaying the source's
+        // commands.
         if (Tool.Log.Find(line => line.StartsWith("Source and target differ", StringComparison.Ordinal)
             && !line.Contains("functions", StringComparison.Ordinal)) is { } repair)
         {

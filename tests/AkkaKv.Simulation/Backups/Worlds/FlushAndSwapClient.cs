@@ -4,7 +4,10 @@ using AkkaKv.Simulation.Workloads;
 
 namespace AkkaKv.Simulation.Backups.Worlds;
 
-/// <summary>A client of two databases of its own, with commands that are hard to replay into other shards: flushes, swaps and writes across slots.</summary>
+/// <summary>
+/// A simulated client that sends commands which are hard to replay on a cluster with a different shard layout: flushes, SWAPDB and cross-slot writes. It uses
+/// two databases that no other client uses.
+/// </summary>
 /// <remarks>The client's replies are not checked, since the target cluster only has to end up like the source.</remarks>
 internal sealed class FlushAndSwapClient(ClusterSimulation source, SimulationRandom random)
 {

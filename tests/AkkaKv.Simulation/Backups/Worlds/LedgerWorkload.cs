@@ -35,7 +35,7 @@ internal sealed class LedgerWorkload(ClusterSimulation source, SimulationRandom 
 
     /// <summary>Checks which of the clients' writes a restored or copied data set contains.</summary>
     /// <param name="what">The name of the restored data set in failure messages.</param>
-    /// <param name="numbers">The numbers found in the restored lists.</param>
+    /// <param name="numbers">The unique numbers, one per client write, that were found in the restored lists.</param>
     /// <param name="completeUntilMs">The restored data must have the writes that were acknowledged before this simulation time.</param>
     /// <param name="emptyFromMs">The restored data must lack the writes that were sent after this simulation time.</param>
     /// <param name="isOrdered">Whether the restored data must reflect one consistent instant across all shards.</param>

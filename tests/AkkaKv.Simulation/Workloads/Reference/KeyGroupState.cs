@@ -13,7 +13,10 @@ internal sealed record KeyValueAndExpiry(byte[] Payload, long DeadlineMs)
 
 /// <summary>One possible state of a group of keys in the checker's reference model.</summary>
 /// <param name="Keys">What each key holds; null: it does not exist.</param>
-/// <param name="Applied">A bit for each write with an unknown outcome that has been executed, and so cannot be executed again.</param>
+/// <param name="Applied">
+/// A bit mask over the writes whose outcome the client never learned. A set bit means that the model has already applied that write, and must not apply it
+/// again.
+/// </param>
 internal sealed record KeyGroupState(KeyValueAndExpiry?[] Keys, ulong Applied)
 {
     public bool Equals(KeyGroupState? other) => other is not null && Applied == other.Applied && Keys.SequenceEqual(other.Keys);

@@ -33,7 +33,7 @@ internal sealed class SingleClientKeyGroup : ICheckedKeys
 
     public IEnumerable<WorkloadRequest> FinalReads { get; }
 
-    /// <summary>The number of requests on the key group that were executed, or may have been.</summary>
+    /// <summary>The number of requests that were executed, or may have been, on this group of keys.</summary>
     public int Length => _steps.Count;
 
     /// <summary>Whether this group of keys should get no more writes, because the checker would have too many possible states to track.</summary>

@@ -122,7 +122,7 @@ internal static class CoreWritePatterns
 
     public static KeyGroupWritePattern HugeStream { get; } = new(["stream"], draw => Write("EVAL", FillStream, "1", draw.Key, "150", draw.Text(60), "1000"));
 
-    /// <summary>Keys that are created by a single write.</summary>
+    /// <summary>Write patterns that create a key with a single command.</summary>
     public static KeyGroupWritePattern[] Cold { get; } =
     [
         new(["string"], draw => Write("SET", draw.Key, draw.Value)),

@@ -29,7 +29,9 @@ internal sealed class ExpiringKeyScenario(WorkloadContext context, bool isField,
 
     public WorkloadRequest Read => isField ? WorkloadRequest.Read("HEXISTS", _key, "field") : WorkloadRequest.Read("EXISTS", _key);
 
-    /// <summary>Checks the answer to a request on the expiring key or field. Returns whether it shows that the key or field exists.</summary>
+    /// <summary>
+    /// Checks that a reply is consistent with the TTL of the key or hash field under test. Returns whether the reply shows that the key or field exists.
+    /// </summary>
     public bool Check(RequestResult answer)
     {
         if (answer.Request.IsWrite)
@@ -63,7 +65,10 @@ internal sealed class ExpiringKeyScenario(WorkloadContext context, bool isField,
 
     public void CheckFinal(RequestResult answer) => Check(answer);
 
-    /// <summary>The final scan starts after the key's latest possible expiry time, so checking against the current time is enough.</summary>
+    /// <summary>
+    /// The final key scan starts after the key's latest possible expiry time, so its result can be checked against the current time instead of the scan's start
+    /// time.
+    /// </summary>
     public bool AllowsScan(string key, bool isListed) => IsPossible(isListed, context.Queue.NowMs);
 
     private bool IsPossible(bool exists, long sentMs) => exists

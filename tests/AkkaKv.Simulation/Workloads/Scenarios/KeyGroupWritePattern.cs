@@ -3,8 +3,8 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
 /// <summary>
-/// The value types and writes that a sequential client uses for a group of keys. Its commands must not depend on time or randomness, which differ in the
-/// reference engine.
+/// Describes the types of a group of keys, and the writes that a simulated client makes to them one after another. The commands must not depend on time or
+/// randomness, because those differ in the reference engine that computes the expected results.
 /// </summary>
 /// <param name="Types">The type of each key, which is also the end of its name.</param>
 /// <param name="Write">Generates the client's next random write request.</param>
@@ -49,7 +49,7 @@ internal sealed record RandomWriteContext(WorkloadContext Context, SimulationRan
 {
     public string Key => Keys[0];
 
-    /// <summary>A value that no other write has.</summary>
+    /// <summary>A new string value for a write, unique within the simulated workload.</summary>
     public string Value => $"v{Context.NextNumber()}";
 
     public string Deadline => Context.NewDistantDeadline();

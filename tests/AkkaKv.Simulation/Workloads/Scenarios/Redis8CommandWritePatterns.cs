@@ -12,7 +12,7 @@ internal static class Redis8CommandWritePatterns
         ? Write("INCREX", draw.Key)
         : Write("INCREX", draw.Key, "BYINT", draw.Amount, "PXAT", draw.Deadline));
 
-    /// <summary>Random string commands. Their values come from a small set (the field names), so that conditional writes often succeed.</summary>
+    /// <summary>Generates random string commands. Their values come from a small set of strings, so that conditional writes often succeed.</summary>
     public static KeyGroupWritePattern Texts { get; } = new(["string", "string"], draw => draw.Roll(10) switch
     {
         0 or 1 => Write("SET", draw.Key, draw.Field, "IFEQ", draw.Field),

@@ -13,7 +13,8 @@ internal sealed class SequentialClient(
     private const int PipelineLengthMax = 3;
 
     /// <summary>
-    /// The most requests per group of keys when writes may be lost. Any subsequence of the writes may then survive, so histories must be short.
+    /// The maximum number of requests per group of keys in simulations that may lose writes. Any subsequence of the writes may then survive, so the history to
+    /// verify must be short.
     /// </summary>
     private const int LossyGroupLengthMax = 20;
 

@@ -14,7 +14,7 @@ internal sealed class SharedCounter(WorkloadContext context, SimulationRandom ra
     private readonly string _key = context.NewTag() + ":counter";
     private readonly Dictionary<long, RequestResult> _increments = [];
 
-    /// <summary>The highest value that a client has seen and that cannot have been lost.</summary>
+    /// <summary>The highest counter value that a client has seen and that no permitted data loss can have undone.</summary>
     private ObservedCounterValue? _highest;
 
     /// <summary>The highest value that the counter can have: the number of increments that were sent and not refused.</summary>

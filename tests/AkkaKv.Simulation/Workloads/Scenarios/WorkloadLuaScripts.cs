@@ -5,7 +5,10 @@ using AkkaKv.Simulation.Workloads.Reference;
 
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
-/// <summary>The Lua code of <see cref="CoreWritePatterns.Scripts"/>, and a client that loads it again and again, as deployments of an application do.</summary>
+/// <summary>
+/// The Lua code for the <see cref="CoreWritePatterns.Scripts"/> workload, and a simulated client that reloads the code periodically, as redeploying an
+/// application would.
+/// </summary>
 internal static class WorkloadLuaScripts
 {
     public const string Script = "redis.call('RPUSH', KEYS[2], ARGV[1]) return redis.call('INCR', KEYS[1])";

@@ -2,7 +2,10 @@ using AkkaKv.Simulation.Engine;
 
 namespace AkkaKv.Simulation.Workloads.Search;
 
-/// <summary>An index of hashes or JSON documents in all slots, with a client that writes them and one that searches through a router.</summary>
+/// <summary>
+/// A search workload with one index of hashes or JSON documents spread over all hash slots. One client writes the documents, and another searches them through
+/// a router.
+/// </summary>
 internal sealed class DocumentSearchWorkload(WorkloadContext context, SimulationRandom random, bool isJson) : ICheckedKeys
 {
     private const int KeyCount = 120;

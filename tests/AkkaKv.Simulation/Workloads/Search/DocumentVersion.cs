@@ -26,7 +26,7 @@ internal sealed class DocumentVersion(long number, OrderedTimestamp sent)
     /// <summary>The document's time to live; null if it does not expire.</summary>
     public long? TtlMs { get; init; }
 
-    /// <summary>When the write was known to be executed, by its reply or by a search that showed it; null until then.</summary>
+    /// <summary>When the client learned that the write was executed, from the write's reply or from a search result; null until then.</summary>
     public OrderedTimestamp? Confirmed { get; set; }
 
     public bool IsRefused { get; set; }

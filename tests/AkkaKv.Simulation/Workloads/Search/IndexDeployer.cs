@@ -76,7 +76,7 @@ internal sealed class IndexDeployer(WorkloadContext context, SimulationRandom ra
 
     /// <summary>A command that changes a search index, with the means to verify its effect.</summary>
     /// <param name="Command">The index command and its arguments.</param>
-    /// <param name="Repetition">A part of the error that the command gets if it has already taken effect.</param>
+    /// <param name="Repetition">A substring of the error that the index command returns if it is repeated after it has already taken effect.</param>
     /// <param name="Probe">A search query that shows the command's effect.</param>
     private sealed record IndexDeploymentStep(string[] Command, string Repetition, string[] Probe);
 }

@@ -8,7 +8,7 @@ internal static class IndexErrors
     /// <summary>Whether a reply is the error that no shard has the index.</summary>
     public static bool IsUnknown(RespValue? reply) => Says(reply, "no such index");
 
-    /// <summary>Whether a reply is the error that a shard lacks the index, or a field of it.</summary>
+    /// <summary>Whether a reply is an error saying that a shard lacks the search index or one of its fields, or defines the index differently.</summary>
     public static bool IsIncomplete(RespValue? reply) =>
         IsUnknown(reply) || Says(reply, "lacks this index") || Says(reply, "define this index differently") || Says(reply, "unknown field");
 

@@ -1,12 +1,12 @@
 namespace AkkaKv.Simulation.Workloads.Search;
 
-/// <summary>The states that one key may have had in the committed data during a search.</summary>
+/// <summary>The committed states that one indexed key may have had while a search was running.</summary>
 /// <param name="Versions">The document versions that the key may hold.</param>
 /// <param name="MayBeMissing">Whether it is possible that the key holds no document at some time during the search.</param>
 /// <param name="MayChange">Whether the search may observe the result of more than one write to the key, so that the key's value is not certain.</param>
 internal sealed record PossibleIndexedKeyStates(List<DocumentVersion> Versions, bool MayBeMissing, bool MayChange)
 {
-    /// <summary>The document that the key certainly holds throughout the search; null if there is none.</summary>
+    /// <summary>The document version that the key is known to hold for the whole search; null if the key may change or be missing during the search.</summary>
     public DocumentVersion? Certain => MayBeMissing || MayChange ? null : Versions[0];
 }
 

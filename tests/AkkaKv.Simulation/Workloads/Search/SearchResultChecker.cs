@@ -20,7 +20,7 @@ internal sealed class SearchResultChecker(
     private IEnumerable<(IndexedKeyWriteHistory Key, DocumentVersion Version)> Certain =>
         _keys.Values.Where(entry => entry.States.Certain is { } version && matches(version)).Select(entry => (entry.Key, entry.States.Certain!));
 
-    /// <summary>Checks the reply to an FT.SEARCH that has room for all matches, in any order.</summary>
+    /// <summary>Checks the reply to an FT.SEARCH whose LIMIT is large enough for all matches. The matches may come in any order.</summary>
     public void CheckAll()
     {
         var rows = ReadRows();

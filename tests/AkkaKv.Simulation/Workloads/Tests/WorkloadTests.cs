@@ -47,7 +47,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     public void A_mistake_of_the_server_is_noticed(string mistake, string kind, string checker) =>
         Assert.Equal(checker, FirstViolation(mistake, kind, keepsWrites: true)?.Checker);
 
-    /// <summary>Adding to a Bloom filter or a vector set twice is the same as doing it once.</summary>
+    /// <summary>A write that is executed twice cannot be detected for Bloom filters and vector sets, because adding to them is idempotent.</summary>
     [Fact]
     public void A_lost_or_doubled_write_is_noticed_in_documents_filters_and_sketches() => Assert.All(Enum.GetValues<ModuleWorkloadKind>(), kind =>
     {

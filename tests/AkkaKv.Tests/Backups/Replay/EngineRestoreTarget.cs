@@ -9,8 +9,8 @@ using AkkaKv.Tests.Commands.Harness;
 namespace AkkaKv.Tests.Backups.Replay;
 
 /// <summary>
-/// A restore target that executes each command at once on an engine in import-mode. It always reports its batch as full, so it sees every position at which a
-/// batch may end.
+/// A restore target for tests that executes each command at once on an engine in import-mode. It always reports its batch as full, so the restore ends a batch
+/// at every position where that is allowed.
 /// </summary>
 internal sealed class EngineRestoreTarget : IReplayTarget
 {
@@ -32,7 +32,7 @@ internal sealed class EngineRestoreTarget : IReplayTarget
 
     public long LargestCommandBytes { get; private set; }
 
-    /// <summary>The slots whose data the next commit reports as lost.</summary>
+    /// <summary>The hash slots whose restored data this fake target will report as lost at its next commit.</summary>
     public SlotSet Lost { get; set; } = SlotSet.None;
 
     public bool IsFull => true;
@@ -82,7 +82,7 @@ internal sealed class EngineRestoreTarget : IReplayTarget
 
     public Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop)
     {
-        // A real restore target may execute this command more than once.
+        // Execute the broadcast command twice, because a real restore target may also execute it more than once.
         Write(0, command.View);
         Write(0, command.View);
         return Task.CompletedTask;

@@ -4,8 +4,8 @@ using AkkaKv.Backup.Archives;
 namespace AkkaKv.Tests.Backups.Replay;
 
 /// <summary>
-/// An in-memory backup archive that a test fills with backup chains (a snapshot and the commands after it) and restore points. Its reads end in the middle of
-/// commands.
+/// An in-memory backup archive that a test fills with backup chains (a snapshot and the commands after it) and restore points. It returns data in chunks that
+/// deliberately end in the middle of commands.
 /// </summary>
 internal sealed class InMemoryBackupArchive : IArchiveReader
 {

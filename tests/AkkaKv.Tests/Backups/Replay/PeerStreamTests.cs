@@ -79,7 +79,7 @@ public sealed class PeerStreamTests : BackupReplayTestBase
                 return;
             }
 
-            // Valkey computes a different digest for hash fields that have an expiry.
+            // Compare with Valkey's snapshot instead of its DEBUG DIGEST, because Valkey computes a different digest for hash fields that have an expiry.
             Source.Node.Store.Clear();
             new RdbReader(new RdbKeyspaceLoader(Source.Node.Store)).Feed(Save());
             AssertTargetEqualsSource();

@@ -93,7 +93,7 @@ public sealed class FilterReplicationTests : IDisposable
     [InlineData("CF.LOADCHUNK f 3 ab")]
     public void A_snapshot_has_the_filter_from_before_a_change(string change)
     {
-        // The Bloom filter is full, so the change begins with a new layer.
+        // Fill the filter to capacity, so that BF.ADD must first add a new sub-filter.
         _master.Sum($"{change[..2]}.INSERT f CAPACITY 20 ITEMS", Numbers(0, 20));
         _master.Line("CF.DEL f 0");
         string digest = DataDigest.Of(_master.Store);

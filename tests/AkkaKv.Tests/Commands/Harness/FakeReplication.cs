@@ -43,10 +43,10 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
 
     public ReplicationStatusInfo Facts { get; set; } = new() { ReplicationId = new string('b', 40) };
 
-    /// <summary>The propagated commands that the test has not read yet, in RESP.</summary>
+    /// <summary>The commands that the engine has written to the replication stream and the test has not read yet, encoded in RESP.</summary>
     public byte[] PropagatedBytes => _stream.ToArray();
 
-    /// <summary>The bytes that were propagated since the last call.</summary>
+    /// <summary>Returns and clears the bytes that the engine has written to the replication stream.</summary>
     public byte[] TakeStream()
     {
         byte[] bytes = _stream.ToArray();
@@ -87,7 +87,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
         Moving?.EndOfCommand();
     }
 
-    /// <summary>Drops what was propagated without looking at it.</summary>
+    /// <summary>Discards the commands that the engine has written to the replication stream so far.</summary>
     public void DropPropagated() => _stream.Clear();
 
     public int CountReplicasWithin(int maxLagSeconds) => GoodReplicas;
@@ -107,7 +107,7 @@ internal sealed class FakeReplication : IReplicationControl, IReplicationStream
         return Refusal;
     }
 
-    /// <summary>How often the engine reported that the propagated commands differ from the stored data.</summary>
+    /// <summary>How many times the command engine reported that the commands it propagated to replicas no longer match its stored data.</summary>
     public int Divergences { get; private set; }
 
     public void Diverged() => Divergences++;

@@ -50,7 +50,7 @@ internal sealed class FakeServer : IServerControl
 
     public List<string> AppliedSettings { get; } = [];
 
-    /// <summary>The error that <see cref="ApplySetting"/> and the other operations return; null: they succeed.</summary>
+    /// <summary>The error that <see cref="ApplySetting"/> and the fake server's other operations return; null makes them succeed.</summary>
     public string? Refusal { get; set; }
 
     /// <summary>The requests forwarded to the current master; null: this host opens no connections.</summary>
@@ -121,7 +121,7 @@ internal sealed class FakeServer : IServerControl
     /// <summary>The key migrations that the engine has started. The test completes them itself.</summary>
     public List<RunningKeyMigration> Migrations { get; } = [];
 
-    /// <summary>Whether connections to other servers can be opened.</summary>
+    /// <summary>Whether the fake server lets MIGRATE start a key migration.</summary>
     public bool CanMigrate { get; set; } = true;
 
     public bool BeginMigration(RunningKeyMigration migration)

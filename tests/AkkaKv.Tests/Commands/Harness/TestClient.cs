@@ -44,7 +44,9 @@ internal sealed class TestClient : ISessionHost
         set => _buffers = value;
     }
 
-    /// <summary>The memory that the host reports for this connection, including the running request; 0 once the client has left.</summary>
+    /// <summary>
+    /// The memory in bytes that this test connection reports to the engine, including its running request; 0 once the client has disconnected.
+    /// </summary>
     public long HeldBytes => _hasLeft || Session.Kind == SessionKind.Replica ? 0 : Buffers.Received + Buffers.ReceiveFree + Buffers.Unsent + _requestBytes;
 
     /// <summary>Disconnects the client without notifying the engine yet.</summary>

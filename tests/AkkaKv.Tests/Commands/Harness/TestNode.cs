@@ -23,7 +23,7 @@ internal sealed class TestNode : IDisposable
         Server.MeasureConnections = MeasureConnections;
     }
 
-    /// <summary>The time that requests see, Unix milliseconds.</summary>
+    /// <summary>The current time as seen by the test node's commands, in Unix milliseconds.</summary>
     public long NowMs { get; set; } = 1_700_000_000_000;
 
     public ServerSettings Settings { get; }
@@ -58,7 +58,7 @@ internal sealed class TestNode : IDisposable
     /// <inheritdoc cref="TestClient.Line"/>
     public string Line(string line) => Client.Line(line);
 
-    /// <summary>Lets time pass and runs what is then due.</summary>
+    /// <summary>Advances the test node's clock and runs the engine's periodic tasks.</summary>
     public void Advance(long milliseconds)
     {
         NowMs += milliseconds;

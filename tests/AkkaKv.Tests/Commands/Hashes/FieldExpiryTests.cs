@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Hashes;
 
-/// <summary>Fields of hashes that expire, as in Redis 7.4.</summary>
+/// <summary>Tests the expiry of hash fields, as in Redis 7.4.</summary>
 public sealed class FieldExpiryTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -3,7 +3,7 @@ using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
-/// <summary>Only the shard that owns a slot lets its keys expire and announces what happens to them.</summary>
+/// <summary>Tests that during a slot move, only the shard that owns a slot expires its keys and publishes their keyspace events.</summary>
 public sealed class ImportExpiryTests
 {
     [Fact]

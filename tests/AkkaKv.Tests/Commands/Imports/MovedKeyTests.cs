@@ -7,7 +7,7 @@ using static AkkaKv.Tests.Commands.Imports.SlotMoveFixture;
 
 namespace AkkaKv.Tests.Commands.Imports;
 
-/// <summary>A key looks the same to clients after its slot has moved.</summary>
+/// <summary>Tests that a key looks the same to clients after its hash slot has moved to another shard.</summary>
 public sealed class MovedKeyTests : IDisposable
 {
     private static readonly string Long = new('x', 100);

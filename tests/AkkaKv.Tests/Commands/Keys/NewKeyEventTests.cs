@@ -16,7 +16,7 @@ public sealed class NewKeyEventTests : IDisposable
 
     public void Dispose() => _node.Dispose();
 
-    /// <summary>The events that redis-server 7.0.15 sends for the last of the commands.</summary>
+    /// <summary>Checks which "new" keyspace events the last command of each sequence publishes. The expected events are those of redis-server 7.0.15.</summary>
     [Theory]
     [InlineData("SET a 1", "0:a")]
     [InlineData("SET a 1;SET a 2", "")]

@@ -2,7 +2,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Lists;
 
-/// <summary>A waiting client gets nothing from a key that has expired. Redis 7.0 and 8.8 agree on these cases.</summary>
+/// <summary>Tests that a blocked client, as in BLPOP, is not served from a key that has expired. Redis 7.0 and 8.8 behave the same in these cases.</summary>
 public sealed class BlockingOnExpiredKeyTests : IDisposable
 {
     private const long SlowNanoseconds = 20_000_000;

@@ -3,7 +3,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Lists;
 
-/// <summary>Sessions that wait for keys; what is expected is what redis-server 7.0.15 does.</summary>
+/// <summary>Tests clients that block on keys, as with BLPOP. The expected behaviour is that of redis-server 7.0.15.</summary>
 public sealed class BlockingTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -5,7 +5,7 @@ using AkkaKv.Tests.Keyspace;
 
 namespace AkkaKv.Tests.Commands.Memory;
 
-/// <summary>The operating system refuses more memory: clients get an error, and nothing else happens.</summary>
+/// <summary>Tests that when the operating system refuses to provide more memory, clients get an error and nothing else is affected.</summary>
 public sealed class AllocationFailureTests : IDisposable
 {
     private const string NoMemory = "(error) OOM the system gives no more memory, the command was not executed";
@@ -65,8 +65,8 @@ public sealed class AllocationFailureTests : IDisposable
             stored++;
         }
 
-        // The number of successful writes shows that they filled the current memory chunk and then part of the emergency reserve, which kept the last one from
-        // failing halfway.
+        // This number of successful writes shows that they filled the current memory chunk and then used part of the emergency memory reserve. The reserve kept
+        // the last write from failing halfway.
         Assert.InRange(stored, 1500, 2500);
         Assert.Equal(NoMemory, _node.Line("SET a 1"));
         Assert.Equal("\"1\"", _node.Line("GET small"));

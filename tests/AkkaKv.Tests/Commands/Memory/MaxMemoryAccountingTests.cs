@@ -151,7 +151,7 @@ public sealed class MaxMemoryAccountingTests : IDisposable
         Assert.Equal(before, Counted);
     }
 
-    /// <summary>CLIENT LIST's tot-mem, seen by another client.</summary>
+    /// <summary>Returns the client's <c>tot-mem</c> value from CLIENT LIST, which is queried over another connection.</summary>
     private long TotalMemoryOf(TestClient client)
     {
         string line = _node.Do("CLIENT", "LIST", "ID", $"{client.Session.Id}").Text;

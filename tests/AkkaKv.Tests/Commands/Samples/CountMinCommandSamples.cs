@@ -1,6 +1,6 @@
 namespace AkkaKv.Tests.Commands.Samples;
 
-/// <summary>Samples of the commands on count-min sketches.</summary>
+/// <summary>Sample requests for the count-min sketch (CMS) commands.</summary>
 internal static class CountMinCommandSamples
 {
     public static readonly CommandSample[] All =

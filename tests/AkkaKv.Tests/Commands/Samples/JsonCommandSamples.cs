@@ -1,6 +1,6 @@
 namespace AkkaKv.Tests.Commands.Samples;
 
-/// <summary>Samples of the commands on JSON documents.</summary>
+/// <summary>Sample requests for the JSON commands, each with the expected reply type.</summary>
 internal static class JsonCommandSamples
 {
     private const string Document = """JSON.SET j $ {"a":[1,2],"b":true,"n":3,"s":"x"}""";

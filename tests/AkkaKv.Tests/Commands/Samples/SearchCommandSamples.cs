@@ -1,6 +1,6 @@
 namespace AkkaKv.Tests.Commands.Samples;
 
-/// <summary>Samples of the commands on search indexes.</summary>
+/// <summary>Sample requests for the search (FT.*) commands, each with the expected shape of its reply.</summary>
 internal static class SearchCommandSamples
 {
     private const string Create = "FT.CREATE i SCHEMA t TAG";

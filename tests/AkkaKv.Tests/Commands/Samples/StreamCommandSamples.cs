@@ -1,6 +1,6 @@
 namespace AkkaKv.Tests.Commands.Samples;
 
-/// <summary>Samples of the stream commands.</summary>
+/// <summary>Sample requests for the stream commands, each with its expected reply type.</summary>
 internal static class StreamCommandSamples
 {
     public static readonly CommandSample[] All =

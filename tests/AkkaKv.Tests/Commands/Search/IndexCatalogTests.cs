@@ -2,7 +2,7 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Search;
 
-/// <summary>Indexes are defined and dropped, and follow every change of their keys.</summary>
+/// <summary>Tests creating and dropping search indexes, and that the indexes reflect every change to the indexed keys.</summary>
 public sealed class IndexCatalogTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -124,7 +124,7 @@ public sealed class TopKTests(ITestOutputHelper output) : IDisposable
         (double expected, double actual) = (0, 0);
         for (uint round = 0; round < Rounds; round++)
         {
-            // Reference model of a top-k bucket: a positive <c>balance</c> is the old item's counter, and a negative one is minus the count of the item that
+            // Reference model of a top-k bucket: a positive balance is the old item's counter, and a negative one is minus the count of the item that
             // replaced it.
             long balance = start;
             for (long left = tries; left > 0 && balance > 0; left--)
@@ -146,7 +146,7 @@ public sealed class TopKTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public void The_largest_increments_take_no_time_for_each_unit()
     {
-        // Simulating each decay attempt of a top-k counter separately would take two billion steps.
+        // These increments would take two billion iterations if the top-k counter's decay were computed for one unit at a time.
         _node.Run("TOPK.RESERVE t 1 1 1000 0.9999999", "TOPK.INCRBY t " + string.Join(' ', Enumerable.Range(0, 21).Select(item => $"{item} 100000")));
         Assert.Single(_node.Do("TOPK.LIST", "t").Items);
     }

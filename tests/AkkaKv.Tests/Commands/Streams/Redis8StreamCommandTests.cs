@@ -4,7 +4,9 @@ using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Streams;
 
-/// <summary>Stream features newer than Redis 7.0, on a stream of four entries that are pending at a consumer.</summary>
+/// <summary>
+/// Tests the stream features added after Redis 7.0. Each test starts with a stream of four entries that a consumer has read but not acknowledged.
+/// </summary>
 public sealed class Redis8StreamCommandTests : IDisposable
 {
     private readonly TestNode _node = new();

@@ -9,7 +9,10 @@ using AkkaKv.Tests.Commands.Imports;
 
 namespace AkkaKv.Tests.Commands.VectorSets;
 
-/// <summary>Tests VSIM searches that run in several steps. The vectors have so many dimensions that a few hundred of them make a search long.</summary>
+/// <summary>
+/// Tests VSIM searches that are split into several time slices. The vectors have so many dimensions that searching a few hundred of them takes more than one
+/// slice.
+/// </summary>
 public sealed class IncrementalVectorSearchTests : IDisposable
 {
     private const int Dimensions = 8192;

@@ -15,7 +15,7 @@ internal sealed class HashesWithReferenceModel(int seed, int fieldCount) : IDisp
 
     public KeyValueStore Store { get; } = new(2, (ulong)seed, guarded: true);
 
-    /// <summary>Whether fields get expiries.</summary>
+    /// <summary>Whether the test's random operations include setting expiry times on hash fields.</summary>
     public bool Expires { get; init; }
 
     public Dictionary<string, Dictionary<string, ModelledField>>[] Models { get; } = [[], []];
@@ -142,7 +142,7 @@ internal sealed class HashesWithReferenceModel(int seed, int fieldCount) : IDisp
         }
     }
 
-    /// <summary>Checks that the database tracks its hashes with expiring fields, and the next expiry.</summary>
+    /// <summary>Checks that each database's count of hashes with expiring fields, and its earliest field expiry time, match the reference model.</summary>
     public void CheckNextExpiries()
     {
         for (var index = 0; index < Models.Length; index++)
@@ -193,7 +193,7 @@ internal sealed class HashesWithReferenceModel(int seed, int fieldCount) : IDisp
         }
     }
 
-    /// <summary>Checks that reads at the given time do not see expired fields.</summary>
+    /// <summary>Checks that reading a hash at the given time does not return fields that have expired by then.</summary>
     private void CheckAt(long nowMs, Database database, KeyValueEntry entry, Dictionary<string, ModelledField> model)
     {
         var view = database.ReadHash(entry, nowMs);

@@ -10,7 +10,9 @@ using JsonValue = AkkaKv.Keyspace.Values.Json.JsonValue;
 
 namespace AkkaKv.Tests.Keyspace.Json;
 
-/// <summary>Edits of a document in memory give what the same edits give in System.Text.Json, in every layout.</summary>
+/// <summary>
+/// Tests that editing a stored JSON document gives the same result as the same edits in System.Text.Json, in every memory layout of the document.
+/// </summary>
 public sealed class JsonEditorTests : IDisposable
 {
     private readonly LimitedMemorySource _memory = new();

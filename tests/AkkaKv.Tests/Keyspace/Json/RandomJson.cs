@@ -11,7 +11,7 @@ internal static class RandomJson
     private static readonly long[] Integers = [0, 63, 64, -1, short.MaxValue, short.MinValue, int.MaxValue, int.MinValue, long.MaxValue, long.MinValue];
     private static readonly string[] Letters = ["a", "b", "c", "d", " ", "\"", "\\", "/", "\n", "\0", "\u001f", "\u007f", "é", "€", "😀"];
 
-    /// <summary>A value with about <paramref name="size"/> scalars.</summary>
+    /// <summary>Generates a random JSON value that contains about <paramref name="size"/> scalars.</summary>
     public static JsonNode? Value(Random random, int size)
     {
         if (size <= 1 && random.Next(8) > 0)

@@ -105,7 +105,7 @@ internal sealed class ModelledSortedSet : IDisposable
         Assert.Equal(inRange, Elements(view.Walk(found.First, found.Count, downwards: false)));
     }
 
-    /// <summary>Copies, moves and renames the key, and takes a snapshot of it while it changes.</summary>
+    /// <summary>Checks that the sorted set survives being copied, renamed and moved, and that a snapshot keeps its old contents while it is modified.</summary>
     public void CheckCopies(Random random)
     {
         if (Count == 0)
@@ -123,7 +123,7 @@ internal sealed class ModelledSortedSet : IDisposable
                 1, ref seen,
                 (ref List<(double, string)> list, int _, KeyValueEntry entry) => list.AddRange(Elements(Database.ReadSortedSet(entry).GetEnumerator()))))
             {
-                // The loop's condition reads the snapshot piece by piece until it is finished.
+                // The loop body is empty because each call of Continue in the condition reads the next part of the snapshot.
             }
 
             Assert.Equal(before, seen);
@@ -138,7 +138,7 @@ internal sealed class ModelledSortedSet : IDisposable
         Assert.True(Store[1].Remove("renamed"u8));
         while (Store.ReclaimSome(100))
         {
-            // Each call of <c>ReclaimSome</c> frees part of the removed sorted set's memory.
+            // Each call of ReclaimSome frees part of the removed sorted set's memory.
         }
 
         Assert.Equal(0, Store[1].UsedMemory);
@@ -149,7 +149,7 @@ internal sealed class ModelledSortedSet : IDisposable
         Database.Remove(Key);
         while (Store.ReclaimSome(1000))
         {
-            // Each call of <c>ReclaimSome</c> frees part of the removed sorted set's memory.
+            // Each call of ReclaimSome frees part of the removed sorted set's memory.
         }
 
         Assert.Equal(0, Store.UsedMemory);

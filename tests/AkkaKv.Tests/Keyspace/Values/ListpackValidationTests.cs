@@ -5,7 +5,8 @@ using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 namespace AkkaKv.Tests.Keyspace.Values;
 
 /// <summary>
-/// Validation of untrusted bytes. It reads through spans of their exact length, which throw on any overrun. A listpack that passes can be walked.
+/// Tests the validation of untrusted listpack bytes: any listpack that passes must be safe to iterate. Reads go through spans of the listpack's exact length,
+/// so any overrun throws.
 /// </summary>
 public sealed class ListpackValidationTests
 {
@@ -20,7 +21,7 @@ public sealed class ListpackValidationTests
         {
             for (var value = 0; value < 256; value++)
             {
-                // The middle of a long string in the listpack holds no headers, so corrupting it with only a few byte values is enough.
+                // Try only a few byte values when corrupting the middle of the listpack's long string, because there are no entry headers there.
                 if (at > 400 && at < Pack.Length - 20 && value % 50 != 0)
                 {
                     continue;

@@ -84,7 +84,7 @@ internal sealed class ModelledSets : IDisposable
         }
     }
 
-    /// <summary>Copies the model, for comparison with a snapshot that begins now.</summary>
+    /// <summary>Copies the expected contents of all sets, to compare later with a snapshot that starts now.</summary>
     public Dictionary<string, SortedSet<string>>[] Copy() =>
         [.. _models.Select(model => model.ToDictionary(pair => pair.Key, pair => new SortedSet<string>(pair.Value, StringComparer.Ordinal)))];
 
@@ -286,8 +286,8 @@ internal sealed class ModelledSets : IDisposable
     }
 
     /// <summary>
-    /// Whether all members of a set are integers. Only a few are examined: the non-integers that <see cref="RandomMember"/> draws sort first, last, or begin
-    /// with a zero.
+    /// Whether all members of a set are integers. Checking a few is enough, because every non-integer from <see cref="RandomMember"/> sorts first, sorts last,
+    /// or begins with a zero.
     /// </summary>
     private static bool AreIntegers(SortedSet<string> members) =>
         members.Count == 0 || (IsInteger(members.Min!) && IsInteger(members.Max!) && members.GetViewBetween("00", "0:").Min is null);

@@ -88,7 +88,8 @@ public sealed class AofDamageTests : IDisposable
 
             Assert.Equal(states[^2], Replay(torn, beginsWithBlock: true));
 
-            // The zeroed sector must also be detectable, because a quorum member treats it as corruption if its machine has not restarted.
+            // The AOF tail check must also detect the zeroed disk sector, because a quorum member treats such a sector as corruption unless its machine has
+            // restarted.
             using var written = SystemDisk.Instance.OpenRead(Path.Combine(_directory.FullName, "increment"));
             Assert.True(AofTailCheck.IsZeroed(written, states[^2].End));
         }

@@ -52,7 +52,7 @@ public sealed class AofShutdownAcknowledgementTests
         public void ReleaseHeld() => IsReleased = true;
     }
 
-    /// <summary>A node without replication that handles no more messages and has nothing to log.</summary>
+    /// <summary>A stub of a data node without replication. It ignores all messages, and fails the test if anything is logged.</summary>
     private sealed class StubSavingHost(CommandEngine engine) : ISaveAndLoadHost, IMailbox, ILog
     {
         public CommandEngine Engine => engine;

@@ -3,7 +3,9 @@ using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
-/// <summary>Tests when held replies are released, with a real append-only stream and writer whose steps the test runs.</summary>
+/// <summary>
+/// Tests when replies that wait for durability are released. It uses a real append-only file stream and writer, which the test advances one step at a time.
+/// </summary>
 public sealed class CommitGateTests
 {
     private const string Writer = "aof-writer";

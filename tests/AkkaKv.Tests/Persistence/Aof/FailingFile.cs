@@ -21,7 +21,7 @@ internal sealed class FailingFile : IAofFile
     /// <summary>The error with which truncation fails; null: it succeeds.</summary>
     public string? TruncateFailure { get; set; }
 
-    /// <summary>A write beyond this length fails.</summary>
+    /// <summary>The maximum file size in bytes; a write beyond it fails.</summary>
     public int Capacity { get; set; } = int.MaxValue;
 
     public int Fsyncs { get; private set; }

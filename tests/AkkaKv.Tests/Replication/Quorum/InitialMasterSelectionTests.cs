@@ -5,7 +5,10 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
-/// <summary>Which node leads when the sentinels have no history: at the first start, after an accepted loss, and after they lost their state.</summary>
+/// <summary>
+/// Tests which node becomes master when the sentinels have no record of earlier masters: at the cluster's first start, after an operator has accepted data
+/// loss, and after the sentinels have lost their state.
+/// </summary>
 public class InitialMasterSelectionTests
 {
     private const long AfterLoss = EpochGeneration.Length + 1;

@@ -3,7 +3,7 @@ using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
-/// <summary>The master's messages to the operator about the members of its shard.</summary>
+/// <summary>Tests the diagnostic messages in which a master tells the operator about the state of its quorum members.</summary>
 public sealed class MemberDiagnosticsTests
 {
     private readonly QuorumMemberDiagnostics _roll = new();

@@ -6,7 +6,7 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Router.Harness;
 
-/// <summary>A master's end of one of the router's connections.</summary>
+/// <summary>The test master's side of a connection from the router.</summary>
 internal sealed class MasterLink : ISessionHost
 {
     private readonly TestMaster _master;
@@ -29,7 +29,7 @@ internal sealed class MasterLink : ISessionHost
 
     public void OutputReady()
     {
-        // Nothing to do: this fake checks for new output every time its Work method runs.
+        // Does nothing, because this fake connection checks for new output every time its Work method runs.
     }
 
     public void Close(string reason) => _isClosing = true;

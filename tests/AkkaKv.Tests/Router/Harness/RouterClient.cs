@@ -10,7 +10,10 @@ internal sealed class RouterClient(RouterSimulation world, FakeSocket socket)
 
     public bool IsClosed => socket.IsClosedByRouter;
 
-    /// <summary>Whether requests go as RESP arrays, as libraries send them. Their words then cannot be quoted.</summary>
+    /// <summary>
+    /// Whether the test client sends requests as RESP arrays, as client libraries do, instead of as inline commands. Arguments are then split at every space
+    /// and cannot be quoted.
+    /// </summary>
     public bool SendsArrays { get; set; }
 
     /// <summary>Sends a pipeline, and runs the router and masters until they are idle.</summary>
@@ -24,7 +27,7 @@ internal sealed class RouterClient(RouterSimulation world, FakeSocket socket)
     /// <summary>Returns, in short form, the complete replies that have arrived since the last call.</summary>
     public string Read() => string.Join('|', ReadValues().Select(CompactReplyFormatter.Of));
 
-    /// <summary>Like <see cref="Read"/>, but with the replies in full.</summary>
+    /// <summary>Like <see cref="Read"/>, but returns the router's replies as parsed RESP values instead of abbreviated text.</summary>
     public List<RespValue> ReadValues()
     {
         world.Settle();
@@ -44,7 +47,7 @@ internal sealed class RouterClient(RouterSimulation world, FakeSocket socket)
         return Read();
     }
 
-    /// <summary>Lets time pass, then calls <see cref="Read"/>.</summary>
+    /// <summary>Advances the simulated time, then returns the replies that have arrived, as <see cref="Read"/> does.</summary>
     public string ReadAfter(long milliseconds)
     {
         world.Pass(milliseconds);

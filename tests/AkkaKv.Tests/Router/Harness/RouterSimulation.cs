@@ -181,7 +181,7 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
         }
     }
 
-    /// <summary>Lets time pass for the router, which gets only the timers that it has asked for.</summary>
+    /// <summary>Advances the simulated time, firing only the timers that the router has requested.</summary>
     public void Pass(long milliseconds)
     {
         var (tickMs, cronMs) = ((long)RouterLoop.TickInterval.TotalMilliseconds, (long)RouterLoop.CronInterval.TotalMilliseconds);

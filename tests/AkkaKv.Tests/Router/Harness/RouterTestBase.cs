@@ -4,7 +4,7 @@ namespace AkkaKv.Tests.Router.Harness;
 /// <param name="shards">How many shards there are.</param>
 public abstract class RouterTestBase(int shards) : IDisposable
 {
-    /// <summary>A time longer than the router lets a request wait for a master.</summary>
+    /// <summary>A duration in milliseconds that exceeds the router's limit on how long a request may wait for a master.</summary>
     protected const long ParkedTooLongMs = 5_200;
 
     private RouterSimulation? _world;
@@ -25,7 +25,7 @@ public abstract class RouterTestBase(int shards) : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>The first shard's master executes the pipeline, and none of its replies arrives.</summary>
+    /// <summary>Sends a pipeline of requests that the first shard's master executes, but whose replies it holds back.</summary>
     protected void SendUnanswered(string pipeline)
     {
         // First open the router's shared connections to the master, so that a later transaction is not delayed by waiting for the reply to its MULTI.

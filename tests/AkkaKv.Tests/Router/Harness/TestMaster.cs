@@ -27,7 +27,7 @@ internal sealed class TestMaster : IDisposable
 
     public TestNode Node { get; }
 
-    /// <summary>The requests that this master has read, without the router's own.</summary>
+    /// <summary>The client requests that this test master has received. The router's own control commands are not included.</summary>
     public List<string> Requests { get; } = [];
 
     /// <summary>While set, the master reads no requests.</summary>
@@ -41,7 +41,7 @@ internal sealed class TestMaster : IDisposable
     /// <summary>Runs a command on a direct connection.</summary>
     public string Ask(string line) => CompactReplyFormatter.Of(Node.Do(line.Split(' ')));
 
-    /// <summary>Runs an action once, just before this request is executed.</summary>
+    /// <summary>Registers an action to run once, just before the test master executes the given request.</summary>
     public void Before(string request, Action action) => _before[request] = action;
 
     public void Demote()

@@ -4,7 +4,7 @@ using AkkaKv.Search.Aggregation;
 
 namespace AkkaKv.Tests.Search.Aggregation;
 
-/// <summary>An aggregation works in short steps and in bounded memory.</summary>
+/// <summary>Tests that a search aggregation runs in short steps and in bounded memory.</summary>
 public sealed class AggregateLimitTests(AggregateLimitTests.LargeAggregationFixture many) : IClassFixture<AggregateLimitTests.LargeAggregationFixture>
 {
     private const int Documents = 5000;

@@ -1,6 +1,6 @@
 namespace AkkaKv.Tests.Search.Aggregation;
 
-/// <summary>The clauses and reducers of FT.AGGREGATE, and its replies.</summary>
+/// <summary>Tests the clauses, reducers and replies of FT.AGGREGATE.</summary>
 public sealed class AggregateTests : IDisposable
 {
     private readonly AggregationFixture _shop = new(

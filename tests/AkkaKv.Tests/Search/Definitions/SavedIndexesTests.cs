@@ -11,7 +11,7 @@ using static AkkaKv.Tests.Search.Definitions.RedisSearchRdbSamples;
 
 namespace AkkaKv.Tests.Search.Definitions;
 
-/// <summary>The definitions of indexes in our RDB files and in those of Redis and Valkey.</summary>
+/// <summary>Tests how search index definitions are stored in RDB files written by AkkaKv, Redis and Valkey.</summary>
 public sealed class SavedIndexesTests : IDisposable
 {
     private static readonly byte[] LaterKey = HandWrittenRdbBuilder.Key(0, "later", HandWrittenRdbBuilder.Text("value"));

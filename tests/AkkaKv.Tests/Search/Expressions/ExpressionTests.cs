@@ -5,12 +5,12 @@ using AkkaKv.Search.Expressions;
 
 namespace AkkaKv.Tests.Search.Expressions;
 
-/// <summary>The language of APPLY and FILTER, on a row with a number, two texts, a time and a missing property.</summary>
+/// <summary>Tests the expression language of APPLY and FILTER on a sample row with numbers, strings, a timestamp and a missing property.</summary>
 public sealed class ExpressionTests
 {
     private static readonly string[] Names = ["n", "s", "digits", "time", "gone", "a.b"];
 
-    // The time is Friday, 1 March 2024, 13:05:09.
+    // The test row's time value is Friday, 1 March 2024, 13:05:09 UTC.
     private static readonly ExpressionValue[] Row =
         [ExpressionValue.Of(7), ExpressionValue.Of("Hello, World"u8.ToArray()), ExpressionValue.Of("10"u8.ToArray()), ExpressionValue.Of(1_709_298_309),
             default, ExpressionValue.Of(2)];

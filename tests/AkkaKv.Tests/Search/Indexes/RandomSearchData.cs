@@ -56,7 +56,7 @@ internal sealed class RandomSearchData
         return new ModelDocument(key, values, [.. values.Keys.Where(_ => !IsJson && Chance(12))], IsHidden: Chance(15));
     }
 
-    /// <summary>Keys and fields that get an expiry expire a millisecond from now.</summary>
+    /// <summary>Writes a test document to the store. Keys and fields that are meant to be expired get an expiry one millisecond from now.</summary>
     public void Write(IndexedStoreFixture store, ModelDocument document)
     {
         if (IsJson)

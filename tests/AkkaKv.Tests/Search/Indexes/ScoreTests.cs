@@ -20,8 +20,8 @@ public sealed class ScoreTests
         Assert.Equal([ofShort, ofLong], store.Run(store.Parse(query), Scorer.Bm25Std).Select(found => found.Match.Score));
     }
 
-    // The document has a score factor of 0.5 and a weighted length of 3 + 3 + 3 + 1. "red" counts 3 + 1 times, "fox" 3 times, and they are 2 positions apart.
-    // Both have an inverse document frequency of 2.
+    // The expected scores assume a document with a score factor of 0.5 and a weighted length of 3 + 3 + 3 + 1. The weighted frequency of "red" is 3 + 1 and
+    // that of "fox" is 3; the two words are 2 positions apart, and each has an inverse document frequency of 2.
     [Theory]
     [InlineData(Scorer.TfIdf, 0.5 * (8 + 6) / 4 / 2)]
     [InlineData(Scorer.TfIdfDocNorm, 0.5 * (8 + 6) / 10 / 2)]

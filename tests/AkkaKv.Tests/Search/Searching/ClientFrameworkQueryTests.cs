@@ -4,7 +4,10 @@ using static AkkaKv.Tests.Search.Searching.StepwiseQueryFixture;
 
 namespace AkkaKv.Tests.Search.Searching;
 
-/// <summary>Definitions and queries in the forms that frameworks send. A tilde stands for a blank inside an argument, and BLOB for a vector.</summary>
+/// <summary>
+/// Tests search index definitions and queries as client frameworks send them. In the test commands, a tilde stands for a space inside an argument, and BLOB for
+/// a vector.
+/// </summary>
 public sealed class ClientFrameworkQueryTests : IDisposable
 {
     private const string Cosine = "6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC COSINE";

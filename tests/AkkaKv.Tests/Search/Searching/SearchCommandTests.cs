@@ -129,6 +129,6 @@ public sealed class SearchCommandTests : IDisposable
     public void A_wrong_option_or_one_that_is_not_served_is_named(string options, string error) =>
         Assert.Equal("(error) " + error, Ask("FT.SEARCH h * " + options));
 
-    /// <summary>The reply as text, without quotes and without the prefix of integers.</summary>
+    /// <summary>Runs a command and returns its reply as text, with the quotes and the "(integer) " prefixes removed.</summary>
     private string Ask(string line) => _node.Ask(Split(line)).Replace("\"", "").Replace("(integer) ", "");
 }

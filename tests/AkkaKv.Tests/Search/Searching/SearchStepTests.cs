@@ -9,7 +9,7 @@ public sealed class SearchStepTests
 {
     private const string Schema = "SCHEMA n NUMERIC state TAG v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2";
 
-    // A field value so large that loading its document uses up one step of an incremental query.
+    // A field value so large that a query yields after loading a document that contains it.
     private static readonly string Large = new('x', 100_000);
 
     [Theory]

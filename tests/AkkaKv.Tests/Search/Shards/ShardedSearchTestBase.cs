@@ -12,7 +12,7 @@ public abstract class ShardedSearchTestBase() : RouterTestBase(shards: 3)
     protected const string Search = "FT.SEARCH idx * NOCONTENT SORTBY n";
     protected const string AllFound = "[4 a b c hello]";
 
-    /// <summary>Runs a command at one master as if it came from a replication stream, which no check of slots applies to.</summary>
+    /// <summary>Runs a command on one master as if it came from a replication stream, which bypasses the check that the master owns the key's slot.</summary>
     private protected static void Replay(TestMaster master, string line)
     {
         var stream = master.Node.Connect();

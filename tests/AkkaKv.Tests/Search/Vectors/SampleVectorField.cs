@@ -101,7 +101,7 @@ internal sealed class SampleVectorField : IDisposable
         return steps;
     }
 
-    /// <summary>All documents in the order of a KNN search.</summary>
+    /// <summary>Returns all documents, nearest to the query vector first, as an exact KNN search would order them.</summary>
     public IEnumerable<VectorHit> Scan(VectorQuery query) =>
         Documents.Select(document => new VectorHit(document, query.DistanceTo(document))).OrderBy(hit => hit.Distance).ThenByDescending(hit => hit.Document);
 

@@ -3,7 +3,9 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>A data node as a sentinel sees it: PING, INFO, and a change of role in a transaction.</summary>
+/// <summary>
+/// A fake data node with just enough behaviour to be monitored by a sentinel: it answers PING and INFO, and accepts the transaction that changes its role.
+/// </summary>
 internal sealed class FakeMonitoredDataNode(SentinelGroupSimulation world, int port)
 {
     private int _starts;

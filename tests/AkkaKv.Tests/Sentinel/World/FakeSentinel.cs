@@ -22,7 +22,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
 
     public bool IsRunning => Monitor is not null;
 
-    /// <summary>The process is paused until this time; incoming data wait in its sockets.</summary>
+    /// <summary>The time until which the simulated sentinel process is paused. Incoming data wait in its sockets meanwhile.</summary>
     public long PausedUntil { get; set; }
 
     /// <summary>The sentinel's last persisted state.</summary>
@@ -94,7 +94,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
         Schedule();
     }
 
-    /// <summary>Executes a SENTINEL command that the monitor answers.</summary>
+    /// <summary>Executes a SENTINEL subcommand that concerns the monitored master.</summary>
     public void Execute(SentinelArguments request, ReplyWriter reply)
     {
         PerMasterSentinelCommands.Execute(Monitor ?? throw new InvalidOperationException($"{Id} has crashed."), world.Now, request, reply, _outbox);
@@ -158,7 +158,8 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
                 WriteCount++;
                 WriteDown(persist.State);
                 break;
-            // Without declared voters, the sentinels talk only over RESP, so this peer message is checked but not delivered.
+            // When no list of voters is configured, sentinels talk to each other only over RESP. So validate this direct sentinel-to-sentinel message, but do
+            // not deliver it.
             case SendToPeerSentinel { Message: var message } when voters is null:
                 Checked(message);
                 break;
@@ -261,7 +262,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
                 $"{Id} voted twice in epoch {state.LeaderEpoch}.");
             _votes[state.LeaderEpoch] = state.Leader;
         }
-        // Encodes and decodes the state, to check that it can be read back.
+        // Encode and decode the sentinel's state, to check that it can be read back.
         Disk = SentinelStateCodec.Decode(SentinelStateCodec.Encode(SentinelState.New(Id).With(state))).Find(state.Name);
     }
 

@@ -32,7 +32,7 @@ internal sealed class MonitorTestDriver
 
     public long Now { get; private set; }
 
-    /// <summary>All effects that the monitor has produced so far.</summary>
+    /// <summary>All outputs that the sentinel monitor under test has produced so far, such as events to publish and connections to open.</summary>
     public List<SentinelEffect> Effects { get; } = [];
 
     public IEnumerable<string> Events => Effects.OfType<PublishEvent>().Select(happened => $"{happened.Channel} {happened.Message}");

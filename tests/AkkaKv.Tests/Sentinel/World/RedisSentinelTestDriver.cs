@@ -4,7 +4,8 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Tests.Sentinel.World;
 
 /// <summary>
-/// A sentinel monitor that remembers its votes, in a simulation where links open at once, and every PING and INFO is answered unless its link is cut off.
+/// A test driver for one sentinel's master monitor, which starts with its persisted votes intact. Connections open at once, and every PING and INFO is answered
+/// unless the test has cut the connection.
 /// </summary>
 internal sealed class RedisSentinelTestDriver
 {

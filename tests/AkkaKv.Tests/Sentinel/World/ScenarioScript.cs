@@ -114,8 +114,8 @@ internal sealed class ScenarioScript
     }
 
     /// <summary>
-    /// <c>sentinels COUNT quorum N master PORT [down-after MS] [parallel-syncs N] [found] [ID PORT]</c>. With <c>found</c> the voters discover each other by
-    /// RESP alone. <c>ID PORT</c> declares a different master to one sentinel.
+    /// Runs the scenario line <c>sentinels COUNT quorum N master PORT [down-after MS] [parallel-syncs N] [found] [ID PORT]</c>, which adds sentinels. With
+    /// <c>found</c>, they discover each other over RESP instead of being configured. <c>ID PORT</c> configures the sentinel ID with a different master port.
     /// </summary>
     private void AddSentinels(string[] words)
     {

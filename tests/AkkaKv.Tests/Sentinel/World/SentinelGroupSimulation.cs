@@ -20,7 +20,7 @@ internal sealed class SentinelGroupSimulation
 
     public long Now { get; private set; }
 
-    /// <summary>Every event and log line: <c>@time sentinel line</c>.</summary>
+    /// <summary>All events and log lines of the simulated sentinels, each in the form <c>@time sentinel line</c>.</summary>
     public List<string> Trace { get; } = [];
 
     public IEnumerable<FakeMonitoredDataNode> Instances => _instances.Values;
@@ -82,7 +82,7 @@ internal sealed class SentinelGroupSimulation
         }
     }
 
-    /// <summary>Publishes a message to the sentinels that subscribe at the instance.</summary>
+    /// <summary>Delivers a pub/sub message from a fake data node to every simulated sentinel that can reach the node.</summary>
     public void Publish(FakeMonitoredDataNode instance, string payload)
     {
         foreach (var sentinel in _sentinels.Values.Where(sentinel => CanTalk(sentinel.Id, instance.Port.ToString())))
@@ -91,7 +91,7 @@ internal sealed class SentinelGroupSimulation
         }
     }
 
-    /// <summary>The server closes its clients' connections.</summary>
+    /// <summary>Simulates a data node closing the sentinels' connections to it, except for the given connection.</summary>
     public void DropLinks(FakeMonitoredDataNode instance, (string Sentinel, int Link) except)
     {
         foreach (var sentinel in _sentinels.Values)

@@ -2,7 +2,7 @@ using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Sentinel.World;
 
-/// <summary>One sentinel's RESP connections to other sentinels, as Redis Sentinel has them.</summary>
+/// <summary>A simulated sentinel's RESP connections to the other sentinels, like those between Redis Sentinels.</summary>
 internal sealed class SentinelLinks(SentinelGroupSimulation world, string id)
 {
     private readonly Dictionary<int, FakeSentinel> _links = [];
@@ -50,7 +50,7 @@ internal sealed class SentinelLinks(SentinelGroupSimulation world, string id)
         return true;
     }
 
-    /// <summary>Closes the links to a sentinel whose process has ended.</summary>
+    /// <summary>Closes this simulated sentinel's connections to another sentinel whose process has ended.</summary>
     public void Lose(FakeSentinel other)
     {
         foreach (var (link, _) in _links.Where(entry => entry.Value == other).ToList())

@@ -145,7 +145,10 @@ internal static class DebugValueCommands
         context.Reply.Integer(GlobPattern.IsMatch(context.Args[3], text) ? 1 : 0);
     }
 
-    /// <summary>Redis's fields for a list's nodes: their number, average element count and uncompressed size.</summary>
+    /// <summary>
+    /// Formats the quicklist fields of DEBUG OBJECT for a list, as Redis does: the number of quicklist nodes, their average element count and their
+    /// uncompressed size.
+    /// </summary>
     private static string DescribeNodes(CommandContext context, KeyValueEntry entry)
     {
         ListView list = context.Database.ReadList(entry);

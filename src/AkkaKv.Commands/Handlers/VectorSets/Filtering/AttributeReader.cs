@@ -11,7 +11,7 @@ internal static class AttributeReader
 {
     private static readonly SearchValues<byte> NumberBytes = SearchValues.Create("0123456789+-.eE"u8);
 
-    /// <summary>Where the value of the first top-level member of this name begins; -1 if there is none.</summary>
+    /// <summary>Returns the position in the JSON text of the value of the first top-level member with the given name; -1 if there is none.</summary>
     public static int Find(ReadOnlySpan<byte> json, ReadOnlySpan<byte> name)
     {
         for (int at = AfterMark(json, 0, '{'); Is(json, at, '"');)
@@ -67,7 +67,7 @@ internal static class AttributeReader
     public static int After(ReadOnlySpan<byte> text, int at, SearchValues<byte> bytes) =>
         text[at..].IndexOfAnyExcept(bytes) is >= 0 and var length ? at + length : text.Length;
 
-    /// <summary>The position after the quote that closes the one at <paramref name="at"/>.</summary>
+    /// <summary>Returns the position just after the closing quote of the string that starts at <paramref name="at"/>; -1 if the string is not closed.</summary>
     public static int EndOfString(ReadOnlySpan<byte> text, int at)
     {
         byte quote = text[at++];

@@ -3,7 +3,9 @@ using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
-/// <summary>Runs a <see cref="FilterProgram"/> on the attributes of one element after another.</summary>
+/// <summary>
+/// Evaluates a compiled FILTER expression (<see cref="FilterProgram"/>) against the attributes of vector set elements, one element at a time.
+/// </summary>
 internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
 {
     public const string ExhaustedError = "ERR FILTER expression takes too many steps";
@@ -30,7 +32,8 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     private long _stepsLeft = StepsBase;
 
     /// <summary>
-    /// Whether the filtered search has exceeded its work limit. The filter rejects every element after that, so the search's result is wrong.
+    /// Whether evaluating the filter has used up the vector search's work budget. The filter then rejects all further elements, so the search's result is
+    /// wrong.
     /// </summary>
     public bool IsExhausted => _stepsLeft < 0;
 
@@ -40,7 +43,8 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
     public void Begin(long elements, long stepsMax = long.MaxValue) => _stepsLeft = Math.Min(StepsBase + (elements * StepsPerElement), stepsMax);
 
     /// <summary>
-    /// Whether the attributes match the filter. They never do if a field that the filter uses is missing or an object, even after an <c>or</c>.
+    /// Whether a vector set element's attributes match the filter. If any field that the filter uses is missing or is a JSON object, there is no match, even if
+    /// the other side of an <c>or</c> is true.
     /// </summary>
     public bool Accepts(ReadOnlySpan<byte> attributes)
     {

@@ -49,7 +49,9 @@ internal sealed class FilterProgram
 
     /// <summary>Compiles a filter expression, replacing the previous program.</summary>
     /// <param name="text">The text of VSIM's FILTER expression.</param>
-    /// <param name="errorAt">Where a syntax error is. As in Redis, only a malformed token has a position other than 0.</param>
+    /// <param name="errorAt">
+    /// Receives the byte offset of a syntax error in the filter expression. As in Redis, it is 0 unless the error is a malformed token.
+    /// </param>
     public FilterCompileError Compile(ReadOnlySpan<byte> text, out int errorAt)
     {
         errorAt = 0;

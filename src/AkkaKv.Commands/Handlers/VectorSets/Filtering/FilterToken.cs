@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
-/// <summary>The kind of a filter token.</summary>
+/// <summary>The kind of a token in a VSIM filter expression.</summary>
 internal enum FilterTokenKind
 {
     End,

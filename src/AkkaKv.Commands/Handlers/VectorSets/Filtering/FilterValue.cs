@@ -1,6 +1,6 @@
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
-/// <summary>The type of a value, and for strings and lists where their content is.</summary>
+/// <summary>The type of a value in a VSIM filter expression. For strings and lists it also tells where the content is stored.</summary>
 internal enum FilterValueKind
 {
     Null,
@@ -15,7 +15,7 @@ internal enum FilterValueKind
     /// <summary>A string from a vector set element's attributes that contained escapes. Its unescaped text is in the filter evaluator's buffer.</summary>
     UnescapedText,
 
-    /// <summary>A list literal in the filter, stored as a range of the compiled filter's list items.</summary>
+    /// <summary>A list literal in a VSIM filter expression, stored as a range within the compiled filter's list items.</summary>
     LiteralList,
 
     /// <summary>A JSON array in a vector set element's attributes, including its brackets.</summary>

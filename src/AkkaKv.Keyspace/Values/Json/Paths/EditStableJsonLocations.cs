@@ -33,7 +33,7 @@ public sealed class EditStableJsonLocations
     }
 
     /// <summary>
-    /// Resolves the saved path number <paramref name="index"/> in the JSON document as it is now. Returns false if the path no longer exists.
+    /// Looks up the saved JSON path with the given <paramref name="index"/> in the current version of the document. Returns false if the path no longer exists.
     /// </summary>
     /// <param name="index">The index of the stored location to find.</param>
     /// <param name="document">The root value of the JSON document.</param>

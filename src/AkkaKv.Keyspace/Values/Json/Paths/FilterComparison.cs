@@ -85,7 +85,7 @@ internal sealed class FilterComparison(JsonPathStepBudget budget)
         _ => left.Kind == JsonKind.String && right.Kind == JsonKind.String && _patterns.IsMatch(left.Text, right.Text),
     };
 
-    /// <summary>Compares two operands; null if they are not comparable.</summary>
+    /// <summary>Compares two operands of a JSON path filter; null if they are not comparable.</summary>
     private int? Order(in FilterOperand left, in FilterOperand right) => (left.Kind, right.Kind) switch
     {
         (JsonKind.Integer, JsonKind.Integer) or (JsonKind.Boolean, JsonKind.Boolean) => left.Integer.CompareTo(right.Integer),

@@ -3,7 +3,8 @@ using System.Globalization;
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
 /// <summary>
-/// Reads the condition of a filter: comparisons and tests of existence, joined by <c>&amp;&amp;</c> and the weaker <c>||</c>, and grouped by parentheses.
+/// Parses the condition of a JSONPath filter: comparisons and existence tests, joined by <c>&amp;&amp;</c> and <c>||</c> (lower precedence), and grouped by
+/// parentheses.
 /// </summary>
 internal static class FilterParser
 {

@@ -1,6 +1,8 @@
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
-/// <summary>The values that a path selected, in the path's order, including duplicates. They are valid until the document is edited.</summary>
+/// <summary>
+/// The values that a JSON path matched, in the order in which the path selected them, including duplicates. They are valid until the JSON document is edited.
+/// </summary>
 public sealed class JsonMatches
 {
     private const int KeptLength = 1024;
@@ -23,7 +25,7 @@ public sealed class JsonMatches
     /// <summary>The number of values that the JSON path matched.</summary>
     public int Count { get; private set; }
 
-    /// <summary>The memory that the JSON path's matches use, counted in the same unit (cells) as the limit <see cref="JsonPathLimits.CellsBase"/>.</summary>
+    /// <summary>The memory used by the JSON path's matches, in the same unit as the limit <see cref="JsonPathLimits.CellsBase"/>.</summary>
     internal long Cells => ((long)Count * JsonPathLimits.MatchCells) + _positionCount;
 
     /// <summary>The JSON value of the path match at an index.</summary>
@@ -83,8 +85,8 @@ public sealed class JsonMatches
     }
 
     /// <summary>
-    /// The indexes of the matches that are not nested inside another match, ordered for removal: siblings are adjacent and in document order, and their parents
-    /// are in the order of <see cref="InEditOrder"/>. The document's root must not be a match.
+    /// The indexes of the JSON path matches that are not nested inside another match, in the order for deleting them. Siblings are adjacent and in document
+    /// order, and the sibling groups follow the <see cref="InEditOrder"/> of their parents. The document's root must not be a match.
     /// </summary>
     public ReadOnlySpan<int> OutermostByParent()
     {
@@ -93,7 +95,7 @@ public sealed class JsonMatches
         return order;
     }
 
-    /// <summary>Removes all matches and releases oversized buffers.</summary>
+    /// <summary>Clears the list of JSON path matches and releases oversized buffers.</summary>
     public void Trim()
     {
         Clear();

@@ -4,8 +4,8 @@ using System.Text;
 namespace AkkaKv.Keyspace.Values.Json.Paths;
 
 /// <summary>
-/// A compiled path in one of RedisJSON's two dialects. It holds a copy of its text, so it may be kept; and it may be compiled again and again, which
-/// allocates nothing once its buffers are large enough.
+/// A compiled JSON path in either of RedisJSON's dialects, JSONPath or legacy. It copies the path text, so it can outlive the request. An instance can be
+/// reused to compile other paths, without allocating once its buffers are large enough.
 /// </summary>
 /// <remarks>
 /// A path that is <c>$</c> or begins with <c>$.</c> or <c>$[</c> is JSONPath. Any other is a legacy path, which means the same as with <c>$</c> or
@@ -94,7 +94,7 @@ public sealed class JsonPath
         return endsWithName;
     }
 
-    /// <summary>Clears the path and releases oversized buffers.</summary>
+    /// <summary>Clears the compiled JSON path and releases oversized buffers.</summary>
     public void Trim()
     {
         (FirstStep, _nodeCount) = (CompiledJsonPathNode.None, 0);

@@ -10,7 +10,8 @@ public sealed class JsonPathEvaluator
     private const int KeptTerms = 1024;
 
     /// <summary>
-    /// A special nesting depth, passed while the operand of a JSON path filter is evaluated. It means that the locations of values are not tracked.
+    /// A special value for the nesting depth, used while the operand of a JSON path filter is evaluated. It turns off tracking of where in the document the
+    /// values are.
     /// </summary>
     private const int InTerm = -1;
 

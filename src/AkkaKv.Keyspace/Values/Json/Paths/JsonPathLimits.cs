@@ -17,7 +17,10 @@ public static class JsonPathLimits
     /// <summary>The maximum length of a regular expression in a JSON path, in bytes.</summary>
     public const int PatternLengthMax = 16 * 1024;
 
-    /// <summary>The most automaton states of a regular expression: about one per character and operator, with counted repetitions written out.</summary>
+    /// <summary>
+    /// The maximum number of states in the automaton compiled from a JSON path's regular expression. Each character or operator takes about one state, after
+    /// counted repetitions are expanded.
+    /// </summary>
     public const int PatternStatesMax = 20_000;
 
     /// <summary>
@@ -29,8 +32,8 @@ public static class JsonPathLimits
     public const int StepsPerByte = 4;
 
     /// <summary>
-    /// The base limit on the size of a JSON path's matches, in accounting units called cells. A match costs <see cref="MatchCells"/>, plus one for each level
-    /// of its location.
+    /// The base limit on the total size of a JSON path's matches, in accounting units (cells). A match costs <see cref="MatchCells"/>, plus one for each level
+    /// of its depth in the document.
     /// </summary>
     public const long CellsBase = 1 << 20;
 
@@ -45,8 +48,8 @@ public static class JsonPathLimits
     public const int MatchCells = 8;
 
     /// <summary>
-    /// The upper limit on the size of a JSON path's matches for any document, in the units of <c>MatchCells</c>. It is needed because the matches are kept in
-    /// arrays.
+    /// The cap on the total size of a JSON path's matches, however large the document, in the same accounting units as <c>MatchCells</c>. The cap is needed
+    /// because the matches are kept in arrays.
     /// </summary>
     public const long CellsMax = 1 << 30;
 }

@@ -9,7 +9,7 @@ public enum JsonPathFailure
     /// <summary>Evaluating the JSON path exceeded the work limit, which depends on the document's size.</summary>
     TooManySteps,
 
-    /// <summary>The JSON path's matches exceeded their limit, which depends on the document's size.</summary>
+    /// <summary>The JSON path matched too many values. The limit depends on the document's size.</summary>
     TooManyMatches,
 
     /// <summary>A regular expression exceeds <see cref="JsonPathLimits.PatternLengthMax"/> or <see cref="JsonPathLimits.PatternStatesMax"/>.</summary>
@@ -35,8 +35,8 @@ internal sealed class JsonPathStepBudget
     public bool HasFailed => Failure != JsonPathFailure.None;
 
     /// <summary>
-    /// The work spent so far on evaluating JSON paths, if a work limit applies. The result is capped at the part of the limit that does not depend on the
-    /// document's size.
+    /// The number of JSON path evaluation steps used so far, counted only up to the base allowance that every document gets regardless of its size. Meaningful
+    /// only if a work limit applies.
     /// </summary>
     public long StepsSpent => _isMeasured ? _stepsBase : _stepsBase - _stepsLeft;
 

@@ -34,7 +34,10 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
 
     public bool TryReadPath(out int first) => TryReadSteps(out first) && (Position == _text.Length || Fail("expected one of the following: '.', '..', '['"));
 
-    /// <summary>Reads the steps after <c>$</c> or <c>@</c>, up to the first token that is not a step. The first step may lack its dot.</summary>
+    /// <summary>
+    /// Reads the segments of a JSON path that follow <c>$</c> or <c>@</c>, up to the first token that starts no segment. The first segment may omit its leading
+    /// dot.
+    /// </summary>
     public bool TryReadSteps(out int first)
     {
         first = CompiledJsonPathNode.None;
@@ -81,7 +84,7 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
         last = node;
     }
 
-    /// <summary>Skips blanks and returns the byte after them.</summary>
+    /// <summary>Skips spaces in the JSON path, and returns the next byte without consuming it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public byte Peek()
     {
@@ -144,7 +147,10 @@ internal ref struct PathParser(JsonPath path, Span<byte> text)
         return Fail("expected the closing quote");
     }
 
-    /// <summary>Reads an integer without leading zeros, if one comes next. It is clamped to 32 bits, which is still outside every array.</summary>
+    /// <summary>
+    /// Reads an integer without leading zeros, if one comes next in the JSON path. Larger values are clamped to 32 bits, which is safe because the clamped
+    /// index is still out of range for every array.
+    /// </summary>
     public bool AcceptInteger(out int value)
     {
         int start = Position;

@@ -2,16 +2,21 @@ using System.Globalization;
 
 namespace AkkaKv.Keyspace.Values.Json.Paths.Patterns;
 
-/// <summary>The kinds of states in a pattern's automaton. The kinds from TextStart on are assertions, which lead to the next state if they hold.</summary>
+/// <summary>
+/// The kinds of states in a regular expression's automaton. <c>TextStart</c> and the kinds after it are zero-width assertions, which lead to the next state if
+/// they hold.
+/// </summary>
 internal enum RegexAutomatonStateKind : byte
 {
     /// <summary>An automaton state that consumes one character from its character set.</summary>
     Character,
 
-    /// <summary>An automaton state that branches to the next state and to the state at its relative distance.</summary>
+    /// <summary>
+    /// A state of a regular expression's automaton that branches both to the next state and to another state, whose position is given relative to its own.
+    /// </summary>
     Fork,
 
-    /// <summary>An automaton state that jumps to the state at its relative distance.</summary>
+    /// <summary>A state of a regular expression's automaton that jumps to another state, whose position is given relative to its own.</summary>
     Jump,
     TextStart,
     TextEnd,
@@ -21,7 +26,10 @@ internal enum RegexAutomatonStateKind : byte
     NoWordBoundary,
 }
 
-/// <summary>A state of a pattern's automaton. Distances are relative, so a run of states can be copied. Passing the last state is a match.</summary>
+/// <summary>
+/// A state of a regular expression's automaton. Jump targets are relative distances, so a sequence of states can be copied unchanged. The input matches when
+/// execution moves past the last state.
+/// </summary>
 internal readonly record struct RegexAutomatonState(RegexAutomatonStateKind Kind, int Distance = 0, CharacterSet? Set = null);
 
 /// <summary>
@@ -40,7 +48,7 @@ internal sealed class JsonPathRegexCompiler(string pattern, int statesMax)
     private bool _dotMatchesAll;
     private bool _ignoresBlanks;
 
-    /// <summary>Whether the pattern was given up because it has more states than allowed.</summary>
+    /// <summary>Whether compiling the regular expression was abandoned because its automaton would have too many states.</summary>
     public bool IsTooLarge { get; private set; }
 
     /// <summary>The number of automaton states compiled so far, including discarded ones.</summary>
@@ -191,7 +199,9 @@ internal sealed class JsonPathRegexCompiler(string pattern, int statesMax)
         }
     }
 
-    /// <summary>Reads a quantifier; <paramref name="most"/> is null if it has no upper bound.</summary>
+    /// <summary>
+    /// Parses a regular expression quantifier, such as <c>+</c> or <c>{2,5}</c>. <paramref name="most"/> is null if the quantifier has no upper bound.
+    /// </summary>
     private bool TryReadCount(out int least, out int? most)
     {
         int sign = _text.ReadRune().Value;

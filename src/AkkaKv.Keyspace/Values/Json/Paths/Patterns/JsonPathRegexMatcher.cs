@@ -82,7 +82,10 @@ internal sealed class JsonPathRegexMatcher(JsonPathStepBudget budget)
         }
     }
 
-    /// <summary>Follows the automaton's pending states to the states that consume a character. Returns true if the pattern has matched.</summary>
+    /// <summary>
+    /// Follows the regex automaton's empty transitions from its pending states, and collects the states that consume a character. Returns true if the pattern
+    /// has matched.
+    /// </summary>
     private bool Spread(RegexAutomatonState[] states, Rune? before, Rune? after, out int waitingCount, out long steps)
     {
         for ((waitingCount, steps) = (0, 1); _pendingCount > 0; steps++)

@@ -13,8 +13,8 @@ internal sealed class RegexPatternCache(JsonPathStepBudget budget)
     private const int CompilationStepsPerByte = 256;
 
     /// <summary>
-    /// The maximum number of automaton states for a regular expression in a command that another server has already accepted. RedisJSON rejects patterns of
-    /// about this size.
+    /// The maximum number of automaton states for a regular expression in a JSON path, if another server, such as the master, has already accepted the command.
+    /// It roughly matches RedisJSON's own limit.
     /// </summary>
     private const int ForeignStatesMax = 1 << 19;
 

@@ -26,7 +26,7 @@ internal sealed class RegexSyntaxReader(string text)
         return isNext;
     }
 
-    /// <summary>Reads the pattern's text up to <paramref name="end"/>, and skips that delimiter.</summary>
+    /// <summary>Reads the regular expression's text up to the delimiter <paramref name="end"/>, and skips the delimiter.</summary>
     public string ReadUntil(string end) => Take(Rest.IndexOf(end), end.Length);
 
     /// <summary>Reads the pattern's next <paramref name="length"/> characters, and skips <paramref name="skipped"/> more.</summary>
