@@ -92,7 +92,7 @@ public sealed class SingleNodeTests
     }
 
     [Fact]
-    public async Task Data_with_a_directory_are_there_after_a_restart()
+    public async Task A_node_with_a_data_directory_keeps_its_data_across_a_restart()
     {
         using var directory = new TestDirectory();
         foreach (var appendOnly in new[] { false, true })
@@ -158,7 +158,7 @@ public sealed class SingleNodeTests
     }
 
     [Fact]
-    public async Task A_start_can_be_called_off()
+    public async Task A_start_can_be_cancelled()
     {
         using var source = new CancellationTokenSource();
         using var loggers = new CancellingLoggerFactory(source);

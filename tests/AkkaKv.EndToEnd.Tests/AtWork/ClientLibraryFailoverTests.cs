@@ -6,47 +6,47 @@ public sealed class ClientLibraryFailoverTests(LibraryFailoverFixture work) : IC
     [ClientLibraryTheory("ioredis")]
     [InlineData("router")]
     [InlineData("sentinel")]
-    public void Ioredis_goes_on_by_itself(string way) => work.AssertWentOn("ioredis", way);
+    public void Ioredis_recovers_automatically(string way) => work.AssertWentOn("ioredis", way);
 
     [ClientLibraryTheory("node-redis")]
     [InlineData("router")]
     [InlineData("sentinel")]
-    public void Node_redis_goes_on_by_itself(string way) => work.AssertWentOn("node-redis", way);
+    public void Node_redis_recovers_automatically(string way) => work.AssertWentOn("node-redis", way);
 
     [ClientLibraryTheory("bullmq")]
     [InlineData("router")]
     [InlineData("sentinel")]
-    public void BullMQ_goes_on_with_its_jobs_and_flows(string way) => work.AssertWentOn("bullmq", way);
+    public void BullMQ_keeps_processing_jobs_and_flows(string way) => work.AssertWentOn("bullmq", way);
 
     [ClientLibraryTheory("redis-py")]
     [InlineData("router")]
     [InlineData("sentinel")]
-    public void Redis_py_goes_on_by_itself(string way) => work.AssertWentOn("redis-py", way);
+    public void Redis_py_recovers_automatically(string way) => work.AssertWentOn("redis-py", way);
 
     [ClientLibraryTheory("rq")]
     [InlineData("router")]
     [InlineData("sentinel")]
-    public void RQ_goes_on_with_its_jobs(string way) => work.AssertWentOn("rq", way);
+    public void RQ_keeps_processing_jobs(string way) => work.AssertWentOn("rq", way);
 
     [ClientLibraryTheory("celery")]
     [InlineData("router")]
     [InlineData("sentinel")]
-    public void Celery_goes_on_with_its_tasks(string way) => work.AssertWentOn("celery", way);
+    public void Celery_keeps_processing_tasks(string way) => work.AssertWentOn("celery", way);
 
     [ClientLibraryTheory("sidekiq")]
     [InlineData("router")]
     [InlineData("sentinel")]
-    public void Sidekiq_goes_on_with_its_jobs(string way) => work.AssertWentOn("sidekiq", way);
+    public void Sidekiq_keeps_processing_jobs(string way) => work.AssertWentOn("sidekiq", way);
 
     [ClientLibraryTheory("phpredis")]
     [InlineData("router")]
     [InlineData("sentinel")]
-    public void Phpredis_goes_on_by_itself(string way) => work.AssertWentOn("phpredis", way);
+    public void Phpredis_recovers_automatically(string way) => work.AssertWentOn("phpredis", way);
 
     [ClientLibraryTheory]
     [InlineData("router")]
     [InlineData("sentinel")]
-    public void StackExchange_Redis_goes_on_by_itself(string way) => work.AssertWentOn("StackExchange.Redis", way);
+    public void StackExchange_Redis_recovers_automatically(string way) => work.AssertWentOn("StackExchange.Redis", way);
 
     [ClientLibraryTheory]
     [InlineData("router")]

@@ -44,7 +44,7 @@ public sealed class ShardedClientLibraryTests(ITestOutputHelper output) : IAsync
     [ClientLibraryTheory]
     [InlineData("router")]
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
-    public async Task Plain_libraries_go_on_by_themselves_and_no_planned_change_loses_or_doubles_a_job(string way)
+    public async Task Non_cluster_libraries_recover_and_no_planned_change_loses_or_duplicates_a_job(string way)
     {
         int[] ports = [_cluster.RouterPort];
         Dictionary<string, TestProcess> programs = Present(ClientLibrary.All.Where(library => !Unfit.Contains(library.Name)))
@@ -69,7 +69,7 @@ public sealed class ShardedClientLibraryTests(ITestOutputHelper output) : IAsync
     /// <summary>A request in flight when its master dies may fail, or be repeated by the library. Such cases are printed, but allowed.</summary>
     [ClientLibraryTheory]
     [InlineData("cluster")]
-    public async Task Libraries_of_Redis_Cluster_notice_no_planned_change_and_lose_no_acknowledged_write(string way)
+    public async Task Cluster_libraries_see_no_error_in_a_planned_change_and_lose_no_acknowledged_write(string way)
     {
         int[] ports = [await MasterAsync(1), await MasterAsync(2), await MasterAsync(3)];
         _counters.Add(await ClusterCounterClient.StartStackExchangeAsync(ports));

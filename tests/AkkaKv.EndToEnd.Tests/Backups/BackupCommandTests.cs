@@ -33,7 +33,7 @@ public sealed class BackupCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task Both_sides_take_a_password_and_certificates()
+    public async Task Source_and_target_options_accept_a_password_and_certificates()
     {
         using var authority = new TestCertificateAuthority();
         var port = FreePorts.One();
@@ -58,7 +58,7 @@ public sealed class BackupCommandTests : IDisposable
     }
 
     [Fact]
-    public async Task The_directory_of_an_append_only_file_is_not_taken_for_its_base()
+    public async Task Restoring_an_AOF_directory_is_refused_instead_of_loading_only_its_base()
     {
         _directory.Write("appendonly.aof.1.base.rdb", "");
         var log = _directory.Write("appendonly.aof.1.incr.aof", "");

@@ -66,7 +66,7 @@ public sealed class LiveClusterCopyTests : IDisposable
 
     [RequiresProgram(ReferenceServer.Redis88Server)]
     [Trait(TestSuiteTraits.Name, TestSuiteTraits.Long)]
-    public async Task A_sentinel_does_not_take_the_paused_master_for_dead()
+    public async Task A_sentinel_does_not_mark_the_paused_master_as_down()
     {
         using var source = new CopySource(ReferenceServer.Redis88);
         var sentinel = await source.StartWithSentinelAsync();

@@ -11,7 +11,7 @@ public sealed class PointInTimeTests
     private readonly int _metricsPort = FreePorts.One();
 
     [RequiresProgram(S3Server.Program)]
-    public async Task Three_shards_that_were_followed_through_failovers_and_moves_are_restored_into_two_as_before_a_FLUSHALL()
+    public async Task A_backup_of_three_shards_through_failovers_and_moves_restores_the_state_before_a_FLUSHALL_into_two()
     {
         using var store = await S3Server.StartAsync();
         var clients = await FollowUntilFlushAsync(store);

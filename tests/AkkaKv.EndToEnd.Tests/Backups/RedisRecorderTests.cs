@@ -55,7 +55,7 @@ public sealed class RedisRecorderTests : IDisposable
     [InlineData(ReferenceServer.Redis70Server)]
     [InlineData(ReferenceServer.Redis88Server)]
     [InlineData(ReferenceServer.ValkeyServer)]
-    public async Task A_cluster_has_points_after_migrations_and_in_a_pause_but_none_while_a_slot_is_split(string server)
+    public async Task Restore_points_are_recorded_after_migrations_and_in_a_pause_but_not_while_a_slot_is_split(string server)
     {
         using var source = new CopySource(ReferenceServer.Of(server));
         await source.StartClusterAsync();

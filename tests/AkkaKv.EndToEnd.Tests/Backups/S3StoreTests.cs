@@ -19,7 +19,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
     private readonly JobEventLoop _loop = new(MachineServices.Real, new TestLog(output));
 
     [RequiresProgram(S3Server.Program)]
-    public async Task A_bucket_behaves_like_a_directory_and_its_failures_are_told_apart()
+    public async Task A_bucket_behaves_like_a_directory_and_its_failures_are_classified()
     {
         using S3Server server = await S3Server.StartAsync();
         using S3Store store = server.OpenStore(Url);

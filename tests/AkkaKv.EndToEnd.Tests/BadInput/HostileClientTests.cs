@@ -41,7 +41,7 @@ public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) 
     }
 
     [Fact]
-    public async Task An_inline_request_without_end_is_cut_off()
+    public async Task An_oversized_inline_request_closes_the_connection()
     {
         using RespConnection client = await victim.Node.ConnectAsync();
         await client.SendRawAsync(new string('a', 70 * 1024));
@@ -50,7 +50,7 @@ public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) 
     }
 
     [Fact]
-    public async Task Web_browsers_are_sent_away()
+    public async Task An_HTTP_request_closes_the_connection()
     {
         using RespConnection client = await victim.Node.ConnectAsync();
         await client.SendRawAsync("POST / HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\nSET victim:web 1\r\n");
@@ -105,7 +105,7 @@ public sealed class HostileClientTests(HostileClientTests.NodeUnderTest victim) 
     }
 
     [Fact]
-    public async Task Half_a_request_and_a_hang_up_leave_nothing_behind()
+    public async Task A_disconnect_after_a_partial_request_leaves_no_client_and_no_key()
     {
         long clients = await victim.ConnectedClientsAsync();
         byte[] request = Encoding.Latin1.GetBytes("*3\r\n$3\r\nSET\r\n$11\r\nvictim:half\r\n$5\r\nvalue\r\n");

@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 public sealed class BulkPipelineFairnessTests
 {
     [Fact]
-    public async Task Others_are_served_while_a_client_sends_everything_at_once()
+    public async Task Other_clients_are_served_while_one_sends_a_huge_pipeline()
     {
         const int Requests = 300_000;
         using DataNode node = await DataNode.StartAsync();

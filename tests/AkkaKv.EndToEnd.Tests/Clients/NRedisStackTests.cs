@@ -14,7 +14,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 public abstract class NRedisStackTests(ISharedServer server)
 {
     [Fact]
-    public async Task Waiting_commands_work()
+    public async Task Blocking_commands_work()
     {
         using ConnectionMultiplexer connection = await ConnectAsync();
         IDatabase database = connection.GetDatabase();
@@ -41,7 +41,7 @@ public abstract class NRedisStackTests(ISharedServer server)
     }
 
     [Fact]
-    public async Task Streams_are_read_alone_and_in_groups()
+    public async Task Streams_are_read_with_and_without_consumer_groups()
     {
         using ConnectionMultiplexer connection = await ConnectAsync();
         IDatabase database = connection.GetDatabase();
@@ -56,7 +56,7 @@ public abstract class NRedisStackTests(ISharedServer server)
     }
 
     [Fact]
-    public async Task A_command_of_a_module_that_is_not_built_in_is_named_as_unknown()
+    public async Task A_command_of_a_module_that_is_not_built_in_is_reported_as_unknown()
     {
         using ConnectionMultiplexer connection = await ConnectAsync();
         IDatabase database = connection.GetDatabase();

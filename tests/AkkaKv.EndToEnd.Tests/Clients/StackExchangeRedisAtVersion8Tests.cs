@@ -13,7 +13,7 @@ public sealed class StackExchangeRedisAtVersion8Tests
     private static readonly RedisValue[] Three = [1, 2, 3];
 
     [Fact]
-    public async Task Locks_and_expiring_fields_work_by_the_newer_commands()
+    public async Task Locks_and_expiring_fields_work_with_the_newer_commands()
     {
         using DataNode node = await DataNode.StartAsync("akkakv.redis-version=8.8");
         await using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync(

@@ -10,7 +10,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 public sealed class StackExchangeRedisClusterTests(FailoverClusterFixture shared)
 {
     [Fact]
-    public async Task The_sentinels_tell_about_master_and_replicas()
+    public async Task The_sentinels_report_the_master_and_its_replicas()
     {
         using ConnectionMultiplexer connection = await ConnectToSentinelAsync();
         IServer sentinel = connection.GetServer("127.0.0.1", shared.Cluster.SentinelPorts[0]);
@@ -32,7 +32,7 @@ public sealed class StackExchangeRedisClusterTests(FailoverClusterFixture shared
     }
 
     [Fact]
-    public async Task A_subscriber_of_the_sentinels_hears_of_every_switch()
+    public async Task A_sentinel_subscriber_receives_every_switch_master_event()
     {
         using ConnectionMultiplexer connection = await ConnectToSentinelAsync();
         var heard = new ConcurrentQueue<string>();

@@ -108,7 +108,7 @@ public sealed class ImportCommandTests : IDisposable
     }
 
     [RequiresProgram("redis-server")]
-    public async Task A_server_goes_on_with_the_data_of_the_redis_whose_configuration_was_imported()
+    public async Task A_server_loads_the_data_of_the_redis_whose_configuration_was_imported()
     {
         var port = FreePorts.One();
         var folder = Directory.CreateDirectory(Path.Combine(_directory.FullName, "6380"));

@@ -25,7 +25,7 @@ public sealed class RedisAndValkeyConfigFileTests : IDisposable
     [InlineData(ReferenceServer.Redis70Server)]
     [InlineData(ReferenceServer.Redis88Server)]
     [InlineData(ReferenceServer.ValkeyServer)]
-    public async Task A_shipped_file_starts_a_node_also_with_every_parameter_and_after_the_server_has_rewritten_it(string server)
+    public async Task A_node_starts_from_a_shipped_file_even_with_every_parameter_or_after_Redis_or_Valkey_has_rewritten_it(string server)
     {
         string shipped = Shipped(server, "redis.conf", "redis.conf", "valkey.conf");
         string file = _directory.Write("redis.conf", shipped + IsolationLines);
@@ -57,7 +57,7 @@ public sealed class RedisAndValkeyConfigFileTests : IDisposable
     [InlineData(ReferenceServer.Redis70Server, "master")]
     [InlineData(ReferenceServer.Redis88Server, "master")]
     [InlineData(ReferenceServer.ValkeyServer, "primary")]
-    public async Task A_shipped_file_starts_a_sentinel_also_after_theirs_has_rewritten_it(string server, string word)
+    public async Task A_sentinel_starts_from_a_shipped_file_even_after_Redis_or_Valkey_has_rewritten_it(string server, string word)
     {
         string shipped = Shipped(server, "sentinel.conf", "redis-sentinel.conf", "sentinel.conf")
             + $"{IsolationLines}sentinel monitor mymaster 127.0.0.1 {_deadPort} 2\nSENTINEL {word}-reboot-down-after-period mymaster 0\n";

@@ -11,7 +11,7 @@ public sealed class RedisCommandLineCompatibilityTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [RequiresProgram("redis-server")]
-    public async Task A_wrong_line_is_refused_in_the_words_of_redis_server()
+    public async Task An_invalid_line_is_refused_with_the_same_message_as_in_redis_server()
     {
         string[] lines =
         [
@@ -201,7 +201,7 @@ public sealed class RedisCommandLineCompatibilityTests : IDisposable
     [InlineData("--help", 0, "Usage: redis-server")]
     [InlineData("--test-memory", 1, "memtester")]
     [InlineData("/nowhere/redis.conf", 1, "can't open config file '/nowhere/redis.conf': No such file or directory")]
-    public async Task It_answers_as_a_program_of_redis(string argument, int expected, string text)
+    public async Task The_redis_server_command_gives_Redis_style_output_and_exit_codes(string argument, int expected, string text)
     {
         (int code, string said) = await RunAsync("redis-server", argument);
         Assert.Equal(expected, code);

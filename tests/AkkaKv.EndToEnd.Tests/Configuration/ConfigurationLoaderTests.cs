@@ -215,7 +215,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     }
 
     [Fact]
-    public void An_unknown_variable_is_an_error_but_not_those_of_service_discovery()
+    public void An_unknown_variable_is_an_error_unless_it_comes_from_service_discovery()
     {
         Assert.StartsWith("environment AKKAKV_GATEWAY_PRT: names no setting",
             Assert.Single(Load(environment: new() { ["AKKAKV_GATEWAY_PRT"] = "1" }).Problems));
@@ -364,7 +364,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     }
 
     [Fact]
-    public void An_included_file_is_found_beside_the_file_and_its_lines_are_named()
+    public void An_include_is_resolved_relative_to_its_parent_file_and_errors_name_its_lines()
     {
         Write("shared.conf", "gateway {\n  port = 80000\n}");
         string file = Write("node.conf", "akkakv {\n  include \"shared.conf\"\n}");

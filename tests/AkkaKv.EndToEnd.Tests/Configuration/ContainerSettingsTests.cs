@@ -17,10 +17,11 @@ public sealed class ContainerSettingsTests : IDisposable
     [Theory]
     [InlineData("AKKAKV_ZONE")]
     [InlineData("AKKAKV_PARAMETERS_AVAILABILITY_ZONE")]
-    public void The_zone_is_taken_by_its_present_and_its_former_name(string variable) => Assert.Equal("north", Load(variable, "north").Settings!.Zone);
+    public void The_zone_setting_is_accepted_under_its_current_and_its_former_name(string variable) =>
+        Assert.Equal("north", Load(variable, "north").Settings!.Zone);
 
     [Fact]
-    public void A_zone_that_an_earlier_release_kept_holds_until_one_is_configured()
+    public void A_zone_saved_by_an_earlier_release_applies_until_one_is_configured()
     {
         var state = Directory.CreateDirectory(Load("AKKAKV_ZONE", "").Settings!.StateDirectory).FullName;
         new RewrittenSettings(SystemDisk.Instance, state).Write([new("akkakv.parameters.availability-zone", "north", "")]);
@@ -31,7 +32,7 @@ public sealed class ContainerSettingsTests : IDisposable
     [Theory]
     [InlineData("100%", 1)]
     [InlineData("12.5 %", 8)]
-    public void A_percentage_is_of_the_memory_limit(string text, int divisor) =>
+    public void A_percentage_is_relative_to_the_memory_limit(string text, int divisor) =>
         Assert.Equal(ContainerMemory.ReadLimitBytes(SystemDisk.Instance) / divisor, Load("AKKAKV_KEYSPACE_MAX_MEMORY", text).Settings!.Get(Setting.MaxMemory));
 
     [Theory]

@@ -20,7 +20,7 @@ public sealed class ListenSettingsTests : IDisposable
     [InlineData("[\"10.0.0.11\", \"-::1\"]", "10.0.0.11 -::1")]
     [InlineData("\"10.0.0.11,-::1\"", "10.0.0.11 -::1")]
     [InlineData("10.0.0.11", "10.0.0.11")]
-    public void Several_addresses_are_a_text_or_a_list_and_the_first_one_is_announced(string hocon, string shown)
+    public void Several_addresses_can_be_a_string_or_a_list_and_the_first_one_is_announced(string hocon, string shown)
     {
         var settings = Valid($"akkakv {{ roles = [data, sentinel, gateway], router.sentinels = [\"a:1\"], gateway.host = {hocon}, sentinel.host = {hocon}, "
             + $"router.host = {hocon} }}");

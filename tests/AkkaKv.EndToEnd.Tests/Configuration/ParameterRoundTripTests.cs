@@ -74,7 +74,7 @@ public sealed class ParameterRoundTripTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_node_starts_with_the_extreme_values_that_it_was_given_and_kept(bool largest)
+    public async Task A_node_restarts_with_saved_minimum_or_maximum_parameter_values(bool largest)
     {
         // Skip the parameters that would lock this test's client out, load files or make the node a replica. They have their own tests.
         string[] others = ["requirepass", "maxclients", "tcp-keepalive", "dir", "dbfilename", "masterauth", "masteruser", "appendonly", "maxmemory-clients"];

@@ -41,7 +41,7 @@ public sealed class Redis8ParameterTests : IDisposable
     [InlineData("rdma-port 6379", false)]
     [InlineData("tls-auto-reload-interval 60", false)]
     [InlineData("tls-auto-reload-interval 60", true)]
-    public void A_missing_feature_that_protects_nothing_is_named_once(string line, bool isSentinel)
+    public void A_directive_for_a_missing_non_security_feature_gets_one_note(string line, bool isSentinel)
     {
         TranslatedSettings translated = Translate(line, isSentinel);
         Assert.Empty(translated.Errors);
@@ -53,7 +53,7 @@ public sealed class Redis8ParameterTests : IDisposable
         Assert.Contains("not listen anywhere", Assert.Single(Translate("port 0\nrdma-port 6379").Errors).Message);
 
     [Fact]
-    public void Values_with_a_meaning_are_obeyed_and_the_others_are_named_once()
+    public void Supported_directives_are_applied_and_ignored_ones_are_listed_once()
     {
         TranslatedSettings translated = Translate(
             "loglevel nothing\nlog-format json\nprimaryuser ann\nmaxmemory-policy allkeys-lrm\nset-max-listpack-entries 5\nshutdown-on-sigterm failover safe\n"
@@ -68,7 +68,7 @@ public sealed class Redis8ParameterTests : IDisposable
     }
 
     [Fact]
-    public void A_file_may_say_that_it_wants_no_cluster()
+    public void A_later_cluster_enabled_no_overrides_an_earlier_yes()
     {
         TranslatedSettings translated = Translate("cluster-enabled yes\ncluster-enabled no");
         Assert.Empty(translated.Errors);
@@ -80,7 +80,7 @@ public sealed class Redis8ParameterTests : IDisposable
     [Theory]
     [InlineData("master")]
     [InlineData("primary")]
-    public void The_period_after_a_reboot_may_be_zero_and_its_line_is_rewritten(string word)
+    public void The_reboot_down_after_period_may_be_zero_and_its_line_is_rewritten(string word)
     {
         string line = $"sentinel {word}-reboot-down-after-period m";
         TranslatedSettings translated = Translate($"{Monitor}{line} 0", isSentinel: true);
@@ -93,7 +93,7 @@ public sealed class Redis8ParameterTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_logs_nothing_at_that_level_and_names_a_parameter_without_effect_once()
+    public async Task Loglevel_nothing_silences_the_log_and_an_ignored_parameter_is_logged_once()
     {
         int port = FreePorts.One();
         using TestProcess node = TestProcess.AkkaKv(

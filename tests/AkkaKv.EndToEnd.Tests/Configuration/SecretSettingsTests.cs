@@ -46,7 +46,7 @@ public sealed class SecretSettingsTests : IDisposable
     }
 
     [Fact]
-    public void A_master_follows_the_default_password_unless_it_has_its_own()
+    public void A_watched_master_uses_the_default_password_unless_it_has_its_own()
     {
         var sentinel = Valid(Load(Sentinel + "sentinel.masters.open { host = db2, quorum = 1, password = \"\" }",
             ("SENTINEL_MASTER_DEFAULTS_PASSWORD_FILE", _file))).Sentinel;
@@ -81,7 +81,7 @@ public sealed class SecretSettingsTests : IDisposable
     }
 
     [LinuxFact]
-    public void A_pipe_gives_a_secret_and_is_not_watched()
+    public void A_secret_can_be_read_from_a_pipe_which_is_not_watched()
     {
         using var pipe = new AnonymousPipeServerStream(PipeDirection.In);
         using (var writer = new AnonymousPipeClientStream(PipeDirection.Out, pipe.ClientSafePipeHandle))

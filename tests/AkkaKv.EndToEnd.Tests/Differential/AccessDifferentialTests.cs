@@ -29,7 +29,8 @@ public sealed class AccessDifferentialTests
 
     [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [MemberData(nameof(Seeds))]
-    public void At_version_8_they_are_those_of_redis_8(int seed, int respVersion) => Compare(ReferenceServer.Redis88, seed, respVersion, StepsPerSeed / 3);
+    public void At_version_8_users_rules_and_refusals_match_redis_8(int seed, int respVersion) =>
+        Compare(ReferenceServer.Redis88, seed, respVersion, StepsPerSeed / 3);
 
     [RequiresProgram(ReferenceServer.ValkeyServer)]
     public void Databases_are_allowed_and_refused_as_by_valkey()

@@ -16,7 +16,7 @@ public sealed partial class ClockIdDifferentialTests
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
-    public void Ids_stand_for_the_same_entries(int seed, int respVersion)
+    public void Generated_stream_ids_refer_to_the_same_entries_as_in_Redis(int seed, int respVersion)
     {
         Random random = new(seed);
         DifferentialTestCommand[] requests = [DifferentialTestCommand.Of("HELLO", $"{respVersion}"),

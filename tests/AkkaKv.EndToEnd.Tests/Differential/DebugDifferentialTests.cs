@@ -46,7 +46,7 @@ public sealed class DebugDifferentialTests
     }
 
     [RequiresProgram("redis-server")]
-    public void A_long_element_of_a_list_is_a_node_by_itself()
+    public void A_long_list_element_gets_its_own_quicklist_node()
     {
         using ReferenceRedisServer redis = new();
         using RawConnection connection = redis.Connect();

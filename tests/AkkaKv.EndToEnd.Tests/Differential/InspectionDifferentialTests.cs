@@ -61,7 +61,7 @@ public sealed partial class InspectionDifferentialTests
     }
 
     [RequiresProgram(ReferenceServer.ValkeyServer)]
-    public void The_smaller_commands_of_valkey_answer_as_there()
+    public void Miscellaneous_valkey_commands_reply_as_in_valkey()
     {
         using RedisAndEnginePair pair = new(ReferenceServer.Valkey);
         string lines = "SCRIPT LOAD return(1)|SCRIPT SHOW 930269F31393D0BE681588B6AB08DCCEE7D6BB67|SCRIPT SHOW x|SCRIPT DEBUG NO lua|SCRIPT DEBUG NO x|EVAL "
@@ -93,7 +93,7 @@ public sealed partial class InspectionDifferentialTests
     }
 
     [RequiresProgram(ReferenceServer.Redis88Server)]
-    public void Connections_and_mistakes_are_described_as_redis_8_describes_them()
+    public void Client_info_and_error_messages_match_redis_8()
     {
         using RedisAndEnginePair pair = new(ReferenceServer.Redis88);
         string lines = "NONSENSE|NONSENSE a|COMMAND GETKEYS GET|COMMAND GETKEYSANDFLAGS PING|CLIENT SETINFO LIB-NAME a\nb|CLIENT KILL MAXAGE 0|CLIENT KILL ID "

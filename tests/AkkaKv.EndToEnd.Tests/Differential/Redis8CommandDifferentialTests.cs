@@ -40,7 +40,7 @@ public sealed class Redis8CommandDifferentialTests
             [.. Redis8StringCommandGenerators.All, .. FieldExpiryCommandGenerators.All, .. FieldExpiryCommandGenerators.All]);
 
     [RequiresProgram(ReferenceServer.Redis88Server)]
-    public void Each_command_that_overwrites_a_key_says_so_as_in_Redis_8()
+    public void Each_command_that_overwrites_a_key_emits_the_same_events_as_in_Redis_8()
     {
         string[] lines =
         [

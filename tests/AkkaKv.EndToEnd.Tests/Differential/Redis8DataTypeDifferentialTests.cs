@@ -56,7 +56,7 @@ public sealed class Redis8DataTypeDifferentialTests
 
     [RequiresProgramTheory(ReferenceServer.ValkeyServer)]
     [MemberData(nameof(Seeds))]
-    public void The_options_that_only_valkey_has_work_as_there(int seed, int respVersion) =>
+    public void Valkey_only_options_work_as_in_valkey(int seed, int respVersion) =>
         DifferentialTest.Run(
             ReferenceServer.Valkey, seed, respVersion, CommandsPerSeed,
             [.. ValkeyOptions, pool => [pool.Word("SET"), pool.Key(), pool.Value()], pool => [pool.Word("DEL"), pool.Key()]], Readers);

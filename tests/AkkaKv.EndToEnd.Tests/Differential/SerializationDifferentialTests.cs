@@ -28,7 +28,7 @@ public sealed class SerializationDifferentialTests
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
-    public void Values_of_every_type_go_to_ours_and_back_unchanged(int seed, int respVersion)
+    public void Values_of_every_type_round_trip_from_Redis_through_AkkaKv_unchanged(int seed, int respVersion)
     {
         using ReferenceRedisServer redis = new();
         using RawConnection connection = redis.Connect();

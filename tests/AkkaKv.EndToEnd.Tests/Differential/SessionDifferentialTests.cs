@@ -60,7 +60,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void Every_served_row_is_drawn_or_listed_with_a_reason()
+    public void Every_served_command_is_generated_or_excluded_with_a_reason()
     {
         SessionComparisonOptions options = new(HasShards: true) { HasNewerCommands = true };
         HashSet<CommandRow?> drawn =

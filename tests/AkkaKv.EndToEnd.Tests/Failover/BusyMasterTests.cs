@@ -15,7 +15,7 @@ public sealed class BusyMasterTests
         """;
 
     [Fact]
-    public async Task A_master_that_works_for_seconds_is_not_replaced_and_loses_nothing()
+    public async Task A_master_that_is_busy_for_seconds_is_not_replaced_and_loses_nothing()
     {
         // On a busy machine, replicating the large value may take longer than the default quorum reply timeout.
         using var cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.replication.quorum.reply-timeout=60s"]);

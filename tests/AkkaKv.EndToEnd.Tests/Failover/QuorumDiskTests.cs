@@ -7,7 +7,7 @@ namespace AkkaKv.EndToEnd.Tests.Failover;
 public sealed class QuorumDiskTests
 {
     [FailingDiskFact]
-    public async Task A_shard_serves_while_a_sentinel_cannot_write_its_members_or_a_data_node_its_cluster_json_and_both_are_written_later()
+    public async Task A_shard_serves_while_the_members_file_or_cluster_json_is_unwritable_and_both_are_written_later()
     {
         using var disk = await FailingDisk.CreateAsync();
         using var cluster = await LocalCluster.StartAsync();

@@ -13,7 +13,7 @@ public sealed class SentinelClientFailoverTests
     private const int Clients = 6;
 
     [Fact]
-    public async Task A_planned_change_of_the_master_costs_clients_of_the_sentinels_no_request()
+    public async Task A_planned_failover_fails_no_request_of_sentinel_clients()
     {
         // Use a long down-after time, so that a busy machine cannot trigger a failover besides the ones that this test plans.
         using LocalCluster cluster = await LocalCluster.StartAsync(arguments: ["--set", "akkakv.sentinel.master-defaults.down-after=5s"]);

@@ -92,7 +92,7 @@ public sealed class ChartScriptTests : IDisposable
     }
 
     [RequiresProgram("sh", "timeout")]
-    public async Task The_zone_is_the_label_or_else_the_listed_one_the_last_one_or_the_node()
+    public async Task The_zone_comes_from_the_label_then_the_list_then_the_last_zone_then_the_node_name()
     {
         foreach (var (pod,
             zone) in new[] { ("POD_NODE=node2", "node2"), ("POD_ZONE=label", "label"), ("POD_NODE=node1", "listed"), ("POD_NODE=node2", "listed") })

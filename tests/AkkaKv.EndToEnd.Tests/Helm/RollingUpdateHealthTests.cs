@@ -24,7 +24,7 @@ public sealed class RollingUpdateHealthTests
     [InlineData(true, 1, false)]
     [InlineData(true, 2, true)]
     [InlineData(false, 1, true)]
-    public void A_sentinel_of_shards_is_ready_only_when_it_hears_a_quorum(bool hasShards, int heard, bool isReady)
+    public void A_sentinel_of_a_sharded_cluster_is_ready_only_when_it_reaches_a_quorum(bool hasShards, int heard, bool isReady)
     {
         var address = new HostPort("127.0.0.1", 1);
         var sentinels = Enumerable.Range(0, 3).Select(index => new PeerSentinelReport($"s{index}", address, IsDown: index >= heard, SeesMasterDown: false));

@@ -12,7 +12,7 @@ public sealed class FailoverTimelineTests
     private readonly FailoverTimeline _timeline = new();
 
     [Fact]
-    public void The_first_event_of_each_kind_counts_from_the_end_of_the_process()
+    public void The_first_event_of_each_kind_is_timed_from_the_process_exit()
     {
         _timeline.ProcessEnded(1000);
         Assert.Null(_timeline.Observe(1010, "+sdown", Master));
@@ -50,7 +50,7 @@ public sealed class FailoverTimelineTests
     }
 
     [Fact]
-    public void Without_an_ended_process_time_counts_from_the_first_sign()
+    public void Without_a_process_exit_times_are_measured_from_the_first_event()
     {
         _timeline.Observe(100, "+sdown", Master);
         Assert.EndsWith("after the first sign: detected 0 ms, switched 40 ms", _timeline.Observe(140, "+switch-master", Switch));

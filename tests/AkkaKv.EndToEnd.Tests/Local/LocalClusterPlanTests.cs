@@ -38,7 +38,7 @@ public sealed class LocalClusterPlanTests : IDisposable
     [InlineData(16, 2, 500)]
     [InlineData(100, 64, 500)]
     [InlineData(100, 2, 5_000)]
-    public void Only_many_shards_on_few_processors_are_watched_more_slowly(int shards, int processors, int downAfterMs)
+    public void Failure_detection_is_slower_only_with_many_shards_on_few_processors(int shards, int processors, int downAfterMs)
     {
         var options = new LocalClusterOptions(7000, Replicas: 2, Sentinels: 3, DataDir: null, Sets: [],
             Verbose: false) { Shards = shards, Processors = processors };

@@ -18,7 +18,7 @@ public sealed class StartStallDetectorTests
     }
 
     [Fact]
-    public void A_topology_that_goes_on_logging_is_waited_for()
+    public void A_topology_that_keeps_logging_is_not_considered_stalled()
     {
         for (var seconds = 0; seconds < 600; seconds += 30)
         {
@@ -27,7 +27,7 @@ public sealed class StartStallDetectorTests
     }
 
     [Fact]
-    public void A_process_that_gets_little_of_the_processor_is_waited_for()
+    public void A_process_that_gets_little_CPU_time_is_not_considered_stalled()
     {
         for (var seconds = 1; seconds < 90; seconds++)
         {
@@ -36,7 +36,7 @@ public sealed class StartStallDetectorTests
     }
 
     [Fact]
-    public void A_process_that_works_without_end_has_failed()
+    public void A_process_that_spins_without_progress_has_failed()
     {
         var seconds = 0;
         while (!IsOver(seconds, 0, seconds))

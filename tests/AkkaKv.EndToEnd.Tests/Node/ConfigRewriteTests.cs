@@ -68,7 +68,7 @@ public sealed class ConfigRewriteTests
     }
 
     [Fact]
-    public async Task Limits_of_the_port_follow_CONFIG_SET()
+    public async Task CONFIG_SET_changes_the_connection_limits()
     {
         using var node = await DataNode.StartAsync();
         using var first = await node.ConnectAsync();

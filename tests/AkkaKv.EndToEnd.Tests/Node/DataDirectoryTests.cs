@@ -66,7 +66,7 @@ public sealed class DataDirectoryTests : IDisposable
     }
 
     [Fact]
-    public async Task A_replica_does_not_take_the_files_of_the_master_that_is_to_start_beside_it()
+    public async Task A_replica_does_not_take_the_files_of_its_stopped_master_in_a_shared_directory()
     {
         var port = FreePorts.One();
         await WriteAndStopAsync("first", await DataNode.StartAtAsync(port, DataDir));

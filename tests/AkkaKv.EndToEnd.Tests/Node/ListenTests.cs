@@ -29,7 +29,7 @@ public sealed class ListenTests : IDisposable
     [RequiresProgramTheory("redis-cli")]
     [InlineData("0")]
     [InlineData("1")]
-    public async Task A_node_without_a_port_serves_its_unix_socket_by_either_way_of_receiving(string portable)
+    public async Task A_node_without_a_port_serves_its_unix_socket_with_and_without_portable_sockets(string portable)
     {
         using TestProcess node = Start(new() { ["DOTNET_AKKAKV_PORTABLE_SOCKETS"] = portable });
         await node.LineAsync($"Ready to accept connections on {SocketPath}");
@@ -61,7 +61,7 @@ public sealed class ListenTests : IDisposable
     }
 
     [Fact]
-    public async Task A_unix_socket_that_cannot_be_made_ends_the_start_and_the_setting_is_named()
+    public async Task A_unix_socket_that_cannot_be_created_fails_startup_with_an_error_that_names_the_setting()
     {
         using TestProcess node = Start([], Path.Combine(_directory.FullName, "none", "akkakv.sock"));
         Assert.NotEqual(0, await node.EndAsync());

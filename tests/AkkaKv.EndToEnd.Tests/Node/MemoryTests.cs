@@ -87,7 +87,7 @@ public sealed class MemoryTests
     }
 
     [Fact]
-    public async Task A_reply_beyond_the_hard_limit_is_not_begun_however_much_the_network_would_take()
+    public async Task A_reply_over_the_hard_limit_closes_the_connection_before_any_of_it_is_sent()
     {
         using DataNode node = await DataNode.StartAsync("akkakv.persistence.save=");
         using RespConnection client = await node.ConnectAsync();

@@ -44,7 +44,7 @@ public sealed class OpenFileLimitTests : IDisposable
     }
 
     [RequiresProgram("prlimit")]
-    public async Task A_node_without_a_free_descriptor_keeps_its_data_and_knows_its_memory()
+    public async Task A_node_without_a_free_descriptor_keeps_its_data_and_reports_its_memory_usage()
     {
         using DataNode node = await StartAsLocalDoesAsync();
         using RespConnection client = await node.ConnectAsync();
@@ -60,7 +60,7 @@ public sealed class OpenFileLimitTests : IDisposable
     }
 
     [RequiresProgram("prlimit")]
-    public async Task A_node_that_gets_no_thread_runs_new_code_and_long_scripts_and_saves_again_afterwards()
+    public async Task A_node_that_cannot_start_threads_runs_new_code_and_long_scripts_and_saves_again_afterwards()
     {
         using DataNode node = await StartAsLocalDoesAsync();
         using RespConnection client = await node.ConnectAsync();

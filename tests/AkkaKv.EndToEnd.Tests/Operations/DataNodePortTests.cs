@@ -97,7 +97,7 @@ public sealed class DataNodePortTests : IDisposable
     }
 
     [Fact]
-    public async Task A_port_that_is_taken_ends_the_start()
+    public async Task An_HTTP_port_in_use_fails_startup()
     {
         using DataNode node = await DataNode.StartAsync();
         using TestProcess second = TestProcess.AkkaKv(

@@ -5,7 +5,7 @@ namespace AkkaKv.EndToEnd.Tests.Operations;
 public sealed class PasswordFileTests
 {
     [Fact]
-    public async Task A_client_writes_on_while_its_password_is_retired_and_the_master_changes()
+    public async Task A_client_keeps_writing_while_its_password_is_retired_and_the_master_changes()
     {
         using var secrets = new TestDirectory();
         string file = secrets.Write("password", "old\n");

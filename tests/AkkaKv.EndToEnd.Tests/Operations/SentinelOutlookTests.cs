@@ -15,7 +15,7 @@ public sealed class SentinelOutlookTests
     private const string Secret = "not-a-secret";
 
     [Fact]
-    public async Task A_sentinel_answers_by_Hyperion_only_a_node_that_has_the_same_records()
+    public async Task A_sentinel_replies_with_Hyperion_only_to_a_node_with_the_same_record_version()
     {
         var (clusterPort, sentinelPort) = (FreePorts.One(), FreePorts.One());
         using var node = await DataNode.StartAsync(

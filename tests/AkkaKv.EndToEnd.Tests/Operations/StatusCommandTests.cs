@@ -13,7 +13,7 @@ public sealed class StatusCommandTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
 
     [Fact]
-    public async Task Every_kind_of_address_tells_healthy_degraded_and_down_apart()
+    public async Task Status_distinguishes_healthy_degraded_and_down_at_every_kind_of_address()
     {
         using var cluster = await LocalCluster.StartAsync();
         var master = await cluster.MasterPortAsync();

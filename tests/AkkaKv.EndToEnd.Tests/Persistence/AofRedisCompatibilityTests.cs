@@ -8,7 +8,7 @@ public sealed class AofRedisCompatibilityTests
     private static readonly string[] On = ["akkakv.persistence.appendonly=on", "akkakv.persistence.save="];
 
     [RequiresProgram("redis-server", "redis-check-aof")]
-    public async Task Both_ways_with_the_same_digest()
+    public async Task Redis_and_AkkaKv_load_each_others_AOF_with_the_same_digest()
     {
         using var node = await DataNode.StartAsync(On);
         await AofFolder.WriteAllTypesAsync(node.Port, seed: 6);
@@ -47,7 +47,7 @@ public sealed class AofRedisCompatibilityTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task After_a_rewrite_that_was_interrupted()
+    public async Task Redis_loads_the_AOF_left_by_an_interrupted_rewrite()
     {
         using var node = await DataNode.StartAsync(On);
         await AofFolder.WriteAllTypesAsync(node.Port, seed: 12);

@@ -101,7 +101,7 @@ public sealed class AofTests
     }
 
     [Fact]
-    public async Task Turned_on_while_BGREWRITEAOF_runs_it_has_everything_written_since()
+    public async Task An_AOF_enabled_during_BGREWRITEAOF_has_all_later_writes()
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         await node.CallAsync("DEBUG", "POPULATE", "200000", "key", "50");
@@ -120,7 +120,7 @@ public sealed class AofTests
     }
 
     [Fact]
-    public async Task Turned_off_and_on_again_and_again_during_rewrites_it_ends_complete_and_leaves_no_other_files()
+    public async Task An_AOF_toggled_repeatedly_during_rewrites_is_complete_and_leaves_no_stray_files()
     {
         using var node = await DataNode.StartAsync(On);
         await node.CallAsync("DEBUG", "POPULATE", "200000", "key", "50");
@@ -202,7 +202,7 @@ public sealed class AofTests
     }
 
     [Fact]
-    public async Task An_increment_that_was_never_taken_into_use_does_not_hinder_the_start_after_an_interrupted_write()
+    public async Task An_unused_incremental_file_does_not_prevent_startup_after_an_interrupted_write()
     {
         using var node = await DataNode.StartAsync(Always);
         await node.CallAsync("SET", "key", "value");
@@ -222,7 +222,7 @@ public sealed class AofTests
     [InlineData("*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$5\r\nbrok", "aof-load-truncated=off", "ends inside a command")]
     [InlineData("*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$50\r\nvalue\r\n*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$1\r\nx\r\n", "aof-load-truncated=on", "a length is damaged")]
     [InlineData("*1\r\n$4\r\nNOPE\r\n", "aof-load-truncated=on", "unknown command 'NOPE'")]
-    public async Task A_damaged_file_ends_the_start_and_stays_as_it_is(string rest, string setting, string expected)
+    public async Task A_damaged_AOF_fails_startup_and_is_left_unchanged(string rest, string setting, string expected)
     {
         using var node = await DataNode.StartAsync([.. Always, $"akkakv.persistence.{setting}"]);
         await node.CallAsync("SET", "key", "value");
@@ -269,7 +269,7 @@ public sealed class AofTests
     [Theory]
     [InlineData("file appendonly.aof.1.base.rdb seq 1 type b\nfile nowhere seq 1 type i\n", "the manifest names nowhere, which is not there")]
     [InlineData("file appendonly.aof.1.base.rdb\n", "line 1 of the manifest")]
-    public async Task A_wrong_manifest_ends_the_start(string manifest, string expected)
+    public async Task An_invalid_manifest_fails_startup(string manifest, string expected)
     {
         using var node = await DataNode.StartAsync(On);
         node.Process.Kill();

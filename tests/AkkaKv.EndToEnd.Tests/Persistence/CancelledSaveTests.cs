@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Persistence;
 public sealed class CancelledSaveTests
 {
     [Fact]
-    public async Task A_scheduled_save_is_taken_back()
+    public async Task A_scheduled_save_can_be_cancelled()
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         using Differential.RawConnection connection = new(node.Port);

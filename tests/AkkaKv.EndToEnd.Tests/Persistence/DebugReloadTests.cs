@@ -31,7 +31,7 @@ public sealed class DebugReloadTests
     }
 
     [Fact]
-    public async Task Libraries_of_functions_are_those_of_the_file_too()
+    public async Task Function_libraries_are_also_reloaded_from_the_file()
     {
         static string Library(string name, int value) => $"#!lua name={name}\nredis.register_function('{name}', function() return {value} end)";
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");

@@ -121,7 +121,7 @@ public sealed class FailingDiskTests
     }
 
     [FailingDiskFact]
-    public async Task A_replica_whose_snapshot_cannot_be_spooled_gets_none_of_it_and_can_come_again()
+    public async Task A_replica_whose_snapshot_cannot_be_spooled_gets_none_of_it_and_can_retry()
     {
         using var disk = await FailingDisk.CreateAsync();
         using var node = await DataNode.StartAsync(disk.Environment);

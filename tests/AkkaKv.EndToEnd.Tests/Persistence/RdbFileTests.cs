@@ -65,7 +65,7 @@ public sealed class RdbFileTests
     [InlineData("3600 1", "SHUTDOWN", true)]
     [InlineData("3600 1", "SHUTDOWN NOSAVE", false)]
     [InlineData("", "SHUTDOWN SAVE", true)]
-    public async Task A_node_that_is_stopped_saves_if_it_has_save_points_or_is_told_to(string savePoints, string end, bool isSaved)
+    public async Task A_node_saves_on_shutdown_if_it_has_save_points_or_SAVE_is_given(string savePoints, string end, bool isSaved)
     {
         using var node = await DataNode.StartAsync($"akkakv.persistence.save={savePoints}");
         await node.CallAsync("SET", "key", "value");
@@ -87,7 +87,7 @@ public sealed class RdbFileTests
     [Theory]
     [InlineData(0.5, "the file ends before its end-of-file record at offset ")]
     [InlineData(1.0, "wrong checksum")]
-    public async Task A_file_that_is_damaged_ends_the_start_and_stays_as_it_is(double keptShare, string expected)
+    public async Task A_damaged_RDB_file_fails_startup_and_is_left_unchanged(double keptShare, string expected)
     {
         using var node = await DataNode.StartAsync("akkakv.persistence.save=3600 1");
         await node.CallAsync("DEBUG", "POPULATE", "1000");
@@ -171,7 +171,7 @@ public sealed class RdbFileTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task Redis_and_we_load_each_others_files()
+    public async Task Redis_and_AkkaKv_load_each_others_files()
     {
         var folder = Directory.CreateTempSubdirectory("akkakv-exchange-");
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");

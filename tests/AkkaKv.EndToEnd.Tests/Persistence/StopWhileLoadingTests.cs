@@ -8,7 +8,7 @@ public sealed class StopWhileLoadingTests
     [Theory]
     [InlineData("no", "SHUTDOWN")]
     [InlineData("yes", "TERM")]
-    public async Task A_node_that_is_to_stop_does_not_load_its_data_to_the_end_and_leaves_the_files_as_they_are(string appendOnly, string stop)
+    public async Task A_stop_during_loading_aborts_the_load_and_leaves_the_files_unchanged(string appendOnly, string stop)
     {
         using var node = await DataNode.StartAsync($"akkakv.persistence.appendonly={appendOnly}");
         await node.CallAsync("DEBUG", "POPULATE", "2000000");

@@ -16,7 +16,7 @@ public sealed class FailoverCommandTests
     }
 
     [Fact]
-    public async Task A_request_to_take_over_that_cannot_be_read_changes_no_role()
+    public async Task A_malformed_PSYNC_FAILOVER_changes_no_role()
     {
         await using var master = await InProcessNode.StartAsync();
         await using var replica = await InProcessNode.StartAsync();
@@ -29,7 +29,7 @@ public sealed class FailoverCommandTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task We_give_our_role_to_a_redis()
+    public async Task An_AkkaKv_master_hands_over_to_a_Redis_replica()
     {
         await using var master = await InProcessNode.StartAsync();
         using var replica = await RedisReplicationServer.StartAsync();
@@ -38,7 +38,7 @@ public sealed class FailoverCommandTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task A_redis_gives_its_role_to_us()
+    public async Task A_Redis_master_hands_over_to_an_AkkaKv_replica()
     {
         using var master = await RedisReplicationServer.StartAsync();
         await using var replica = await InProcessNode.StartAsync();
@@ -47,7 +47,7 @@ public sealed class FailoverCommandTests
     }
 
     [Fact]
-    public async Task The_other_replicas_continue_behind_the_new_master()
+    public async Task The_other_replicas_follow_the_new_master_without_a_full_resynchronisation()
     {
         await using var master = await InProcessNode.StartAsync();
         await using var heir = await InProcessNode.StartAsync();

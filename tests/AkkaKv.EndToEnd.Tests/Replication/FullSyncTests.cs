@@ -89,7 +89,7 @@ public sealed class FullSyncTests
     }
 
     [Fact]
-    public async Task A_replica_that_must_know_the_length_gets_the_whole_snapshot_behind_it_and_then_the_stream()
+    public async Task A_replica_without_EOF_support_gets_a_length_prefixed_snapshot_and_then_the_stream()
     {
         await using var master = await InProcessNode.StartAsync();
         using var client = await RespConnection.OpenAsync(master.Port);

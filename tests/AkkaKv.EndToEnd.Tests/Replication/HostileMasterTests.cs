@@ -72,7 +72,7 @@ public sealed class HostileMasterTests
     }
 
     [Fact]
-    public async Task A_first_answer_without_an_end_is_refused()
+    public async Task An_unterminated_handshake_reply_is_refused()
     {
         using var replica = await DataNode.StartAsync();
         using var master = new HostileMaster();

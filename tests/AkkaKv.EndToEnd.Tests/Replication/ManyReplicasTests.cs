@@ -9,7 +9,7 @@ namespace AkkaKv.EndToEnd.Tests.Replication;
 public sealed class ManyReplicasTests
 {
     [RequiresProgram("redis-server")]
-    public async Task A_fleet_shares_snapshots_while_clients_write()
+    public async Task Several_replicas_share_snapshots_while_clients_write()
     {
         await using var master = await InProcessNode.StartAsync("akkakv.replication.full-sync-delay=1s", "akkakv.replication.full-sync-replicas=4");
         await master.WriteAsync(1, 5000);
@@ -31,7 +31,7 @@ public sealed class ManyReplicasTests
     }
 
     [Fact]
-    public async Task The_first_replica_waits_as_long_as_is_configured()
+    public async Task The_first_replica_waits_for_the_configured_full_sync_delay()
     {
         await using var master = await InProcessNode.StartAsync("akkakv.replication.full-sync-delay=1h");
         await using var replica = await InProcessNode.StartAsync();

@@ -16,7 +16,7 @@ public sealed class MixedLoadTests
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
-    public async Task From_redis_through_ours_and_redis_to_ours(int seed)
+    public async Task Writes_replicate_along_a_Redis_AkkaKv_Redis_AkkaKv_chain(int seed)
     {
         using var first = await RedisReplicationServer.StartAsync("--enable-debug-command", "yes");
         await using var second = await InProcessNode.StartAsync();
@@ -27,7 +27,7 @@ public sealed class MixedLoadTests
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
-    public async Task From_ours_through_redis_and_ours_to_redis(int seed)
+    public async Task Writes_replicate_along_an_AkkaKv_Redis_AkkaKv_Redis_chain(int seed)
     {
         await using var first = await InProcessNode.StartAsync();
         using var second = await RedisReplicationServer.StartAsync("--enable-debug-command", "yes");
@@ -37,7 +37,7 @@ public sealed class MixedLoadTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task A_redis_behind_one_of_ours_that_is_promoted_under_load_continues_where_it_stopped()
+    public async Task A_Redis_replica_of_an_AkkaKv_node_that_is_promoted_under_load_resynchronises_partially()
     {
         await using var master = await InProcessNode.StartAsync();
         await using var promoted = await InProcessNode.StartAsync();

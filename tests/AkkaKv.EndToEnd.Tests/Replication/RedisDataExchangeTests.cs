@@ -22,7 +22,7 @@ public sealed class RedisDataExchangeTests
     [RequiresProgramTheory(ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
     [InlineData(ReferenceServer.Redis88Server)]
     [InlineData(ReferenceServer.ValkeyServer)]
-    public async Task We_end_with_the_data_of_our_master(string server)
+    public async Task An_AkkaKv_replica_gets_the_data_of_a_Redis_or_Valkey_master(string server)
     {
         using var master = new ReferenceRedisServer(ReferenceServer.Of(server));
         await using var ours = await InProcessNode.StartAsync();
@@ -34,7 +34,7 @@ public sealed class RedisDataExchangeTests
     [InlineData(ReferenceServer.Redis70Server)]
     [InlineData(ReferenceServer.Redis88Server)]
     [InlineData(ReferenceServer.ValkeyServer)]
-    public async Task Our_replica_ends_with_our_data(string server)
+    public async Task A_Redis_or_Valkey_replica_gets_the_data_of_an_AkkaKv_master(string server)
     {
         await using var ours = await InProcessNode.StartAsync();
         using var replica = new ReferenceRedisServer(ReferenceServer.Of(server));
@@ -47,7 +47,7 @@ public sealed class RedisDataExchangeTests
     [InlineData(ReferenceServer.Redis88Server, "no")]
     [InlineData(ReferenceServer.ValkeyServer, "yes")]
     [InlineData(ReferenceServer.ValkeyServer, "no")]
-    public async Task We_load_their_files(string server, string preamble)
+    public async Task AkkaKv_loads_Redis_and_Valkey_files(string server, string preamble)
     {
         using var theirs = new TestDirectory();
         using var peer = new ReferenceRedisServer(
@@ -79,7 +79,7 @@ public sealed class RedisDataExchangeTests
     [InlineData(ReferenceServer.Redis70Server, ReceiverFormatSupport.Redis70)]
     [InlineData(ReferenceServer.Redis88Server, ReceiverFormatSupport.Redis88)]
     [InlineData(ReferenceServer.ValkeyServer, ReceiverFormatSupport.Valkey9)]
-    public async Task They_load_our_files(string server, ReceiverFormatSupport dialect)
+    public async Task Redis_and_Valkey_load_AkkaKv_files(string server, ReceiverFormatSupport dialect)
     {
         var peer = ReferenceServer.Of(server);
         await using var ours = await InProcessNode.StartAsync(AppendOnly);

@@ -7,7 +7,7 @@ namespace AkkaKv.EndToEnd.Tests.Replication;
 public sealed class RedisInteropTests
 {
     [RequiresProgram("redis-server")]
-    public async Task We_follow_a_redis_through_a_full_resynchronisation_and_its_stream()
+    public async Task AkkaKv_follows_a_Redis_master_through_a_full_resynchronisation_and_its_stream()
     {
         using var redis = await RedisReplicationServer.StartAsync();
         await using var ours = await InProcessNode.StartAsync();
@@ -56,7 +56,7 @@ public sealed class RedisInteropTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task We_continue_where_we_stopped_when_the_link_to_a_redis_is_cut()
+    public async Task AkkaKv_resynchronises_partially_when_the_link_to_a_Redis_master_is_cut()
     {
         using var redis = await RedisReplicationServer.StartAsync();
         await using var ours = await InProcessNode.StartAsync();
@@ -75,7 +75,7 @@ public sealed class RedisInteropTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task A_chain_of_redis_and_ours_has_one_history()
+    public async Task A_chain_of_Redis_and_AkkaKv_nodes_has_one_history()
     {
         using var first = await RedisReplicationServer.StartAsync();
         await using var second = await InProcessNode.StartAsync();
@@ -92,7 +92,7 @@ public sealed class RedisInteropTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task When_we_are_promoted_redis_replicas_and_the_old_master_continue_with_us()
+    public async Task Redis_replicas_and_the_old_master_resynchronise_partially_from_a_promoted_AkkaKv_node()
     {
         using var master = await RedisReplicationServer.StartAsync();
         using var sibling = await RedisReplicationServer.StartAsync();
@@ -115,7 +115,7 @@ public sealed class RedisInteropTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task We_continue_with_a_redis_that_was_promoted()
+    public async Task AkkaKv_resynchronises_partially_from_a_promoted_Redis_replica()
     {
         using var master = await RedisReplicationServer.StartAsync();
         using var sibling = await RedisReplicationServer.StartAsync();

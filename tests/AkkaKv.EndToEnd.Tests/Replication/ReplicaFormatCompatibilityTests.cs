@@ -133,7 +133,7 @@ public sealed class ReplicaFormatCompatibilityTests
     }
 
     [RequiresProgram(ReferenceServer.Redis88Server)]
-    public async Task A_Redis_that_comes_by_TLS_is_asked_by_TLS()
+    public async Task A_Redis_replica_that_connects_over_TLS_is_probed_over_TLS()
     {
         using var authority = new TestCertificateAuthority();
         var tlsPort = FreePorts.One();
@@ -146,7 +146,7 @@ public sealed class ReplicaFormatCompatibilityTests
     }
 
     [RequiresProgram(ReferenceServer.Redis88Server)]
-    public async Task A_library_for_Valkey_does_not_go_to_Redis()
+    public async Task A_Valkey_only_function_library_is_not_replicated_to_Redis()
     {
         await using var master = await InProcessNode.StartAsync();
         using var client = new RawConnection(master.Port);
@@ -195,7 +195,7 @@ public sealed class ReplicaFormatCompatibilityTests
     }
 
     [RequiresProgram(ReferenceServer.Redis88Server)]
-    public async Task A_replica_that_meets_an_unsupported_type_keeps_its_data_until_it_is_told_to_try_again()
+    public async Task A_replica_that_receives_an_unsupported_type_keeps_its_data_until_REPLICAOF_is_repeated()
     {
         using var master = new ReferenceRedisServer(ReferenceServer.Redis88);
         using var client = master.Connect();

@@ -95,7 +95,7 @@ public sealed class ReplicationSettingsTests
     }
 
     [Fact]
-    public async Task The_size_of_the_backlog_and_its_end_are_obeyed_at_run_time()
+    public async Task Changes_to_the_backlog_size_and_TTL_apply_at_run_time()
     {
         await using var master = await InProcessNode.StartAsync("akkakv.replication.ping-period=1s");
         await using (var replica = await InProcessNode.StartAsync())
@@ -114,7 +114,7 @@ public sealed class ReplicationSettingsTests
     }
 
     [Fact]
-    public async Task A_changed_announcement_applies_when_the_replica_next_connects()
+    public async Task A_changed_announced_address_applies_when_the_replica_next_connects()
     {
         await using var master = await InProcessNode.StartAsync();
         await using var replica = await InProcessNode.StartAsync();

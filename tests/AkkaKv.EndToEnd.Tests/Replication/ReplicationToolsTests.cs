@@ -20,7 +20,7 @@ public sealed class ReplicationToolsTests
     }
 
     [RequiresProgram("redis-cli", "redis-check-rdb", "redis-server")]
-    public async Task Redis_cli_takes_the_functions_alone()
+    public async Task Redis_cli_fetches_an_RDB_with_only_the_functions()
     {
         await using var ours = await InProcessNode.StartAsync();
         await ours.WriteAsync(1, 100);

@@ -13,7 +13,7 @@ public sealed class StopWithReplicasTests
     [Theory]
     [InlineData("TERM")]
     [InlineData("SHUTDOWN")]
-    public async Task It_ends_when_the_replica_has_everything(string how)
+    public async Task A_stopping_master_exits_when_its_replica_has_caught_up(string how)
     {
         // The shutdown timeout is longer than the test waits, so the master must exit because the replica has acknowledged everything.
         using DataNode master = await DataNode.StartAsync("akkakv.parameters.shutdown-timeout=1000");

@@ -9,7 +9,7 @@ public sealed class MixedRedisSentinelQuorumTests
     [InlineData(2, 1, false)]
     [InlineData(1, 2, true)]
     [InlineData(0, 3, true)]
-    public async Task A_killed_master_is_replaced_by_one_that_all_sentinels_name_and_that_the_others_follow(int ours, int redis, bool overOurNodes) =>
+    public async Task A_killed_master_is_replaced_and_all_sentinels_and_replicas_agree_on_the_new_one(int ours, int redis, bool overOurNodes) =>
         await AssertReplacedAsync(ours, redis, overOurNodes);
 
     [RequiresProgramTheory("redis-server", "redis-sentinel")]
@@ -22,7 +22,7 @@ public sealed class MixedRedisSentinelQuorumTests
     [RequiresProgramTheory("redis-server", "redis-sentinel")]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_failover_by_hand_at_either_kind_is_followed_by_the_other(bool askOurs)
+    public async Task A_manual_failover_at_an_AkkaKv_or_Redis_sentinel_is_adopted_by_the_other_kind(bool askOurs)
     {
         using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: true);
         await using var group = await SentinelGroup.StartAsync(servers.MasterPort, replicas: 2, ours: 2, redis: 1);
@@ -33,7 +33,7 @@ public sealed class MixedRedisSentinelQuorumTests
     }
 
     [RequiresProgram("redis-server", "redis-sentinel")]
-    public async Task Sentinels_that_need_a_password_meet_all_the_same()
+    public async Task Sentinels_that_require_a_password_still_discover_each_other()
     {
         using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: false, count: 2);
         await using var group = await SentinelGroup.StartAsync(servers.MasterPort, replicas: 1, ours: 1, redis: 1, password: "sesame");

@@ -52,7 +52,7 @@ public sealed class SentinelCrashTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_client_whose_monitor_fails_gets_an_error_and_goes_on_with_the_new_one()
+    public async Task A_client_whose_monitor_fails_gets_an_error_and_is_then_served_by_the_new_monitor()
     {
         using var client = await RespConnection.OpenAsync(_port);
         await client.SendRawAsync("SHUTDOWN\r\nSENTINEL MASTER mymaster\r\nSENTINEL MASTER mymaster\r\n");
@@ -62,7 +62,7 @@ public sealed class SentinelCrashTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_simulated_failure_ends_the_process_of_its_machine_with_the_code_of_Redis()
+    public async Task A_simulated_failure_exits_the_process_with_the_same_code_as_Redis()
     {
         _sentinel.Tell(new CrashProcess());
 

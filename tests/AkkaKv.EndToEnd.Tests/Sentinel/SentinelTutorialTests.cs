@@ -12,7 +12,7 @@ public sealed class SentinelTutorialTests
     [Theory]
     [InlineData("slaveof", "slave-priority")]
     [InlineData("replicaof", "replica-priority")]
-    public async Task Replication_by_hand_from_a_pair_to_a_new_master(string follow, string priority)
+    public async Task Replication_is_set_up_and_switched_to_a_new_master_manually(string follow, string priority)
     {
         using var one = await DataNode.StartAsync();
         using var two = await DataNode.StartAsync();
@@ -113,7 +113,7 @@ public sealed class SentinelTutorialTests
     }
 
     [Fact]
-    public async Task A_replica_is_chosen_by_the_priorities_that_were_set_and_the_failover_asked_for()
+    public async Task A_manual_failover_chooses_a_replica_by_the_configured_priorities()
     {
         using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: true);
         await using var group = await SentinelGroup.StartAsync(

@@ -46,7 +46,7 @@ public sealed class SentinelsMonitoringRedisTests
     }
 
     [RequiresProgram("redis-server")]
-    public async Task A_stopped_master_is_replaced_after_its_silence()
+    public async Task A_frozen_master_is_replaced_when_it_stops_answering()
     {
         await using var trio = await SentinelTrio.StartAsync();
         trio.Server(trio.BasePort).Signal("STOP");

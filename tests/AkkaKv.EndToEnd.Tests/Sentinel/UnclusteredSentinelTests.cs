@@ -6,7 +6,7 @@ namespace AkkaKv.EndToEnd.Tests.Sentinel;
 public sealed class UnclusteredSentinelTests
 {
     [Fact]
-    public async Task Three_of_ours_that_know_only_the_master_find_each_other_replace_it_and_remember_their_peers()
+    public async Task Three_sentinels_that_know_only_the_master_find_each_other_replace_it_and_remember_their_peers()
     {
         using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: true);
         using var sentinels = new StandaloneSentinelProcesses(servers.MasterPort, ours: 3, redis: 0);
@@ -61,7 +61,7 @@ public sealed class UnclusteredSentinelTests
     [RequiresProgramTheory("redis-server", "redis-sentinel")]
     [InlineData(2, 1)]
     [InlineData(1, 2)]
-    public async Task Ours_and_redis_sentinels_find_each_other_and_each_kind_can_lead(int ours, int redis)
+    public async Task AkkaKv_and_Redis_sentinels_discover_each_other_and_either_can_run_a_failover(int ours, int redis)
     {
         using var servers = await MonitoredMasterAndReplicas.StartAsync(areOurs: true);
         using var sentinels = new StandaloneSentinelProcesses(servers.MasterPort, ours, redis);

@@ -23,7 +23,7 @@ public sealed class AssignedNodeNotificationTests : IDisposable
     }
 
     [Fact]
-    public async Task Systemd_is_not_told_of_a_stop_when_a_node_is_assigned_to_a_shard()
+    public async Task Systemd_gets_no_stop_notification_when_a_node_is_assigned_to_a_shard()
     {
         if (!OperatingSystem.IsLinux())
         {

@@ -11,7 +11,7 @@ namespace AkkaKv.EndToEnd.Tests.Shards;
 public sealed class ClusterClientTests(ShardedClusterFixture shared)
 {
     [RequiresProgram("redis-cli")]
-    public async Task Redis_cli_finds_everything_in_order()
+    public async Task Redis_cli_cluster_check_passes()
     {
         (int code, string output) = await TestProcess.RunAsync("redis-cli", "--cluster", "check", $"127.0.0.1:{shared.SeedPorts.First()}");
         Assert.True(code == 0, output);
@@ -86,7 +86,7 @@ public sealed class ClusterClientTests(ShardedClusterFixture shared)
     }
 
     [RequiresProgram("redis-cli")]
-    public async Task The_time_limit_that_redis_cli_sets_is_that_of_all_sentinels()
+    public async Task Redis_cli_set_timeout_sets_down_after_on_all_sentinels()
     {
         (int code, string output) = await TestProcess.RunAsync("redis-cli", "--cluster", "set-timeout", $"127.0.0.1:{shared.SeedPorts.First()}", "12345");
         Assert.True(code == 0 && output.Contains("6 OK, 0 ERR", StringComparison.Ordinal), output);
@@ -104,14 +104,14 @@ public sealed class ClusterClientTests(ShardedClusterFixture shared)
     [NodeTheory]
     [InlineData("ioredis")]
     [InlineData("node-redis")]
-    public async Task Node_libraries_count_on_while_masters_change(string library)
+    public async Task Node_libraries_keep_incrementing_through_failovers(string library)
     {
         using TestProcess client = NodeJsScripts.Start("cluster.mjs", [library, .. shared.SeedPorts.Cast<object>()]);
         await CountThroughFailoversAsync(client);
     }
 
     [RequiresPython("redis.cluster")]
-    public async Task Redis_py_counts_on_while_masters_change()
+    public async Task Redis_py_keeps_incrementing_through_failovers()
     {
         string script = Path.Combine(NodeJsScripts.ScriptFolder!, "..", "clients-at-work", "cluster.py");
         using TestProcess client = TestProcess.Start(RequiresPythonAttribute.Program, [script, .. shared.SeedPorts.Select(port => $"{port}")]);
@@ -119,7 +119,7 @@ public sealed class ClusterClientTests(ShardedClusterFixture shared)
     }
 
     [Fact]
-    public async Task StackExchange_Redis_counts_on_while_masters_change()
+    public async Task StackExchange_Redis_keeps_incrementing_through_failovers()
     {
         string seeds = string.Join(',', shared.SeedPorts.Select(port => $"127.0.0.1:{port}"));
         using ConnectionMultiplexer connection = await ConnectionMultiplexer.ConnectAsync($"{seeds},connectTimeout=10000");

@@ -28,7 +28,7 @@ public sealed class ClusterIdentityTests : IDisposable
     }
 
     [Fact]
-    public async Task Nodes_take_no_orders_and_no_data_from_another_cluster_unless_an_operator_says_so()
+    public async Task Nodes_reject_commands_and_data_from_another_cluster_unless_an_operator_allows_it()
     {
         string[] other = ["cluster.secret=the other cluster's secret"];
         StartSentinel(Sentinel, Watching(1));

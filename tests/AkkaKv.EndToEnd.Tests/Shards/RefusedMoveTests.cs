@@ -66,7 +66,7 @@ public sealed class RefusedMoveTests(ShardedClusterFixture shared) : IAsyncLifet
     [Theory]
     [InlineData("right", "NOPERM")]
     [InlineData("wrong", "WRONGPASS")]
-    public async Task A_resharding_tool_is_told_when_the_target_refuses_the_source(string password, string error)
+    public async Task A_resharding_tool_gets_an_error_when_the_target_refuses_the_source(string password, string error)
     {
         await OkAsync(_target, "ACL", "SETUSER", "mover", "on", ">right", "+psync", "+replconf", "+ping");
         await OkAsync(_source, "CONFIG", "SET", "masteruser", "mover", "masterauth", password);
@@ -104,7 +104,7 @@ public sealed class RefusedMoveTests(ShardedClusterFixture shared) : IAsyncLifet
     }
 
     [Fact]
-    public async Task SETSLOT_STABLE_keeps_one_slot_and_the_others_of_its_move_go_on()
+    public async Task SETSLOT_STABLE_cancels_the_move_of_one_slot_and_the_other_slots_still_move()
     {
         using (RespConnection source = await RespConnection.OpenAsync(_source))
         {

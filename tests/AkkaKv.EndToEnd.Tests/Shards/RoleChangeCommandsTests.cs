@@ -16,7 +16,7 @@ public sealed class RoleChangeCommandsTests(ShardedClusterFixture shared)
     }
 
     [Fact]
-    public async Task Nothing_of_another_shard_is_loaded()
+    public async Task A_replica_loads_no_data_from_another_shard()
     {
         int master = await shared.MasterPortAsync("shard1");
         int replica = await ReplicaPortAsync("shard1");

@@ -9,7 +9,7 @@ public sealed class ShardedDatabaseAclTests(ShardedClusterFixture shared)
     private const string Refused = "NOPERM No permissions to access database";
 
     [Fact]
-    public async Task Every_shard_keeps_the_user_in_its_database()
+    public async Task Every_shard_restricts_the_user_to_its_allowed_database()
     {
         int port = shared.Cluster.RouterPort;
         Assert.Equal("OK", (await RespConnection.OnceAsync(port, "ACL", "SETUSER", "ninth", "on", ">pw", "~*", "+@all", "db=9")).Text);

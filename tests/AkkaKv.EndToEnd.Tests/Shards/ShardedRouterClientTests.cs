@@ -18,7 +18,7 @@ public sealed class ShardedRouterClientTests(ShardedClusterFixture shared)
     public Task Node_redis_works(int resp) => NodeJsScripts.RunAsync("node-redis.mjs", shared.Cluster.RouterPort, $"node-redis-{resp}", resp);
 
     [RequiresNodeJsFact]
-    public Task The_client_side_cache_of_node_redis_hears_of_changes_in_every_shard() =>
+    public Task The_client_side_cache_of_node_redis_gets_invalidations_from_every_shard() =>
         NodeJsScripts.RunAsync("node-redis-cache.mjs", shared.Cluster.RouterPort, "cached");
 
     [RequiresNodeJsFact]

@@ -58,7 +58,7 @@ public sealed class SharedConnectionsTests(ShardedClusterFixture shared)
     }
 
     [Fact]
-    public async Task Every_write_is_done_once_while_a_master_gives_its_role_away()
+    public async Task Every_write_is_executed_once_during_a_handover()
     {
         string[] keys = ["once:b", "once:c", "once:a", "once:hello"];
         var isOver = false;
@@ -140,7 +140,7 @@ public sealed class SharedConnectionsTests(ShardedClusterFixture shared)
     }
 
     [Fact]
-    public async Task A_client_keeps_its_name_and_its_protocol_while_it_shares()
+    public async Task A_client_keeps_its_name_and_its_protocol_on_a_shared_connection()
     {
         using RespConnection client = await OpenSharingAsync("b", "HELLO", "3", "SETNAME", "named");
         using RespConnection other = await OpenSharingAsync("b");

@@ -41,7 +41,7 @@ public sealed class CertificateLoginTests : IDisposable
     }
 
     [Fact]
-    public async Task A_sentinel_does_the_same()
+    public async Task A_sentinel_also_logs_clients_in_by_certificate()
     {
         using TestProcess sentinel = TestProcess.AkkaKv("valkey-sentinel", Conf("sentinel", _port, "requirepass x"));
         await AssertLoginsAsync();

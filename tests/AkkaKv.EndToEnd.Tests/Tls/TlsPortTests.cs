@@ -36,7 +36,7 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
     [Theory]
     [InlineData(SslProtocols.Tls12)]
     [InlineData(SslProtocols.Tls13)]
-    public async Task Both_versions_are_spoken(SslProtocols version)
+    public async Task Both_TLS_versions_are_supported(SslProtocols version)
     {
         var client = node.Known();
         client.EnabledSslProtocols = version;
@@ -144,7 +144,7 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
     }
 
     [Fact]
-    public async Task A_handshake_that_never_ends_is_ended()
+    public async Task An_unfinished_handshake_times_out()
     {
         var clock = Stopwatch.StartNew();
         using var silent = await RespConnection.OpenAsync(node.Port);
@@ -182,7 +182,7 @@ public sealed class TlsPortTests(TlsNode node) : IClassFixture<TlsNode>
     }
 
     [RequiresProgram("redis-cli")]
-    public async Task Redis_cli_uses_it()
+    public async Task Redis_cli_connects_to_the_TLS_port()
     {
         var (code,
             output) = await TestProcess.RunAsync("redis-cli", ["-h", "localhost", "-p", $"{node.Port}", .. node.Authority.RedisCli, "INCR", "tls:counter"]);

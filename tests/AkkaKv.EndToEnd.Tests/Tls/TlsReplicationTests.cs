@@ -84,7 +84,7 @@ public sealed class TlsReplicationTests : IDisposable
     }
 
     [Fact]
-    public async Task Names_are_verified_when_that_is_asked_for()
+    public async Task Host_names_are_verified_when_verify_names_is_on()
     {
         var (certFile, keyFile) = _authority.Issue("elsewhere", host: "elsewhere.example");
         await using var master = await InProcessNode.StartAsync(

@@ -99,7 +99,7 @@ public sealed class TlsSettingsTests : IDisposable
     [InlineData("akkakv.tls.protocols=SSLv3", "akkakv.tls.protocols: Invalid tls-protocols specified")]
     [InlineData("akkakv.tls.ciphers=HIGH:!aNULL", "akkakv.tls.ciphers: 'HIGH' is not the name of a cipher")]
     [InlineData("akkakv.tls.auth-clients=sometimes", "akkakv.tls.auth-clients: expected one of yes, no, optional, found 'sometimes'")]
-    public async Task A_wrong_setting_ends_the_start_and_is_named(string set, string expected)
+    public async Task An_invalid_setting_fails_startup_with_an_error_that_names_it(string set, string expected)
     {
         using var directory = new TestDirectory();
         using var process = TestProcess.AkkaKv([

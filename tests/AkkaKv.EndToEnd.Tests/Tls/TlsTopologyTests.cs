@@ -47,7 +47,7 @@ public sealed class TlsTopologyTests
     }
 
     [Fact]
-    public async Task Busy_clients_of_two_shards_count_right()
+    public async Task Busy_clients_of_two_shards_get_correct_counter_values()
     {
         using var directory = new TestDirectory();
         var basePort = FreePorts.Block(160);

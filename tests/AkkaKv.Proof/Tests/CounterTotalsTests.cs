@@ -22,10 +22,10 @@ public sealed class CounterTotalsTests
         Assert.Contains("only 1", Assert.Single(CounterTotalsChecker.Violations(Key, [Increment("1", 0, 1)], 2, [])).What);
 
     [Fact]
-    public void Two_increments_that_one_master_answered_alike_are_found() =>
+    public void Two_increments_with_the_same_reply_from_one_master_are_found() =>
         Assert.Contains("were answered 1", Assert.Single(CounterTotalsChecker.Violations(Key, [Increment("1", 0, 1), Increment("1", 2, 3)], 2, [])).What);
 
     [Fact]
-    public void A_later_master_that_lost_an_increment_may_answer_as_the_earlier_one_did() => Assert.Empty(CounterTotalsChecker.Violations(
+    public void A_new_master_that_lost_an_increment_may_repeat_a_reply_of_the_old_one() => Assert.Empty(CounterTotalsChecker.Violations(
         Key, [Increment("1", 0, 1), Increment("2", 10, 11), Increment("2", 30, 31)], 2, [Replaced(5, 20)]));
 }

@@ -17,7 +17,7 @@ public sealed class CutOffMasterTests
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
-    public async Task A_master_that_is_cut_off_takes_no_write_once_its_successor_does_and_comes_back_as_a_replica_with_all_that_one_acknowledged()
+    public async Task A_partitioned_master_takes_no_write_once_its_successor_does_and_rejoins_as_a_caught_up_replica()
     {
         string directory = Directory.CreateTempSubdirectory("akkakv-cut-").FullName;
         var options = new SoakOptions(TimeSpan.Zero, 0, Replicas: 2, Sentinels: 3, Links: true, [], 0, 0, "", directory);

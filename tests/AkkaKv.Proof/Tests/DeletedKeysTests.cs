@@ -30,6 +30,6 @@ public sealed class DeletedKeysTests
         Assert.Empty(DeletedKeysChecker.Violations([Write("a", 0, 1), Delete(10, 11)], TheKey, [Replaced(5, 20)]));
 
     [Fact]
-    public void A_deletion_of_unknown_outcome_says_nothing() =>
+    public void A_deletion_of_unknown_outcome_causes_no_violation() =>
         Assert.Empty(DeletedKeysChecker.Violations([Write("a", 0, 1), Delete(4, 5, OperationOutcome.Unknown)], TheKey, []));
 }

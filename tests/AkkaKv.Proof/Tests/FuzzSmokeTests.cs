@@ -39,7 +39,7 @@ public sealed class FuzzSmokeTests
     }
 
     [Fact]
-    public void Every_target_has_a_slice_here() => Assert.Equal(
+    public void Every_fuzz_target_has_a_smoke_test() => Assert.Equal(
         FuzzTargets.Names.Order(),
         typeof(FuzzSmokeTests).GetMethod(nameof(A_fixed_number_of_inputs_finds_nothing))!
             .GetCustomAttributes(typeof(InlineDataAttribute), false).Cast<InlineDataAttribute>().SelectMany(data => data.GetData(null!))

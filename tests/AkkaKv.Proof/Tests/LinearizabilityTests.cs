@@ -76,7 +76,7 @@ public sealed class LinearizabilityTests
     }
 
     [Fact]
-    public void A_search_without_end_is_given_up()
+    public void A_search_that_exceeds_its_step_limit_is_undecided()
     {
         RecordedClientOperation[] unknown = [.. Enumerable.Range(0, 40).Select(i => Increment(null, i, i + 1, OperationOutcome.Unknown)),
             Increment("50", 100, 101)];

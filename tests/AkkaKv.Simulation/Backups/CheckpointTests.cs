@@ -12,7 +12,7 @@ public sealed class CheckpointTests(ITestOutputHelper output) : BackupTestBase(o
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_later_write_is_hidden_until_the_commit_the_end_of_the_connection_or_the_end_of_the_hold(bool hasQuorum)
+    public void A_write_after_a_checkpoint_is_hidden_until_the_commit_a_disconnect_or_the_hold_timeout(bool hasQuorum)
     {
         Start(hasQuorum ? new ClusterOptions { AppendFsync = "always" } : SingleServer);
         var master = Master;

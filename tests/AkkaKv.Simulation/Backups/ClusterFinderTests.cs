@@ -16,7 +16,7 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTestBas
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Every_node_sentinel_and_router_leads_to_the_masters(bool hasShards)
+    public void The_masters_are_found_through_any_node_sentinel_or_router(bool hasShards)
     {
         Start(Options(hasShards) with { HasPassword = true });
         foreach (var host in World.Hosts.Where(host => host.Process is not null))
@@ -107,7 +107,7 @@ public sealed class ClusterFinderTests(ITestOutputHelper output) : BackupTestBas
     }
 
     [Fact]
-    public void A_spare_leads_to_the_masters()
+    public void The_masters_are_found_through_a_spare()
     {
         Start(Sharded(1) with { Layout = DataNodeLayout.FoundShards });
         var spare = World.Hosts.First(host => host.HasData && host.Process is null);

@@ -98,7 +98,7 @@ public sealed class ClusterTargetTests(ITestOutputHelper output) : RestoreTarget
     }
 
     [Fact]
-    public void A_loss_excuses_errors_and_prevents_the_finish()
+    public void After_data_loss_command_errors_are_tolerated_and_the_target_cannot_be_finished()
     {
         Start(SingleServer);
         var target = Begin();

@@ -24,7 +24,7 @@ public sealed class CutoverTests(ITestOutputHelper output) : ClusterCopyTestBase
     }
 
     [Fact]
-    public void Users_that_the_source_repeats_after_a_snapshot_are_no_writes()
+    public void Users_that_the_source_resends_after_a_snapshot_do_not_count_as_writes()
     {
         StartBoth(new() { AppendFsync = null });
         Assert.Equal("OK", Ask(From, "ACL", "SETUSER", "reader", "on", ">secret", "~*", "+@read"));

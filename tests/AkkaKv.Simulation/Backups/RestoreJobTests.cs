@@ -16,7 +16,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(o
     private static readonly RestoreOptions MatchingUsers = new() { Match = "user:*"u8.ToArray(), Replaces = true };
 
     [Fact]
-    public void The_time_of_a_flush_restores_all_keys_or_the_matching_ones_into_other_shards()
+    public void A_restore_to_the_time_of_a_flush_writes_all_or_only_matching_keys_into_other_shards()
     {
         Start(SingleServer);
         var target = StartAnother(Sharded(2));
@@ -97,7 +97,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(o
     }
 
     [Fact]
-    public void A_restore_in_place_that_its_follower_has_archived_half_done_can_be_run_again()
+    public void An_interrupted_in_place_restore_can_be_rerun_after_the_follower_has_archived_its_partial_state()
     {
         Start(SingleServer);
         Call(Node(1), ["MSET", .. Enumerable.Range(0, 40_000).Select(number => $"{number}")]);

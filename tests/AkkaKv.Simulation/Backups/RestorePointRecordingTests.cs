@@ -8,7 +8,7 @@ namespace AkkaKv.Simulation.Backups;
 public sealed class RestorePointRecordingTests(ITestOutputHelper output) : BackupRecorderTestBase(output)
 {
     [Fact]
-    public void An_ordered_point_has_no_write_without_the_one_before_it_and_holds_are_rationed()
+    public void An_ordered_point_preserves_write_order_across_shards_and_holds_are_rate_limited()
     {
         Start(TwoMasters);
         DelayRequests(Node(2), 7);
@@ -26,7 +26,7 @@ public sealed class RestorePointRecordingTests(ITestOutputHelper output) : Backu
     }
 
     [Fact]
-    public void A_single_backup_from_too_far_away_advises_a_longer_pause_and_succeeds_with_it()
+    public void A_single_backup_over_a_slow_link_advises_a_longer_pause_and_succeeds_with_it()
     {
         Start(TwoMasters);
         DelayRequests(Node(2), 30);
@@ -148,7 +148,7 @@ public sealed class RestorePointRecordingTests(ITestOutputHelper output) : Backu
     }
 
     [Fact]
-    public void A_checkpoint_that_was_stuck_in_the_network_dates_no_later_write_or_flush()
+    public void A_checkpoint_delayed_in_the_network_does_not_backdate_a_later_write_or_flush()
     {
         Start(SingleServer);
         var follower = Follow();

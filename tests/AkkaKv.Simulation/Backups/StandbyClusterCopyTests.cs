@@ -99,7 +99,7 @@ public sealed class StandbyClusterCopyTests(ITestOutputHelper output) : ClusterC
     }
 
     [Fact]
-    public void Users_follow_and_those_of_the_target_stay()
+    public void User_changes_are_copied_and_the_target_keeps_its_own_users()
     {
         StartBoth();
         Ask(To, "ACL", "SETUSER", "local");

@@ -9,7 +9,7 @@ public sealed class AcceptedLossCheckerTests(ITestOutputHelper output) : Scripte
     private static readonly ClusterOptions InMemory = new() { AppendFsync = null };
 
     [Fact]
-    public void When_a_majority_has_lost_its_data_no_node_leads_until_an_operator_accepts_the_loss()
+    public void When_a_majority_has_lost_its_data_no_node_serves_as_master_until_an_operator_accepts_the_loss()
     {
         Start(InMemory);
         Assert.Equal("OK", Ask(Router, "SET", "key", "value"));

@@ -7,7 +7,7 @@ namespace AkkaKv.Simulation.Scripted;
 public sealed class ChangedPasswordTests(ITestOutputHelper output) : PasswordChangeTestBase(output)
 {
     [Fact]
-    public void A_masterauth_that_was_left_behind_shows_before_the_next_failover()
+    public void A_stale_masterauth_is_reported_in_INFO_before_the_next_failover()
     {
         Configure(Old);
         StartWithOldPassword(new() { Sentinels = 1 });

@@ -23,7 +23,7 @@ public sealed class ClusterAwaitingRestoreTests(ITestOutputHelper output) : Scri
     private readonly List<string> _settings = [];
 
     [Fact]
-    public void A_new_cluster_awaits_its_restore_until_it_is_told_otherwise_and_then_never_again()
+    public void A_new_cluster_awaits_its_restore_until_the_flag_is_cleared_and_it_stays_cleared()
     {
         _settings.Add(AwaitsRestore);
         Start(Small with { SentinelTuning = _settings });

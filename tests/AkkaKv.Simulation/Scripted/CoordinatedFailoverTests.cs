@@ -28,7 +28,7 @@ public sealed class CoordinatedFailoverTests(ITestOutputHelper output) : Scripte
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void A_client_of_the_router_reads_no_refusal_of_a_master_that_was_replaced_without_asking_it(bool hasQuorum)
+    public void A_router_client_sees_no_refusal_from_the_old_master_in_a_forced_failover(bool hasQuorum)
     {
         Start(new() { HasQuorum = hasQuorum });
         List<string> replies = [];

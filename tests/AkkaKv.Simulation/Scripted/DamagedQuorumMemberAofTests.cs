@@ -29,7 +29,7 @@ public sealed class DamagedQuorumMemberAofTests(ITestOutputHelper output) : Scri
     }
 
     [Fact]
-    public void Zeros_at_the_end_of_a_killed_members_file_are_damage_and_no_interrupted_write()
+    public void Zeros_at_the_end_of_a_killed_members_file_count_as_damage_not_as_an_interrupted_write()
     {
         Start(new());
         var replica = Replicas[0];

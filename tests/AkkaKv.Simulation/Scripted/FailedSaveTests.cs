@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Scripted;
 public sealed class FailedSaveTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Fact]
-    public void The_node_stops_refusing_when_its_disk_works_again()
+    public void The_node_accepts_writes_again_when_its_disk_recovers()
     {
         Start(new() { AppendFsync = null, DownAfterMs = 30_000, DataTuning = ["persistence.save=3600 1"] });
         var master = Master;

@@ -52,7 +52,7 @@ public sealed class ForeignNodeTests(ITestOutputHelper output) : ScriptedTestBas
     }
 
     [Fact]
-    public void It_gets_no_lease_at_its_start_or_when_the_former_process_is_removed_from_the_membership()
+    public void A_foreign_node_gets_no_lease_at_startup_or_when_the_former_process_is_removed_from_the_membership()
     {
         Start(new() { NodesPerShard = 1, HasQuorum = false });
         var node = Master;

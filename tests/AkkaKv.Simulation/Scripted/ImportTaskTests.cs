@@ -73,7 +73,7 @@ public sealed class ImportTaskTests(ITestOutputHelper output) : ScriptedTestBase
     }
 
     [Fact]
-    public void A_scan_through_the_router_finds_a_key_whose_slot_has_moved_to_a_shard_that_was_done()
+    public void A_scan_through_the_router_finds_a_key_whose_slot_has_moved_to_an_already_scanned_shard()
     {
         var (first, _) = StartWithKey(TwoNodes);
         AwaitReply("OK", Router, "SET", "foo", "1");

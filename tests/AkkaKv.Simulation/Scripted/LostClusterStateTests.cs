@@ -66,7 +66,7 @@ public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTe
     }
 
     [Fact]
-    public void Nodes_forget_a_failover_that_the_sentinel_has_lost_together_with_its_master()
+    public void Nodes_forget_a_failover_when_both_the_sentinel_state_and_the_promoted_master_are_lost()
     {
         Start(TwoShards with { NodesPerShard = 2 });
         var (first, second, bystander) = (Node(1), Node(2), Node(3));
@@ -103,7 +103,7 @@ public sealed class LostClusterStateTests(ITestOutputHelper output) : ScriptedTe
     }
 
     [Fact]
-    public void A_shard_that_begins_anew_is_not_mistaken_for_the_lost_one_that_had_failovers()
+    public void A_recreated_shard_is_not_mistaken_for_the_lost_one_that_had_failovers()
     {
         string[] settings = ["nodes-per-shard=2"];
         Launch(TwoShards with { Layout = DataNodeLayout.FoundShards, Shards = 1, NodesPerShard = 2, DataTuning = settings, SentinelTuning = settings });

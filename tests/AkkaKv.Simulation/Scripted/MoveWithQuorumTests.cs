@@ -52,7 +52,7 @@ public sealed class MoveWithQuorumTests(ITestOutputHelper output) : ScriptedTest
     }
 
     [Fact]
-    public void A_value_moves_that_is_larger_than_all_clients_of_the_target_may_be()
+    public void A_value_larger_than_maxmemory_clients_of_the_target_can_be_moved()
     {
         Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null });
         var (source, target) = (Node(1), Node(4));

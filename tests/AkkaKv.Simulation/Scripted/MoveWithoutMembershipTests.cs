@@ -8,7 +8,7 @@ namespace AkkaKv.Simulation.Scripted;
 public sealed class MoveWithoutMembershipTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     [Fact]
-    public void A_master_that_is_no_member_has_its_interrupted_move_cancelled_and_serves_the_slots()
+    public void A_master_outside_the_membership_has_its_interrupted_move_cancelled_and_serves_the_slots()
     {
         Start(new()
         {

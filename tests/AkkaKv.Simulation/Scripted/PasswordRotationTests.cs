@@ -64,7 +64,7 @@ public sealed class PasswordRotationTests(ITestOutputHelper output) : PasswordCh
     }
 
     [Fact]
-    public void A_deleted_user_that_is_made_anew_has_the_password_of_its_file()
+    public void A_deleted_user_that_is_recreated_gets_the_password_from_its_file()
     {
         ConfigureFile();
         StartWithOldPassword(OneNode);

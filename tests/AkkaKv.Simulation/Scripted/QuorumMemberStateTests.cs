@@ -45,7 +45,7 @@ public sealed class QuorumMemberStateTests(ITestOutputHelper output) : ScriptedT
     }
 
     [Fact]
-    public void Nodes_that_cannot_record_a_weaker_claim_acknowledge_nothing_until_they_can()
+    public void Nodes_that_cannot_record_reduced_durability_acknowledge_nothing_until_they_can()
     {
         Start(new() { AppendFsync = "always" });
         var (master, replicas) = (Master, Replicas);

@@ -40,7 +40,7 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTestBase(out
     }
 
     [Fact]
-    public void Members_are_changed_while_everything_runs_and_the_next_start_has_the_same()
+    public void Members_can_be_changed_at_run_time_and_the_change_survives_a_restart()
     {
         Start(new() { NodesPerShard = 4 });
         var (master, replicas) = (Master, Replicas);
@@ -69,7 +69,7 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTestBase(out
     }
 
     [Fact]
-    public void A_transaction_stays_one_when_the_reply_to_its_MULTI_is_held_with_an_unconfirmed_write()
+    public void A_transaction_stays_open_when_its_MULTI_reply_waits_behind_an_unconfirmed_write()
     {
         Start(new() { DownAfterMs = 10_000, DataTuning = ["replication.quorum.reply-timeout=1s"] });
         var (client, replicas, replies) = (Connect(Router), Replicas, new List<string?>());

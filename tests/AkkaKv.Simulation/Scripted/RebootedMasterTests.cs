@@ -20,7 +20,7 @@ public sealed class RebootedMasterTests(ITestOutputHelper output) : ScriptedTest
     }
 
     [Fact]
-    public void A_router_whose_greeting_was_never_answered_connects_again()
+    public void A_router_whose_handshake_was_never_answered_reconnects()
     {
         Start(new() { NodesPerShard = 1, Sentinels = 1, HasQuorum = false });
         Kill(Node(1));

@@ -12,7 +12,7 @@ public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTest
     private static readonly ClusterOptions TwoNodes = new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, NodesPerShard = 1, HasQuorum = false };
 
     [Fact]
-    public void It_fetches_the_users_also_if_it_reaches_the_other_shard_late()
+    public void A_restarted_shard_fetches_the_users_even_if_it_reaches_the_other_shard_late()
     {
         Start(TwoNodes);
         Assert.Equal("OK", Ask(Router, "ACL", "SETUSER", "worker", "on", ">secret", "+@all"));
@@ -29,7 +29,7 @@ public sealed class RestartedShardTests(ITestOutputHelper output) : ScriptedTest
     }
 
     [Fact]
-    public void A_client_that_it_lets_in_without_a_password_gets_nothing_from_the_other_shard()
+    public void A_client_admitted_by_a_shard_without_a_password_cannot_read_from_a_protected_shard()
     {
         Start(TwoNodes);
         Assert.Equal("OK", Ask(Router, "SET", "key", "protected"));

@@ -13,7 +13,7 @@ public sealed class RouterSessionRegressionTests(ITestOutputHelper output) : Ses
         Shards, "0: ACL SETUSER bob on nopass ~* &news +@all -incr | AUTH bob any | MULTI | EXEC", "0: SUBSCRIBE news | MULTI | GET {a}n0 | INCR {b}n0 | EXEC");
 
     [Fact]
-    public void A_script_is_unknown_directly_behind_SCRIPT_FLUSH() =>
+    public void A_script_is_unknown_immediately_after_SCRIPT_FLUSH() =>
         Play(OneMaster, "0: SCRIPT LOAD return(1)", "0: SCRIPT FLUSH | EVALSHA 930269f31393d0be681588b6ab08dccee7d6bb67 0");
 
     [Fact]
@@ -31,7 +31,7 @@ public sealed class RouterSessionRegressionTests(ITestOutputHelper output) : Ses
         "1: HELLO 3 | CLIENT TRACKING ON BCAST", "1: PING", "0: PING");
 
     [Fact]
-    public void A_handover_closes_no_subscriber_and_shows_no_replica() => PlayAgainAndAgain(
+    public void A_handover_disconnects_no_subscriber_and_HELLO_never_reports_a_replica() => PlayAgainAndAgain(
         OneMaster, ClusterDisturbance.Handovers, upheavals => upheavals.Repeat(100, upheavals.HandOver),
         "0: SUBSCRIBE news", "1: HELLO 3", "0: INCR n | INCR n | CLIENT GETNAME");
 

@@ -10,7 +10,7 @@ public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : Scripte
     private const string Defect = "An internal error occurred while handling";
 
     [Fact]
-    public void A_replica_connects_again_after_a_defect_at_its_link()
+    public void A_replica_reconnects_after_an_unexpected_exception_on_its_link()
     {
         Start(new ClusterOptions());
         var replica = Replicas[0];
@@ -25,7 +25,7 @@ public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : Scripte
     [Theory]
     [InlineData(SimulatedClusterTopology.DataPort)]
     [InlineData(SimulatedClusterTopology.RouterPort)]
-    public void A_process_keeps_its_port_and_its_clients_after_a_defect_at_a_new_client(int port)
+    public void A_process_keeps_its_port_and_its_clients_after_an_exception_on_a_new_connection(int port)
     {
         Start(new ClusterOptions());
         var host = port == SimulatedClusterTopology.DataPort ? Master : Router;

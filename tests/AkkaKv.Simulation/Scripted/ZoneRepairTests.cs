@@ -10,7 +10,7 @@ public sealed class ZoneRepairTests(ITestOutputHelper output) : ZoneTestBase(out
     [InlineData("aab", "bcc", true, "abc abc")]
     [InlineData("aab bcc", "", true, "abc abc")]
     [InlineData("aa", "b", false, "ab")]
-    public void Clients_notice_nothing_of_a_repair(string before, string added, bool hasQuorum, string after)
+    public void A_zone_repair_is_invisible_to_clients(string before, string added, bool hasQuorum, string after)
     {
         StartAs(before, hasQuorum);
         var size = World.Options.NodesPerShard;
@@ -37,9 +37,9 @@ public sealed class ZoneRepairTests(ITestOutputHelper output) : ZoneTestBase(out
     [InlineData("aaabb bcccc", "", true, "aabcc abbcc")]
     [InlineData("aaa bbb", "", false, "aab abb")]
     [InlineData("aaa bbc", "a", false, "aab abc")]
-    public void Other_layouts_are_repaired_and_then_stay(string before, string added, bool hasQuorum, string after)
+    public void Other_layouts_are_repaired_and_then_remain_stable(string before, string added, bool hasQuorum, string after)
     {
-        Clients_notice_nothing_of_a_repair(before, added, hasQuorum, after);
+        A_zone_repair_is_invisible_to_clients(before, added, hasQuorum, after);
         Repairs.Clear();
 
         World.Run(60_000);
@@ -84,7 +84,7 @@ public sealed class ZoneRepairTests(ITestOutputHelper output) : ZoneTestBase(out
     [Theory]
     [Trait("Suite", "Long")]
     [MemberData(nameof(Interruptions))]
-    public void An_exchange_survives_a_crash_after_any_of_its_orders(string victims, int orders)
+    public void A_node_swap_survives_a_crash_after_any_of_its_steps(string victims, int orders)
     {
         StartAs("aab bcc");
         SimulatedHost[] hosts = [.. World.Hosts.Where(host => victims.Split(' ').Contains(host.Name))];

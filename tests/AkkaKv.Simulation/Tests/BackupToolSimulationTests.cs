@@ -12,7 +12,7 @@ public sealed class BackupToolSimulationTests
     [InlineData(BackupSimulationOptions.Follow, 3013359, true)]
     [InlineData(BackupSimulationOptions.Create, 3010442, false)]
     [InlineData(BackupSimulationOptions.Copy, 3012896, false)]
-    public void A_tool_keeps_its_promises_through_random_faults(string job, ulong seed, bool isRepeated)
+    public void A_tool_violates_no_invariant_under_random_faults(string job, ulong seed, bool isRepeated)
     {
         var outcome = ClusterSimulationRun.Run(seed);
 

@@ -15,7 +15,7 @@ public sealed class ClusterTests
 
     [Theory]
     [MemberData(nameof(FormerFailures))]
-    public void A_cluster_keeps_its_promises_through_random_faults(ulong seed)
+    public void A_cluster_violates_no_invariant_under_random_faults(ulong seed)
     {
         var outcome = ClusterSimulationRun.Run(seed, TraceLevel.None);
 

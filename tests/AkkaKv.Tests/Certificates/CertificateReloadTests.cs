@@ -76,7 +76,7 @@ public sealed class CertificateReloadTests : IDisposable
     }
 
     [Fact]
-    public void A_key_waits_for_its_password_which_may_be_the_previous_one()
+    public void An_encrypted_key_is_loaded_once_the_current_or_previous_password_matches()
     {
         _process.Install(_authority.Issue("encrypted", "first-password"));
         _process.Write("password", "second-password\n");
@@ -103,7 +103,7 @@ public sealed class CertificateReloadTests : IDisposable
     }
 
     [Fact]
-    public void A_directory_of_authorities_is_watched_and_losing_the_own_one_is_a_warning()
+    public void A_CA_directory_is_watched_and_removing_the_CA_of_the_node_logs_a_warning()
     {
         using var other = new TestCertificateAuthority();
         _process.Tls.Change(_process.Files with { CaFile = "", CaDir = other.Folder });

@@ -32,7 +32,7 @@ public sealed class AofCommandTests : IDisposable
     }
 
     [Fact]
-    public void WAITAOF_waits_for_the_own_disk()
+    public void WAITAOF_waits_for_the_local_fsync()
     {
         _node.Server.Aof = new AofStatusInfo { IsEnabled = true, IsComplete = true, EndOffset = 100, FsyncedOffset = 100 };
         Assert.Equal("[(integer) 1, (integer) 0]", _node.Line("WAITAOF 1 0 0"));
@@ -49,7 +49,7 @@ public sealed class AofCommandTests : IDisposable
     }
 
     [Fact]
-    public void WAITAOF_waits_for_the_disks_of_replicas_and_answers_what_there_is_when_the_time_is_over()
+    public void WAITAOF_waits_for_replica_fsyncs_and_returns_the_current_counts_on_timeout()
     {
         _node.Line("SET key value");
         Assert.Empty(_node.Client.DoMany("WAITAOF", "0", "2", "1000"));
@@ -106,7 +106,7 @@ public sealed class AofCommandTests : IDisposable
     }
 
     [Fact]
-    public void PUBLISH_goes_to_replicas_and_to_no_file_but_its_SELECT_to_both()
+    public void PUBLISH_goes_only_to_replicas_but_its_SELECT_also_goes_to_the_AOF()
     {
         _node.Line("SELECT 3");
         _node.Line("PUBLISH channel message");

@@ -43,7 +43,7 @@ public sealed class BuiltInModuleTests : IDisposable
     }
 
     [Fact]
-    public void The_command_by_which_a_replica_is_asked_for_a_module_is_one_of_that_module() =>
+    public void The_command_used_to_probe_a_replica_for_a_module_belongs_to_that_module() =>
         Assert.All(BuiltInModule.All, module => Assert.Same(module, CommandTable.Default.Find(Encoding.ASCII.GetBytes(module.NewestCommand))?.Module));
 
     [Theory]
@@ -85,7 +85,7 @@ public sealed class BuiltInModuleTests : IDisposable
     }
 
     [Fact]
-    public void Scripts_get_the_shapes_of_the_protocol_that_they_have_chosen()
+    public void Scripts_get_the_reply_types_of_the_protocol_that_they_have_chosen()
     {
         _node.Line("TDIGEST.CREATE t");
         _node.Line("TDIGEST.ADD t 1.5");

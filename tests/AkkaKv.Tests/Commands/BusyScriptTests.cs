@@ -41,7 +41,7 @@ public sealed class BusyScriptTests : IDisposable
     }
 
     [Fact]
-    public void CLIENT_REPLY_SKIP_keeps_one_answer_back_and_no_more()
+    public void CLIENT_REPLY_SKIP_suppresses_exactly_one_reply()
     {
         TestClient client = _node.Connect();
         client.DoMany("CLIENT", "REPLY", "SKIP");

@@ -10,14 +10,14 @@ public sealed class ClientListTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void The_request_of_the_asking_client_counts_for_its_memory()
+    public void The_request_of_the_calling_client_counts_towards_its_memory()
     {
         Assert.Contains(" argv-mem=10 ", _node.Do("CLIENT", "LIST").Text);
         Assert.Contains(" argv-mem=10 ", _node.Do("CLIENT", "INFO").Text);
     }
 
     [Fact]
-    public void The_request_of_a_waiting_client_counts_for_its_memory()
+    public void The_request_of_a_blocked_client_counts_towards_its_memory()
     {
         TestClient waiting = _node.Connect();
         waiting.DoMany("BLPOP", "qqq", "0");

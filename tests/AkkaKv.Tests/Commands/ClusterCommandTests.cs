@@ -89,7 +89,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_shard_without_a_master_stops_the_others_only_if_that_is_wanted()
+    public void A_shard_without_a_master_stops_the_others_only_if_full_coverage_is_required()
     {
         _node.Engine.Settings.RequiresFullCoverage = false;
         _node.Engine.Cluster!.Learn(_node.Engine.Cluster.View.With(new Shard("b", 6, new ShardNode("10.0.0.2", 7002) { IsDown = true }, [])));
@@ -138,7 +138,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_master_gives_away_the_slots_that_have_its_memory_or_its_commands()
+    public void A_master_chooses_the_slots_to_move_by_memory_or_command_load()
     {
         // The keys "hello", "b" and "bar" are in the hash slots 866, 3300 and 5061.
         _node.Do("SET", "hello", new string('x', 400_000));
@@ -159,7 +159,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_node_that_is_never_to_be_promoted_says_so_to_the_sentinels()
+    public void A_replica_with_no_failover_set_reports_priority_zero()
     {
         _node.Replication.IsReplica = true;
         _node.Replication.Facts = _node.Replication.Facts with { Master = new MasterLinkInfo { Host = "10.0.0.9", Port = 7009, State = "connected" } };
@@ -183,7 +183,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_transaction_is_judged_by_all_its_keys()
+    public void The_slot_check_of_a_transaction_covers_all_its_keys()
     {
         _node.Line("MULTI");
         Assert.Equal("(error) MOVED 12182 10.0.0.3:7003", _node.Line("SET foo 1"));
@@ -196,7 +196,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_script_stays_with_the_slot_of_its_keys()
+    public void A_script_is_restricted_to_the_slot_of_its_keys()
     {
         Assert.Equal("(integer) 1", _node.Ask("EVAL", "return redis.call('INCR', KEYS[1])", "1", "hello"));
         Assert.Equal("(error) MOVED 12182 10.0.0.3:7003", _node.Ask("EVAL", "return 1", "1", "foo"));
@@ -231,7 +231,7 @@ public sealed class ClusterCommandTests : IDisposable
     }
 
     [Fact]
-    public void The_client_of_a_router_is_served_as_one_while_its_broken_connection_still_has_its_number()
+    public void A_router_client_is_treated_as_routed_even_while_its_broken_connection_still_has_its_id()
     {
         _node.Line("CLIENT ROUTED 77");
         TestClient again = _node.Connect();
@@ -306,7 +306,7 @@ public sealed class ClusterCommandTests : IDisposable
     [InlineData(true, true, "")]
     [InlineData(true, false, null)]
     [InlineData(false, true, null)]
-    public void REPLICATE_NO_ONE_takes_only_a_replica_of_an_arranged_cluster_out_of_its_shard(bool isArranged, bool isReplica, string? chosen)
+    public void REPLICATE_NO_ONE_works_only_on_a_replica_whose_shard_is_assigned_by_the_sentinels(bool isArranged, bool isReplica, string? chosen)
     {
         _node.Engine.Cluster = new ClusterState("a", Self) { IsAssignedBySentinels = isArranged };
         _node.Engine.Cluster.Learn(ClusterView.Unknown.With(SlotMap.Even(["a"])).With(new Shard("a", 0, Self, [])));

@@ -30,7 +30,7 @@ public sealed class ClusterInspectionTests : IDisposable
     [InlineData("SAFE", true, true)]
     [InlineData("SAFE FORCE", false, true)]
     [InlineData("FAILOVER", false, true)]
-    public void A_safe_shutdown_does_not_end_a_master_of_slots(string options, bool isReplica, bool ends)
+    public void A_safe_shutdown_does_not_stop_a_master_that_owns_slots(string options, bool isReplica, bool ends)
     {
         _node.Replication.IsReplica = isReplica;
         _node.Client.DoMany($"SHUTDOWN {options}".Split(' '));

@@ -28,7 +28,7 @@ public sealed class ClusterScanTests : IDisposable
     }
 
     [Fact]
-    public void Each_key_comes_once_and_each_shard_is_passed_once_however_its_slots_are_scattered()
+    public void Each_key_is_returned_once_and_each_shard_is_visited_once_even_with_scattered_slots()
     {
         Move(new SlotRange(100, 900), "c");
         Move(new SlotRange(7000, 8000), "a");

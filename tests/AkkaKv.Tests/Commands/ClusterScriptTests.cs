@@ -25,7 +25,7 @@ public sealed class ClusterScriptTests : IDisposable
         Assert.StartsWith(reply, _node.Ask("EVAL", script, "1", "hello"), StringComparison.Ordinal);
 
     [Fact]
-    public void A_routed_script_stays_with_one_slot()
+    public void A_routed_script_is_limited_to_one_slot()
     {
         _node.Line("CLIENT ROUTED 77");
         Assert.StartsWith(CrossSlot, _node.Ask("EVAL", TwoSlots, "0"), StringComparison.Ordinal);
@@ -53,7 +53,7 @@ public sealed class ClusterScriptTests : IDisposable
     [Theory]
     [InlineData("'SET', 'hello', 2")]
     [InlineData("'FLUSHALL'")]
-    public void A_script_with_a_key_of_another_slot_does_not_write_to_one_that_is_changing_its_shard(string call)
+    public void A_script_with_a_key_in_another_slot_cannot_write_to_a_slot_that_is_being_handed_over(string call)
     {
         _node.Engine.Slots.SetOwnMove(SlotMoveFixture.Move, 0);
         _node.Learn(SlotMoveFixture.Begun);
@@ -63,7 +63,7 @@ public sealed class ClusterScriptTests : IDisposable
     }
 
     [Fact]
-    public void A_replica_redirects_a_script_that_says_that_it_writes()
+    public void A_replica_redirects_a_script_whose_header_allows_writes()
     {
         _node.Follow();
         _node.Settle();

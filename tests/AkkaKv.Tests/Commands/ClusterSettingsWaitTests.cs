@@ -40,7 +40,7 @@ public sealed class ClusterSettingsWaitTests : IDisposable
     }
 
     [Fact]
-    public void A_client_that_came_in_without_the_clusters_password_is_disconnected()
+    public void A_client_that_connected_without_the_cluster_password_is_disconnected()
     {
         SetThroughRouter("ACL SETUSER default >secret");
         TestClient early = _new.Connect();

@@ -29,7 +29,7 @@ public sealed class CommandLogTests
     [Theory]
     [InlineData(RedisVersion.Redis70, 0)]
     [InlineData(RedisVersion.Redis88, 2)]
-    public void A_wait_that_ends_without_data_is_counted_once_and_logged_as_that_version_does(RedisVersion version, int entries)
+    public void A_wait_that_ends_without_data_is_counted_once_and_logged_as_in_the_selected_Redis_version(RedisVersion version, int entries)
     {
         using TestNode node = LoggingEverything(version);
         TestClient waiting = node.Connect();

@@ -17,7 +17,7 @@ public sealed class CommandTableTests
     [InlineData("zadd")]
     [InlineData("eval_ro")]
     [InlineData("restore-asking")]
-    public void A_name_is_found_in_any_case_and_with_no_other_change(string name)
+    public void Name_lookup_ignores_case_but_no_other_difference(string name)
     {
         for (int at = 0; at < name.Length; at++)
         {
@@ -72,7 +72,7 @@ public sealed class CommandTableTests
         + "(M | KM | FT | MI) | BYPOLYGON <num_vertices> <longitude> <latitude> ...) "
         + "[ASC | DESC] [COUNT <count> [ANY]] [WITHCOORD] [WITHDIST] [WITHHASH]")]
     [InlineData("client|setinfo", "(LIB-NAME <libname> | LIB-VER <libver>)")]
-    public void Arguments_are_shown_as_people_write_them(string name, string usage) =>
+    public void Arguments_are_shown_in_the_usual_syntax_notation(string name, string usage) =>
         Assert.Equal(usage, string.Join(' ', Table.FindServed(Encoding.ASCII.GetBytes(name))!.Arguments.Select(argument => argument.Usage)));
 
     [Theory]

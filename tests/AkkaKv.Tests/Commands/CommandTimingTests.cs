@@ -55,7 +55,7 @@ public sealed class CommandTimingTests : IDisposable
     [Theory]
     [InlineData(-Hour)]
     [InlineData(Hour)]
-    public void Idle_clients_are_disconnected_after_the_time_in_which_they_were_idle(int change)
+    public void A_clock_change_does_not_affect_the_idle_timeout_of_clients(int change)
     {
         TestClient idle = _node.Connect();
         _node.Line("CONFIG SET timeout 10");
@@ -68,7 +68,7 @@ public sealed class CommandTimingTests : IDisposable
     }
 
     [Fact]
-    public void Keys_expire_by_the_new_time()
+    public void Key_expiry_follows_a_clock_change()
     {
         _node.Line("SET a 1 EX 60");
         SetClock(Hour);

@@ -57,7 +57,7 @@ public sealed class ConfigCommandTests : IDisposable
     }
 
     [Fact]
-    public void CONFIG_SET_takes_the_old_and_the_new_name_of_a_parameter_and_the_last_one_holds()
+    public void CONFIG_SET_accepts_the_old_and_the_new_name_of_a_parameter_and_the_last_value_wins()
     {
         Assert.Equal("OK", _node.Line("CONFIG SET replica-priority 5 slave-priority 6"));
         Assert.Equal(6, _node.Settings.ReplicaPriority);

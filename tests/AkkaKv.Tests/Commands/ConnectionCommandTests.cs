@@ -96,7 +96,7 @@ public sealed class ConnectionCommandTests : IDisposable
     }
 
     [Fact]
-    public void QUIT_and_killing_oneself_close_after_the_reply()
+    public void QUIT_and_CLIENT_KILL_of_the_caller_close_the_connection_after_the_reply()
     {
         TestClient first = _node.Connect();
         Assert.Equal("OK", first.Line("QUIT"));
@@ -228,7 +228,7 @@ public sealed class ConnectionCommandTests : IDisposable
     [Theory]
     [InlineData("ALL")]
     [InlineData("WRITE")]
-    public void CLIENT_REPLY_SKIP_holds_for_a_command_that_a_pause_holds_back(string mode)
+    public void CLIENT_REPLY_SKIP_applies_to_a_command_delayed_by_a_pause(string mode)
     {
         TestClient client = _node.Connect();
         client.DoMany("CLIENT", "REPLY", "SKIP");
@@ -240,7 +240,7 @@ public sealed class ConnectionCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_monitor_sees_scripts_before_their_commands_and_EXEC_behind_its_transaction()
+    public void A_monitor_sees_scripts_before_their_commands_and_EXEC_after_its_transaction()
     {
         TestClient monitor = _node.Connect();
         monitor.Line("MONITOR");

@@ -84,7 +84,7 @@ public sealed class DemotedMasterClientsTests : IDisposable
     }
 
     [Fact]
-    public void The_client_of_a_router_keeps_its_number_and_gets_nothing_from_a_replica_that_a_master_should_give()
+    public void A_routed_client_keeps_its_id_and_gets_READONLY_from_a_replica_for_requests_that_need_a_master()
     {
         TestClient routed = _node.Connect();
         Assert.Equal("OK", routed.Line("CLIENT ROUTED 1099511627776"));

@@ -30,7 +30,7 @@ public sealed class FailoverCommandTests : IDisposable
     [InlineData("FAILOVER TO h abc", "ERR value is not an integer or out of range")]
     [InlineData("FAILOVER TIMEOUT x", "ERR value is not an integer or out of range")]
     [InlineData("FAILOVER TIMEOUT 0", "ERR FAILOVER timeout must be greater than 0")]
-    public void Wrong_options_are_refused_in_the_words_of_redis(string request, string expected)
+    public void Invalid_options_are_refused_with_the_error_messages_of_Redis(string request, string expected)
     {
         Assert.Equal($"(error) {expected}", _node.Line(request));
         Assert.Null(_node.Replication.FailoverRequested);

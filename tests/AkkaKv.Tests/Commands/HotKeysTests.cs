@@ -46,7 +46,7 @@ public sealed class HotKeysTests : IDisposable
     }
 
     [Fact]
-    public void A_sample_counts_some_commands_for_their_keys_and_all_in_the_total()
+    public void Sampling_counts_only_some_commands_per_key_but_all_in_the_total()
     {
         _node.Line("HOTKEYS START METRICS 1 NET SAMPLE 10");
         for (int i = 0; i < 1000; i++)

@@ -35,7 +35,7 @@ public sealed class ImportModeTests : IDisposable
     [InlineData("BITFIELD k GET u8 0")]
     [InlineData("GETEX k")]
     [InlineData("HGETEX k FIELDS 1 f")]
-    public void The_reading_form_of_a_write_command_leaves_an_expired_key(string line)
+    public void The_read_only_form_of_a_write_command_does_not_delete_an_expired_key(string line)
     {
         Assert.Equal(_node.Line(line.Replace(" k", " missing", StringComparison.Ordinal)), _node.Line(line));
         Assert.Empty(_node.Propagated);
@@ -70,7 +70,7 @@ public sealed class ImportModeTests : IDisposable
     }
 
     [Fact]
-    public void An_idempotent_entry_of_the_source_is_added_as_that_of_any_client()
+    public void An_idempotent_XADD_from_the_source_is_deduplicated_as_for_any_client()
     {
         string id = _source.Line("XADD s IDMP producer one * f v");
 

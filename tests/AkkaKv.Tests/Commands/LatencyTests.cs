@@ -10,7 +10,7 @@ public sealed class LatencyTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void A_histogram_knows_its_percentiles_to_about_six_percent()
+    public void Histogram_percentiles_are_accurate_to_about_six_percent()
     {
         var histogram = new LatencyHistogram();
         for (var microseconds = 1; microseconds <= 1000; microseconds++)
@@ -26,7 +26,7 @@ public sealed class LatencyTests : IDisposable
     }
 
     [Fact]
-    public void Cumulative_counts_grow_with_the_marks_of_redis_and_end_with_all()
+    public void Cumulative_counts_use_the_bucket_bounds_of_Redis_and_end_with_the_total()
     {
         var histogram = new LatencyHistogram();
         foreach (var nanoseconds in new long[] { 1, 900, 1_500, 30_000, 500_000, 5_000_000_000 })

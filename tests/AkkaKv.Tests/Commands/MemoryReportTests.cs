@@ -98,7 +98,7 @@ public sealed class MemoryReportTests : IDisposable
     }
 
     [Fact]
-    public void MEMORY_PURGE_gives_free_pages_back_and_they_go_by_themselves_in_time()
+    public void Free_pages_are_released_by_MEMORY_PURGE_or_automatically_after_a_while()
     {
         for (int round = 0; round < 2; round++)
         {
@@ -180,7 +180,7 @@ public sealed class MemoryReportTests : IDisposable
     }
 
     [Fact]
-    public void Connections_count_with_their_buffers_clients_and_replicas_apart()
+    public void Connection_memory_is_reported_separately_for_clients_and_replicas()
     {
         long one = InfoField("mem_clients_normal");
         Assert.True(one > 0);
@@ -195,7 +195,8 @@ public sealed class MemoryReportTests : IDisposable
     [InlineData(0, 3000, 1000, 2000)]
     [InlineData(1, 3000, 1000, 2000)]
     [InlineData(1, 700, 700, 0)]
-    public void The_backlog_has_its_size_of_the_replication_buffer_and_lagging_replicas_the_rest(int replicas, long buffer, long backlog, long excess)
+    public void The_replication_buffer_counts_as_backlog_up_to_the_backlog_size_and_as_replica_memory_beyond_it(
+        int replicas, long buffer, long backlog, long excess)
     {
         _node.Replication.Facts = new ReplicationStatusInfo
         {
@@ -211,7 +212,7 @@ public sealed class MemoryReportTests : IDisposable
     }
 
     [Fact]
-    public void The_fixed_cost_of_a_connection_in_CLIENT_LIST_is_what_the_heap_gives_for_a_session()
+    public void The_fixed_cost_of_a_connection_in_CLIENT_LIST_is_close_to_the_heap_allocation_of_a_session()
     {
         const int count = 1000;
         TestClient host = _node.Connect();
@@ -291,7 +292,7 @@ public sealed class MemoryReportTests : IDisposable
     }
 
     [Fact]
-    public void A_search_for_expired_keys_that_has_not_time_enough_is_counted()
+    public void An_active_expiry_cycle_that_reaches_its_time_limit_is_counted()
     {
         for (int i = 0; i < 1000; i++)
         {
@@ -310,7 +311,7 @@ public sealed class MemoryReportTests : IDisposable
     [Theory]
     [InlineData(65, 65)]
     [InlineData(64, 0)]
-    public void Scripts_that_are_flushed_in_the_background_count_when_they_are_many(int scripts, int counted)
+    public void Scripts_flushed_in_the_background_count_as_lazily_freed_only_if_there_are_many(int scripts, int counted)
     {
         for (int i = 0; i < scripts; i++)
         {
@@ -327,7 +328,7 @@ public sealed class MemoryReportTests : IDisposable
     [InlineData("SADD", 64, 0)]
     [InlineData("HSET", 65, 0)]
     [InlineData("HSET", 600, 1)]
-    public void Unlinked_values_of_many_elements_count_as_freed_when_they_are(string command, int elements, int counted)
+    public void Large_unlinked_values_count_as_pending_until_they_are_freed(string command, int elements, int counted)
     {
         for (int i = 0; i < elements; i++)
         {

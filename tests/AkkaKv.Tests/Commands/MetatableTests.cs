@@ -14,7 +14,7 @@ public sealed class MetatableTests : IDisposable
     [InlineData("local t = setmetatable({1,2,3}, {__len = function() return 1 end}) return {table.remove(t), #t, table.getn(t)}",
         "[(integer) 3, (integer) 2, (integer) 2]")]
     [InlineData("local x; return {#x, '__len'}", "(error) ERR user_script:1: attempt to get length of local 'x' (a nil value) script: ")]
-    public void The_length_of_a_table_is_its_own(string script, string expected) => Answers(expected, script);
+    public void The_length_of_a_table_ignores_the_len_metamethod(string script, string expected) => Answers(expected, script);
 
     [Theory]
     [InlineData(
@@ -23,7 +23,7 @@ public sealed class MetatableTests : IDisposable
     [InlineData("return table.concat(setmetatable({1, 2}, {__index = function() return 'x' end}), ',')", "\"1,2\"")]
     [InlineData("local t = setmetatable({}, {__newindex = function() end}) table.insert(t, 5) table.insert(t, 1, 4) return t", "[(integer) 4, (integer) 5]")]
     [InlineData("local t = setmetatable({3, 2, 1}, {__newindex = function() end}) table.sort(t) return t", "[(integer) 1, (integer) 2, (integer) 3]")]
-    public void The_library_sees_the_elements_that_a_table_has_itself(string script, string expected) => Answers(expected, script);
+    public void Library_functions_use_raw_table_access_and_ignore_metamethods(string script, string expected) => Answers(expected, script);
 
     [Theory]
     [InlineData("a <= b", "\"true\"")]
@@ -39,7 +39,7 @@ public sealed class MetatableTests : IDisposable
             + $"m) return tostring({comparison})");
 
     [Fact]
-    public void Tables_are_equal_only_by_a_function_that_both_have()
+    public void The_eq_metamethod_applies_only_if_both_tables_have_the_same_one()
     {
         const string tables = "local f = function() return true end local g = function() return true end "
             + "local a, b, c = setmetatable({}, {__eq = f}), setmetatable({}, {__eq = f}), setmetatable({}, {__eq = g}) ";

@@ -39,7 +39,7 @@ public sealed class PortablePropagationTests : IDisposable
     [InlineData(ExpiringField, "HINCRBY h g 1", "HINCRBY h g 1")]
     [InlineData(DeletedEntry, "XSETID s 3 MAXDELETEDID 2", "MULTI;XSETID s 5-0 MAXDELETEDID 2-0;XSETID s 3 MAXDELETEDID 2;EXEC")]
     [InlineData(DeletedEntry, "XSETID s 5", "XSETID s 5")]
-    public void Only_the_odd_case_is_propagated_in_another_form(string before, string requests, string expected)
+    public void Only_edge_cases_are_rewritten_for_propagation(string before, string requests, string expected)
     {
         Run(before);
         Assert.Equal(expected, Run(requests));

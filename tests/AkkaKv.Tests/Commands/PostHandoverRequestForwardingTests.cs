@@ -69,7 +69,7 @@ public sealed class PostHandoverRequestForwardingTests : IDisposable
     }
 
     [Fact]
-    public void Clients_of_the_master_go_on_through_it_until_they_are_idle()
+    public void A_demoted_master_forwards_the_requests_of_its_clients_until_they_are_idle()
     {
         TestClient busy = _node.Connect();
         TestClient idle = _node.Connect();
@@ -176,7 +176,7 @@ public sealed class PostHandoverRequestForwardingTests : IDisposable
     [InlineData("node-redis")]
     [InlineData("ioredis(jobs)")]
     [InlineData("go-redis(,go1.24)")]
-    public void A_library_that_repeats_by_itself_is_disconnected_before_anything_is_executed(string library)
+    public void A_client_whose_library_retries_automatically_is_disconnected_before_anything_is_executed(string library)
     {
         TestClient client = _node.Connect();
         client.DoMany("CLIENT", "SETINFO", "LIB-NAME", library);

@@ -55,7 +55,7 @@ public sealed class PubSubTests : IDisposable
     }
 
     [Fact]
-    public void Shard_channels_are_apart_from_plain_ones()
+    public void Shard_channels_are_separate_from_plain_channels()
     {
         Listener("SSUBSCRIBE a");
         Assert.Equal("(integer) 0", _node.Line("PUBLISH a x"));
@@ -77,7 +77,7 @@ public sealed class PubSubTests : IDisposable
     }
 
     [Fact]
-    public void A_RESP3_listener_gets_pushes_and_goes_on_with_commands()
+    public void A_RESP3_subscriber_gets_pushes_and_can_still_run_commands()
     {
         _listener.Line("HELLO 3");
         Assert.Equal([">[\"subscribe\", \"a\", (integer) 1]"], Listener("SUBSCRIBE a"));
@@ -101,7 +101,7 @@ public sealed class PubSubTests : IDisposable
     }
 
     [Fact]
-    public void A_connection_that_ends_listens_no_longer()
+    public void A_closed_connection_loses_its_subscriptions()
     {
         Listener("SUBSCRIBE a");
         Listener("PSUBSCRIBE b*");

@@ -93,7 +93,7 @@ public sealed class Redis8CommandPropagationTests : IDisposable
     [Theory]
     [InlineData(RedisVersion.Redis70, "SET s 2 PXAT 1")]
     [InlineData(RedisVersion.Redis88, "DEL s")]
-    public void Only_Redis_7_stores_a_string_whose_time_has_passed(RedisVersion version, string expected)
+    public void Only_Redis_7_stores_a_string_whose_expiry_is_in_the_past(RedisVersion version, string expected)
     {
         Prepare();
         _node.Settings.RedisVersion = version;
@@ -109,7 +109,7 @@ public sealed class Redis8CommandPropagationTests : IDisposable
     }
 
     [Fact]
-    public void Each_key_of_MSETEX_needs_a_permission_and_no_value_does()
+    public void MSETEX_checks_key_permissions_for_each_key_but_not_for_values()
     {
         _node.Line("ACL SETUSER writer on nopass +@all %W~a*");
         _node.Line("AUTH writer any");
@@ -134,7 +134,7 @@ public sealed class Redis8CommandPropagationTests : IDisposable
     [InlineData("g$lshzxetdKEn", "AKEn", "g$lshzxetdnKE")]
     [InlineData("VITScomnEKah", "haKEmnocSTIV", "hanocKEmSTIV")]
     [InlineData("KAo", "AKo", "AoK")]
-    public void The_letters_of_events_are_shown_in_the_order_of_the_version(string letters, string asRedis7, string asRedis8)
+    public void Keyspace_event_flags_are_shown_in_the_order_of_the_selected_Redis_version(string letters, string asRedis7, string asRedis8)
     {
         _node.Line("CONFIG SET notify-keyspace-events " + letters);
         Assert.Equal(asRedis7, Setting.NotifyKeyspaceEvents.Show(_node.Settings));

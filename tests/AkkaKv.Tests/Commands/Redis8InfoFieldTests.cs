@@ -32,7 +32,7 @@ public sealed class Redis8InfoFieldTests
     [Theory]
     [InlineData(RedisVersion.Redis70, "", 6)]
     [InlineData(RedisVersion.Redis88, ",subexpiry=0", 4)]
-    public void The_figures_of_a_database_have_the_form_of_the_version(RedisVersion version, string more, int items)
+    public void Database_statistics_have_the_format_of_the_selected_Redis_version(RedisVersion version, string more, int items)
     {
         using TestNode node = new(new ServerSettings { RedisVersion = version });
         node.Line("SET a 1");

@@ -56,7 +56,7 @@ public sealed class ReplicaCommandTests : IDisposable
     }
 
     [Fact]
-    public void DEBUG_SET_ACTIVE_EXPIRE_switches_the_search_off()
+    public void DEBUG_SET_ACTIVE_EXPIRE_turns_active_expiry_off_and_on()
     {
         Put("a", _node.NowMs + 100);
         Assert.Equal("OK", _node.Line("DEBUG SET-ACTIVE-EXPIRE 0"));
@@ -68,7 +68,7 @@ public sealed class ReplicaCommandTests : IDisposable
     }
 
     [Fact]
-    public void Expired_keys_that_SCAN_meets_vanish_one_by_one_but_together_in_a_transaction()
+    public void Deletions_of_expired_keys_found_by_SCAN_are_wrapped_in_MULTI_only_inside_a_transaction()
     {
         Put("a", _node.NowMs + 1);
         Put("b", _node.NowMs + 1);
@@ -133,7 +133,7 @@ public sealed class ReplicaCommandTests : IDisposable
     }
 
     [Fact]
-    public void The_other_gates_answer_with_their_own_errors()
+    public void Too_few_replicas_loading_and_stale_data_each_have_their_own_error()
     {
         _node.Settings.MinReplicasToWrite = 1;
         Assert.Equal("(error) NOREPLICAS Not enough good replicas to write.", _node.Line("FLUSHALL"));

@@ -81,6 +81,6 @@ public sealed class ScriptHeaderTests : IDisposable
     [InlineData(@"-XY", "ERR XY")]
     [InlineData(@"foo\0bar baz", "ERR foo")]
     [InlineData("", "ERR ")]
-    public void The_code_of_an_error_that_a_script_makes_ends_with_a_blank(string text, string expected) =>
+    public void The_error_code_in_a_script_error_reply_ends_at_a_space(string text, string expected) =>
         Assert.Equal(expected, _node.Do("EVAL", $"return redis.error_reply('{text}')", "0").Text);
 }

@@ -39,7 +39,7 @@ public sealed class ScriptingTests : IDisposable
     }
 
     [Fact]
-    public void A_script_inside_a_transaction_belongs_to_its_group()
+    public void A_script_inside_a_transaction_is_propagated_as_part_of_that_transaction()
     {
         _node.Do("MULTI");
         _node.Do("EVAL", "redis.call('set', 'a', 1) redis.call('set', 'b', 2)", "0");
@@ -61,7 +61,7 @@ public sealed class ScriptingTests : IDisposable
     }
 
     [Fact]
-    public void A_selected_database_is_the_scripts_own()
+    public void SELECT_in_a_script_does_not_affect_the_calling_client()
     {
         _node.Do("EVAL", "redis.call('select', 3) redis.call('set', 'a', 'three')", "0");
         Assert.Equal(0, _node.Client.Session.DatabaseIndex);
@@ -132,7 +132,7 @@ public sealed class ScriptingTests : IDisposable
         Assert.Equal("(error) ERR Error compiling script (new function): user_script:1: unexpected symbol", _node.Ask("EVAL", "\0", "0"));
 
     [Fact]
-    public void A_zero_byte_ends_the_errors_and_states_that_a_script_answers()
+    public void A_zero_byte_truncates_the_error_and_status_replies_of_a_script()
     {
         Assert.Equal("(error) ERR a", _node.Ask("EVAL", "return {err='ERR a\\0b'}", "0"));
         Assert.Equal("a", _node.Ask("EVAL", "return {ok='a\\0b'}", "0"));

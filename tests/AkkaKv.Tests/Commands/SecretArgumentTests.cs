@@ -32,7 +32,7 @@ public sealed class SecretArgumentTests : IDisposable
     }
 
     [Fact]
-    public void Keys_of_MIGRATE_may_be_called_like_its_options()
+    public void MIGRATE_keys_named_like_its_options_are_not_hidden()
     {
         _node.Line("CONFIG SET slowlog-log-slower-than 0");
         _node.Ask("MIGRATE", "127.0.0.1", "1", "", "0", "10", "AUTH", "secret", "KEYS", "auth", "b");

@@ -78,7 +78,7 @@ public sealed class SharedScriptsTests : IDisposable
     }
 
     [Fact]
-    public void While_the_master_hands_over_a_script_waits_for_the_next_one()
+    public void During_a_handover_SCRIPT_LOAD_waits_for_the_next_master()
     {
         _node.Engine.Pause.IsForFailover = true;
         Assert.Empty(_routed.DoMany("SCRIPT", "LOAD", "return 1"));

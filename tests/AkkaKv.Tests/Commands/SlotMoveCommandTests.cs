@@ -101,7 +101,7 @@ public sealed class SlotMoveCommandTests : IDisposable
     }
 
     [Fact]
-    public void Keys_of_a_move_that_broke_off_are_removed()
+    public void Keys_of_an_interrupted_move_are_removed()
     {
         Learn(_target, First.Begin(Move)!);
         _target.Line("SET foo 1");

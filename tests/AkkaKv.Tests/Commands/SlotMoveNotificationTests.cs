@@ -27,7 +27,7 @@ public sealed class SlotMoveNotificationTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void Slots_that_move_are_announced_and_named_with_their_new_node()
+    public void Clients_are_notified_when_a_slot_move_starts_and_of_the_new_owner_when_it_completes()
     {
         Assert.Equal("OK", _client.Line("CLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type internal-ip"));
         Learn(First.Begin(Move)!);
@@ -37,7 +37,7 @@ public sealed class SlotMoveNotificationTests : IDisposable
     }
 
     [Fact]
-    public void A_move_that_is_given_up_ends_where_it_began()
+    public void A_cancelled_move_is_reported_with_the_source_as_the_new_owner()
     {
         _client.Line("CLIENT MAINT_NOTIFICATIONS ON");
         Learn(First.Begin(Move)!);
@@ -47,7 +47,7 @@ public sealed class SlotMoveNotificationTests : IDisposable
     }
 
     [Fact]
-    public void Slots_that_move_one_by_one_are_named_together()
+    public void Slots_that_move_one_by_one_are_batched_into_one_notification()
     {
         _client.Line("CLIENT MAINT_NOTIFICATIONS ON");
         SlotMap map = First;
@@ -65,7 +65,7 @@ public sealed class SlotMoveNotificationTests : IDisposable
     }
 
     [Fact]
-    public void A_master_that_has_given_its_role_away_names_the_next_one()
+    public void A_demoted_master_notifies_its_clients_of_the_new_master()
     {
         _client.Line("CLIENT MAINT_NOTIFICATIONS ON");
         Learn(First, new Shard("a", 4, Replica, [Self]));
@@ -114,7 +114,7 @@ public sealed class SlotMoveNotificationTests : IDisposable
     [InlineData("CLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type", "ERR syntax error")]
     [InlineData("CLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type nowhere",
         "ERR the endpoint type is one of internal-ip, external-ip, internal-fqdn, external-fqdn and none")]
-    public void Nonsense_is_refused(string request, string error) => Assert.Equal($"(error) {error}", _client.Line(request));
+    public void Invalid_arguments_are_refused(string request, string error) => Assert.Equal($"(error) {error}", _client.Line(request));
 
     [Fact]
     public void With_RESP2_there_are_no_notices() =>

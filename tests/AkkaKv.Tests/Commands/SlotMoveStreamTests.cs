@@ -52,7 +52,7 @@ public sealed class SlotMoveStreamTests : IDisposable
     }
 
     [Fact]
-    public void Short_strings_go_together_and_each_arrives_in_its_database()
+    public void Short_strings_are_batched_and_each_arrives_in_its_database()
     {
         foreach (int database in (int[])[5, 0])
         {
@@ -71,7 +71,7 @@ public sealed class SlotMoveStreamTests : IDisposable
     }
 
     [Fact]
-    public void Fields_of_a_large_hash_expire_when_they_did_before()
+    public void Fields_of_a_large_hash_keep_their_expiry_times()
     {
         for (int i = 0; i < 2000; i++)
         {

@@ -40,7 +40,7 @@ public sealed class SlotStatsTests : IDisposable
     }
 
     [Fact]
-    public void A_slot_that_comes_back_begins_at_zero()
+    public void The_statistics_of_a_slot_that_moves_back_start_at_zero()
     {
         Enable("net");
         _node.Line("GET hello");

@@ -162,7 +162,7 @@ public sealed class TransactionTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_had_expired_before_WATCH_may_vanish()
+    public void Removing_a_key_that_had_expired_before_WATCH_does_not_abort_EXEC()
     {
         Put("a", "1", _node.NowMs - 100);
         _node.Line("WATCH a");
@@ -191,7 +191,7 @@ public sealed class TransactionTests : IDisposable
     }
 
     [Fact]
-    public void SELECT_inside_a_transaction_holds_for_the_commands_behind_it_and_is_propagated()
+    public void SELECT_inside_a_transaction_applies_to_the_commands_after_it_and_is_propagated()
     {
         _node.Line("MULTI");
         _node.Line("FLUSHDB");

@@ -47,7 +47,7 @@ public sealed class FencedCommandTests : IDisposable
     }
 
     [Fact]
-    public void While_the_lease_may_come_writes_wait_for_it()
+    public void Writes_wait_while_the_lease_is_pending()
     {
         _node.Engine.Pause.AwaitsLease = true;
         TestClient writer = _node.Connect();
@@ -61,7 +61,7 @@ public sealed class FencedCommandTests : IDisposable
     }
 
     [Fact]
-    public void Writes_that_waited_for_the_lease_in_vain_are_refused()
+    public void Waiting_writes_are_refused_if_the_lease_is_not_granted()
     {
         _node.Engine.Pause.AwaitsLease = true;
         TestClient writer = _node.Connect();

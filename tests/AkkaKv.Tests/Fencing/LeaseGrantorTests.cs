@@ -10,7 +10,7 @@ public class LeaseGrantorTests
     private static readonly HostPort Replica = new("127.0.0.1", 7002);
 
     [Fact]
-    public void The_master_gets_a_lease_that_is_over_when_its_silence_counts_as_down()
+    public void The_master_gets_a_lease_that_expires_before_it_can_be_marked_down()
     {
         var probe = new MonitorTestDriver().Connect();
 
@@ -90,7 +90,7 @@ public class LeaseGrantorTests
     }
 
     [Fact]
-    public void A_connection_that_was_refused_before_the_process_was_there_proves_nothing_about_it()
+    public void A_refused_connection_attempt_from_before_the_process_started_does_not_prove_it_dead()
     {
         var probe = new MonitorTestDriver(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered()).Connect();
         Ask(probe, "a", MonitorTestDriver.Master);
@@ -154,7 +154,7 @@ public class LeaseGrantorTests
     }
 
     [Fact]
-    public void While_another_node_is_being_made_the_master_only_the_process_that_had_the_lease_keeps_it()
+    public void While_another_node_is_being_promoted_only_the_current_lease_holder_keeps_the_lease()
     {
         var probe = new MonitorTestDriver(quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), Remembered());
         probe.Connect();
@@ -173,7 +173,7 @@ public class LeaseGrantorTests
     }
 
     [Fact]
-    public void A_sentinel_that_does_not_know_the_end_of_an_election_may_have_promised_itself_to_the_winner()
+    public void A_sentinel_that_does_not_know_the_result_of_an_election_assumes_that_the_winner_has_its_lease()
     {
         var probe = new MonitorTestDriver(
             voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered() with { CurrentEpoch = 4, Leader = "s2", LeaderEpoch = 4 });
@@ -185,7 +185,7 @@ public class LeaseGrantorTests
     }
 
     [Fact]
-    public void A_sentinel_that_restarts_may_have_promised_itself_to_the_master_and_gives_a_successor_nothing_until_that_is_over()
+    public void A_restarted_sentinel_grants_a_successor_no_lease_until_any_lease_of_the_old_master_has_expired()
     {
         var probe = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2", "s3"), restored: Remembered());
         probe.Connect();

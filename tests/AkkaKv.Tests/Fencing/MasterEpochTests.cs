@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Fencing;
 public sealed class MasterEpochTests
 {
     [Fact]
-    public void Each_number_is_given_once()
+    public void Each_epoch_is_granted_only_once()
     {
         MasterEpoch given = MasterEpoch.None.After(Ask("a", 3));
         Assert.True(given.Allows(Ask("a", 3)));
@@ -18,7 +18,7 @@ public sealed class MasterEpochTests
     }
 
     [Fact]
-    public void A_master_without_a_number_is_allowed_until_clients_were_answered_by_a_quorum()
+    public void A_master_without_an_epoch_is_allowed_until_writes_were_acknowledged_with_a_quorum()
     {
         MasterEpoch given = MasterEpoch.None.After(Ask("a", 1));
         Assert.True(given.Allows(Ask("b", 0)));
@@ -26,7 +26,7 @@ public sealed class MasterEpochTests
     }
 
     [Fact]
-    public void A_newer_master_does_not_erase_the_record_that_clients_were_answered()
+    public void A_newer_master_does_not_erase_the_record_that_writes_were_acknowledged()
     {
         MasterEpoch established = MasterEpoch.None.After(Ask("a", 1) with { Establishes = true });
         MasterEpoch heard = MasterEpoch.None.After(Ask("b", 2));
@@ -36,7 +36,7 @@ public sealed class MasterEpochTests
     }
 
     [Fact]
-    public void An_accepted_loss_makes_every_sentinel_forget_that_clients_were_answered()
+    public void Accepted_data_loss_makes_every_sentinel_forget_that_writes_were_acknowledged()
     {
         MasterEpoch established = MasterEpoch.None.After(Ask("a", 1) with { Establishes = true });
         MasterEpoch afterLoss = established.AfterLoss();

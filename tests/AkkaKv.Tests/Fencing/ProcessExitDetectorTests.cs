@@ -66,7 +66,7 @@ public sealed class ProcessExitDetectorTests : IProcessLivenessBeacons
     }
 
     [Fact]
-    public void A_late_request_of_the_ended_process_binds_the_sentinel_no_more()
+    public void A_late_request_from_the_exited_process_gets_no_lease()
     {
         _probe.Feed(new LeaseMessageArrived(Request));
         _state = ProcessLiveness.Absent;

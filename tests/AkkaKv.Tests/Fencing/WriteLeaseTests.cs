@@ -19,7 +19,7 @@ public class WriteLeaseTests
     }
 
     [Fact]
-    public void The_lease_ends_with_the_majority_of_grants_and_not_with_the_last_one()
+    public void The_lease_ends_when_a_majority_of_grants_has_expired_and_not_with_the_last_grant()
     {
         Grant("s1", askedAt: 0, now: 5);
         Grant("s2", askedAt: 250, now: 255);
@@ -50,7 +50,7 @@ public class WriteLeaseTests
     }
 
     [Fact]
-    public void With_shards_a_majority_promises_itself_once_more_before_the_first_write()
+    public void With_shards_a_majority_must_grant_the_lease_a_second_time_before_the_first_write()
     {
         foreach (var sentinel in (string[])["s1", "s2"])
         {
@@ -79,7 +79,7 @@ public class WriteLeaseTests
     }
 
     [Fact]
-    public void Writes_are_refused_only_after_the_sentinels_were_asked_in_vain_for_a_while()
+    public void Writes_are_refused_only_after_lease_requests_have_gone_unanswered_for_a_while()
     {
         _lease.Ask(0);
         Grant("s1", askedAt: 0, now: 5);

@@ -116,7 +116,7 @@ public sealed class ClusterHealthDiagnosisTests
     [InlineData(100, 10)]
     [InlineData(995, 5)]
     [InlineData(2_000, 0)]
-    public void An_older_or_newer_INFO_of_the_replica_invents_no_lag(long ownOffset, long lag)
+    public void An_older_or_newer_INFO_of_the_replica_causes_no_false_lag(long ownOffset, long lag)
     {
         var cluster = new ClusterFactsBuilder().Info(0, "master_repl_offset:1000|slave0:ip=n1,port=6379,state=online,offset=990,lag=0")
             .Info(1, $"slave_repl_offset:{ownOffset}");
@@ -133,7 +133,7 @@ public sealed class ClusterHealthDiagnosisTests
         Assert.Equal(3, Assert.Single(FailElections(new ClusterFactsBuilder()).Diagnose().Failovers).Count);
 
     [Fact]
-    public void The_command_for_lost_data_only_shows_the_plan_at_a_living_sentinel() =>
+    public void The_suggested_command_for_data_loss_is_a_dry_run_on_a_live_sentinel() =>
         Assert.Equal("redis-cli -h s1 -p 26379 sentinel accept-data-loss shard1 dryrun",
             LoseWrites(new ClusterFactsBuilder().KillSentinels(0)).Diagnose().Problems[0].Command);
 
@@ -145,7 +145,7 @@ public sealed class ClusterHealthDiagnosisTests
     [Theory]
     [InlineData(0, "replication.quorum.nodes")]
     [InlineData(3, "akkakv cluster plan")]
-    public void The_advice_for_a_quorum_of_two_depends_on_who_chooses_its_nodes(int nodesPerShard, string advice)
+    public void The_advice_for_a_quorum_of_two_depends_on_whether_the_sentinels_assign_its_nodes(int nodesPerShard, string advice)
     {
         var cluster = new ClusterFactsBuilder().Info(0, "quorum_standing:epoch=1,whole=1,name=n0:6379,members=n0:6379 n1:6379")
             .Views(view => view with { NodesPerShard = nodesPerShard });

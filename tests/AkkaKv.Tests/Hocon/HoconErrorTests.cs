@@ -39,7 +39,7 @@ public class HoconErrorTests
     [InlineData("a = ${b}, b = ${c}, c = ${a}")]
     [InlineData("a = { b = ${a} }")]
     [InlineData("c = ${a.x}, a = ${b} { x = 1 }, b = ${a}")]
-    public void A_value_that_is_made_of_itself_is_an_error_that_says_so(string text) =>
+    public void A_value_that_refers_to_itself_is_reported_as_a_self_reference(string text) =>
         Assert.EndsWith("${a} refers to itself.", Assert.Throws<HoconException>(() => HoconParser.Parse(text)).Message);
 
     [Fact]

@@ -221,7 +221,7 @@ public class HoconTests
     }
 
     [Fact]
-    public void A_substitution_of_a_field_that_found_nothing_finds_nothing()
+    public void A_field_set_by_an_unresolved_optional_substitution_is_undefined_for_other_substitutions()
     {
         Assert.Null(Parse("a = ${?NO_SUCH_VARIABLE_IS_SET}, b = ${?a}").Find("b"));
         Assert.Throws<HoconException>(() => Parse("a = ${?NO_SUCH_VARIABLE_IS_SET}, b = ${a}"));

@@ -95,7 +95,7 @@ public sealed class CompactionTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public void A_full_database_stays_where_it_is()
+    public void Compaction_moves_few_entries_of_a_densely_packed_database()
     {
         using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         for (var i = 0; i < 20_000; i++)

@@ -171,7 +171,7 @@ public sealed class DatabaseTests : IDisposable
     }
 
     [Fact]
-    public void Appending_step_by_step_moves_the_value_only_now_and_then()
+    public void Repeated_appends_rarely_reallocate_the_value()
     {
         var moves = 0;
         ReadOnlySpan<byte> last = default;

@@ -37,7 +37,7 @@ public sealed class ElementPrefetchTests : IDisposable
     }
 
     [Fact]
-    public void Looking_ahead_at_a_set_changes_nothing_while_it_grows_and_shrinks()
+    public void Prefetching_a_set_changes_nothing_while_it_grows_and_shrinks()
     {
         var prefetch = new ElementPrefetch();
         var set = _database.CreateSet("set"u8);
@@ -74,7 +74,7 @@ public sealed class ElementPrefetchTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void Looking_ahead_at_an_end_of_a_sorted_set_changes_nothing_while_that_is_taken_away(bool highest)
+    public void Prefetching_an_end_of_a_sorted_set_changes_nothing_while_members_are_removed_from_that_end(bool highest)
     {
         var sorted = _database.CreateSortedSet("zset"u8);
         for (var i = 0; i < Elements; i++)

@@ -17,7 +17,7 @@ public sealed unsafe class EntryLayoutTests
     [InlineData(0, 249, false, 272)]
     [InlineData(0, 236, true, 256)]
     [InlineData(0, 237, true, 272)]
-    public void An_entry_of_up_to_256_bytes_has_a_head_of_eight(int keyLength, int valueLength, bool expires, int cost)
+    public void An_entry_of_up_to_256_bytes_has_an_8_byte_header(int keyLength, int valueLength, bool expires, int cost)
     {
         using var heap = new NativeHeap();
         Assert.Equal(cost, EntryBlock.Create(heap, Bytes.AsSpan(0, keyLength), valueLength, valueLength, expires).Cost);

@@ -119,7 +119,7 @@ public sealed class ExpiryTests : IDisposable
     }
 
     [Fact]
-    public void A_random_expiring_key_is_each_equally_likely()
+    public void Each_expiring_key_is_drawn_about_equally_often()
     {
         for (var i = 0; i < 100; i++)
         {

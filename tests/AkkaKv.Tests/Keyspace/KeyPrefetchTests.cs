@@ -9,7 +9,7 @@ public sealed class KeyPrefetchTests
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(3_000)]
-    public void Looking_ahead_at_present_and_absent_keys_changes_nothing_also_while_the_table_grows(int keys)
+    public void Prefetching_present_and_absent_keys_changes_nothing_even_while_the_table_grows(int keys)
     {
         using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         var database = store[0];

@@ -86,7 +86,7 @@ public sealed class KeyTableTests : IDisposable
     }
 
     [Fact]
-    public void Room_reserved_for_a_number_from_outside_takes_little_memory()
+    public void Reserving_room_for_an_untrusted_key_count_takes_little_memory()
     {
         _database.Reserve(long.MaxValue);
         Assert.InRange(_store.UsedMemory, 1, 1024 * 1024);
@@ -106,7 +106,7 @@ public sealed class KeyTableTests : IDisposable
     [InlineData(3400, 0)]
     [InlineData(20_000, 19_900)]
     [InlineData(100_000, 99_700)]
-    public void A_random_key_is_each_about_equally_likely(int added, int removed)
+    public void Each_key_is_drawn_about_equally_often(int added, int removed)
     {
         for (var i = 0; i < added; i++)
         {
@@ -181,7 +181,7 @@ public sealed class KeyTableTests : IDisposable
     }
 
     [Fact]
-    public void Keys_of_zeros_differ_by_their_length_and_seeds_give_other_hashes()
+    public void All_zero_keys_of_different_lengths_get_different_hashes_and_the_seed_changes_the_hash()
     {
         var hasher = new KeyHasher(1);
         var zeros = new byte[200];

@@ -92,7 +92,7 @@ public sealed unsafe class LargeValueTests
     }
 
     [Fact]
-    public void A_block_that_is_not_kept_gives_back_its_own_whole_pages_and_no_others()
+    public void A_discarded_block_releases_only_the_pages_that_lie_entirely_within_it()
     {
         var (block, page) = ((long)_source.Allocate(Length), Environment.SystemPageSize);
 

@@ -12,7 +12,7 @@ public sealed class SnapshotTests
     [InlineData(2, 500, 60_000)]
     [InlineData(3, 5_000, 120_000)]
     [InlineData(4, 20_000, 120_000)]
-    public void Snapshots_that_walk_during_random_operations_give_the_moment_they_began(int seed, int keyCount, int operations)
+    public void Snapshots_read_during_random_operations_show_the_data_as_of_their_start(int seed, int keyCount, int operations)
     {
         using var model = new StoreWithReferenceModel(seed, keyCount);
         var random = new Random(seed);
@@ -88,7 +88,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void A_flush_during_the_walk_leaves_the_snapshot_everything_until_it_is_done()
+    public void A_running_snapshot_keeps_all_flushed_keys_until_it_is_done()
     {
         using var store = Filled(5_000);
         var snapshot = new ExpectedSnapshot(store);
@@ -151,7 +151,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void The_contents_of_another_store_do_not_disturb_a_snapshot()
+    public void Adopting_another_store_does_not_affect_a_running_snapshot()
     {
         using var store = Filled(2_000);
         using var other = Filled(10);
@@ -197,7 +197,7 @@ public sealed class SnapshotTests
     }
 
     [Fact]
-    public void Changes_allocate_nothing_managed_and_with_a_snapshot_only_for_its_pages()
+    public void Changes_allocate_no_managed_memory_except_for_the_pages_of_a_snapshot()
     {
         using var store = Filled(5_000, guarded: false);
         Assert.Equal(0, ManagedAllocationMeter.TakenBy(Change));

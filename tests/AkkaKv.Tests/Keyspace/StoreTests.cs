@@ -23,7 +23,7 @@ public sealed class StoreTests
     }
 
     [Fact]
-    public void Values_that_wait_to_be_freed_count_in_the_store_that_has_their_database()
+    public void Values_waiting_to_be_freed_count_towards_the_store_that_adopts_their_database()
     {
         using var loaded = new KeyValueStore(1, hashSeed: 1);
         using var store = new KeyValueStore(1, hashSeed: 1);

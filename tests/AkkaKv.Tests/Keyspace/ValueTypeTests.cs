@@ -161,7 +161,7 @@ public sealed class ValueTypeTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Values))]
-    public void A_snapshot_saves_a_value_as_it_was_although_it_changes(DataType type, int size)
+    public void A_snapshot_saves_the_original_value_while_the_value_is_being_modified(DataType type, int size)
     {
         Fill(type, size);
         Run("PEXPIRE hello 100000");

@@ -60,7 +60,7 @@ public sealed class NodeLifeCycleTests
     }
 
     [Fact]
-    public void A_handover_that_is_not_answered_is_given_up_and_its_late_answer_is_ignored()
+    public void An_unanswered_handover_times_out_and_its_late_answer_is_ignored()
     {
         Serve(hasLease: true);
         _life.Stop();
@@ -83,7 +83,7 @@ public sealed class NodeLifeCycleTests
     }
 
     [Fact]
-    public void A_stop_overtakes_a_signal_whose_save_then_fails()
+    public void A_stop_after_a_signal_completes_even_if_the_save_for_the_signal_fails()
     {
         Serve();
         _life.Signal(isInterrupt: false);
@@ -95,7 +95,7 @@ public sealed class NodeLifeCycleTests
     }
 
     [Fact]
-    public void A_shard_that_was_given_up_is_recorded_even_if_a_stop_has_overtaken_the_signal()
+    public void A_released_shard_assignment_is_recorded_even_if_a_stop_follows_the_signal()
     {
         Serve();
         _life.Signal(isInterrupt: false);

@@ -18,6 +18,6 @@ public sealed class RouterHealthTests
         Assert.Equal("has no connection to a master", NodeHealth.Problem(new NodeReport { Router = Serving with { IsReady = false } }));
 
     [Fact]
-    public void A_router_is_not_ready_from_the_signal_on_though_its_data_node_may_take_long_to_leave() =>
+    public void A_router_is_not_ready_after_the_stop_signal_even_while_its_data_node_is_still_leaving() =>
         Assert.Equal("is stopping", NodeHealth.Problem(new NodeReport { Router = Serving, IsStopping = true }));
 }

@@ -7,7 +7,7 @@ public sealed class MoveSourceMasterTermTests
     private readonly MoveSourceTermValidator _term = new();
 
     [Fact]
-    public void A_master_that_does_not_serve_takes_no_step_and_gives_the_move_up()
+    public void A_master_that_is_not_serving_pauses_the_move_and_fails_it_after_a_timeout()
     {
         Assert.False(_term.Allows(null, 0));
         Assert.Null(_term.Failure);

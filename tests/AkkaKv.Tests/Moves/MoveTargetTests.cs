@@ -29,7 +29,7 @@ public sealed class MoveTargetTests
     [InlineData(500, "noeviction", 0L)]
     [InlineData(1000, "allkeys-lru", 900L)]
     [InlineData(1000, "volatile-ttl", 450L)]
-    public void A_target_has_room_up_to_its_limit_and_a_cache_makes_room(long limit, string policy, long? room)
+    public void A_target_has_room_up_to_maxmemory_and_more_if_it_can_evict_keys(long limit, string policy, long? room)
     {
         var target = MoveTargetInfo.Read(
             $"$99\r\n# Memory\r\nused_memory:800\r\nused_memory_dataset:600\r\nmaxmemory:{limit}\r\nmaxmemory_policy:{policy}\r\n"
@@ -78,7 +78,7 @@ public sealed class MoveTargetTests
     [InlineData(":0\r\n")]
     [InlineData("$12\r\nmaxmemory:10\r\n")]
     [InlineData("-NOPERM no\r\n")]
-    public void The_reply_that_was_asked_for_is_kept_wherever_it_is_split(string reply)
+    public void The_requested_reply_is_kept_regardless_of_where_the_input_is_split(string reply)
     {
         byte[] bytes = Encoding.ASCII.GetBytes($"+OK\r\n{reply}:7\r\n");
         for (int split = 0; split <= bytes.Length; split++)

@@ -25,7 +25,7 @@ public sealed class SlotExportStateTests
     public void No_attempt_begins_while_the_sentinels_decide() => Assert.Throws<InvalidOperationException>(() => At(Deciding).Enter(Connecting, now: 0));
 
     [Fact]
-    public void A_move_that_is_not_in_the_slot_map_is_over_when_it_is_given_up()
+    public void A_move_that_is_not_in_the_slot_map_ends_at_once_when_it_is_cancelled()
     {
         var state = At(Announcing);
         state.GiveUp(new MoveOutcome.MoveCancelled(), now: 0);
@@ -33,7 +33,7 @@ public sealed class SlotExportStateTests
     }
 
     [Fact]
-    public void A_move_that_was_given_up_too_late_still_succeeds()
+    public void A_move_that_was_aborted_too_late_still_succeeds()
     {
         var state = At(Deciding);
         state.GiveUp(new MoveOutcome.MoveFailed("the lease has ended"), now: 0);
@@ -43,7 +43,7 @@ public sealed class SlotExportStateTests
     }
 
     [Fact]
-    public void A_failure_is_no_cancellation_whatever_its_reason_says()
+    public void A_failure_is_not_reported_as_a_cancellation_even_with_the_same_reason_text()
     {
         var state = At(Copying);
         state.End(new MoveOutcome.MoveFailed(new MoveOutcome.MoveCancelled().Reason), now: 0);

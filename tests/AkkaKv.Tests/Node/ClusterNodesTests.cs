@@ -14,7 +14,7 @@ public sealed class ClusterNodesTests
     private readonly ClusterNodes _nodes = new();
 
     [Fact]
-    public void A_restarted_node_stays_known_when_the_removal_of_the_one_before_it_comes_later()
+    public void A_restarted_node_stays_known_when_its_previous_incarnation_is_removed_later()
     {
         Assert.True(_nodes.Add(Place, Before, ["data"]));
         Assert.True(_nodes.Add(Place, Now, ["data", "sentinel"]));

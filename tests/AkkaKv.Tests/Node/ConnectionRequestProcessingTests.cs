@@ -84,7 +84,7 @@ public sealed class ConnectionRequestProcessingTests : IKeyspaceWorkRunner, IDis
     }
 
     [Fact]
-    public void A_write_is_not_confirmed_if_the_lease_ends_later_in_its_round()
+    public void A_write_is_not_acknowledged_if_the_lease_ends_later_in_its_round()
     {
         Arrive("SET key value", "PING", "PING");
         _inTurn = turn => _machine.MonotonicMs += turn == 3 ? LeaseEndMs : 0;

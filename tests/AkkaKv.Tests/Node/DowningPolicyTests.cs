@@ -17,7 +17,7 @@ public sealed class DowningPolicyTests
     }
 
     [Fact]
-    public void The_side_with_most_sentinels_removes_the_other_however_many_processes_that_has()
+    public void The_side_with_a_majority_of_sentinels_removes_the_other_side_regardless_of_its_size()
     {
         GossipMemberState[] members = [Away("s1"), Here("s2"), Here("s3"), Away("d1"), Away("d2"), Away("d3")];
 
@@ -25,7 +25,7 @@ public sealed class DowningPolicyTests
     }
 
     [Fact]
-    public void The_side_without_most_sentinels_waits_longer_and_never_removes_itself()
+    public void The_side_with_a_minority_of_sentinels_waits_longer_and_never_removes_itself()
     {
         GossipMemberState[] members = [Here("s1"), Away("s2"), Away("s3"), Here("d1"), Here("d2"), Here("d3")];
 
@@ -33,14 +33,14 @@ public sealed class DowningPolicyTests
     }
 
     [Fact]
-    public void Of_two_halves_only_one_acts_first()
+    public void In_an_even_split_one_side_acts_before_the_other()
     {
         Assert.Equal((StableAfterMs, "s2"), FirstRemoval([Here("s1"), Away("s2")]));
         Assert.Equal((4 * StableAfterMs, "s1"), FirstRemoval([Away("s1"), Here("s2")]));
     }
 
     [Fact]
-    public void A_member_that_was_back_for_a_moment_gets_the_whole_time_again()
+    public void The_timeout_restarts_for_a_member_that_was_briefly_reachable()
     {
         var policy = new DowningPolicy(StableAfterMs);
         policy.SelectMembersToDown([Here("s1"), Away("d1")], 0);

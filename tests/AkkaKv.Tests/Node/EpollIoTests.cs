@@ -9,7 +9,7 @@ namespace AkkaKv.Tests.Node;
 public sealed class EpollIoTests
 {
     [Fact]
-    public async Task A_peer_that_sends_no_more_and_does_not_read_is_not_offered_the_same_bytes_again_and_again()
+    public async Task A_half_closed_peer_that_does_not_read_causes_no_busy_loop_of_sends()
     {
         if (!OperatingSystem.IsLinux())
         {

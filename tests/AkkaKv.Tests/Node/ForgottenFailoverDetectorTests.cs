@@ -12,7 +12,7 @@ public sealed class ForgottenFailoverDetectorTests
     [InlineData(1, 1_000, false)]
     [InlineData(2, 1_000, true)]
     [InlineData(3, 5_000, false)]
-    public void An_older_master_is_believed_when_most_sentinels_keep_naming_it(int behind, long everyMs, bool isBelieved)
+    public void An_older_master_is_accepted_when_a_majority_of_sentinels_keeps_reporting_it(int behind, long everyMs, bool isBelieved)
     {
         var forgotten = new ForgottenFailoverDetector(() => 3, _clock);
         long? believedAtMs = null;

@@ -8,7 +8,7 @@ public sealed class FullSyncWarmUpTests
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task The_replica_that_does_not_exist_gets_everything_and_the_rehearsal_ends()
+    public async Task The_warm_up_with_a_dummy_replica_ends_by_itself_and_leaves_no_files()
     {
         using var system = ActorSystem.Create("rehearsal");
         var directory = Directory.CreateTempSubdirectory("akkakv-test-");

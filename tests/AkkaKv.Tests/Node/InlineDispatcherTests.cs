@@ -22,7 +22,7 @@ public sealed class InlineDispatcherTests()
 
     /// <summary>A socket thread that runs an actor inline must return to its own sockets, however many messages keep arriving for the actor.</summary>
     [Fact]
-    public async Task A_borrowed_thread_is_given_back_though_the_work_never_ends()
+    public async Task A_borrowed_thread_is_released_even_if_the_actor_never_runs_out_of_work()
     {
         var actor = Sys.ActorOf(Props.Create(() => new EndlessWorkActor()).WithDispatcher("inline"));
         await actor.Ask<int>("how often?", TimeSpan.FromSeconds(10));

@@ -51,7 +51,7 @@ public sealed class KeyspaceLivenessProbeTests : IMailbox, IDisposable
     }
 
     [Fact]
-    public void A_keyspace_that_gets_no_turn_counts_as_waiting_since_its_last()
+    public void A_keyspace_that_is_not_scheduled_counts_as_waiting_since_its_last_turn()
     {
         _probe.Check(1_100, lateMs: 50);
         Assert.False(_probe.IsIdle);

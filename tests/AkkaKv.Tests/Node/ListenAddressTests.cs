@@ -27,7 +27,7 @@ public sealed class ListenAddressTests
         Assert.Equal(expected, string.Join(' ', TcpAcceptors.Find(ListenAddress.ParseAll(given)).SelectMany(place => place.Addresses)));
 
     [Fact]
-    public void An_asterisk_alone_is_all_of_IPv6_too() =>
+    public void A_lone_asterisk_also_covers_all_IPv6_addresses() =>
         Assert.Equal([Socket.OSSupportsIPv6 ? IPAddress.IPv6Any : IPAddress.Any], Assert.Single(TcpAcceptors.Find(ListenAddress.ParseAll("*"))).Addresses);
 
     [Theory]
@@ -60,7 +60,7 @@ public sealed class ListenAddressTests
     [InlineData($"127.0.0.1 {Missing}")]
     [InlineData($"-{Missing}")]
     [InlineData($"-{Missing} -240.0.0.2")]
-    public void An_address_that_is_needed_and_missing_is_named_and_nothing_is_listened_on(string given)
+    public void An_unavailable_required_address_is_named_in_the_error_and_no_listener_stays_open(string given)
     {
         var port = FreePort();
         var missing = Assert.Throws<ListenException>(() => TcpAcceptors.Open(ListenAddress.ParseAll(given), port, 10, accepted => accepted.Dispose()));

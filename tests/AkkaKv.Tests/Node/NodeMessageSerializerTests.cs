@@ -82,7 +82,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
         Assert.Equal(new SentinelViewRequest { OutlookVersion = 0 }, _serializer.FromBinary([], "sentinel-view-asked/1"));
 
     [Fact]
-    public void Settings_come_back_word_by_word()
+    public void Settings_survive_a_round_trip_argument_by_argument()
     {
         var told = new ClusterSettingsReply(
             [["CONFIG"u8.ToArray(), "SET"u8.ToArray(), "save"u8.ToArray(), []], ["ACL"u8.ToArray(), "DELUSER"u8.ToArray(), [0xff]]]);
@@ -91,7 +91,7 @@ public sealed class NodeMessageSerializerTests : IDisposable
     }
 
     [Fact]
-    public void The_members_that_a_node_reaches_come_back()
+    public void A_report_of_reachable_members_survives_a_round_trip()
     {
         var reached = new ReachableMembersReport([7, -5]);
 

@@ -28,7 +28,7 @@ public sealed class OutputLimitGuardTests
     }
 
     [Fact]
-    public void Beyond_the_hard_limit_no_time_is_given()
+    public void A_client_beyond_the_hard_limit_is_disconnected_at_once()
     {
         Assert.True(new OutputBufferLimitEnforcer().MustDisconnect(Limit, 10_100_000, 0));
         Assert.False(new OutputBufferLimitEnforcer().MustDisconnect(Limit with { HardBytes = 0 }, 10_100_000, 0));

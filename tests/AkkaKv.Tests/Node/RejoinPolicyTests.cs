@@ -11,7 +11,7 @@ public sealed class RejoinPolicyTests
     [InlineData(1, 50, "a", 2, 2, "b")]
     [InlineData(1, 2, "a", 1, 3, "b")]
     [InlineData(1, 2, "b", 1, 2, "a")]
-    public void Sentinels_decide_then_members_then_the_first_address(
+    public void Clusters_are_ranked_by_sentinel_count_then_member_count_then_first_address(
         int sentinels, int members, string first, int otherSentinels, int otherMembers, string otherFirst)
     {
         var (lower, higher) = (new ClusterMergePriority(sentinels, members, first), new ClusterMergePriority(otherSentinels, otherMembers, otherFirst));
@@ -22,14 +22,14 @@ public sealed class RejoinPolicyTests
     }
 
     [Fact]
-    public void Only_a_lone_node_gives_way_to_a_node_of_an_earlier_version()
+    public void Only_a_lone_node_joins_the_cluster_of_a_node_of_an_earlier_version()
     {
         Assert.True(RejoinPolicy.JoinsOtherCluster(ManyAnswers, new ClusterMergePriority(1, 1, "a"), new NotInThisClusterReply(5)));
         Assert.False(RejoinPolicy.JoinsOtherCluster(ManyAnswers, new ClusterMergePriority(2, 2, "a"), new NotInThisClusterReply(5)));
     }
 
     [Fact]
-    public void A_joining_node_gives_the_news_of_its_join_time_to_spread()
+    public void A_joining_node_waits_longer_before_it_assumes_that_it_was_removed()
     {
         Assert.True(RejoinPolicy.WasRemoved(answers: 3, isUp: true));
         Assert.False(RejoinPolicy.WasRemoved(answers: 10, isUp: false));

@@ -30,7 +30,7 @@ public sealed class RolePolicyTests
     }
 
     [Fact]
-    public void A_node_that_hears_no_sentinel_serves_after_its_wait()
+    public void A_node_that_hears_from_no_sentinel_serves_after_a_timeout()
     {
         var role = Starting();
 
@@ -41,7 +41,7 @@ public sealed class RolePolicyTests
     }
 
     [Fact]
-    public void A_master_that_hears_of_a_newer_one_gives_up_at_once()
+    public void A_master_that_learns_of_a_newer_master_steps_down_at_once()
     {
         var role = Starting();
         role.OnMasterNotice(Elsewhere with { ConfigEpoch = 2 }, isSelf: true, isReplica: false);
@@ -50,7 +50,7 @@ public sealed class RolePolicyTests
     }
 
     [Fact]
-    public void Old_news_and_repeated_news_change_nothing()
+    public void Stale_and_repeated_master_notices_change_nothing()
     {
         var role = Starting();
         role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false);
@@ -60,7 +60,7 @@ public sealed class RolePolicyTests
     }
 
     [Fact]
-    public void A_replica_that_has_just_started_is_pointed_at_the_present_master_and_later_left_to_the_sentinels()
+    public void A_replica_that_has_just_started_follows_the_first_master_notice_and_ignores_later_ones()
     {
         var role = new StaleMasterPolicy("mymaster", startsAsMaster: false, deadline: 1_000);
         Assert.False(role.IsPending);
@@ -70,7 +70,7 @@ public sealed class RolePolicyTests
     }
 
     [Fact]
-    public void A_node_that_starts_as_a_replica_and_was_the_master_is_one_again()
+    public void A_node_that_starts_as_a_replica_becomes_master_if_the_sentinels_name_it_as_master()
     {
         var role = new StaleMasterPolicy("mymaster", startsAsMaster: false, deadline: 1_000);
 
@@ -79,7 +79,7 @@ public sealed class RolePolicyTests
     }
 
     [Fact]
-    public void A_replica_that_a_failover_is_about_to_promote_waits_for_the_order()
+    public void A_replica_chosen_in_a_failover_waits_for_the_promotion_command()
     {
         var role = new StaleMasterPolicy("mymaster", startsAsMaster: false, deadline: 1_000);
         role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: true);

@@ -21,7 +21,7 @@ public sealed class SocketOptionsTests
     }
 
     [Fact]
-    public void An_option_that_a_socket_refuses_costs_nothing()
+    public void An_option_that_a_socket_does_not_support_is_ignored()
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));

@@ -41,7 +41,7 @@ public sealed class SystemNetworkTests
     }
 
     [Fact]
-    public async Task A_name_that_is_too_long_to_look_up_is_answered_with_no()
+    public async Task Host_checks_return_false_for_a_name_that_is_too_long_to_resolve()
     {
         var name = new string('a', 300);
 

@@ -83,7 +83,7 @@ public sealed class TcpConnectionTests
     [InlineData(TransportKind.OutgoingTls)]
     [InlineData(TransportKind.AcceptedUnix)]
     [InlineData(TransportKind.OutgoingUnix)]
-    public async Task Input_behind_a_pause_is_received_when_the_owner_goes_on(TransportKind way)
+    public async Task Input_sent_during_a_pause_is_received_when_the_owner_resumes(TransportKind way)
     {
         using var pair = await ConnectionPair.ConnectAsync(way);
         pair.Connection.PausesAfterInput = true;
@@ -114,7 +114,7 @@ public sealed class TcpConnectionTests
     [InlineData(TransportKind.OutgoingTls)]
     [InlineData(TransportKind.AcceptedUnix)]
     [InlineData(TransportKind.OutgoingUnix)]
-    public async Task What_a_peer_said_before_it_hung_up_is_received_and_then_the_connection_closes(TransportKind way)
+    public async Task Bytes_sent_before_the_peer_disconnected_are_received_and_then_the_connection_closes(TransportKind way)
     {
         for (var round = 0; round < RoundsFor(way); round++)
         {
@@ -130,7 +130,7 @@ public sealed class TcpConnectionTests
     [Theory]
     [InlineData(TransportKind.Accepted)]
     [InlineData(TransportKind.AcceptedTls)]
-    public async Task An_owner_that_is_busy_hears_that_its_peer_has_hung_up(TransportKind way)
+    public async Task A_paused_connection_detects_that_its_peer_has_disconnected(TransportKind way)
     {
         if (!OperatingSystem.IsLinux())
         {
@@ -156,7 +156,7 @@ public sealed class TcpConnectionTests
     [InlineData(TransportKind.OutgoingTls)]
     [InlineData(TransportKind.AcceptedUnix)]
     [InlineData(TransportKind.OutgoingUnix)]
-    public async Task Closing_from_elsewhere_while_bytes_pass_both_ways_ends_the_connection_once(TransportKind way)
+    public async Task Closing_from_another_thread_during_two_way_traffic_closes_the_connection_once(TransportKind way)
     {
         for (var round = 0; round < RoundsFor(way); round++)
         {
@@ -185,7 +185,7 @@ public sealed class TcpConnectionTests
     [InlineData(TransportKind.Accepted)]
     [InlineData(TransportKind.Outgoing)]
     [InlineData(TransportKind.AcceptedTls)]
-    public async Task A_peer_that_has_gone_before_the_connection_begins_is_a_connection_that_closes(TransportKind way)
+    public async Task A_connection_closes_if_the_peer_reset_it_before_receiving_started(TransportKind way)
     {
         using var listener = ConnectionPair.Listen();
         using var peer = new Socket(SocketType.Stream, ProtocolType.Tcp);

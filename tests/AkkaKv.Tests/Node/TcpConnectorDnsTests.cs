@@ -22,7 +22,7 @@ public sealed class TcpConnectorDnsTests
     }
 
     [Fact]
-    public async Task Localhost_leads_to_a_node_that_listens_on_one_of_its_addresses()
+    public async Task Connecting_to_localhost_reaches_a_node_that_listens_on_one_of_its_addresses()
     {
         using var listener = new TcpAcceptor(new IPEndPoint(IPAddress.Loopback, 0), 10, accepted => accepted.Dispose());
         listener.Start();
@@ -63,7 +63,7 @@ public sealed class TcpConnectorDnsTests
     }
 
     [Fact]
-    public async Task A_slow_look_up_goes_on_when_its_caller_gives_up_and_the_next_one_has_its_result()
+    public async Task A_slow_lookup_continues_after_its_caller_cancels_and_the_next_caller_gets_its_result()
     {
         var (time, asked) = (new ManualTime(), 0);
         var answer = new TaskCompletionSource<IPAddress[]>();

@@ -11,7 +11,7 @@ public sealed class TlsProtocolsTests
     [InlineData("", SslProtocols.Tls12 | SslProtocols.Tls13)]
     [InlineData("TLSv1.3", SslProtocols.Tls13)]
     [InlineData("tlsv1.3  TLSv1.2", SslProtocols.Tls12 | SslProtocols.Tls13)]
-    public void Versions_are_words_in_any_case(string text, SslProtocols expected) => Assert.Equal(expected, TlsProtocols.Versions(text));
+    public void Version_names_are_case_insensitive(string text, SslProtocols expected) => Assert.Equal(expected, TlsProtocols.Versions(text));
 
     [Theory]
     [InlineData("TLSv1.1")]
@@ -43,5 +43,5 @@ public sealed class TlsProtocolsTests
         Assert.Equal("ciphers", Assert.Throws<TlsConfigurationException>(() => TlsProtocols.Suites(name, "")).Setting);
 
     [Fact]
-    public void Without_names_the_system_chooses() => Assert.Null(TlsProtocols.Suites("", ""));
+    public void Empty_cipher_lists_select_the_system_defaults() => Assert.Null(TlsProtocols.Suites("", ""));
 }

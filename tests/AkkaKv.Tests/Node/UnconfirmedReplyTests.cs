@@ -81,7 +81,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
     }
 
     [Fact]
-    public void The_order_that_replaces_the_master_is_answered()
+    public void The_REPLICAOF_that_demotes_the_master_gets_its_reply()
     {
         _quorum.Offset++;
         _node.Replication.OnReplicaOf = StepDown;

@@ -55,7 +55,7 @@ public sealed class AllTypesRdbRoundTripTests
     }
 
     [Fact]
-    public void Other_limits_than_those_of_the_writer_give_the_same_data()
+    public void Loading_with_different_encoding_limits_gives_the_same_data()
     {
         using var store = RandomStoreGenerator.Create(4, 60, fieldsExpire: true);
         using var small = new KeyValueStore(16, hashSeed: 0x5EED);
@@ -112,7 +112,7 @@ public sealed class AllTypesRdbRoundTripTests
         new byte[] { 1, 1, (byte)'g', 0, 0, 0, 0, 1, 1, (byte)'c', 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1 })]
     [InlineData("with a pending entry that no consumer has",
         new byte[] { 1, 1, (byte)'g', 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0 })]
-    public void A_stream_whose_groups_do_not_fit_together_is_refused(string expected, byte[] groups)
+    public void A_stream_with_inconsistent_consumer_groups_is_refused(string expected, byte[] groups)
     {
         using var store = new KeyValueStore(16, hashSeed: 0x5EED);
         byte[] record = [.. HandWrittenRdbBuilder.Key(19, "k", [0, 0, 5, 1, 0, 0, 5, 1, 1]), .. groups];

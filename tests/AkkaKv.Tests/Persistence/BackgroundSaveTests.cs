@@ -18,7 +18,7 @@ public sealed class BackgroundSaveTests
     /// snapshot twice, which sometimes crashed the node.
     /// </summary>
     [Fact]
-    public async Task Saves_whose_file_cannot_be_written_say_why_and_harm_nothing()
+    public async Task Saves_to_an_unwritable_path_report_an_error_and_do_not_crash()
     {
         using var system = ActorSystem.Create("saves");
         var ended = new TaskCompletionSource<List<string?>>(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -35,7 +35,7 @@ public sealed class DataFilesTests : IDisposable
     }
 
     [Fact]
-    public void A_second_set_of_the_same_second_does_not_overwrite_the_first()
+    public void Two_sets_kept_in_the_same_second_do_not_overwrite_each_other()
     {
         WriteFiles();
         var first = _files.Keep("of one thing", Now, keepsAppending: false)!;

@@ -53,7 +53,7 @@ public sealed class HashSeedTests
     }
 
     [Fact]
-    public void A_replica_with_the_right_data_by_another_seed_gets_everything()
+    public void A_replica_with_a_different_hash_seed_gets_a_full_resynchronisation()
     {
         var replica = new ReplicaHandshake();
         Assert.Null(replica.Apply("capa"u8, Encoding.ASCII.GetBytes("hash-seed-" + HashSeedFingerprint.Of(5))));

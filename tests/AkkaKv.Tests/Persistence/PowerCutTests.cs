@@ -39,7 +39,7 @@ public sealed class PowerCutTests
     }
 
     [Fact]
-    public void An_increment_survives_that_was_continued_under_the_manifest_of_a_killed_process() => AfterEveryKill(
+    public void An_increment_continued_under_the_manifest_of_a_killed_process_survives() => AfterEveryKill(
         mount => Load(mount).Continue(),
         disk =>
         {

@@ -62,7 +62,7 @@ public sealed class RdbCollectionTests
     }
 
     [Fact]
-    public void Expiry_and_access_facts_belong_to_the_collection_behind_them()
+    public void Expiry_and_access_metadata_apply_only_to_the_next_collection()
     {
         byte[] records = [252, .. Int64(5000), 248, 3, .. Key(2, "s", Length(1), Text("m")), .. Key(2, "t", Length(1), Text("m"))];
         Assert.Equal(["set 1|s|5000 m", "set 1|t| m"], RdbSamples.Read(RdbSamples.Framed(records)).Records);

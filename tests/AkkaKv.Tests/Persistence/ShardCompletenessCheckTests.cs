@@ -17,7 +17,7 @@ public sealed class ShardCompletenessCheckTests
         Assert.True(ShardCompletenessCheck.IsComplete("a:1", 3, [Answer(isWhole: true), Answer(isWhole: true)]));
 
     [Fact]
-    public void One_of_three_is_no_proof_while_the_third_is_away_or_has_lost_writes()
+    public void One_intact_member_of_three_is_no_proof_while_the_third_is_unreachable_or_has_lost_writes()
     {
         Assert.False(ShardCompletenessCheck.IsComplete("a:1", 3, [Answer(isWhole: true) + "quorum_serving:0\r\n", ""]));
         Assert.False(ShardCompletenessCheck.IsComplete("a:1", 3, [Answer(isWhole: true), Answer(isWhole: false)]));

@@ -12,7 +12,7 @@ public sealed class DecimalNumberTests
     [InlineData("1234567890123", 1234567890123)]
     [InlineData("9223372036854775807", long.MaxValue)]
     [InlineData("-9223372036854775808", long.MinValue)]
-    public void The_shortest_writing_of_a_number_is_read(string text, long expected)
+    public void A_number_in_canonical_form_is_parsed(string text, long expected)
     {
         Assert.True(DecimalNumber.TryParse(Encoding.Latin1.GetBytes(text), out long value));
         Assert.Equal(expected, value);

@@ -9,7 +9,7 @@ public sealed class LargeArraysTests
     private const int Length = 1024 * 1024;
 
     [Fact]
-    public void The_pages_of_a_released_array_go_back_and_those_of_its_neighbours_stay()
+    public void The_pages_of_a_released_array_are_returned_to_the_OS_and_its_neighbours_stay_intact()
     {
         if (!OperatingSystem.IsLinux())
         {
@@ -39,7 +39,7 @@ public sealed class LargeArraysTests
     }
 
     [Fact]
-    public void Output_beyond_what_its_pool_keeps_is_reused()
+    public void Output_buffers_beyond_the_pool_limit_are_reused()
     {
         var (output, piece) = (new OutputBuffer(), new byte[4096]);
 

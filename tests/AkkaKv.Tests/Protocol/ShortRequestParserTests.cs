@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Protocol;
 public sealed class ShortRequestParserTests
 {
     [Fact]
-    public void The_fast_path_agrees_with_the_general_parser_whichever_byte_is_changed_or_last()
+    public void The_fast_path_agrees_with_the_general_parser_for_every_changed_byte_and_every_truncation()
     {
         byte[] input = Encoding.ASCII.GetBytes($"*3\r\n$3\r\nSET\r\n$10\r\n0123456789\r\n$101\r\n{new string('x', 101)}\r\n*2\r\n$4\r\nECHO\r\n$0\r\n\r\n");
         for (int at = 0; at < input.Length; at++)

@@ -46,7 +46,7 @@ public sealed class RedisConfRewriterTests
         Assert.Equal(after, Lines(Rewrite(before, settings => settings.Set(Setting.ReplicaOf, "127.0.0.1 6380")))[0]);
 
     [Fact]
-    public void Bytes_of_any_encoding_stay_in_comments_and_a_byte_order_mark_goes()
+    public void Comments_in_any_encoding_are_preserved_and_a_byte_order_mark_is_removed()
     {
         byte[] latin = [.. "# caf"u8, 0xe9, (byte)'\n'];
         Assert.Equal(latin, RedisConfRewriter.Rewrite(latin, [])[..latin.Length]);
@@ -54,7 +54,7 @@ public sealed class RedisConfRewriterTests
     }
 
     [Fact]
-    public void Lines_of_users_go_with_a_file_of_users()
+    public void User_lines_are_removed_when_an_ACL_file_is_configured()
     {
         var settings = new ServerSettings { AclFile = "/users.acl" };
         string text = Encoding.Latin1.GetString(
@@ -79,7 +79,7 @@ public sealed class RedisConfRewriterTests
     public void A_size_has_the_largest_unit_that_divides_it(long bytes, string text) => Assert.Equal(text, RedisConfText.Size(bytes));
 
     [Fact]
-    public void The_time_grows_with_the_length_of_the_file_and_no_faster()
+    public void Rewrite_time_is_linear_in_the_file_length()
     {
         // If the rewrite's time grew with the square of the file's size, this test would take hours.
         byte[] text = Encoding.ASCII.GetBytes(string.Concat(Enumerable.Range(0, 400_000).Select(i => i % 2 == 0 ? $"user u{i} on\n" : "# a comment\n")));

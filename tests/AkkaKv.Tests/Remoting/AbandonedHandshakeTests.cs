@@ -18,7 +18,7 @@ public sealed class AbandonedHandshakeTests
     [InlineData(true, true)]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public async Task A_node_hears_a_peer_again_that_has_abandoned_a_second_connection(bool calledFirst, bool isClosed)
+    public async Task A_peer_reaches_a_node_again_after_abandoning_a_second_connection(bool calledFirst, bool isClosed)
     {
         using var node = new TestNodeActorSystem();
         using var peer = new TestNodeActorSystem();
@@ -36,7 +36,7 @@ public sealed class AbandonedHandshakeTests
     }
 
     [Fact]
-    public async Task A_node_hears_a_peer_again_that_has_taken_a_call_which_the_node_abandoned()
+    public async Task A_node_reaches_a_peer_again_after_abandoning_a_connection_that_the_peer_accepted()
     {
         using var node = new TestNodeActorSystem();
         using var peer = new TestNodeActorSystem();
@@ -52,7 +52,7 @@ public sealed class AbandonedHandshakeTests
     }
 
     [Fact]
-    public async Task A_second_call_to_a_node_closes_the_first()
+    public async Task A_second_connection_to_a_node_closes_the_first()
     {
         using var node = new TestNodeActorSystem();
         using var peer = new TestNodeActorSystem(settings: "akka.remote.dot-netty.tcp.connection-timeout = 10m");
@@ -101,7 +101,7 @@ public sealed class AbandonedHandshakeTests
     }
 
     [Fact]
-    public async Task A_call_that_ends_right_behind_the_handshake_fails_at_once()
+    public async Task A_connection_that_closes_right_after_the_handshake_fails_at_once()
     {
         using var node = new TestNodeActorSystem(settings: "akka.remote.dot-netty.tcp.connection-timeout = 10m");
         node.Sys.EventStream.Subscribe(node.TestActor, typeof(AssociationErrorEvent));

@@ -15,7 +15,7 @@ public sealed class ConnectionFailureDetectorTests
     }
 
     [Fact]
-    public void No_receipt_comes_before_the_greeting_or_answers_a_receipt()
+    public void No_receipt_is_sent_before_the_first_write_or_in_reply_to_a_receipt()
     {
         Assert.False(_link.OnReceived(isReceipt: false, 5_000));
         _link.OnWrite(5_000);
@@ -24,7 +24,7 @@ public sealed class ConnectionFailureDetectorTests
     }
 
     [Fact]
-    public void Two_living_nodes_never_give_up_whenever_they_write()
+    public void Two_live_nodes_never_time_out_regardless_of_when_they_write()
     {
         var random = new Random(1);
         ConnectionFailureDetector[] ends = [_link, new(now: 0, patienceMs: 4_000)];

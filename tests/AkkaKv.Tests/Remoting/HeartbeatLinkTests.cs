@@ -15,7 +15,7 @@ public sealed class HeartbeatLinkTests
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(30);
 
     [Fact]
-    public async Task Heartbeats_come_to_bypass_remoting_and_never_overtake_its_messages()
+    public async Task Heartbeats_eventually_bypass_remoting_and_never_overtake_its_messages()
     {
         // Run Akka.Remote on the default thread pool, so that its messages are sure to be slower than the heartbeats that bypass it.
         using var a = new TestNodeActorSystem(settings: "akka.remote.use-dispatcher = akka.actor.default-dispatcher");
@@ -49,7 +49,7 @@ public sealed class HeartbeatLinkTests
     }
 
     [Fact]
-    public async Task A_frame_that_is_malformed_or_meant_for_a_former_actor_costs_only_itself()
+    public async Task A_frame_that_is_malformed_or_meant_for_a_former_actor_is_dropped_without_affecting_others()
     {
         using var node = new TestNodeActorSystem();
         node.Forward("target");
@@ -70,7 +70,7 @@ public sealed class HeartbeatLinkTests
     }
 
     [Fact]
-    public async Task The_heartbeats_of_a_batch_leave_at_its_end_and_none_go_to_a_node_that_has_not_offered_to_take_them()
+    public async Task Batched_heartbeats_are_sent_when_the_batch_ends_and_bypass_remoting_only_if_the_peer_supports_it()
     {
         using var node = new TestNodeActorSystem();
         node.Forward("source");

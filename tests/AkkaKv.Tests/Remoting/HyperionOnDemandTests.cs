@@ -58,7 +58,7 @@ public sealed class HyperionOnDemandTests : IDisposable
             _system.Serialization.Deserialize(_serializer.ToBinary(SentinelOutlook.Example), _serializer.Identifier, "No.Such.Type, Nowhere"));
 
     [Fact]
-    public void A_message_that_is_cut_or_goes_on_is_refused()
+    public void A_message_that_is_truncated_or_has_trailing_bytes_is_refused()
     {
         var bytes = _serializer.ToBinary(SentinelOutlook.Example);
 
@@ -97,7 +97,7 @@ public sealed class HyperionOnDemandTests : IDisposable
     [Theory]
     [InlineData("disallow-unsafe-type = false")]
     [InlineData("version-tolerance = true")]
-    public void Without_the_check_of_types_nothing_passes(string setting)
+    public void Serialization_fails_if_the_type_check_is_disabled(string setting)
     {
         using var system = Start($"akka.actor.serialization-settings.hyperion.{setting}");
 

@@ -16,7 +16,7 @@ public sealed class LogThrottleTests
     }
 
     [Fact]
-    public void Strangers_from_a_thousand_addresses_fill_neither_the_log_nor_the_memory()
+    public void Unknown_peers_from_a_thousand_addresses_fill_neither_the_log_nor_memory()
     {
         var lines = new LogThrottle();
 

@@ -12,7 +12,7 @@ public sealed class NodeHandshakeTests
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     [Fact]
-    public async Task Two_nodes_with_the_secret_trust_each_other_and_the_called_one_learns_the_caller()
+    public async Task Two_nodes_with_the_same_secret_trust_each_other_and_the_acceptor_learns_the_callers_address()
     {
         var (call, answer) = await ShakeHandsAsync("a secret", "a secret");
 
@@ -72,7 +72,7 @@ public sealed class NodeHandshakeTests
     }
 
     [Fact]
-    public void A_greeting_survives_a_round_trip_and_an_invalid_one_is_refused()
+    public void A_hello_survives_a_round_trip_and_an_invalid_one_is_refused()
     {
         var random = new Random(1);
         for (var round = 0; round < 2_000; round++)

@@ -38,7 +38,7 @@ public sealed class NodeTransportTests : IDisposable
     }
 
     [Fact]
-    public async Task A_message_of_a_megabyte_arrives_and_one_beyond_the_limit_costs_only_itself_and_is_logged()
+    public async Task A_megabyte_message_arrives_and_an_oversized_one_is_logged_and_dropped_without_affecting_the_next()
     {
         var (a, b) = (Start(), Start("akka.remote.dot-netty.tcp.maximum-frame-size = 2MB"));
         a.Echo("echo");
@@ -55,7 +55,7 @@ public sealed class NodeTransportTests : IDisposable
     }
 
     [Fact]
-    public async Task A_node_with_another_secret_gets_nothing_through_and_goes_on_itself()
+    public async Task A_node_with_the_wrong_secret_is_refused_and_keeps_running()
     {
         var (right, wrong) = (Start(), Start(secret: "another-secret"));
         right.Echo("echo");
@@ -106,7 +106,7 @@ public sealed class NodeTransportTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_peer_that_hangs_up_on_every_call_does_no_harm(bool tls)
+    public async Task A_peer_that_closes_every_connection_does_no_harm(bool tls)
     {
         using var authority = new TestCertificateAuthority();
         using var stranger = new TcpListener(IPAddress.Loopback, 0);
@@ -131,7 +131,7 @@ public sealed class NodeTransportTests : IDisposable
     }
 
     [Fact]
-    public async Task With_TLS_two_nodes_of_one_authority_talk_and_one_of_another_gets_the_reason_for_its_refusal()
+    public async Task With_TLS_nodes_of_the_same_CA_connect_and_a_node_of_another_CA_is_refused_with_the_reason()
     {
         using var ours = new TestCertificateAuthority();
         using var theirs = new TestCertificateAuthority();
@@ -149,7 +149,7 @@ public sealed class NodeTransportTests : IDisposable
     }
 
     [Fact]
-    public async Task Silent_strangers_keep_no_node_out()
+    public async Task Idle_unauthenticated_connections_do_not_block_other_nodes()
     {
         var (a, b) = (Start(), Start());
         b.Echo("echo");

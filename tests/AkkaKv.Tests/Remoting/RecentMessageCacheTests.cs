@@ -19,7 +19,7 @@ public sealed class RecentMessageCacheTests
     }
 
     [Fact]
-    public void Of_other_messages_only_the_last_is_kept()
+    public void Only_the_latest_non_hello_message_is_kept()
     {
         _recent.Add([1], "first");
         _recent.Add([2], "second");

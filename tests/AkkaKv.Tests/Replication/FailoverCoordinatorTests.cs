@@ -9,7 +9,7 @@ public sealed class FailoverCoordinatorTests
     private readonly List<FailoverEffect> _outbox = [];
 
     [Fact]
-    public void A_replica_that_has_everything_takes_over_and_then_writes_go_on()
+    public void A_replica_that_has_caught_up_takes_over_and_then_writes_resume()
     {
         Add(1, "10.0.0.1", acked: 100);
         Add(2, "10.0.0.2", acked: 120);
@@ -52,7 +52,7 @@ public sealed class FailoverCoordinatorTests
     }
 
     [Fact]
-    public void When_the_time_is_over_writes_go_on_here()
+    public void On_timeout_the_failover_is_aborted_and_writes_resume()
     {
         Add(1, "a", acked: 1);
         Assert.Null(Request(new(null, 0, false, 500)));
@@ -62,7 +62,7 @@ public sealed class FailoverCoordinatorTests
     }
 
     [Fact]
-    public void With_FORCE_the_target_takes_over_when_the_time_is_over()
+    public void With_FORCE_the_target_takes_over_on_timeout()
     {
         Add(1, "a", acked: 1);
         Assert.Null(Request(new("a", 6380, true, 500)));

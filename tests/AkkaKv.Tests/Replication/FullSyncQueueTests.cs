@@ -7,7 +7,7 @@ public sealed class FullSyncQueueTests
     private readonly List<FullSyncEffect> _outbox = [];
 
     [Fact]
-    public void A_fleet_that_comes_back_gets_two_snapshots()
+    public void Fifty_reconnecting_replicas_need_only_two_snapshots()
     {
         var queue = new FullSyncQueue(new FullSyncSettings());
         Assert.Equal(["begin 1"], Ask(queue, 0, 1));
@@ -36,7 +36,7 @@ public sealed class FullSyncQueueTests
     }
 
     [Fact]
-    public void A_piece_is_written_when_all_can_take_it()
+    public void A_snapshot_chunk_is_written_when_all_replicas_are_ready_for_it()
     {
         var queue = Begun(2);
         Assert.Empty(Ready(queue, 0, 1));

@@ -13,7 +13,7 @@ public sealed class ReplicaDialectTests
     [Theory]
     [InlineData("psync2", ReceiverFormatSupport.Redis70, ReceiverFormatSupport.Redis74)]
     [InlineData("rdb-channel-repl", ReceiverFormatSupport.Redis74, ReceiverFormatSupport.Redis88)]
-    public void A_Redis_that_cannot_be_asked_is_taken_for_the_oldest_with_its_handshake_unless_configured_otherwise(
+    public void A_Redis_that_cannot_be_probed_is_by_default_assumed_to_be_the_oldest_version_with_its_handshake(
         string ability, ReceiverFormatSupport oldest, ReceiverFormatSupport newest)
     {
         var handshake = new ReplicaHandshake();
@@ -27,7 +27,7 @@ public sealed class ReplicaDialectTests
     [InlineData("stream-state module-types", ReceiverFormatSupport.CurrentWithoutSearch)]
     [InlineData("stream-state module-types search-indexes", ReceiverFormatSupport.Current)]
     [InlineData("stream-state observer", ReceiverFormatSupport.Current)]
-    public void A_node_of_ours_gets_the_types_of_modules_only_if_it_says_that_it_has_them(string abilities, ReceiverFormatSupport expected)
+    public void An_AkkaKv_replica_gets_module_types_only_if_it_announces_support_for_them(string abilities, ReceiverFormatSupport expected)
     {
         var handshake = new ReplicaHandshake();
         foreach (var ability in abilities.Split(' '))

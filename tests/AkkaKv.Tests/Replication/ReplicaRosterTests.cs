@@ -25,7 +25,7 @@ public sealed class ReplicaRosterTests
     }
 
     [Fact]
-    public void Two_replicas_that_seem_to_be_at_one_address_both_count_once_the_older_has_gone_on()
+    public void Two_replicas_with_the_same_address_both_count_once_the_older_one_confirms_again()
     {
         Attach(1, acked: 100, now: 0);
         Attach(2, acked: 100, now: 0);

@@ -38,7 +38,7 @@ public sealed class ReplicaSessionTests
     }
 
     [Fact]
-    public void A_replica_that_knows_no_end_mark_gets_the_length_and_the_stream_behind_it()
+    public void A_replica_without_end_mark_support_gets_a_length_prefixed_snapshot_and_then_the_stream()
     {
         var session = NewSession();
         Step(session, 0, Full(9));
@@ -113,7 +113,7 @@ public sealed class ReplicaSessionTests
     }
 
     [Fact]
-    public void A_replica_behind_the_soft_limit_is_closed_only_if_it_stays_so()
+    public void A_replica_over_the_soft_limit_is_disconnected_only_if_it_stays_over_it()
     {
         var session = NewSession();
         Step(session, 0, new ReplicaInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9));
@@ -134,7 +134,7 @@ public sealed class ReplicaSessionTests
     }
 
     [Fact]
-    public void Inputs_out_of_order_are_a_defect_of_the_host()
+    public void Out_of_order_inputs_from_the_host_throw()
     {
         Assert.Throws<InvalidOperationException>(() => Step(NewSession(), 0, ReplicaInput.SnapshotSent.Instance));
         Assert.Throws<InvalidOperationException>(() => Step(NewSession(), 0, new ReplicaInput.SnapshotReady(1, Mark)));

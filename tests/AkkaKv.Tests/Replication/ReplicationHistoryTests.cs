@@ -133,7 +133,7 @@ public sealed class ReplicationHistoryTests
     }
 
     [Fact]
-    public void A_backlog_that_nobody_came_back_for_ends_with_its_id()
+    public void Freeing_an_unused_backlog_changes_the_replication_id()
     {
         var history = WithStream(A, 10);
         history.StopBacklog(B);

@@ -265,7 +265,7 @@ public sealed class ReplicationScenarioTests
     }
 
     [Fact]
-    public void A_silent_master_is_given_up_and_the_replica_shows_for_how_long_it_is_down()
+    public void The_link_to_a_silent_master_times_out_and_the_replica_reports_how_long_it_has_been_down()
     {
         var cluster = new TestCluster(_a, _b);
         _b.Follow(_a, 0);

@@ -26,7 +26,7 @@ public sealed class StreamMaintenanceTests
     }
 
     [Fact]
-    public void The_backlog_ends_when_no_replica_came_for_its_time_to_live()
+    public void The_backlog_is_freed_when_no_replica_connects_within_its_TTL()
     {
         Step(0, replicas: 1);
         Assert.Empty(Step(1_000, replicas: 0));

@@ -15,7 +15,7 @@ public sealed class TakeoverRulesTests
     [InlineData(true, 100, null)]
     [InlineData(true, 101, "ERR PSYNC FAILOVER refused: this replica lacks 1 bytes of the stream.")]
     [InlineData(false, 101, null)] // Redis masters do not ask for a lossless takeover, nor do ours with FORCE.
-    public void A_replica_that_lacks_something_does_not_take_over_from_a_master_that_wants_to_lose_nothing(bool isLossless, long offset, string? refusal) =>
+    public void A_lagging_replica_does_not_take_over_in_a_lossless_failover(bool isLossless, long offset, string? refusal) =>
         Assert.Equal(refusal, Refusal(offset, isLossless));
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class TakeoverRulesTests
     }
 
     [Fact]
-    public void A_replica_that_lacks_something_does_not_take_over_in_a_quorum_even_by_force()
+    public void A_lagging_replica_does_not_take_over_in_a_quorum_even_with_FORCE()
     {
         var handshake = new ReplicaHandshake();
         var statement = new QuorumMemberHello("10.0.0.1:7001", new EpochAndOffset(1, 101), IsWhole: true, "t");

@@ -166,7 +166,7 @@ public sealed class UpstreamLinkTests
     }
 
     [Fact]
-    public void An_endless_line_is_given_up()
+    public void An_overlong_reply_line_is_refused()
     {
         var link = Started(new UpstreamSettings("h", 1, 2));
         Step(link, UpstreamInput.ConnectedToMaster.Instance);
@@ -188,7 +188,7 @@ public sealed class UpstreamLinkTests
     }
 
     [Fact]
-    public void A_master_that_is_silent_for_the_timeout_is_left()
+    public void The_link_disconnects_from_a_master_that_is_silent_for_the_timeout()
     {
         var (link, _) = UntilSync(new(ReplicationId.Parse(Id), 420));
         Receive(link, "+CONTINUE\r\n");
@@ -197,7 +197,7 @@ public sealed class UpstreamLinkTests
     }
 
     [Fact]
-    public void Stopping_leaves_the_connection_and_says_that_the_stream_ended()
+    public void Stopping_disconnects_and_reports_that_the_link_is_down()
     {
         var (link, _) = UntilSync(new(ReplicationId.Parse(Id), 420));
         Receive(link, "+CONTINUE\r\n");
@@ -264,7 +264,7 @@ public sealed class UpstreamLinkTests
     }
 
     [Fact]
-    public void Full_resynchronisations_in_vain_are_asked_for_less_and_less_often()
+    public void Failed_full_resynchronisations_are_retried_with_backoff()
     {
         var link = Started(new UpstreamSettings("h", 1, 2, RetrySpread: 0.5), new(ReplicationId.None, 0));
         List<long> pauses = [];

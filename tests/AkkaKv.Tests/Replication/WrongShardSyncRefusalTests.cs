@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Replication;
 public sealed class WrongShardSyncRefusalTests
 {
     [Fact]
-    public void A_node_that_waits_for_a_shard_gives_a_replica_of_one_no_empty_snapshot() =>
+    public void A_node_without_a_shard_refuses_a_replica_that_belongs_to_a_shard() =>
         Assert.Equal("ERR This node belongs to no shard, and the replica to shard1", ReplicaOf("shard1").ShardRefusal(""));
 
     [Fact]

@@ -68,7 +68,7 @@ public sealed class ClientConnectionCloseTests() : RouterTestBase(shards: 3)
     }
 
     [Fact]
-    public void A_blocked_client_that_goes_away_behind_a_long_pipeline_takes_no_element()
+    public void A_blocked_client_that_disconnects_after_sending_a_long_pipeline_pops_no_element()
     {
         var gone = World.Connect();
         gone.Send("BLPOP jobs 0");
@@ -86,7 +86,7 @@ public sealed class ClientConnectionCloseTests() : RouterTestBase(shards: 3)
     [Theory]
     [InlineData(500, false)]
     [InlineData(1_500, true)]
-    public void A_subscriber_that_reaches_the_next_master_after_requests_went_on_is_disconnected(long delayMs, bool isClosed)
+    public void A_subscriber_that_reaches_the_next_master_after_requests_have_resumed_is_disconnected(long delayMs, bool isClosed)
     {
         Client.Ask("SUBSCRIBE news");
         var next = World.Replace(prepare: master => master.IsFrozen = true);

@@ -22,7 +22,7 @@ public sealed class ClientStateTests() : RouterTestBase(shards: 3)
     }
 
     [Fact]
-    public void A_HELLO_that_only_asks_takes_no_protocol_version_back()
+    public void A_HELLO_without_arguments_does_not_reset_the_protocol_version()
     {
         Client.Ask("HELLO 3|HELLO");
         World.Fail();
@@ -75,7 +75,7 @@ public sealed class ClientStateTests() : RouterTestBase(shards: 3)
     }
 
     [Fact]
-    public void A_RESET_that_a_replaced_master_answers_holds_at_its_successor()
+    public void A_RESET_that_a_replaced_master_answers_also_applies_at_its_successor()
     {
         World = new RouterSimulation();
         var former = World.Master;

@@ -11,7 +11,7 @@ public sealed class InfoMergeTests
     public void A_name_may_be_repeated() => Assert.Equal("module:name=a\r\nmodule:name=b\r\n", InfoReplyMerger.Of(["module:name=a\r\nmodule:name=b\r\n", ""]));
 
     [Fact]
-    public void Sizes_for_people_are_those_of_the_sums()
+    public void Human_readable_sizes_are_computed_from_the_sums()
     {
         const string One =
             "blocked_clients:1\r\nused_memory:1048576\r\nused_memory_human:1.00M\r\ntotal_system_memory:2048\r\ntotal_system_memory_human:2.00K\r\n";

@@ -85,7 +85,7 @@ public sealed class LostMasterTests() : RouterTestBase(shards: 1)
     }
 
     [Fact]
-    public void A_node_that_refuses_for_as_long_as_requests_wait_is_believed()
+    public void A_READONLY_error_reaches_the_client_if_it_persists_until_the_request_times_out()
     {
         World.Master.Demote();
         Client.Send("INCR k");
@@ -171,7 +171,7 @@ public sealed class LostMasterTests() : RouterTestBase(shards: 1)
     }
 
     [Fact]
-    public void Only_clients_that_asked_hear_of_a_failover()
+    public void Only_clients_that_opted_in_are_notified_of_a_failover()
     {
         var other = World.Connect();
         other.Ask("HELLO 3");

@@ -23,7 +23,7 @@ public sealed class MasterTrackerTests
     }
 
     [Fact]
-    public void A_configuration_that_no_sentinel_knows_any_more_gives_way_to_an_older_one()
+    public void A_configuration_that_no_sentinel_reports_any_more_is_replaced_by_an_older_one()
     {
         _choice.OnReport(Recent, 0);
 

@@ -57,7 +57,7 @@ public sealed class MovedRequestTests : RouterTestBase
     }
 
     [Fact]
-    public void A_refused_request_is_repeated_only_when_the_later_ones_are_back()
+    public void A_refused_request_is_retried_only_when_the_later_ones_have_been_answered()
     {
         World.CompleteMove();
         World.Master.Before("SET b 1", () => World.Master.Ask("CLIENT PAUSE 60000 WRITE"));
@@ -109,7 +109,7 @@ public sealed class MovedRequestTests : RouterTestBase
     }
 
     [Fact]
-    public void A_subscription_to_a_shard_channel_goes_on_unnoticed()
+    public void A_subscription_to_a_shard_channel_survives_a_slot_move()
     {
         Assert.Equal("[ssubscribe hello 1]", Client.Ask("SSUBSCRIBE hello"));
         World.CompleteMove();

@@ -11,7 +11,7 @@ public sealed class MultiShardPartialFailureTests() : RouterTestBase(shards: 3)
     [InlineData("MSET a 1 b 2", 0)]
     [InlineData("MSET a 1 b 2", 2)]
     [InlineData("DEL a b", 2)]
-    public void A_write_that_one_shard_has_executed_is_not_called_refused(string request, int refusing)
+    public void A_write_that_one_shard_has_executed_is_not_reported_as_refused(string request, int refusing)
     {
         RefuseWrites(refusing);
 

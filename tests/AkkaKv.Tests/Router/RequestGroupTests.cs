@@ -19,7 +19,7 @@ public sealed class RequestGroupTests : RouterTestBase
     }
 
     [Fact]
-    public void A_group_counts_as_its_members()
+    public void Statistics_count_each_request_of_a_group()
     {
         SendUnanswered("INCR k|GET k|INCR k|GET k");
         var before = Statistics();

@@ -35,7 +35,7 @@ public sealed class RequestOrderTests() : RouterTestBase(shards: 1)
     [Theory]
     [InlineData("NONSENSE")]
     [InlineData("INCR")]
-    public void A_request_that_no_master_understands_is_no_later_write(string mistake)
+    public void A_later_invalid_request_does_not_prevent_the_retry_of_a_refused_write(string mistake)
     {
         RefuseUntil(mistake);
         Client.Send($"SET k 1|{mistake}");
@@ -44,7 +44,7 @@ public sealed class RequestOrderTests() : RouterTestBase(shards: 1)
     }
 
     [Fact]
-    public void A_write_that_the_user_may_not_send_is_no_later_write()
+    public void A_later_write_denied_by_ACL_does_not_prevent_the_retry_of_a_refused_write()
     {
         World.Configure("ACL SETUSER default -incr");
         RefuseUntil("INCR k");

@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.Router;
 public sealed class RoutedDiagnosticCommandTests() : RouterTestBase(shards: 3)
 {
     [Fact]
-    public void The_command_logs_of_all_shards_are_one()
+    public void The_command_logs_of_all_shards_are_merged()
     {
         World.Configure("CONFIG SET commandlog-request-larger-than 500");
         var value = new string('v', 500);

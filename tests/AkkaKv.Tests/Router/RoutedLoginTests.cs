@@ -13,7 +13,7 @@ public sealed class RoutedLoginTests() : RouterTestBase(shards: 3)
     [InlineData(false, "AUTH reader pw")]
     [InlineData(false, "HELLO 2 AUTH reader pw|HELLO 3")]
     [InlineData(false, "AUTH reader pw|AUTH default|AUTH reader wrong")]
-    public void The_last_accepted_login_holds_at_every_shard_and_master(bool isTrusted, string login)
+    public void The_last_accepted_login_applies_at_every_shard_and_master(bool isTrusted, string login)
     {
         World = new RouterSimulation(shards: 3, isTrusted);
         World.Configure(AddReader);
@@ -63,7 +63,7 @@ public sealed class RoutedLoginTests() : RouterTestBase(shards: 3)
     }
 
     [Fact]
-    public void A_login_at_a_master_of_an_earlier_release_holds_at_the_others()
+    public void A_login_at_a_master_of_an_earlier_release_also_applies_at_the_others()
     {
         World.Configure(AddReader);
         World.Replace(isTrusted: false);
@@ -98,7 +98,7 @@ public sealed class RoutedLoginTests() : RouterTestBase(shards: 3)
     }
 
     [Fact]
-    public void A_changed_password_ends_no_login()
+    public void A_password_change_does_not_log_clients_out()
     {
         World.Configure(AddReader);
         Client.Ask("AUTH reader pw");
@@ -126,7 +126,7 @@ public sealed class RoutedLoginTests() : RouterTestBase(shards: 3)
     [InlineData("SUBSCRIBE news|SCRIPT LOAD 'return 1'|UNSUBSCRIBE")]
     [InlineData("MULTI|SCRIPT LOAD 'return 1'|DISCARD")]
     [InlineData("EVAL 'return 1' 2 a b")]
-    public void A_user_who_may_only_name_scripts_cannot_bring_one(string attempt)
+    public void A_user_limited_to_EVALSHA_cannot_load_a_script(string attempt)
     {
         World.Configure("ACL SETUSER caller on >pw ~* &* +@all -eval -script");
         Client.Ask($"AUTH caller pw|{attempt}");

@@ -81,7 +81,7 @@ public sealed class RoutedTransactionTests() : RouterTestBase(shards: 3)
     }
 
     [Fact]
-    public void A_database_that_is_selected_in_a_transaction_holds_at_every_shard()
+    public void A_SELECT_in_a_transaction_applies_at_every_shard()
     {
         Assert.Equal("OK|QUEUED|QUEUED|[OK OK]|OK", Client.Ask("MULTI|SELECT 3|SET hello 1|EXEC|SET foo 1"));
 

@@ -14,7 +14,7 @@ public sealed class RouterStatusTests() : RouterTestBase(shards: 1), IStatusSour
     string IStatusSource.Describe(bool isRedacted) => isRedacted ? "redacted" : "whole";
 
     [Fact]
-    public void The_status_needs_the_right_to_INFO()
+    public void The_status_requires_the_INFO_permission()
     {
         World = new RouterSimulation(status: this);
         World.Configure("ACL SETUSER app on >pw +get");

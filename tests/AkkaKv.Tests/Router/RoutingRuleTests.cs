@@ -28,7 +28,7 @@ public sealed class RoutingRuleTests
         Assert.Empty(NamesWhere(row => row.Routing is { To: RoutingTarget.Refused, Reason: "" } or { To: RoutingTarget.Router, Action: RouterAction.None }));
 
     [Fact]
-    public void Where_Redis_tells_clients_to_split_or_sum_so_does_the_router()
+    public void The_router_splits_and_sums_commands_as_the_command_tips_of_Redis_specify()
     {
         Assert.Equal(["msetnx"], NamesWhere(row => HasTip(row, "request_policy:multi_shard") && row.Routing!.To != RoutingTarget.SplitKeys));
         Assert.Empty(NamesWhere(row => HasTip(row, "response_policy:agg_sum") && row.Routing!.Merge != ReplyMergeMode.Sum));

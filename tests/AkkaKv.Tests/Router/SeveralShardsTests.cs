@@ -18,10 +18,10 @@ public sealed class SeveralShardsTests() : RouterTestBase(shards: 3)
     [InlineData("RENAME a b|SET a 1", "-CROSSSLOT|OK")]
     [InlineData("CLIENT ROUTED USER default 0|PING", "-ERR|PONG")]
     [InlineData("EVAL 'return 1' 1 a|EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 1 b", "1|1")]
-    public void A_pipeline_gets_the_replies_of_one_server(string pipeline, string replies) => Assert.Equal(replies, Client.Ask(pipeline));
+    public void A_pipeline_gets_the_same_replies_as_from_a_single_server(string pipeline, string replies) => Assert.Equal(replies, Client.Ask(pipeline));
 
     [Fact]
-    public void A_request_behind_a_transaction_that_changes_the_state_does_not_follow_an_earlier_one_on_its_shared_connection()
+    public void A_request_after_a_transaction_that_changes_client_state_does_not_reuse_the_earlier_shared_connection()
     {
         Client.Ask("SET c first|GET c");
         Client.Ask("GET c");
@@ -83,7 +83,7 @@ public sealed class SeveralShardsTests() : RouterTestBase(shards: 3)
     }
 
     [Fact]
-    public void A_subscriber_hears_every_shard_and_one_confirmation()
+    public void A_subscriber_gets_messages_from_every_shard_but_only_one_confirmation()
     {
         Assert.Equal("[subscribe news 1]|[subscribe more 2]", Client.Ask("SUBSCRIBE news more"));
         World.Fail(2);

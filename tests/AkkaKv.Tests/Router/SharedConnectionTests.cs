@@ -44,7 +44,7 @@ public sealed class SharedConnectionTests() : RouterTestBase(shards: 1)
     }
 
     [Fact]
-    public void Paused_writes_hold_up_no_reads_of_others_and_run_once()
+    public void Paused_writes_do_not_block_reads_of_other_clients_and_run_once()
     {
         var reader = World.Connect();
         reader.Ask("GET k");

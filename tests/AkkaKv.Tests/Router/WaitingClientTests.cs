@@ -14,7 +14,7 @@ public sealed class WaitingClientTests() : RouterTestBase(shards: 3)
     [InlineData("XREAD COUNT 1 BLOCK 15000 STREAMS b 0", "XREAD COUNT 1 BLOCK 11000 STREAMS b 0")]
     [InlineData("WAIT 5 15000", "WAIT 5 11000")]
     [InlineData("BLPOP b 0", "BLPOP b 0")]
-    public void The_next_master_is_asked_for_the_rest_of_the_time(string request, string rest)
+    public void A_blocking_command_is_resent_to_the_next_master_with_the_remaining_timeout(string request, string rest)
     {
         Client.Send(request);
         World.Pass(4_000);

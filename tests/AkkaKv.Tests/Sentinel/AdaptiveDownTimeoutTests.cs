@@ -7,7 +7,7 @@ namespace AkkaKv.Tests.Sentinel;
 public class AdaptiveDownTimeoutTests
 {
     [Fact]
-    public void Where_answers_come_in_time_silence_is_down_after_down_after()
+    public void With_timely_replies_the_down_timeout_equals_down_after()
     {
         var probe = new MonitorTestDriver().Connect();
         Answer(probe, seconds: 60, lateMs: 20);
@@ -15,7 +15,7 @@ public class AdaptiveDownTimeoutTests
     }
 
     [Fact]
-    public void Where_answers_are_often_late_a_longer_silence_is_tolerated()
+    public void Frequent_late_replies_raise_the_down_timeout()
     {
         var probe = new MonitorTestDriver().Connect();
         Answer(probe, seconds: 10, lateMs: 700);
@@ -35,7 +35,7 @@ public class AdaptiveDownTimeoutTests
     }
 
     [Fact]
-    public void After_a_minute_with_answers_in_time_the_bad_times_are_forgotten()
+    public void The_down_timeout_returns_to_normal_after_a_minute_of_timely_replies()
     {
         var probe = new MonitorTestDriver().Connect();
         Answer(probe, seconds: 10, lateMs: 900);

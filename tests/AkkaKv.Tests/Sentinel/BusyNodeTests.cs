@@ -9,7 +9,7 @@ public class BusyNodeTests
     private const string SdownMaster = "+sdown master mymaster 127.0.0.1 7001";
 
     [Fact]
-    public void A_master_that_says_that_it_works_is_not_down_however_long_it_answers_nothing()
+    public void A_master_that_reports_being_busy_is_not_down_while_its_PINGs_go_unanswered()
     {
         var probe = new MonitorTestDriver().Connect();
         Work(probe, fromMs: 0, untilMs: 20_000);
@@ -54,7 +54,7 @@ public class BusyNodeTests
     }
 
     [Fact]
-    public void A_process_that_is_gone_is_down_at_once_although_it_was_at_work()
+    public void A_dead_process_is_down_at_once_even_if_it_reported_being_busy()
     {
         var probe = new MonitorTestDriver().Connect();
         Work(probe, fromMs: 0, untilMs: 2_000);

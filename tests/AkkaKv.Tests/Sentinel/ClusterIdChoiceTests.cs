@@ -23,7 +23,7 @@ public sealed class ClusterIdChoiceTests
     public void No_id_is_created_while_a_voter_is_of_an_earlier_version_or_silent(string? third) => Assert.False(Run("s1", third, Pending, Pending).Creates);
 
     [Fact]
-    public void No_id_is_created_on_the_word_of_a_minority_of_a_shard() => Assert.False(Run("s1", Pending, Pending).Creates);
+    public void No_id_is_created_while_only_a_minority_of_a_shard_has_reported() => Assert.False(Run("s1", Pending, Pending).Creates);
 
     [Fact]
     public void An_id_that_one_data_node_has_is_learned_and_no_other_is_created() => Assert.Equal((false, First), Run("s1", Pending, Pending, Pending, First));

@@ -16,7 +16,7 @@ public class DiscoveredSentinelsTests
     private static readonly string Third = new('c', 40);
 
     [Fact]
-    public void Every_sentinel_that_greets_counts_for_the_majority_until_an_operator_resets_the_list()
+    public void Every_sentinel_that_sends_a_hello_counts_for_the_majority_until_an_operator_resets_the_list()
     {
         var world = new RedisSentinelTestDriver(voters: null).Settle();
         Assert.Equal("OK 1 usable Sentinels. Quorum and failover authorization can be reached", Quorum(world));
@@ -45,7 +45,7 @@ public class DiscoveredSentinelsTests
     }
 
     [Fact]
-    public void A_duplicate_id_is_reported_once_and_the_own_greeting_is_not()
+    public void A_sentinel_reports_a_duplicate_id_once_and_ignores_its_own_hello()
     {
         var world = new RedisSentinelTestDriver(voters: null).Settle();
         for (var i = 0; i < 2; i++)
@@ -100,7 +100,7 @@ public class DiscoveredSentinelsTests
     }
 
     [Fact]
-    public void A_sentinel_without_state_votes_once_all_others_must_have_greeted()
+    public void A_sentinel_without_state_votes_only_after_all_others_have_had_time_to_send_a_hello()
     {
         var probe = new MonitorTestDriver(areFound: true).Connect();
         Assert.Equal(("", 0L), probe.Monitor.Vote(probe.Now, Second, 4, new SentinelOutbox()));

@@ -13,7 +13,7 @@ public class FailoverWaitsTests
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public void The_choice_waits_for_a_frozen_master_only_while_the_shard_has_no_past(bool isEstablished, bool waits)
+    public void Replica_selection_waits_for_a_frozen_master_only_if_the_shard_is_not_yet_established(bool isEstablished, bool waits)
     {
         var world = World(isEstablished);
         world.Instance(7001)!.IsFrozen = true;
@@ -71,7 +71,7 @@ public class FailoverWaitsTests
     }
 
     [Fact]
-    public void A_sentinel_that_does_not_lead_writes_its_vote_and_the_new_master_once_each()
+    public void A_non_leader_sentinel_persists_its_vote_and_the_new_master_once_each()
     {
         var world = World(isEstablished: true);
         var before = world.Sentinel("s2").WriteCount;

@@ -38,7 +38,7 @@ public class FailureDetectionTests
     }
 
     [Fact]
-    public void Silence_longer_than_down_after_is_down_and_a_reply_is_up_again()
+    public void A_master_that_is_silent_for_longer_than_down_after_is_down_until_it_replies()
     {
         var probe = new MonitorTestDriver().Connect().Pass(1150);
         Assert.DoesNotContain(SdownMaster, probe.Events);
@@ -254,7 +254,7 @@ public class FailureDetectionTests
     }
 
     [Fact]
-    public void Renamed_commands_are_sent_by_their_names()
+    public void Renamed_commands_are_sent_under_their_new_names()
     {
         var probe = new MonitorTestDriver();
         probe.Feed(new SettingsChanged(probe.Monitor.Settings with { CommandNames = RenamedCommandNames.Usual.With("ping", "alive") }, "x", "y"));

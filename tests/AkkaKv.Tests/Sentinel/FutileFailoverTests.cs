@@ -8,7 +8,7 @@ namespace AkkaKv.Tests.Sentinel;
 public class FutileFailoverTests
 {
     [Fact]
-    public void A_dead_master_without_replicas_causes_few_elections_and_ever_fewer()
+    public void Elections_for_a_dead_master_without_replicas_back_off()
     {
         var world = World();
         world.Run(3_000);
@@ -22,7 +22,7 @@ public class FutileFailoverTests
     }
 
     [Fact]
-    public void A_replica_that_comes_back_is_promoted_at_once_however_often_there_was_none()
+    public void A_replica_that_comes_back_is_promoted_at_once_even_after_repeated_failed_failovers()
     {
         var world = World();
         world.Run(3_000);
@@ -35,7 +35,7 @@ public class FutileFailoverTests
     }
 
     [Fact]
-    public void A_replica_that_does_not_obey_is_not_asked_without_end()
+    public void Failovers_back_off_if_the_replica_ignores_its_promotion()
     {
         var world = World();
         world.Run(3_000);

@@ -41,7 +41,7 @@ public sealed class MasterWithoutShardTests
     }
 
     [Fact]
-    public void Its_state_in_the_quorum_of_another_shard_does_not_count_in_its_former_one()
+    public void The_quorum_state_of_a_reassigned_master_does_not_count_in_its_former_shard()
     {
         foreach (var sentinel in _world.Sentinels)
         {

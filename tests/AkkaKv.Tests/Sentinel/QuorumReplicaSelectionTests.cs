@@ -21,7 +21,7 @@ public class QuorumReplicaSelectionTests
         Assert.Equal(7003, Promoted(new(Epoch: 1, Offset: 100, Priority: 100), new(Epoch: 1, Offset: 100, Priority: 10)));
 
     [Fact]
-    public void Of_equal_ones_the_smaller_run_id_wins() =>
+    public void The_smaller_run_id_breaks_a_tie() =>
         Assert.Equal(7002, Promoted(new(Epoch: 1, Offset: 100, Priority: 100), new(Epoch: 1, Offset: 100, Priority: 100)));
 
     [Fact]
@@ -48,7 +48,7 @@ public class QuorumReplicaSelectionTests
     }
 
     [Fact]
-    public void The_members_of_the_latest_mark_count_though_the_master_names_former_ones_of_the_same_epoch()
+    public void The_member_list_of_the_latest_mark_wins_over_the_masters_older_list_of_the_same_epoch()
     {
         var world = World(new(Epoch: 2, Offset: 900, Priority: 100), new(Epoch: 2, Offset: 900, Priority: 100));
         world.Instance(7001)!.Quorum = new("127.0.0.1:7001", 2, false, ["127.0.0.1:7001", "127.0.0.1:7002", "127.0.0.1:7004"]);
@@ -59,7 +59,7 @@ public class QuorumReplicaSelectionTests
     }
 
     [Fact]
-    public void After_an_accepted_loss_a_node_with_the_most_data_leads_that_only_the_master_counts_as_a_member()
+    public void After_an_accepted_loss_the_most_up_to_date_node_is_promoted_even_if_only_the_master_lists_it_as_a_member()
     {
         var world = World(new(Epoch: 2, Offset: 900, Priority: 100), new(Epoch: 2, Offset: 100, Priority: 100, IsWhole: false));
         world.Instance(7002)!.Quorum = new("127.0.0.1:7002", 2, true, ["127.0.0.1:7001", "127.0.0.1:7003", "127.0.0.1:7004"]);

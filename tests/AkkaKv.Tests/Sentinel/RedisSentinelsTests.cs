@@ -14,7 +14,7 @@ public class RedisSentinelsTests
     [Theory]
     [InlineData(Greeting)]
     [InlineData("db1,1,a,7,m,db2,65535,9223372036854775807")]
-    public void A_greeting_is_read_and_written(string payload) => Assert.Equal(payload, RedisSentinelHello.Parse(payload)?.ToString());
+    public void A_hello_is_read_and_written(string payload) => Assert.Equal(payload, RedisSentinelHello.Parse(payload)?.ToString());
 
     [Theory]
     [InlineData("")]
@@ -25,17 +25,17 @@ public class RedisSentinelsTests
     [InlineData("127.0.0.1,26002,id,-1,m,127.0.0.1,7001,0")]
     [InlineData("127.0.0.1,26002,id,0,m,127.0.0.1,70010,0")]
     [InlineData("127.0.0.1,26002,,0,m,127.0.0.1,7001,0")]
-    public void An_invalid_greeting_is_ignored(string payload) => Assert.Null(RedisSentinelHello.Parse(payload));
+    public void An_invalid_hello_is_ignored(string payload) => Assert.Null(RedisSentinelHello.Parse(payload));
 
     [Fact]
-    public void Without_a_redis_sentinel_among_the_voters_greetings_are_neither_published_nor_subscribed_to()
+    public void Without_a_redis_sentinel_among_the_voters_hellos_are_neither_published_nor_subscribed_to()
     {
         var probe = new MonitorTestDriver(voters: DeclaredVoters.Of("s1", "s2")).Connect().Pass(3000);
         Assert.DoesNotContain(probe.Effects.OfType<SendCommand>(), send => send.Arguments[0] is "PUBLISH" or "SUBSCRIBE");
     }
 
     [Fact]
-    public void Greetings_are_published_at_the_instances_every_two_seconds_and_listened_to()
+    public void Hellos_are_published_on_the_instances_every_two_seconds_and_subscribed_to()
     {
         var world = new RedisSentinelTestDriver(Mixed);
         world.Settle().Pass(4_100);
@@ -46,7 +46,7 @@ public class RedisSentinelsTests
     }
 
     [Fact]
-    public void A_declared_sentinel_is_discovered_by_its_greeting_and_a_stranger_is_only_reported()
+    public void A_declared_sentinel_is_discovered_by_its_hello_and_an_undeclared_one_is_only_logged()
     {
         var world = new RedisSentinelTestDriver(Mixed).Settle();
         world.Feed(new RedisHelloArrived(Greeting));
@@ -81,7 +81,7 @@ public class RedisSentinelsTests
     }
 
     [Fact]
-    public void A_question_for_a_vote_comes_after_the_own_vote_is_written()
+    public void A_candidate_persists_its_own_vote_before_it_requests_votes()
     {
         var world = new RedisSentinelTestDriver(Mixed, quorum: 1).Settle();
         world.Feed(new RedisHelloArrived(Greeting));
@@ -110,7 +110,7 @@ public class RedisSentinelsTests
     }
 
     [Fact]
-    public void A_newer_configuration_in_its_greeting_is_followed()
+    public void A_newer_configuration_in_the_hello_of_a_redis_sentinel_is_adopted()
     {
         var world = new RedisSentinelTestDriver(Mixed).Settle();
         world.Feed(new RedisHelloArrived(Greeting));
@@ -121,7 +121,7 @@ public class RedisSentinelsTests
     }
 
     [Fact]
-    public void An_own_password_is_used_to_log_in_and_never_to_greet()
+    public void A_sentinel_logs_in_to_a_redis_sentinel_with_its_own_password()
     {
         var world = new RedisSentinelTestDriver(Mixed).Settle();
         world.Feed(new SentinelIdentityChanged(new SentinelIdentity("s1", new HostPort("127.0.0.1", 26001)) { Credentials = new("", new("sesame")) }));

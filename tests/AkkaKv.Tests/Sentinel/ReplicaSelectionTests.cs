@@ -11,11 +11,11 @@ public class ReplicaSelectionTests
         Assert.Equal(7003, Promoted((7002, 900, 100), (7003, 100, 10)));
 
     [Fact]
-    public void Of_equal_priorities_the_larger_offset_wins() =>
+    public void With_equal_priorities_the_larger_offset_wins() =>
         Assert.Equal(7003, Promoted((7002, 100, 100), (7003, 101, 100)));
 
     [Fact]
-    public void Of_equal_offsets_the_smaller_run_id_wins() =>
+    public void With_equal_offsets_the_smaller_run_id_wins() =>
         Assert.Equal(7002, Promoted((7003, 100, 100), (7002, 100, 100)));
 
     [Fact]
@@ -32,7 +32,7 @@ public class ReplicaSelectionTests
     }
 
     [Fact]
-    public void A_replica_that_has_nothing_of_its_master_yet_is_not_promoted()
+    public void A_replica_that_has_never_synchronised_with_its_master_is_not_promoted()
     {
         var world = World((7002, 0, 1), (7003, 100, 100));
         (world.Instance(7002)!.FollowsSince, world.Instance(7002)!.LinkDownSeconds) = (world.Now + 100_000, -1);
@@ -78,7 +78,7 @@ public class ReplicaSelectionTests
     }
 
     [Fact]
-    public void Of_two_replicas_that_have_taken_over_the_one_wins_that_the_master_follows()
+    public void If_two_replicas_have_taken_over_the_one_that_the_old_master_follows_wins()
     {
         var world = World((7002, 100, 100), (7003, 900, 10));
         world.Run(3000);
@@ -165,7 +165,7 @@ public class ReplicaSelectionTests
     }
 
     [Fact]
-    public void Gateways_hear_of_the_new_master_from_every_sentinel_exactly_once()
+    public void Every_sentinel_announces_the_new_master_to_routers_exactly_once()
     {
         var world = World((7002, 900, 100));
         world.Run(3000);

@@ -17,7 +17,7 @@ public sealed class RoleCorrectionTests
     private string _replicaInfo = "run_id:bbbb\r\nrole:slave\r\nmaster_host:127.0.0.1\r\nmaster_port:7001\r\nmaster_link_status:up\r\n";
 
     [Fact]
-    public void A_replica_that_calls_itself_a_master_is_converted_only_when_a_majority_knows_no_better()
+    public void A_replica_that_reports_as_a_master_is_converted_only_when_a_majority_agrees_on_the_configuration()
     {
         Pass(1_000);
         _replicaInfo = "run_id:bbbb\r\nrole:master\r\n";

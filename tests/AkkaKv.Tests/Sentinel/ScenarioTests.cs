@@ -22,7 +22,7 @@ public class ScenarioTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void A_scenario_gives_its_written_trace(string name)
+    public void A_scenario_produces_its_recorded_trace(string name)
     {
         var path = Path.Combine(Folder(), name + ".txt");
         var expected = File.ReadAllText(path);

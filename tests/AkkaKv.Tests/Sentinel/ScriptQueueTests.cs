@@ -11,7 +11,7 @@ public class ScriptQueueTests
     private IEnumerable<ScriptJob> StartedJobs => _effects.OfType<StartScript>().Select(start => start.Job);
 
     [Fact]
-    public void A_script_gets_its_arguments_and_is_forgotten_when_it_ends_well()
+    public void A_script_gets_its_arguments_and_is_removed_from_the_queue_when_it_succeeds()
     {
         _queue.Schedule(0, ["/n.sh", "+sdown", "master m 1 2"], _effects);
         var job = Assert.Single(StartedJobs);
@@ -24,7 +24,7 @@ public class ScriptQueueTests
     }
 
     [Fact]
-    public void Sixteen_run_at_a_time_and_the_next_one_starts_when_one_ends()
+    public void Sixteen_scripts_run_at_a_time_and_the_next_one_starts_when_one_exits()
     {
         for (var i = 0; i < 20; i++)
         {
@@ -38,7 +38,7 @@ public class ScriptQueueTests
     }
 
     [Fact]
-    public void Of_more_than_256_the_oldest_that_waits_gives_way()
+    public void The_oldest_waiting_script_is_dropped_when_the_queue_exceeds_256()
     {
         for (var i = 0; i < 300; i++)
         {
@@ -50,7 +50,7 @@ public class ScriptQueueTests
     }
 
     [Fact]
-    public void Exit_code_1_is_tried_again_after_delays_that_double_ten_times_in_all()
+    public void Exit_code_1_is_retried_with_doubling_delays_for_up_to_ten_attempts()
     {
         _queue.Schedule(0, ["/n.sh"], _effects);
         long now = 0;
@@ -110,7 +110,7 @@ public class ScriptQueueTests
     [InlineData(200, 200, 0)]
     [InlineData(137, 0, 9)]
     [InlineData(143, 0, 15)]
-    public void Codes_above_128_that_are_no_signal_are_codes(int reported, int code, int signal) =>
+    public void A_status_above_128_that_matches_no_signal_is_an_exit_code(int reported, int code, int signal) =>
         Assert.Equal(new ScriptExitStatus(code, signal), ScriptExitStatus.Of(reported));
 
     [Fact]

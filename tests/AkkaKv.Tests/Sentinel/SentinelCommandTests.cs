@@ -136,7 +136,7 @@ public class SentinelCommandTests
     }
 
     [Fact]
-    public void A_dead_replica_that_one_sentinel_is_told_to_forget_is_forgotten_by_all()
+    public void SENTINEL_FORGET_at_one_sentinel_removes_a_dead_replica_from_all_sentinels()
     {
         _world.Kill(7002);
         _world.Run(3000);
@@ -165,7 +165,7 @@ public class SentinelCommandTests
     }
 
     [Fact]
-    public void Scripts_hear_of_warnings_and_of_the_new_master_with_redis_arguments()
+    public void Scripts_are_run_for_warnings_and_for_a_new_master_with_the_same_arguments_as_in_redis()
     {
         var options = new SentinelOptions { DenyScriptsReconfig = false };
         foreach (var sentinel in _world.Sentinels)
@@ -271,7 +271,7 @@ public class SentinelCommandTests
     }
 
     [Fact]
-    public void A_failover_by_hand_is_accepted_once()
+    public void A_manual_failover_is_accepted_once()
     {
         Assert.Equal("OK", _directory.Type("SENTINEL failover mymaster"));
         Assert.Equal("INPROG Failover already in progress", _directory.Type("SENTINEL failover mymaster"));
@@ -283,7 +283,7 @@ public class SentinelCommandTests
     }
 
     [Fact]
-    public void A_failover_by_hand_needs_a_replica()
+    public void A_manual_failover_needs_a_replica()
     {
         _world.Kill(7002);
         _world.Run(2000);
@@ -291,7 +291,7 @@ public class SentinelCommandTests
     }
 
     [Fact]
-    public void A_vote_can_be_asked_for_by_resp_and_stays_given()
+    public void A_vote_requested_over_resp_is_persisted_and_does_not_change()
     {
         Assert.Equal("[0, s2, 1]", _directory.Type("SENTINEL is-master-down-by-addr 127.0.0.1 7001 1 s2"));
         Assert.Equal("[0, s2, 1]", _directory.Type("SENTINEL is-master-down-by-addr 127.0.0.1 7001 1 s3"));

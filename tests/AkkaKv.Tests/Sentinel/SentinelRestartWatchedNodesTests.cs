@@ -22,7 +22,7 @@ public class SentinelRestartWatchedNodesTests
     }
 
     [Fact]
-    public void Where_another_cluster_is_declared_now_the_nodes_of_the_former_one_are_let_go()
+    public void The_nodes_of_the_former_cluster_are_no_longer_watched_once_another_cluster_is_declared()
     {
         var probe = new MonitorTestDriver(restored: Remembered(master: Third, Second)).Feed(MonitorTimerElapsed.Instance);
 

@@ -29,7 +29,7 @@ public class SentinelStateTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void Whether_votes_may_be_forgotten_is_written_too(bool mayHaveForgotten)
+    public void The_flag_for_possibly_lost_votes_is_persisted(bool mayHaveForgotten)
     {
         var state = SentinelState.New("a")
             .With(Full.Masters[1] with { MayHaveForgotten = mayHaveForgotten, IsConfirmed = mayHaveForgotten, HasPromisedElsewhere = mayHaveForgotten });
@@ -91,7 +91,7 @@ public class SentinelStateTests
         Assert.Throws<FormatException>(() => SentinelStateCodec.Decode(Encoding.UTF8.GetBytes(text)));
 
     [Fact]
-    public void Members_of_a_newer_version_are_passed_over()
+    public void Unknown_fields_from_a_newer_version_are_ignored()
     {
         var text = "{\"format\":1,\"myid\":\"a\",\"masters\":[],\"removed\":[],\"future\":{\"x\":1}}";
         Assert.Equal("a", SentinelStateCodec.Decode(Encoding.UTF8.GetBytes(text)).MyId);

@@ -31,7 +31,7 @@ public sealed class SlotMapConsensusTests
     }
 
     [Fact]
-    public void When_all_have_restarted_they_know_the_map()
+    public void The_slot_map_survives_a_restart_of_all_sentinels()
     {
         var world = new ConsensusSimulation(seed: 3, sentinels: 3);
         world.Run(2_000);
@@ -79,7 +79,7 @@ public sealed class SlotMapConsensusTests
     /// newest map.
     /// </summary>
     [Fact]
-    public void Worlds_full_of_faults_have_one_map_for_each_version()
+    public void Sentinels_agree_on_one_map_for_each_version_under_random_faults()
     {
         for (int seed = 100; seed < 400; seed++)
         {

@@ -38,7 +38,7 @@ public class UnfitMasterDetectorTests
     private int Master => _world.Sentinel("s1").Monitor!.CurrentAddress.Port;
 
     [Fact]
-    public void A_master_that_is_cut_off_from_its_replicas_is_replaced_by_the_replica_with_the_most()
+    public void A_master_that_is_cut_off_from_its_replicas_is_replaced_by_the_most_up_to_date_replica()
     {
         (Node(7001).Offset, Node(7003).Offset) = (900, 200);
         Node(7001).Quorum = Node(7001).Quorum! with { IsCutOff = true };
@@ -69,7 +69,7 @@ public class UnfitMasterDetectorTests
     }
 
     [Fact]
-    public void A_successor_that_has_led_is_replaced_as_quickly_as_the_first_master()
+    public void A_successor_that_has_established_its_quorum_is_replaced_as_quickly_as_the_first_master()
     {
         foreach (var epoch in (long[])[3, 4])
         {
@@ -97,7 +97,7 @@ public class UnfitMasterDetectorTests
     }
 
     [Fact]
-    public void After_an_accepted_loss_the_node_with_the_most_is_promoted_as_the_preview_said()
+    public void After_an_accepted_loss_the_most_up_to_date_node_is_promoted_as_the_dry_run_predicted()
     {
         LoseTwoDisks();
         Assert.Equal(
@@ -134,7 +134,7 @@ public class UnfitMasterDetectorTests
     }
 
     [Fact]
-    public void After_an_accepted_loss_no_node_leads_while_a_member_is_loading_its_files()
+    public void After_an_accepted_loss_no_node_is_promoted_while_a_member_is_loading_its_files()
     {
         LoseTwoDisks();
         Set(Node(7002), epoch: 0, offset: 0, isWhole: false);

@@ -50,7 +50,7 @@ public class VoteTests
     }
 
     [Fact]
-    public void A_sentinel_without_memory_votes_only_when_it_has_heard_every_voter()
+    public void A_sentinel_without_state_votes_only_after_it_has_heard_from_every_voter()
     {
         var probe = new MonitorTestDriver(2, Three).Connect();
         probe.Feed(new PeerMessageArrived(Hello("s2")));
@@ -62,7 +62,7 @@ public class VoteTests
     }
 
     [Fact]
-    public void Nor_does_a_user_make_it_vote_for_itself_before()
+    public void A_sentinel_without_state_starts_no_manual_failover_until_it_has_heard_from_every_voter()
     {
         var probe = new MonitorTestDriver(2, Three).Connect();
         probe.Feed(new FailoverRequested());
@@ -72,7 +72,7 @@ public class VoteTests
     }
 
     [Fact]
-    public void A_sentinel_without_memory_votes_after_a_while_even_if_a_voter_stays_away_but_not_in_an_epoch_that_it_may_have_voted_in_with_that_one()
+    public void A_sentinel_without_state_stops_waiting_for_an_absent_voter_but_skips_epochs_that_it_may_have_voted_in()
     {
         var probe = new MonitorTestDriver(2, Three).Connect();
         for (var i = 0; i < 110; i++)
@@ -89,7 +89,7 @@ public class VoteTests
     }
 
     [Fact]
-    public void A_sentinel_without_memory_never_votes_in_an_epoch_that_it_found_open()
+    public void A_sentinel_without_state_never_votes_in_an_epoch_that_had_already_begun()
     {
         var probe = new MonitorTestDriver(2, Three).Connect();
         probe.Feed(new PeerMessageArrived(Hello("s2") with { CurrentEpoch = 5, Leader = "s2", LeaderEpoch = 5 }));
@@ -101,7 +101,7 @@ public class VoteTests
     }
 
     [Fact]
-    public void A_restart_does_not_bring_a_lost_memory_back()
+    public void A_sentinel_that_lost_its_state_still_waits_for_every_voter_after_a_restart()
     {
         var probe = new MonitorTestDriver(2, Three).Connect();
         probe.Feed(new PeerMessageArrived(Hello("s2")));
@@ -116,7 +116,7 @@ public class VoteTests
     }
 
     [Fact]
-    public void A_stranger_gets_no_vote()
+    public void An_undeclared_sentinel_gets_no_vote()
     {
         var probe = new MonitorTestDriver(2, Three, Remembered).Connect();
         probe.Feed(Request("stranger", 9));
@@ -146,7 +146,7 @@ public class VoteTests
     }
 
     [Fact]
-    public void Nobody_becomes_a_candidate_while_another_one_writes_down_its_vote()
+    public void A_sentinel_delays_its_candidacy_while_another_candidate_persists_its_vote()
     {
         var probe = new MonitorTestDriver(2, Three, Remembered).Connect();
         foreach (var peer in new[] { "s2", "s3" })

@@ -90,7 +90,7 @@ public sealed class ClusterBootstrapTests
     }
 
     [Fact]
-    public void A_node_that_meets_a_cluster_joins_it_with_a_shard_of_its_own_or_as_the_replica_that_it_is_told_to_be()
+    public void A_node_that_meets_a_cluster_joins_it_as_a_new_shard_or_on_request_as_a_replica()
     {
         var founded = new BootstrappedCluster("secret", 2, [new BootstrappedSentinelNode(new ShardNode("10.0.0.1", 6379), 16379)],
             [new BootstrappedShard("shard1", [new SlotRange(0, 16383)], [new ShardNode("10.0.0.1", 6379)])]);

@@ -8,7 +8,7 @@ public sealed class NodePlacementTests
     private static readonly ShardNode[] Nodes = [.. Enumerable.Range(1, 9).Select(number => new ShardNode($"10.0.0.{number}", 6379))];
 
     [Fact]
-    public void Too_few_spares_wait()
+    public void No_shard_is_formed_from_too_few_spares()
     {
         Assert.Null(NodePlacement.Plan([], Nodes[..2], nodesPerShard: 3, [], node => node.Host));
         Assert.Null(NodePlacement.Plan([], [], nodesPerShard: 1, [], node => node.Host));
@@ -25,7 +25,7 @@ public sealed class NodePlacementTests
     }
 
     [Fact]
-    public void A_shard_that_lacks_a_node_goes_before_a_new_one_and_the_one_that_lacks_most_before_others()
+    public void Spares_go_to_the_shard_that_is_missing_the_most_nodes_before_they_form_a_new_one()
     {
         var one = new Shard("shard1", 0, Nodes[0], [Nodes[1]]);
         var other = new Shard("shard2", 0, Nodes[2], []);

@@ -20,7 +20,7 @@ public sealed class RebalanceSchedulerTests
     [InlineData(0)]
     [InlineData(2_000)]
     [InlineData(16_383)]
-    public void A_hot_key_is_not_handed_around(int slot)
+    public void A_hot_key_is_not_moved_between_shards(int slot)
     {
         Array.Fill(_commands, 1);
         _commands[slot] = 100_000;
@@ -31,7 +31,7 @@ public sealed class RebalanceSchedulerTests
     }
 
     [Fact]
-    public void The_others_become_even_beside_a_shard_that_cannot_give_anything()
+    public void The_other_shards_are_balanced_even_if_one_shard_cannot_shed_load()
     {
         _commands[100] = 200_000;
         Array.Fill(_commands, 10, 5461, 5462);
@@ -88,7 +88,7 @@ public sealed class RebalanceSchedulerTests
     }
 
     [Fact]
-    public void One_of_a_hundred_shards_that_has_too_much_for_a_minute_gives_a_share()
+    public void One_of_a_hundred_shards_sheds_load_after_being_overloaded_for_a_minute()
     {
         var (sharing, view, _) = HundredShards();
         RebalanceMove? share = null;

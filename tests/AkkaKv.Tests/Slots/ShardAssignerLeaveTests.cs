@@ -36,7 +36,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     }
 
     [Fact]
-    public void A_node_stays_until_the_others_have_spoken_again_because_one_may_have_restarted()
+    public void A_node_stays_until_the_others_have_reported_again_because_one_may_have_restarted()
     {
         var assignments = Sentinel(turn: 0, startedAt: 0);
         HearOthers(assignments, StopAt);
@@ -50,7 +50,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     }
 
     [Fact]
-    public void The_third_sentinel_says_stay_until_it_is_its_turn()
+    public void The_third_sentinel_refuses_a_stop_until_it_is_its_turn_to_decide()
     {
         var assignments = Sentinel(turn: 2, startedAt: 0);
 
@@ -64,7 +64,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     }
 
     [Fact]
-    public void A_sentinel_that_was_out_of_reach_gathers_the_nodes_that_have_waited_for_long()
+    public void A_sentinel_that_was_unreachable_does_not_release_long_waiting_nodes_on_their_first_request()
     {
         var assignments = Sentinel(turn: 0, startedAt: 0);
 
@@ -211,7 +211,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     }
 
     [Fact]
-    public void A_sentinel_that_has_just_started_forgets_no_shard_whose_nodes_it_has_yet_to_hear()
+    public void A_sentinel_that_has_just_started_does_not_forget_a_shard_whose_nodes_have_not_reported_yet()
     {
         var assignments = new ShardAssigner(this, nodesPerShard: 3, replaceAfterMs: 600_000, turn: 0);
         var emptied = View.Map!.With(View.Map.RangesOf(Leaving.Name), "shard1");

@@ -134,7 +134,7 @@ public sealed class ShardAssignerReplacementTests : IShardAssignerHost
     }
 
     [Fact]
-    public void Newcomers_replace_all_nodes_of_the_only_shard_when_those_are_told_to_stop()
+    public void New_nodes_replace_all_nodes_of_the_only_shard_when_the_old_ones_ask_to_stop()
     {
         Start(inShard: Nodes, spares: []);
         var view = ViewOf(Nodes);

@@ -36,7 +36,7 @@ public sealed class ShardAssignerZoneTests : IShardAssignerHost
     [InlineData("link down")]
     [InlineData("lost writes")]
     [InlineData("down")]
-    public void Nothing_moves_while_a_member_is_not_well(string trouble)
+    public void No_replica_moves_while_a_member_is_unhealthy(string trouble)
     {
         Run(5_000);
         var node = Nodes[5];
@@ -64,7 +64,7 @@ public sealed class ShardAssignerZoneTests : IShardAssignerHost
     }
 
     [Fact]
-    public void A_pause_leaves_no_shard_short()
+    public void Pausing_zone_repair_still_finishes_the_exchange_in_progress()
     {
         Run(5_000);
         HearOfLending(Nodes[..3]);
@@ -103,7 +103,7 @@ public sealed class ShardAssignerZoneTests : IShardAssignerHost
     }
 
     [Fact]
-    public void An_order_without_effect_is_repeated_ever_more_rarely()
+    public void A_member_change_that_has_no_effect_is_retried_with_backoff()
     {
         Run(10 * 60_000);
 

@@ -52,14 +52,14 @@ public sealed class SlotBalanceTests
     }
 
     [Fact]
-    public void A_shard_that_leaves_keeps_no_small_rest()
+    public void A_leaving_shard_does_not_keep_a_small_remainder()
     {
         SlotMap map = SlotMap.Even(["a", "b", "c"]).With([new SlotRange(10923, 13650)], "b");
         Assert.Equal(1, RebalancePlanner.Plan(map, [new("a", 0, 0) { Leaves = true }, new("b", 0, 0), new("c", 0, 0)], NoNewcomers)!.Fraction);
     }
 
     [Fact]
-    public void Nothing_begins_while_something_moves()
+    public void No_move_is_planned_while_another_is_in_progress()
     {
         SlotMap map = SlotMap.Even(["a", "b"]).Begin(new SlotMove("m", "a", "c", [new SlotRange(0, 0)]))!;
         Assert.Null(RebalancePlanner.Plan(map, [new("a", 0, 0), new("b", 0, 0), new("c", 0, 0)], NoNewcomers));

@@ -67,7 +67,7 @@ public sealed class SlotMapTests
     }
 
     [Fact]
-    public void Parts_that_make_no_map_are_refused()
+    public void An_invalid_slot_map_is_refused()
     {
         Assert.Throws<FormatException>(() => SlotMap.Of(1, []));
         Assert.Throws<FormatException>(() => SlotMap.Of(0, [("a", [new SlotSpan(new SlotRange(0, 1), 1)])]));

@@ -8,7 +8,7 @@ public sealed class SlotMoveTests
     private static readonly SlotMove Move = new("m1", "a", "b", [new SlotRange(10, 19), new SlotRange(30, 30)]);
 
     [Fact]
-    public void A_move_ends_with_the_other_shard_or_without_effect()
+    public void A_completed_move_transfers_the_slots_and_a_cancelled_one_does_not()
     {
         SlotMap moving = First.Begin(Move)!;
         Assert.Equal("version 2: a 0-8191; b 8192-16383; moving 10-19 30 from a to b", moving.ToString());
@@ -49,7 +49,7 @@ public sealed class SlotMoveTests
     }
 
     [Fact]
-    public void A_map_is_made_again_from_its_parts()
+    public void A_map_can_be_rebuilt_from_its_parts()
     {
         SlotMap map = First.Begin(Move)!.Complete("m1")!.Begin(new SlotMove("m2", "b", "a", [new SlotRange(12, 14)]))!;
         Assert.Equal(map, SlotMap.Of(map.Version, [.. map.Shards.Select(shard => (shard, map.SpansOf(shard)))], map.Moves));

@@ -8,7 +8,7 @@ public sealed class SlotServingRightsTests
     private readonly SlotMap _first = SlotMap.Even(["a", "b"]);
 
     [Fact]
-    public void By_the_first_map_slots_are_served_at_once()
+    public void The_slots_of_the_first_map_are_served_at_once()
     {
         Assert.False(_rights.Owns(9000));
         _rights.Learn(_first, now: 0);
@@ -18,7 +18,7 @@ public sealed class SlotServingRightsTests
     }
 
     [Fact]
-    public void A_slot_that_was_another_shards_is_awaited_for_as_long_as_a_lease_can_last()
+    public void A_slot_taken_from_another_shard_is_served_only_after_the_maximum_lease_time()
     {
         _rights.Learn(_first, now: 0);
         _rights.Learn(_first.With([new SlotRange(5, 5)], "b"), now: 1_000);
@@ -52,7 +52,7 @@ public sealed class SlotServingRightsTests
 
     /// <summary>In this test a hash slot moves to another shard and back, and the master never receives the slot map version in between.</summary>
     [Fact]
-    public void A_slot_that_has_come_back_is_awaited_too()
+    public void A_slot_that_has_moved_away_and_back_is_also_served_only_after_the_lease_time()
     {
         _rights.Learn(_first, now: 0);
         SlotMap gone = _first.With([new SlotRange(9000, 9000)], "a");

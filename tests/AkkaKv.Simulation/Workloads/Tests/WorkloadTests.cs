@@ -44,7 +44,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     [InlineData("UnlistedError", "Lock", "errors")]
     [InlineData("StrayKey", "Strings", "scan")]
     [InlineData("SpuriousEvent", "KeyspaceEvents", "events")]
-    public void A_mistake_of_the_server_is_noticed(string mistake, string kind, string checker) =>
+    public void An_injected_server_bug_is_detected(string mistake, string kind, string checker) =>
         Assert.Equal(checker, FirstViolation(mistake, kind, keepsWrites: true)?.Checker);
 
     /// <summary>A write that is executed twice cannot be detected for Bloom filters and vector sets, because adding to them is idempotent.</summary>
@@ -60,7 +60,7 @@ public sealed class WorkloadTests(ITestOutputHelper output)
     [Theory]
     [InlineData("ExecutedTwice")]
     [InlineData("FalseRefusal")]
-    public void A_state_that_never_was_is_noticed_where_writes_may_be_lost(string mistake) =>
+    public void A_state_that_never_existed_is_detected_even_when_writes_may_be_lost(string mistake) =>
         Assert.Equal("keys", FirstViolation(mistake, "Lists", keepsWrites: false)?.Checker);
 
     [Fact]

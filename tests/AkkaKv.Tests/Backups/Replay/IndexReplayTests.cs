@@ -65,7 +65,7 @@ public sealed class IndexReplayTests : BackupReplayTestBase
     }
 
     [Fact]
-    public async Task The_stream_of_Redis_8_brings_the_indexes_that_are_served()
+    public async Task Supported_indexes_in_a_Redis_8_stream_are_replayed()
     {
         Source.Append("_FT._CREATEIFNX i SKIPINITIALSCAN SCHEMA f TAG", "_FT._CREATEIFNX shapes SCHEMA area GEOSHAPE", "_FT.DICTADD words a",
             "FT.SUGADD hints a 1", "SET s 1");

@@ -92,7 +92,7 @@ public sealed class ReplayerTests : BackupReplayTestBase
     }
 
     [Fact]
-    public async Task The_log_renews_keys_and_fields_whose_time_in_the_base_has_passed()
+    public async Task The_log_extends_keys_and_fields_whose_expiry_in_the_base_has_passed()
     {
         Source.Do("SET a 1 EX 1", "RPUSH l x", "EXPIRE l 1", "HSET h f 1", "HEXPIRE h 1 FIELDS 1 f");
         Source.TakeBase();
@@ -105,7 +105,7 @@ public sealed class ReplayerTests : BackupReplayTestBase
     }
 
     [Fact]
-    public async Task The_selected_database_is_known_behind_a_base_and_after_a_restart()
+    public async Task The_selected_database_is_kept_after_a_base_and_after_a_restart()
     {
         Source.Do("SELECT 2", "INCR a");
         Source.TakeBase();

@@ -101,7 +101,7 @@ public sealed class RestorePointSelectorTests : BackupReplayTestBase
     }
 
     [Fact]
-    public async Task A_base_from_a_full_resync_behind_the_flush_is_not_used()
+    public async Task A_base_from_a_full_resync_after_the_flush_is_not_used()
     {
         Source.Do("SET a 1");
         AddPoint(1_000, Source.At());

@@ -58,7 +58,7 @@ public sealed class AccessTests : IDisposable
     [Theory]
     [InlineData("~a %RW~* ~b")]
     [InlineData("%R~* %W~* ~b")]
-    public void A_user_is_listed_by_rules_that_make_the_same_user(string keys)
+    public void ACL_LIST_prints_rules_that_recreate_the_same_user(string keys)
     {
         _node.Line($"ACL SETUSER alice {keys}");
         string listed = _node.Line("ACL LIST").Split("user alice ")[1].Split('"', '\r', ',')[0];
@@ -68,7 +68,7 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
-    public void Rules_that_do_not_all_apply_change_nothing()
+    public void ACL_SETUSER_with_an_invalid_rule_changes_nothing()
     {
         _node.Line("ACL SETUSER alice on ~a* +get");
         string before = _node.Line("ACL LIST");
@@ -119,7 +119,7 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
-    public void A_listener_that_may_not_hear_its_channel_any_more_is_disconnected()
+    public void A_subscriber_that_loses_access_to_its_channel_is_disconnected()
     {
         _node.Line("ACL SETUSER alice on nopass ~* &a* &b* +@all");
         TestClient listener = _node.Connect();
@@ -217,7 +217,7 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
-    public void Described_rules_give_the_same_user_again()
+    public void Random_rules_round_trip_through_ACL_LIST()
     {
         Random random = new(1);
         string[] rules = ["+@all", "-@all", "+@read", "-@write", "+@fast", "-@slow", "-@dangerous", "+@hash", "+get", "-set", "+config|get", "-client",

@@ -32,7 +32,7 @@ public class BitFieldTests
     [InlineData(8, long.MinValue + 127, 127)]
     [InlineData(8, long.MinValue + 128, -128)]
     [InlineData(64, long.MinValue, long.MinValue)]
-    public void A_number_so_low_that_its_distance_wraps_saturates_as_one_too_high(int bits, long argument, long fitted)
+    public void A_number_so_low_that_the_range_check_wraps_saturates_to_the_maximum(int bits, long argument, long fitted)
     {
         BitFieldType type = new(true, bits);
         type.TryFit(type.FromArgument(argument), OverflowPolicy.Saturate, out long value);
@@ -102,7 +102,7 @@ public class BitFieldTests
     }
 
     [Fact]
-    public void Bits_behind_the_end_read_as_zero() => Assert.Equal(0xFF00UL, BitFieldAccess.Read([0xFF], 0, 16));
+    public void Bits_past_the_end_read_as_zero() => Assert.Equal(0xFF00UL, BitFieldAccess.Read([0xFF], 0, 16));
 
     [Theory]
     [InlineData("7", 0, 100, true, 7)]

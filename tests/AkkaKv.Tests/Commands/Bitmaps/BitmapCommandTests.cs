@@ -39,7 +39,7 @@ public sealed class BitmapCommandTests : IDisposable
     }
 
     [Fact]
-    public void BITPOS_without_an_end_finds_a_zero_behind_the_value()
+    public void BITPOS_without_an_end_finds_a_zero_past_the_end_of_the_value()
     {
         _node.Ask("SET", "ones", "\xff\xff");
         _node.Ask("SET", "mixed", "\x00\xff\xf0");
@@ -91,7 +91,7 @@ public sealed class BitmapCommandTests : IDisposable
     [InlineData("BITFIELD k SET i64 4294967295 1")]
     [InlineData("BITFIELD k SET u8 0 7 INCRBY i2 4294967295 1")]
     [InlineData("BITFIELD k GET u8 0 SET u63 4294967290 1")]
-    public void A_field_that_ends_behind_the_longest_value_is_refused_before_anything_has_changed(string command)
+    public void A_field_that_ends_past_the_maximum_value_size_is_refused_before_anything_has_changed(string command)
     {
         long used = _node.Store.UsedMemory;
         Assert.Equal("(error) ERR bit offset is not an integer or out of range", _node.Line(command));
@@ -101,7 +101,7 @@ public sealed class BitmapCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_field_behind_the_longest_value_reads_as_zero() =>
+    public void A_field_past_the_maximum_value_size_reads_as_zero() =>
         Assert.Equal("[(integer) 0]", _node.Line("BITFIELD k GET i64 4294967295"));
 
     [Fact]

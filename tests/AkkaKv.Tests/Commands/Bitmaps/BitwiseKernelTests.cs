@@ -8,7 +8,7 @@ public class BitwiseKernelTests
     [InlineData(BitwiseOperation.And)]
     [InlineData(BitwiseOperation.Or)]
     [InlineData(BitwiseOperation.Xor)]
-    public void Folding_agrees_with_working_byte_by_byte_and_a_short_source_counts_as_zero_filled(BitwiseOperation operation)
+    public void Folding_matches_a_byte_by_byte_loop_and_a_short_source_is_zero_padded(BitwiseOperation operation)
     {
         Random random = new(21);
         for (int length = 0; length < 150; length++)
@@ -35,7 +35,7 @@ public class BitwiseKernelTests
     }
 
     [Fact]
-    public void Inverting_turns_every_byte()
+    public void Inverting_flips_every_bit()
     {
         for (int length = 0; length < 100; length++)
         {

@@ -23,7 +23,7 @@ public sealed class BloomCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_filter_scales_and_errs_as_in_Redis()
+    public void A_filter_scales_and_gives_false_positives_as_in_Redis()
     {
         _node.Line("BF.RESERVE f 0.001 100");
         Assert.Equal(3997, _node.Sum("BF.MADD f", Numbers(0, 4000)));
@@ -71,7 +71,7 @@ public sealed class BloomCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_probe_without_a_division_is_the_remainder()
+    public void The_division_free_probe_position_equals_the_hash_modulo_the_bit_count()
     {
         Random random = new(1);
         foreach (ulong bits in (ulong[])[1, 2, 64, 1088, 791_040, 1UL << 33, 12_884_901_824])
@@ -85,7 +85,7 @@ public sealed class BloomCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_filter_that_does_not_scale_ends_the_reply_at_the_item_without_room()
+    public void A_non_scaling_filter_ends_the_reply_at_the_first_item_that_does_not_fit()
     {
         Assert.Equal(3, _node.Sum("BF.INSERT f CAPACITY 3 NONSCALING ITEMS", ["a", "b", "c"]));
         Assert.Equal("[(integer) 0, (error) ERR non scaling filter is full]", _node.Line("BF.MADD f a d b"));

@@ -9,7 +9,7 @@ public sealed class GeoCommandTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void Positions_are_scores_of_a_sorted_set_and_travel_as_such()
+    public void Positions_are_stored_and_propagated_as_sorted_set_scores()
     {
         _node.Line("GEOADD g 13.361389 38.115556 Palermo 15.087269 37.502669 Catania");
         Assert.Equal(["zadd g 3479099956230698 Palermo 3479447370796909 Catania"], _node.Propagated);

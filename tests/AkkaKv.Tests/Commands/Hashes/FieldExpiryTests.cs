@@ -84,7 +84,7 @@ public sealed class FieldExpiryTests : IDisposable
     }
 
     [Fact]
-    public void Writing_a_field_ends_its_expiry_and_counting_does_not()
+    public void Setting_a_field_clears_its_expiry_and_incrementing_it_does_not()
     {
         _node.Line("HSET h a 1 b 2 c 3 d 4");
         _node.Line("HEXPIRE h 100 FIELDS 4 a b c d");
@@ -97,7 +97,7 @@ public sealed class FieldExpiryTests : IDisposable
     }
 
     [Fact]
-    public void An_expiry_goes_where_its_field_goes()
+    public void A_field_keeps_its_expiry_when_its_key_is_renamed_copied_moved_or_restored()
     {
         _node.Line("HSET h a 1 b 2");
         _node.Line("HEXPIRE h 100 FIELDS 1 a");
@@ -121,7 +121,7 @@ public sealed class FieldExpiryTests : IDisposable
     [Theory]
     [InlineData("listpack")]
     [InlineData("hashtable")]
-    public void Fields_expire_without_being_asked_for_and_their_hash_with_the_last_one(string encoding)
+    public void Fields_expire_in_the_background_and_the_hash_is_removed_with_the_last_one(string encoding)
     {
         Use(encoding);
         _node.Line("CONFIG SET notify-keyspace-events EA");

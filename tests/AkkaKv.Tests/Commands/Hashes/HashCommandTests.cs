@@ -128,7 +128,7 @@ public sealed class HashCommandTests : IDisposable
     }
 
     [Fact]
-    public void Scanning_a_large_hash_gives_every_field_some_at_a_time()
+    public void Scanning_a_large_hash_returns_every_field_in_batches()
     {
         for (int i = 0; i < 1_000; i++)
         {

@@ -12,7 +12,7 @@ public sealed class EndedImportTests
     private readonly TestNode _target = NodeOf("b", First, Begun);
 
     [Fact]
-    public void Late_writes_of_a_cancelled_move_are_refused_after_another_has_brought_the_slots()
+    public void Late_writes_of_a_cancelled_move_are_refused_after_another_move_of_the_slots_has_completed()
     {
         TestClient late = _target.StartImport();
         SlotMap cancelled = Begun.Cancel("m1")!;
@@ -54,7 +54,7 @@ public sealed class EndedImportTests
     }
 
     [Fact]
-    public void A_transaction_that_the_end_interrupts_has_no_effect()
+    public void A_transaction_interrupted_by_the_end_of_the_import_has_no_effect()
     {
         TestClient late = _target.StartImport();
         late.Line("MULTI");

@@ -108,7 +108,7 @@ public sealed class ForeignKeyRemovalTests
     }
 
     [Fact]
-    public void A_file_that_is_loaded_after_the_first_maps_is_treated_alike()
+    public void Foreign_keys_in_a_file_loaded_after_the_first_slot_maps_are_also_kept_hidden_and_reported()
     {
         using TestNode node = NodeOf("a");
         node.Server.Loading = new LoadingProgressInfo(0, 0, 0);
@@ -164,7 +164,7 @@ public sealed class ForeignKeyRemovalTests
     }
 
     [Fact]
-    public void The_keys_of_an_import_are_no_stray_keys()
+    public void Imported_keys_are_not_stray_keys()
     {
         using TestNode node = Loaded("b", Begun);
         Assert.Equal("(integer) 0", node.Line("CLUSTER DELSTRAYKEYS"));

@@ -87,7 +87,7 @@ public sealed class ImportExpiryTests
     }
 
     [Fact]
-    public void A_node_lets_nothing_expire_before_it_has_a_slot_map()
+    public void A_node_expires_no_keys_before_it_has_a_slot_map()
     {
         using TestNode restarted = NodeOf("b");
         restarted.Store[0].SetString("hello"u8, "1"u8, 5);

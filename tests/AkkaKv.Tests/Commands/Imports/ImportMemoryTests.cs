@@ -65,7 +65,7 @@ public sealed class ImportMemoryTests : IDisposable
     }
 
     [Fact]
-    public void A_complete_import_stays_whatever_memory_is_short()
+    public void A_complete_import_is_kept_even_when_memory_is_short()
     {
         Fill("allkeys-lru");
         TestClient source = _target.StartImport();

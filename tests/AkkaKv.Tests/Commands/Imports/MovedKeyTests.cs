@@ -24,7 +24,7 @@ public sealed class MovedKeyTests : IDisposable
     [Theory]
     [InlineData("noeviction", "IDLETIME")]
     [InlineData("allkeys-lfu", "FREQ")]
-    public void Every_type_keeps_its_value_expiry_encoding_and_use(string policy, string use)
+    public void Every_type_keeps_its_value_expiry_encoding_and_LRU_or_LFU_data(string policy, string use)
     {
         SetPolicy(policy);
         WriteEveryKind();

@@ -24,7 +24,7 @@ public sealed class JsonLimitTests : JsonCommandTestBase
     }
 
     [Fact]
-    public void A_path_with_too_many_matches_is_given_up()
+    public void A_path_with_too_many_matches_is_refused()
     {
         Given(Nested(JsonLimits.DepthMax));
         AssertRefused("ERR the path has too many matches", "JSON.DEL", "j", "$..*..*..*..*..*");
@@ -36,7 +36,7 @@ public sealed class JsonLimitTests : JsonCommandTestBase
     [InlineData("$..[?@==0||@==1]", JsonPathFailure.None)]
     [InlineData("$..[?$..x]", JsonPathFailure.TooManySteps)]
     [InlineData("$[?$[-1]]", JsonPathFailure.TooManySteps)]
-    public void Beyond_the_base_a_document_allows_steps_in_proportion_to_its_size(string text, JsonPathFailure failure)
+    public void The_step_limit_grows_beyond_its_base_in_proportion_to_the_document_size(string text, JsonPathFailure failure)
     {
         Given($"[{Repeated("0", 1000, ",")}]");
         var (path, evaluator) = (new JsonPath(), new JsonPathEvaluator());
@@ -67,7 +67,7 @@ public sealed class JsonLimitTests : JsonCommandTestBase
     }
 
     [Fact]
-    public void A_master_is_not_held_to_the_limits_of_work()
+    public void Commands_from_the_master_are_exempt_from_the_work_limits()
     {
         Given($"[`{new string('a', 10)}b`,1]");
         string[] request = ["JSON.DEL", "j", "$[?@=~'c{30000}|b']"];

@@ -35,7 +35,7 @@ public sealed class JsonModelTests : JsonCommandTestBase
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void Random_edits_leave_what_they_leave_in_the_model(int seed)
+    public void Random_edits_give_the_same_document_as_the_model(int seed)
     {
         var random = new RandomJson(seed);
         int changes = 0;

@@ -71,7 +71,7 @@ public sealed class JsonReadTests : JsonCommandTestBase
     [InlineData("JSON.NUMMULTBY j .s 2", "[(nil)]")]
     [InlineData("JSON.ARRPOP j FORMAT EXPAND $..a 3", "[[(integer) 1], (nil)]")]
     [InlineData("JSON.ARRPOP j FORMAT EXPAND .a", "(error) Legacy paths are supported only with FORMAT STRINGS")]
-    public void RESP3_has_shapes_of_its_own(string request, string reply)
+    public void RESP3_has_its_own_reply_formats(string request, string reply)
     {
         Node.Line("HELLO 3");
         Given(Sample);

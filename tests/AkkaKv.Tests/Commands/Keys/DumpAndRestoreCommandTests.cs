@@ -21,7 +21,7 @@ public sealed class DumpAndRestoreCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_time_to_live_is_propagated_as_a_moment()
+    public void A_time_to_live_is_propagated_as_an_absolute_time()
     {
         _node.Line("SET key value");
         var payload = Dump("key");
@@ -86,7 +86,7 @@ public sealed class DumpAndRestoreCommandTests : IDisposable
         Assert.Equal(expected, _node.Line($"RESTORE key {arguments}")["(error) ".Length..]);
 
     [Fact]
-    public void An_idle_time_and_a_counter_are_taken_over_where_the_policy_has_them()
+    public void IDLETIME_and_FREQ_are_restored_if_the_eviction_policy_uses_them()
     {
         _node.Line("SET key value");
         var payload = Dump("key");

@@ -48,7 +48,7 @@ public class ExpiryTests
     [InlineData("lt", 6, 5, true)]
     [InlineData("XX GT", 4, 5, true)]
     [InlineData("XX LT", -1, 5, false)]
-    public void Conditions_decide_by_the_present_expiry(string words, long present, long wanted, bool allowed)
+    public void Conditions_are_checked_against_the_current_expiry(string words, long present, long wanted, bool allowed)
     {
         Assert.Null(Parse(words, out ExpiryConditions conditions));
         Assert.Equal(allowed, conditions.Allows(present, wanted));

@@ -60,7 +60,7 @@ public sealed class KeyCommandTests : IDisposable
     [InlineData("EXPIRE k abc NX XX", "ERR NX and XX, GT or LT options at the same time are not compatible")]
     [InlineData("EXPIRE k 1 GT LT", "ERR GT and LT options at the same time are not compatible")]
     [InlineData("EXPIRE k 1 Soon", "ERR Unsupported option Soon")]
-    public void Wrong_expiries_are_named(string command, string error)
+    public void Invalid_expiries_get_specific_errors(string command, string error)
     {
         _node.Line("SET k v");
         Assert.Equal("(error) " + error, _node.Line(command));
@@ -158,10 +158,10 @@ public sealed class KeyCommandTests : IDisposable
     [InlineData("SCAN 0 COUNT 0", "ERR syntax error")]
     [InlineData("SCAN 0 COUNT x", "ERR value is not an integer or out of range")]
     [InlineData("SCAN 0 MATCH", "ERR syntax error")]
-    public void Wrong_scans_are_named(string command, string error) => Assert.Equal("(error) " + error, _node.Line(command));
+    public void Invalid_scan_arguments_get_specific_errors(string command, string error) => Assert.Equal("(error) " + error, _node.Line(command));
 
     [Fact]
-    public void RANDOMKEY_passes_expired_keys_over()
+    public void RANDOMKEY_skips_expired_keys()
     {
         Assert.Equal("(nil)", _node.Line("RANDOMKEY"));
         _node.Line("SET gone v PX 1");
@@ -193,7 +193,7 @@ public sealed class KeyCommandTests : IDisposable
     [InlineData("INCR k")]
     [InlineData("INCRBYFLOAT k 1")]
     [InlineData("MSET k v")]
-    public void A_key_is_in_use_from_the_moment_of_its_creation(string command)
+    public void A_new_key_has_an_idle_time_of_zero(string command)
     {
         _node.Line("SET source v");
         _node.Line(command);

@@ -52,7 +52,7 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
-    public void Writes_to_a_key_on_its_way_wait_and_reads_do_not()
+    public void Writes_to_a_migrating_key_wait_and_reads_do_not()
     {
         _node.Line("MSET key 1 other 1");
         _node.Client.DoMany("MIGRATE", "h", "1", "key", "0", "100");
@@ -78,7 +78,7 @@ public sealed class MigrationTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_is_changed_without_being_named_stays()
+    public void A_migrating_key_is_kept_if_a_script_changes_it_without_declaring_it()
     {
         _node.Line("MSET a 1 b 1 c 1");
         _node.Client.DoMany("MIGRATE", "h", "1", "", "0", "100", "KEYS", "a", "b", "c");

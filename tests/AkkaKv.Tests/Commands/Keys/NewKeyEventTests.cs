@@ -44,7 +44,7 @@ public sealed class NewKeyEventTests : IDisposable
     [InlineData("SET a 1;BITOP NOT b a", "0:b")]
     [InlineData("SET a 1;SET b 1;BITOP NOT b a", "")]
     [InlineData("RPUSH a 1;LMOVE a b LEFT LEFT", "0:b")]
-    public void A_key_that_comes_into_being_is_announced(string commands, string expected)
+    public void Creating_a_key_sends_a_new_key_event(string commands, string expected)
     {
         string[] lines = commands.Split(';');
         foreach (string line in lines[..^1])
@@ -69,7 +69,7 @@ public sealed class NewKeyEventTests : IDisposable
     }
 
     [Fact]
-    public void Without_its_letter_nothing_is_announced()
+    public void No_new_key_event_is_sent_without_the_n_flag()
     {
         _node.Line("CONFIG SET notify-keyspace-events EA");
         _node.Line("INCR a");

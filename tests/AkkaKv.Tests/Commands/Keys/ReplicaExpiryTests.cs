@@ -55,7 +55,7 @@ public sealed class ReplicaExpiryTests : IDisposable
     }
 
     [Fact]
-    public void A_key_that_the_master_writes_too_is_the_masters()
+    public void A_replica_does_not_delete_an_expired_key_that_the_master_has_also_written()
     {
         _node.Line("SET key 1 PX 100");
         _master.DoMany("SET", "key", "2", "PX", "100");

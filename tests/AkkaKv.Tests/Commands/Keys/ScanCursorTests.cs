@@ -26,5 +26,5 @@ public class ScanCursorTests
     [InlineData("-")]
     [InlineData("0x10")]
     [InlineData("18446744073709551616")]
-    public void Other_texts_are_no_cursors(string text) => Assert.False(ScanCursor.TryParse(Encoding.Latin1.GetBytes(text), out _));
+    public void Other_strings_are_not_valid_cursors(string text) => Assert.False(ScanCursor.TryParse(Encoding.Latin1.GetBytes(text), out _));
 }

@@ -35,7 +35,7 @@ public sealed class BlockingOnExpiredKeyTests : IDisposable
     [Theory]
     [InlineData(10, 0)]
     [InlineData(10_000, 1)]
-    public void A_key_that_a_slow_script_filled_serves_only_if_it_is_still_alive(int lifeMs, int replies)
+    public void A_key_filled_by_a_slow_script_serves_a_waiting_client_only_if_it_has_not_expired(int lifeMs, int replies)
     {
         TestClient waiting = Waiting("BLPOP k 0");
         _node.Server.NanosecondsPerLook = SlowNanoseconds;
@@ -45,7 +45,7 @@ public sealed class BlockingOnExpiredKeyTests : IDisposable
     }
 
     [Fact]
-    public void An_expired_key_that_swapdb_brings_is_removed_and_the_client_waits_on()
+    public void An_expired_key_swapped_in_by_SWAPDB_is_removed_and_the_client_keeps_waiting()
     {
         TestClient waiting = Waiting("BRPOP k 0");
         _node.Line("SELECT 1");
@@ -61,7 +61,7 @@ public sealed class BlockingOnExpiredKeyTests : IDisposable
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void The_reader_of_a_group_hears_that_its_stream_has_expired(bool isRead)
+    public void A_blocked_group_reader_gets_an_error_when_its_stream_expires(bool isRead)
     {
         _node.Line("XGROUP CREATE k g $ MKSTREAM");
         _node.Line("PEXPIRE k 10");

@@ -129,7 +129,7 @@ public sealed class BlockingTests : IDisposable
     }
 
     [Fact]
-    public void A_client_that_is_gone_or_being_closed_takes_nothing()
+    public void A_disconnected_or_closing_client_consumes_no_element()
     {
         TestClient gone = Waiting("BLPOP a 0");
         TestClient killed = Waiting("BLPOP a 0");

@@ -56,7 +56,7 @@ public sealed class AllocationFailureTests : IDisposable
     }
 
     [Fact]
-    public void Once_the_reserve_is_touched_commands_that_take_memory_are_refused_until_it_is_whole_again()
+    public void Once_the_memory_reserve_is_used_commands_that_allocate_are_refused_until_it_is_restored()
     {
         _memory.Limit = _memory.Taken;
         int stored = 0;
@@ -103,7 +103,7 @@ public sealed class AllocationFailureTests : IDisposable
     }
 
     [Fact]
-    public void A_replica_that_gets_no_memory_for_a_command_of_its_master_starts_over()
+    public void A_replica_that_runs_out_of_memory_for_a_command_of_its_master_resynchronises()
     {
         TestClient master = _node.Connect();
         master.Session.Kind = SessionKind.Master;

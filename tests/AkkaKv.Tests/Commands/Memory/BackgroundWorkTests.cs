@@ -97,7 +97,7 @@ public sealed class BackgroundWorkTests : IDisposable
     }
 
     [Fact]
-    public void The_table_of_cached_keys_is_kept_at_its_size_however_many_keys_were_read()
+    public void The_tracking_table_is_trimmed_to_its_limit_regardless_of_how_many_keys_were_read()
     {
         TestClient client = _node.Connect();
         client.Line("HELLO 3");

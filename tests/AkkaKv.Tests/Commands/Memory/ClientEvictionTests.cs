@@ -74,7 +74,7 @@ public sealed class ClientEvictionTests : IDisposable
     [InlineData("5%", "5%")]
     [InlineData("1mb", "1048576")]
     [InlineData("0", "0")]
-    public void The_setting_is_shown_as_it_is_obeyed(string value, string shown)
+    public void CONFIG_GET_shows_the_effective_limit(string value, string shown)
     {
         Assert.Equal("OK", _node.Line("CONFIG SET maxmemory-clients " + value));
         Assert.Equal($"[\"maxmemory-clients\", \"{shown}\"]", _node.Line("CONFIG GET maxmemory-clients"));

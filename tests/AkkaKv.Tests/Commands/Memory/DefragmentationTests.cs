@@ -67,7 +67,7 @@ public sealed class DefragmentationTests : IDisposable
     }
 
     [Fact]
-    public void Little_waste_is_left_alone_and_so_is_all_when_it_is_switched_off()
+    public void Defragmentation_does_not_run_below_its_thresholds_or_when_it_is_disabled()
     {
         _node.Advance(100);
         Assert.Equal(0, InfoField("active_defrag_running"));

@@ -47,7 +47,7 @@ public sealed class EvictionTests : IDisposable
     [Theory]
     [InlineData("allkeys-lrm")]
     [InlineData("volatile-lrm")]
-    public void Under_lrm_keys_that_were_only_read_go_before_those_that_were_changed(string policy)
+    public void LRM_evicts_keys_that_were_only_read_before_keys_that_were_modified(string policy)
     {
         _node.Line($"CONFIG SET maxmemory-policy {policy} maxmemory-samples 20");
         foreach (string prefix in (string[])["changed:", "read:"])
@@ -111,7 +111,7 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
-    public void A_limit_that_is_lifted_is_not_exceeded_any_more()
+    public void Removing_the_limit_resets_the_exceeded_time_and_allows_writes()
     {
         Fill(1);
         Assert.Equal("OK", _node.Line("CONFIG SET maxmemory 1"));
@@ -124,7 +124,7 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
-    public void A_transaction_takes_no_command_while_memory_is_short_but_can_be_discarded()
+    public void A_transaction_queues_no_command_while_memory_is_short_but_can_be_discarded()
     {
         Fill(10);
         TestClient client = _node.Connect();
@@ -142,7 +142,7 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
-    public void A_limit_that_is_lowered_is_kept_without_waiting_for_a_command()
+    public void A_lowered_limit_is_enforced_without_waiting_for_a_command()
     {
         Fill(500);
         LimitTo("allkeys-random");
@@ -198,7 +198,7 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
-    public void LRU_takes_keys_that_were_not_used_for_long()
+    public void LRU_evicts_the_least_recently_used_keys()
     {
         Fill(400, "idle:");
         Fill(400, "used:");
@@ -217,7 +217,7 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
-    public void LFU_takes_keys_that_are_used_least()
+    public void LFU_evicts_the_least_frequently_used_keys()
     {
         _node.Line("CONFIG SET maxmemory-policy allkeys-lfu");
         Fill(400, "seldom:");
@@ -238,7 +238,7 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
-    public void TTL_takes_the_keys_that_expire_next()
+    public void TTL_evicts_the_keys_that_expire_soonest()
     {
         for (int i = 0; i < 100; i++)
         {
@@ -281,7 +281,7 @@ public sealed class EvictionTests : IDisposable
     [Theory]
     [InlineData("no", "DEL")]
     [InlineData("yes", "UNLINK")]
-    public void An_eviction_is_propagated_before_the_command_by_itself(string lazy, string command)
+    public void An_eviction_is_propagated_separately_before_the_command(string lazy, string command)
     {
         _node.Line($"CONFIG SET lazyfree-lazy-eviction {lazy}");
         Fill(20);
@@ -296,7 +296,7 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
-    public void Watchers_and_listeners_hear_of_an_eviction()
+    public void An_eviction_aborts_watching_transactions_and_notifies_subscribers()
     {
         Fill(3);
         _node.Line("CONFIG SET notify-keyspace-events Ee");
@@ -400,7 +400,7 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
-    public void The_policy_decides_which_questions_about_a_keys_use_are_answered()
+    public void The_policy_decides_whether_OBJECT_IDLETIME_or_OBJECT_FREQ_is_available()
     {
         const string adjust = "Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.";
         Set("a");
@@ -424,7 +424,7 @@ public sealed class EvictionTests : IDisposable
     }
 
     [Fact]
-    public void Connections_with_much_unsent_output_make_keys_go()
+    public void Connections_with_large_output_buffers_cause_key_eviction()
     {
         Fill(200);
         LimitTo("allkeys-lru", 1000);

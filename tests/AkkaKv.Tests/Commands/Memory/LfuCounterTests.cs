@@ -8,7 +8,7 @@ public sealed class LfuCounterTests
     private const long Minute = 60_000;
 
     [Fact]
-    public void A_new_key_has_been_used_five_times()
+    public void The_counter_of_a_new_key_starts_at_five()
     {
         Assert.Equal(5, LfuCounter.At(LfuCounter.New(NowMs), NowMs, decayMinutes: 1));
     }
@@ -29,7 +29,7 @@ public sealed class LfuCounterTests
     }
 
     [Fact]
-    public void Minutes_wrap_after_45_days_without_a_leap()
+    public void Decay_stays_correct_when_the_minute_clock_wraps_after_45_days()
     {
         const long beforeWrap = ((65_536L * 500) - 1) * Minute;
         uint clock = LfuCounter.New(beforeWrap);

@@ -48,7 +48,7 @@ public sealed class MaxMemoryAccountingTests : IDisposable
     }
 
     [Fact]
-    public void Replies_that_clients_leave_unread_cost_keys_until_they_hang_up_and_not_after_it()
+    public void Unread_replies_cause_evictions_only_while_their_clients_are_connected()
     {
         TestClient[] slow = [.. Enumerable.Range(0, 20).Select(_ => _node.Connect())];
         Array.ForEach(slow, client => client.Buffers = new ConnectionBufferSizes(0, 0, Megabyte / 5));
@@ -72,7 +72,7 @@ public sealed class MaxMemoryAccountingTests : IDisposable
     }
 
     [Fact]
-    public void The_buffers_of_a_replicas_connection_cost_no_key()
+    public void The_buffers_of_a_replica_connection_cause_no_eviction()
     {
         TestClient replica = _node.Connect();
         replica.Buffers = new ConnectionBufferSizes(0, 0, 50 * Megabyte);
@@ -106,7 +106,7 @@ public sealed class MaxMemoryAccountingTests : IDisposable
     }
 
     [Fact]
-    public void Keys_that_clients_have_cached_and_scripts_count()
+    public void Tracked_keys_and_cached_scripts_count_towards_maxmemory()
     {
         TestClient client = _node.Connect();
         client.Line("HELLO 3");

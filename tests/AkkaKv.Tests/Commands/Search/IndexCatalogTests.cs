@@ -105,7 +105,7 @@ public sealed class IndexCatalogTests : IDisposable
     }
 
     [Fact]
-    public void Dropping_with_the_documents_tells_replicas_which_keys_went()
+    public void Dropping_an_index_with_its_documents_propagates_the_deleted_keys()
     {
         _node.Line("SET d:text x");
         _ = _node.Propagated;

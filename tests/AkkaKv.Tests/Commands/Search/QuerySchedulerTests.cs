@@ -72,7 +72,7 @@ public sealed class QuerySchedulerTests : IDisposable
     }
 
     [Fact]
-    public void More_queries_than_may_run_are_all_answered_and_one_whose_client_leaves_is_forgotten()
+    public void Queries_beyond_the_concurrency_limit_are_all_answered_unless_their_client_disconnects()
     {
         TestClient[] clients = [.. Enumerable.Range(0, QueryScheduler.RunningMax + 3).Select(_ => _node.Connect())];
         Array.ForEach(clients, client => Start(client, Count));

@@ -124,7 +124,7 @@ public sealed class SetCommandTests : IDisposable
     }
 
     [Fact]
-    public void With_a_negative_count_members_are_drawn_again_and_again()
+    public void With_a_negative_count_members_may_repeat()
     {
         _node.Line("SADD a x y");
         RespValue[] drawn = [.. _node.Do("SRANDMEMBER", "a", "-100").Items];
@@ -186,7 +186,7 @@ public sealed class SetCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_copy_is_a_set_of_its_own()
+    public void A_copied_set_is_independent_of_the_original()
     {
         _node.Line("SADD a x y 1");
         _node.Line("COPY a b");

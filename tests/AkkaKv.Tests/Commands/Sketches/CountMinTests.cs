@@ -127,7 +127,7 @@ public sealed class CountMinTests(ITestOutputHelper output) : IDisposable
         Assert.False(_node.TryLoad("c", ModuleValue("CMSk-TYPE", width, depth, 0, new byte[bytes])));
 
     [Fact]
-    public void Estimates_are_never_low_and_exceed_the_error_less_often_than_was_asked()
+    public void Estimates_are_never_too_low_and_exceed_the_error_bound_with_at_most_the_requested_probability()
     {
         const int Kinds = 10_000;
         int[] stream = Zipf(Kinds, length: 100_000, seed: 1);

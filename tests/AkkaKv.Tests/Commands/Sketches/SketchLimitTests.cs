@@ -21,7 +21,7 @@ public sealed class SketchLimitTests : IDisposable
     [InlineData("CMS.INITBYDIM k 1000000 2")]
     [InlineData("CMS.INITBYPROB k 0.000002 0.25")]
     [InlineData("TOPK.RESERVE k 10 1000000 1 0.9")]
-    public void A_sketch_beyond_maxmemory_is_refused_unless_the_master_has_it(string request)
+    public void A_sketch_that_exceeds_maxmemory_is_refused_unless_it_comes_from_the_master(string request)
     {
         _node.Run("CONFIG SET maxmemory 4mb");
         _node.AssertRefused(request, "OOM command not allowed when used memory > 'maxmemory'.");

@@ -42,7 +42,7 @@ public sealed class TDigestTests(ITestOutputHelper output) : IDisposable
     [InlineData("CDF t 1", "[\"nan\"]")]
     [InlineData("BYREVRANK t 0 1", "[\"nan\", \"nan\"]")]
     [InlineData("RANK t 1", "[(integer) -2]")]
-    public void A_digest_that_was_reset_knows_nothing(string request, string expected)
+    public void A_digest_is_empty_after_a_reset(string request, string expected)
     {
         _node.Run("TDIGEST.CREATE t", "TDIGEST.ADD t " + Words(Enumerable.Range(0, 100)), "TDIGEST.RESET t");
         Assert.Equal(expected, _node.Line("TDIGEST." + request));
@@ -59,7 +59,7 @@ public sealed class TDigestTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public void The_information_is_that_of_the_documentation()
+    public void TDIGEST_INFO_matches_the_example_in_the_documentation()
     {
         _node.Run("TDIGEST.CREATE t", "TDIGEST.ADD t 1 2 3 4 5");
         Assert.Equal(

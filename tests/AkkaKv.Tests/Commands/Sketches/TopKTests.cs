@@ -99,7 +99,7 @@ public sealed class TopKTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public void An_item_that_keeps_coming_takes_a_bucket_although_most_tries_change_nothing()
+    public void A_repeatedly_added_item_eventually_takes_over_a_bucket_despite_a_low_decay_probability()
     {
         _node.Run("TOPK.RESERVE t 1 1 1 0.9", "TOPK.INCRBY t old 30");
         for (int time = 0; time < 1000; time++)
@@ -144,7 +144,7 @@ public sealed class TopKTests(ITestOutputHelper output) : IDisposable
     }
 
     [Fact]
-    public void The_largest_increments_take_no_time_for_each_unit()
+    public void The_largest_increments_are_not_processed_unit_by_unit()
     {
         // These increments would take two billion iterations if the top-k counter's decay were computed for one unit at a time.
         _node.Run("TOPK.RESERVE t 1 1 1000 0.9999999", "TOPK.INCRBY t " + string.Join(' ', Enumerable.Range(0, 21).Select(item => $"{item} 100000")));

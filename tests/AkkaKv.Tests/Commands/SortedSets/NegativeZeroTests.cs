@@ -11,7 +11,7 @@ public sealed class NegativeZeroTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Fact]
-    public void A_compact_sorted_set_of_an_older_Redis_keeps_it()
+    public void A_compact_sorted_set_from_an_older_Redis_keeps_negative_zero()
     {
         // Redis 6.2's DUMP payload of a sorted set in which member b has the score -0 and member a the score 5.
         string payload = Encoding.Latin1.GetString(Convert.FromHexString("0c171700000014000000040000016203022d3004016103f6ff090029697f5a68fa6627"));
@@ -20,7 +20,7 @@ public sealed class NegativeZeroTests : IDisposable
     }
 
     [Fact]
-    public void A_range_that_is_known_to_be_long_keeps_it()
+    public void A_stored_range_that_is_known_to_be_long_keeps_negative_zero()
     {
         for (int i = 1; i <= 200; i++)
         {

@@ -48,7 +48,7 @@ public sealed class SortedSetCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_sum_that_is_no_number_is_refused_and_infinities_that_meet_in_a_union_are_0()
+    public void An_increment_that_gives_NaN_is_refused_and_opposite_infinities_in_a_union_sum_to_0()
     {
         _node.Line("ZADD z inf a");
         _node.Line("ZADD y -inf a");
@@ -57,7 +57,7 @@ public sealed class SortedSetCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_member_that_is_random_is_drawn_from_all_members()
+    public void ZRANDMEMBER_draws_from_all_members()
     {
         _node.Line("ZADD z 1 a 2 b 3 c 4 d");
         HashSet<string> seen = [];

@@ -40,7 +40,7 @@ public sealed class IdempotentAddTests : IDisposable
     [Theory]
     [InlineData("XADD s IDMP p a 2-0 f v")]
     [InlineData("XIDMPRECORD s p a 2-0")]
-    public void A_replica_takes_an_id_again_that_has_expired_on_its_master_first(string command)
+    public void A_replica_accepts_a_reused_id_that_expired_earlier_on_its_master(string command)
     {
         TestClient master = MasterOf(_node);
         master.DoMany("XADD s IDMP p a 1-0 f v".Split(' '));
@@ -68,7 +68,7 @@ public sealed class IdempotentAddTests : IDisposable
     }
 
     [Fact]
-    public void Ids_expire_and_give_their_memory_back_wherever_the_stream_has_gone()
+    public void Ids_expire_and_free_their_memory_even_after_the_stream_is_copied_renamed_moved_or_restored()
     {
         _node.Line("XADD s * f v");
         _node.Line("XCFGSET s IDMP-DURATION 10");

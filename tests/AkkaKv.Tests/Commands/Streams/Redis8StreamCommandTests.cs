@@ -36,7 +36,7 @@ public sealed class Redis8StreamCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_trim_of_acknowledged_entries_passes_over_pending_ones()
+    public void A_trim_of_acknowledged_entries_skips_pending_ones()
     {
         _node.Line("XACK s g 1 3");
         _node.Replication.DropPropagated();
@@ -56,7 +56,7 @@ public sealed class Redis8StreamCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_waiting_CLAIM_is_served_by_a_nack_and_by_the_time_but_not_during_a_pause()
+    public void A_waiting_CLAIM_is_served_after_a_nack_or_the_idle_time_but_not_during_a_pause()
     {
         TestClient waiting = _node.Connect();
         string[] claim = "XREADGROUP GROUP g d COUNT 1 BLOCK 0 CLAIM 500 STREAMS s >".Split(' ');
@@ -89,7 +89,7 @@ public sealed class Redis8StreamCommandTests : IDisposable
     [InlineData("DEL s", "NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option")]
     [InlineData("XGROUP DESTROY s g", "NOGROUP No such key 's' or consumer group 'g' in XREADGROUP with GROUP option")]
     [InlineData("SET s x", "WRONGTYPE Operation against a key holding the wrong kind of value")]
-    public void As_redis_8_a_waiting_consumer_exists_and_gets_the_usual_errors(string command, string error)
+    public void In_Redis_8_mode_a_waiting_consumer_is_created_at_once_and_gets_the_usual_errors(string command, string error)
     {
         using TestNode node = new(new ServerSettings { RedisVersion = RedisVersion.Redis88 });
         node.Line("XGROUP CREATE s g $ MKSTREAM");

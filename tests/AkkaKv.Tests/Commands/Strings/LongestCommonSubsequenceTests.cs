@@ -23,7 +23,7 @@ public class LongestCommonSubsequenceTests
     [InlineData("abc", "")]
     [InlineData("", "abc")]
     [InlineData("abc", "xyz")]
-    public void Nothing_in_common_is_empty(string first, string second)
+    public void Strings_with_nothing_in_common_have_an_empty_subsequence(string first, string second)
     {
         byte[] a = Encoding.ASCII.GetBytes(first);
         byte[] b = Encoding.ASCII.GetBytes(second);
@@ -34,7 +34,7 @@ public class LongestCommonSubsequenceTests
     }
 
     [Fact]
-    public void The_runs_together_are_the_text()
+    public void The_concatenated_runs_equal_the_subsequence()
     {
         Random random = new(41);
         for (int round = 0; round < 200; round++)

@@ -30,7 +30,7 @@ public sealed class SetCommandTests : IDisposable
     }
 
     [Fact]
-    public void NX_and_XX_decide_by_the_key_and_an_aborted_SET_answers_null_and_propagates_nothing()
+    public void NX_and_XX_check_whether_the_key_exists_and_an_aborted_SET_returns_null_and_propagates_nothing()
     {
         Assert.Equal("(nil)", _node.Line("SET k v XX"));
         Assert.Equal("OK", _node.Line("SET k v NX"));
@@ -77,7 +77,7 @@ public sealed class SetCommandTests : IDisposable
     [InlineData("MSET a", "ERR wrong number of arguments for 'mset' command")]
     [InlineData("MSET a 1 b", "ERR wrong number of arguments for 'mset' command")]
     [InlineData("MSETNX a 1 b", "ERR wrong number of arguments for 'msetnx' command")]
-    public void Wrong_arguments_are_named_and_change_nothing(string command, string error)
+    public void Invalid_arguments_get_specific_errors_and_change_nothing(string command, string error)
     {
         Assert.Equal("(error) " + error, _node.Line(command));
         Assert.Equal("(integer) 0", _node.Line("EXISTS k a b"));

@@ -32,7 +32,7 @@ public sealed class StringEditAndIncrementTests : IDisposable
     [InlineData("SETBIT k -1 1", "ERR bit offset is not an integer or out of range")]
     [InlineData("SETBIT k 0 2", "ERR bit is not an integer or out of range")]
     [InlineData("BITFIELD k SET u8 4294967296 1", "ERR bit offset is not an integer or out of range")]
-    public void A_value_that_could_not_be_sent_is_refused_before_memory_is_taken(string command, string error)
+    public void A_value_too_large_to_send_is_refused_before_memory_is_allocated(string command, string error)
     {
         long before = _node.Store.UsedMemory;
         Assert.Equal("(error) " + error, _node.Line(command));

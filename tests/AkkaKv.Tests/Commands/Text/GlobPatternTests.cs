@@ -43,7 +43,7 @@ public class GlobPatternTests
     [InlineData("\\a", "a", true)]
     [InlineData("key:[0-9]*", "key:12", true)]
     [InlineData("key:[0-9]*", "key:x", false)]
-    public void A_pattern_fits_as_in_Redis(string pattern, string text, bool fits) =>
+    public void A_pattern_matches_as_in_Redis(string pattern, string text, bool fits) =>
         Assert.Equal(fits, GlobPattern.IsMatch(Encoding.Latin1.GetBytes(pattern), Encoding.Latin1.GetBytes(text)));
 
     [Theory]

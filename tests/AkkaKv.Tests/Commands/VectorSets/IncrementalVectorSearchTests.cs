@@ -42,7 +42,7 @@ public sealed class IncrementalVectorSearchTests : IDisposable
     [InlineData("VSIM k ELE e1 COUNT 200 EF 250 EPSILON 0.1 WITHSCORES", 2)]
     [InlineData("VSIM k ELE e1 FILTER .n%20==0 WITHATTRIBS", 3)]
     [InlineData("VSIM k ELE e1 FILTER .n%20==0 FILTER-EF 130", 2)]
-    public void A_long_search_lets_others_run_and_answers_what_it_answers_in_a_transaction(string request, int protocol)
+    public void A_long_search_lets_other_commands_run_and_gives_the_same_reply_as_in_a_transaction(string request, int protocol)
     {
         _searcher.Line($"HELLO {protocol}");
         _searcher.Line("MULTI");

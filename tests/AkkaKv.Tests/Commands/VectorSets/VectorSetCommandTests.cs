@@ -129,7 +129,7 @@ public sealed class VectorSetCommandTests : IDisposable
     }
 
     [Fact]
-    public void The_key_goes_with_its_last_element()
+    public void Removing_the_last_element_deletes_the_key()
     {
         Assert.Equal("(integer) 1", _node.Line("VREM reduced a"));
         Assert.Equal("(integer) 0", _node.Line("EXISTS reduced"));
@@ -200,7 +200,7 @@ public sealed class VectorSetCommandTests : IDisposable
     }
 
     [Fact]
-    public void A_filter_that_would_stall_the_node_is_given_up()
+    public void A_filter_that_would_stall_the_node_is_aborted()
     {
         for (int element = 0; element < 20; element++)
         {

@@ -66,7 +66,7 @@ public sealed class ExpiringFieldTests
     }
 
     [Fact]
-    public void A_hash_whose_last_expiry_has_gone_takes_no_more_than_one_that_never_had_any()
+    public void A_hash_frees_its_expiry_memory_when_its_last_field_expiry_is_removed()
     {
         using var store = new KeyValueStore(1, 1);
         foreach (var count in new[] { 10, 1_000 })

@@ -30,7 +30,7 @@ public sealed class HashTests
     }
 
     [Fact]
-    public void A_hash_becomes_a_table_with_one_field_or_byte_too_many_and_stays_one()
+    public void A_hash_that_exceeds_the_field_or_byte_limit_becomes_a_table_and_stays_one()
     {
         using var run = new HashesWithReferenceModel(1, 1);
         for (var i = 0; i < 512; i++)

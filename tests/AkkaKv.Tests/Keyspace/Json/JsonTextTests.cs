@@ -78,7 +78,7 @@ public sealed class JsonTextTests : IDisposable
     }
 
     [Fact]
-    public void Random_and_damaged_texts_mean_what_the_library_says()
+    public void Random_and_damaged_texts_are_parsed_as_by_the_reference_library()
     {
         var random = new Random(1);
         var symbols = "{}[],:\"\\ue.-+0019tfn \n\0"u8.ToArray().Append((byte)0xC3).ToArray();

@@ -104,7 +104,7 @@ public sealed class SortedSetTests
     }
 
     [Fact]
-    public void A_compact_one_does_not_outgrow_the_longest_value_whatever_its_limits_allow()
+    public void A_compact_sorted_set_never_exceeds_the_maximum_value_size_regardless_of_its_limits()
     {
         using var store = new KeyValueStore(1, hashSeed: 0x5EED);
         store.Limits.ZsetMaxListpackValue = long.MaxValue;

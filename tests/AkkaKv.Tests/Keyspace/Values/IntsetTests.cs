@@ -88,7 +88,7 @@ public sealed class IntsetTests
     }
 
     [Fact]
-    public void Bytes_from_outside_are_refused_unless_they_are_a_set()
+    public void Untrusted_bytes_are_refused_unless_they_are_a_valid_intset()
     {
         Assert.True(Intset.Validate(New(1, 2), deep: true));
         Assert.False(Intset.Validate([], deep: false));

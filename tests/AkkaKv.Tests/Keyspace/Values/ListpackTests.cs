@@ -123,7 +123,7 @@ public sealed class ListpackTests
     }
 
     [Fact]
-    public void Seeking_finds_every_number_and_none_besides()
+    public void Seeking_finds_every_index_in_range_and_no_other()
     {
         for (var count = 0; count < 12; count++)
         {
@@ -142,7 +142,7 @@ public sealed class ListpackTests
     }
 
     [Fact]
-    public void From_65535_entries_on_they_are_counted()
+    public void A_listpack_of_65535_or_more_entries_is_counted_by_traversal()
     {
         var pack = new byte[1 << 20];
         Listpack.Initialize(pack);
@@ -170,7 +170,7 @@ public sealed class ListpackTests
     }
 
     [Fact]
-    public void Finding_compares_only_every_other_entry_if_told_so()
+    public void Finding_with_a_skip_of_one_compares_only_every_other_entry()
     {
         var pack = ListpackModel.PackOf(Of("b"), Of("a"), Of("a"), Of("12"), Of("12"), Of("x"));
         Assert.Equal(Listpack.Seek(pack, 2), Listpack.Find(pack, Of("a"), Listpack.First(pack), 1));

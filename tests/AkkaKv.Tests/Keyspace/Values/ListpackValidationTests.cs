@@ -43,7 +43,7 @@ public sealed class ListpackValidationTests
     }
 
     [Fact]
-    public void A_pack_cut_short_or_with_something_behind_is_refused()
+    public void A_listpack_that_is_truncated_or_has_trailing_bytes_is_refused()
     {
         for (var length = 0; length < Pack.Length; length++)
         {
@@ -98,7 +98,7 @@ public sealed class ListpackValidationTests
     }
 
     [Fact]
-    public void An_unknown_count_is_no_damage()
+    public void A_listpack_with_an_unknown_count_is_valid()
     {
         var pack = Pack.ToArray();
         pack[4] = pack[5] = 0xFF;

@@ -35,7 +35,7 @@ public sealed class SetTests : IDisposable
     [InlineData(2, false)]
     [InlineData(3, true)]
     [InlineData(4, true)]
-    public void A_snapshot_that_walks_during_random_operations_gives_the_moment_it_began(int seed, bool inParts)
+    public void A_snapshot_read_during_random_operations_shows_the_sets_as_of_its_start(int seed, bool inParts)
     {
         using var run = new ModelledSets(seed, 500, 512);
         for (var i = 0; i < 60; i++)
@@ -57,7 +57,7 @@ public sealed class SetTests : IDisposable
     }
 
     [Fact]
-    public void A_set_is_one_of_integers_until_it_has_too_many_or_another_member()
+    public void A_set_is_an_intset_until_it_has_too_many_members_or_a_non_integer()
     {
         var set = Database.CreateSet("a"u8);
         for (var i = 0; i < 512; i++)

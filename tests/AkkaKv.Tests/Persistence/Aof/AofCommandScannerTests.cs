@@ -9,7 +9,7 @@ public sealed class AofCommandScannerTests
     private const string Set = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$5\r\nvalue\r\n";
 
     [Fact]
-    public void Every_beginning_of_a_command_is_incomplete_and_asks_for_no_more_than_the_command()
+    public void Every_prefix_of_a_command_is_incomplete_and_needs_no_more_bytes_than_the_command_has()
     {
         var bytes = Encoding.Latin1.GetBytes(Set);
         for (var end = 0; end < bytes.Length; end++)

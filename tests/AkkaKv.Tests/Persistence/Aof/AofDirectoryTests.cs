@@ -32,7 +32,7 @@ public sealed class AofDirectoryTests : IDisposable
     [Theory]
     [InlineData(FileRenameFailurePoint.BeforeRename)]
     [InlineData(FileRenameFailurePoint.AfterRename)]
-    public void An_increment_that_the_disk_does_not_take_is_in_no_manifest(FileRenameFailurePoint fault)
+    public void An_increment_that_fails_with_a_disk_error_is_not_in_the_manifest(FileRenameFailurePoint fault)
     {
         var before = _directory.Manifest;
         _faults.Enqueue(fault);
@@ -48,7 +48,7 @@ public sealed class AofDirectoryTests : IDisposable
     [InlineData(AofRewriteKind.BaseOnly, FileRenameFailurePoint.AfterRename)]
     [InlineData(AofRewriteKind.Fresh, FileRenameFailurePoint.BeforeRename)]
     [InlineData(AofRewriteKind.Fresh, FileRenameFailurePoint.AfterRename)]
-    public void A_base_that_the_disk_does_not_take_leaves_the_files_of_before_and_the_next_one_succeeds(object kind, FileRenameFailurePoint fault)
+    public void A_base_that_fails_with_a_disk_error_leaves_the_old_files_and_the_next_one_succeeds(object kind, FileRenameFailurePoint fault)
     {
         var before = _directory.Manifest;
         if (kind is AofRewriteKind.Fresh)
@@ -67,7 +67,7 @@ public sealed class AofDirectoryTests : IDisposable
     [Theory]
     [InlineData(AofRewriteKind.Continued)]
     [InlineData(AofRewriteKind.Fresh)]
-    public void Where_the_manifest_cannot_be_put_back_either_both_can_be_loaded_and_the_next_base_clears_up(object kind)
+    public void If_the_manifest_rollback_also_fails_both_versions_are_loadable_and_the_next_base_cleans_up(object kind)
     {
         if (kind is AofRewriteKind.Fresh)
         {
@@ -86,7 +86,7 @@ public sealed class AofDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void A_stream_that_has_ended_gets_no_increment_behind_the_base_of_another_one()
+    public void An_old_stream_cannot_add_an_increment_after_the_base_of_a_new_stream()
     {
         var last = _directory.Manifest.Increments[^1];
         Write(AofRewriteKind.Fresh);
@@ -97,7 +97,7 @@ public sealed class AofDirectoryTests : IDisposable
     }
 
     [Fact]
-    public void An_increment_of_the_stream_that_ends_does_not_disturb_the_one_that_begins()
+    public void An_increment_of_the_old_stream_does_not_affect_the_new_stream()
     {
         using var fresh = _directory.BeginFresh();
         _directory.BeginIncrement(_directory.Manifest.Increments[^1]).Dispose();

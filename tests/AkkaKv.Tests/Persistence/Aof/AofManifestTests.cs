@@ -22,7 +22,7 @@ public sealed class AofManifestTests
     }
 
     [Fact]
-    public void Remarks_quotes_other_orders_and_unknown_words_are_understood()
+    public void Comments_quotes_reordered_fields_and_unknown_fields_are_accepted()
     {
         var manifest = Parse("# made by hand\nTYPE b seq 1 FILE \"my file.rdb\" note x\nfile 'a\\'b' seq 2 type i\nfile \"c\\x41\\\"\" seq 3 type i\n");
         Assert.Equal("my file.rdb", manifest.Base!.Name);

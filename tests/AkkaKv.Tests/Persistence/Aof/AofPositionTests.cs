@@ -16,7 +16,7 @@ public sealed class AofPositionTests
     }
 
     [Fact]
-    public void A_short_line_has_the_rest_from_the_line_before()
+    public void A_short_line_inherits_its_other_fields_from_the_previous_line()
     {
         var later = Largest with { Offset = 7 };
         Assert.Equal("#AT:7\r\n", Written(later, isShort: true));
@@ -33,7 +33,7 @@ public sealed class AofPositionTests
     [InlineData("#PLACE:x:0:ffffffffffffffffffffffffffffffffffffffff")]
     [InlineData("#PLACE:7::ffffffffffffffffffffffffffffffffffffffff")]
     [InlineData("")]
-    public void Other_annotations_are_passed_over(string line) =>
+    public void Other_annotations_are_skipped(string line) =>
         Assert.False(AofPosition.TryRead(Encoding.ASCII.GetBytes(line + "\r\n"), Largest, out _));
 
     private static string Written(AofPosition position, bool isShort)

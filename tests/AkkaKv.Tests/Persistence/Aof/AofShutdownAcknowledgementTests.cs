@@ -14,7 +14,7 @@ public sealed class AofShutdownAcknowledgementTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_node_that_ends_acknowledges_a_waiting_write_only_if_it_is_fsynced(bool isFsynced)
+    public void A_node_that_shuts_down_acknowledges_a_pending_write_only_if_it_is_fsynced(bool isFsynced)
     {
         var machine = new ManualClockAndWorkers();
         var host = new AofReplayEngineHost(machine);

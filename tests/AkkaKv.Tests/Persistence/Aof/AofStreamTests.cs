@@ -13,7 +13,7 @@ public sealed class AofStreamTests
     private int _told;
 
     [Fact]
-    public void Always_holds_replies_until_the_disk_has_what_was_written()
+    public void Appendfsync_always_delays_replies_until_the_write_is_fsynced()
     {
         var stream = Open(FsyncPolicy.Always);
         Assert.False(stream.HoldsReplies(isAfterWrite: true));
@@ -64,7 +64,7 @@ public sealed class AofStreamTests
     }
 
     [Fact]
-    public void A_reply_to_a_write_that_the_file_does_not_take_waits_and_one_to_a_read_does_not()
+    public void A_file_write_error_delays_replies_to_writes_but_not_replies_to_reads()
     {
         var stream = Open(FsyncPolicy.EverySecond);
         _file.WriteFailure = "No space left on device";
@@ -161,7 +161,7 @@ public sealed class AofStreamTests
     }
 
     [Fact]
-    public void A_long_block_that_finds_the_disk_full_halfway_leaves_nothing_and_is_written_whole_later()
+    public void A_long_block_that_fills_the_disk_halfway_through_is_rolled_back_and_written_in_full_later()
     {
         var stream = Open(FsyncPolicy.Always);
         var command = string.Concat(Enumerable.Range(0, 60_000));
@@ -175,7 +175,7 @@ public sealed class AofStreamTests
     }
 
     [Fact]
-    public void Half_a_command_is_not_written_and_with_positions_nothing_after_the_last_one()
+    public void Neither_a_partial_command_nor_bytes_after_the_last_position_line_are_written()
     {
         var stream = Open(FsyncPolicy.No);
         Write(stream, "one");

@@ -11,7 +11,7 @@ public sealed class AofTailCheckTests : IDisposable
     public void Dispose() => File.Delete(_path);
 
     [Fact]
-    public void A_block_that_is_cut_short_is_not_zeroed_even_inside_a_value_of_zeros_but_one_that_is_filled_up_is()
+    public void A_zero_padded_block_counts_as_zeroed_but_a_truncated_one_does_not_even_inside_a_value_of_zeros()
     {
         var command = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$4\r\n\0\0\0\0\r\n"u8;
         var line = new byte[AofChecksum.LineLengthMax];

@@ -24,7 +24,7 @@ public sealed class AofWriteScheduleTests
     }
 
     [Fact]
-    public void Everysec_gathers_a_little_and_fsyncs_once_a_second()
+    public void Everysec_batches_writes_briefly_and_fsyncs_once_a_second()
     {
         var pacing = new AofWriteSchedule();
         Assert.Equal(AofWriterStep.Write, pacing.Next(1000, 10, false, false, out _));
@@ -53,7 +53,7 @@ public sealed class AofWriteScheduleTests
     }
 
     [Fact]
-    public void Nothing_is_fsynced_with_no_or_while_a_rewrite_has_the_disk()
+    public void Nothing_is_fsynced_with_appendfsync_no_or_while_a_rewrite_suspends_fsync()
     {
         var pacing = new AofWriteSchedule { Policy = FsyncPolicy.No };
         Assert.Equal(AofWriterStep.Wait, pacing.Next(5000, 0, true, false, out var wait));
@@ -86,7 +86,7 @@ public sealed class AofWriteScheduleTests
         Assert.Equal(isDue, new RewriteSchedule { Percentage = percentage, MinSize = minSize }.IsDue(0, size, baseSize));
 
     [Fact]
-    public void Rewrites_that_fail_are_tried_ever_more_seldom_once_they_have_left_three_increments()
+    public void Failed_rewrites_are_retried_with_backoff_once_there_are_three_increments()
     {
         var schedule = new RewriteSchedule { IsScheduled = true };
         Assert.True(schedule.IsDue(0, 0, 0));

@@ -115,7 +115,7 @@ public sealed class CommitGateTests
     }
 
     [Fact]
-    public void A_leader_does_not_wait_for_its_own_file_when_a_majority_has_the_write()
+    public void A_master_does_not_wait_for_its_own_fsync_when_a_majority_has_the_write()
     {
         Append(Open(FsyncPolicy.Always));
         Assert.True(HoldsForQuorum("a", offset: 10));
@@ -135,7 +135,7 @@ public sealed class CommitGateTests
     }
 
     [Fact]
-    public void A_master_that_steps_down_releases_what_is_confirmed_and_calls_the_rest_unknown()
+    public void A_master_that_steps_down_releases_confirmed_replies_and_reports_the_rest_as_unknown()
     {
         Assert.True(HoldsForQuorum("a", offset: 10));
         Assert.True(HoldsForQuorum("b", offset: 20));

@@ -15,7 +15,7 @@ public class FullSyncOverwriteRulesTests
     [InlineData("+OK quorum-epoch 3", 500, true, true)]
     [InlineData("+OK quorum-epoch 4", 10, true, true)]
     [InlineData("+OK", 0, false, true)]
-    public void A_member_with_keys_loads_a_snapshot_only_from_a_leader_that_is_not_behind_it(string answer, long offset, bool hasKeys, bool loads)
+    public void A_member_with_keys_loads_a_snapshot_only_from_a_master_that_is_not_behind_it(string answer, long offset, bool hasKeys, bool loads)
     {
         List<UpstreamEffect> outbox = [];
         var link = new UpstreamLink(new UpstreamSettings("master", 6379, 6380));

@@ -18,7 +18,7 @@ public class InitialMasterSelectionTests
     private long _now;
 
     [Fact]
-    public void After_an_accepted_loss_an_empty_majority_makes_room_for_the_node_that_has_the_data()
+    public void After_an_accepted_loss_an_empty_majority_yields_to_the_node_that_has_the_data()
     {
         var master = Master(epoch: 0, isWhole: false, lease: AfterLoss);
         Hear(master, "b:1", epoch: 0, offset: 0);
@@ -31,7 +31,7 @@ public class InitialMasterSelectionTests
     }
 
     [Fact]
-    public void After_an_accepted_loss_the_node_with_the_most_leads_an_empty_one_without_the_third()
+    public void After_an_accepted_loss_the_most_up_to_date_node_becomes_master_with_one_empty_member_and_one_absent()
     {
         var master = Master(epoch: 4, isWhole: true, lease: AfterLoss);
         Hear(master, "b:1", epoch: 0, offset: 0);
@@ -49,7 +49,7 @@ public class InitialMasterSelectionTests
     }
 
     [Fact]
-    public void A_first_master_that_has_heard_every_member_does_not_wait()
+    public void A_first_master_that_has_heard_from_every_member_does_not_wait()
     {
         var master = Master(epoch: 0, isWhole: false, lease: 1);
         Hear(master, "b:1", epoch: 0, offset: 0);
@@ -58,7 +58,7 @@ public class InitialMasterSelectionTests
     }
 
     [Fact]
-    public void An_empty_first_master_makes_room_for_a_node_that_has_keys_without_a_mark()
+    public void An_empty_first_master_yields_to_a_node_that_has_keys_but_no_quorum_mark()
     {
         var master = Master(epoch: 0, isWhole: false, lease: 1);
         Hear(master, "b:1", epoch: 0, offset: 0, hasKeys: true);
@@ -75,7 +75,7 @@ public class InitialMasterSelectionTests
     }
 
     [Fact]
-    public void Sentinels_that_forgot_the_shard_do_not_let_a_stale_node_lead_an_empty_one()
+    public void If_the_sentinels_forgot_the_shard_a_stale_node_cannot_form_a_quorum_with_an_empty_one()
     {
         var master = Master(epoch: 1, isWhole: true, lease: 5_000);
         Hear(master, "b:1", epoch: 0, offset: 0);
@@ -85,7 +85,7 @@ public class InitialMasterSelectionTests
     }
 
     [Fact]
-    public void Sentinels_that_forgot_the_shard_let_a_whole_majority_lead_in_an_epoch_that_nobody_has_seen()
+    public void If_the_sentinels_forgot_the_shard_a_majority_that_lost_no_writes_continues_in_an_unused_epoch()
     {
         var master = Master(epoch: 2, isWhole: true, lease: 3);
         Hear(master, "b:1", epoch: 2, offset: 50, isWhole: true);

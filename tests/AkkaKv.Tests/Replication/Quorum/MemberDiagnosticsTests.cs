@@ -10,7 +10,7 @@ public sealed class MemberDiagnosticsTests
     private readonly QuorumMemberState _self = new("a:1");
 
     [Fact]
-    public void Members_that_may_have_lost_writes_are_called_connected_and_the_way_out_is_named()
+    public void Members_that_may_have_lost_writes_are_reported_as_connected_with_recovery_advice()
     {
         _roll.RecordRequest(Statement("b:1", 100, isWhole: false), 0);
         _roll.Attach(1, "b:1");

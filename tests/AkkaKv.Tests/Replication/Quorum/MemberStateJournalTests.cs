@@ -39,7 +39,7 @@ public sealed class MemberStateJournalTests : IDisposable
     }
 
     [Fact]
-    public void A_master_that_is_killed_while_it_waits_to_hear_its_role_still_counts()
+    public void A_master_that_is_killed_while_it_waits_for_its_role_still_counts_for_the_quorum()
     {
         var files = Member(DurabilityLevel.System).AppendOnlyFile;
         Start().Load(files, keepsStream: false).Journal.SetKept(null, DurabilityLevel.Memory);
@@ -110,7 +110,7 @@ public sealed class MemberStateJournalTests : IDisposable
     }
 
     [Fact]
-    public void A_node_that_confirms_from_memory_and_cannot_say_so_removes_its_claim()
+    public void A_node_that_confirms_from_memory_and_cannot_record_that_deletes_its_state_file()
     {
         var node = Member(DurabilityLevel.System);
         var files = node.AppendOnlyFile;
@@ -124,7 +124,7 @@ public sealed class MemberStateJournalTests : IDisposable
     }
 
     [Fact]
-    public void A_stronger_claim_that_cannot_be_written_stops_nothing()
+    public void A_failure_to_record_a_higher_durability_level_does_not_stop_confirmations()
     {
         var node = Member(DurabilityLevel.System);
         BreakWrites();
@@ -138,7 +138,7 @@ public sealed class MemberStateJournalTests : IDisposable
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_stronger_claim_waits_until_the_file_has_all_earlier_confirmed_writes(bool hasCaughtUp)
+    public void A_higher_durability_level_is_recorded_only_when_the_file_has_all_earlier_confirmed_writes(bool hasCaughtUp)
     {
         var node = Member(DurabilityLevel.System);
         node.Journal.SetKept(0, DurabilityLevel.Disk);

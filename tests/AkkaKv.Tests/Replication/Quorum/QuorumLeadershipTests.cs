@@ -13,7 +13,7 @@ public class QuorumLeadershipTests
     private static readonly PsyncDecision NeedsAll = PsyncDecision.Full(FullSyncReason.OtherHistory);
 
     [Fact]
-    public void The_first_master_of_a_shard_leads_when_a_majority_follows_it()
+    public void The_first_master_of_a_shard_writes_its_quorum_mark_when_a_majority_follows_it()
     {
         var (leadership, _) = Create(isWhole: false, epoch: 0);
         leadership.Lead(1, hasPast: false, isEstablished: false);
@@ -28,7 +28,7 @@ public class QuorumLeadershipTests
     }
 
     [Fact]
-    public void A_later_master_needs_a_majority_that_has_all_it_confirmed_and_no_more_than_the_master()
+    public void A_later_master_needs_a_majority_that_has_lost_no_writes_and_is_not_ahead_of_it()
     {
         var (leadership, _) = Create(isWhole: true, epoch: 3);
         leadership.Lead(4, hasPast: true, isEstablished: true);
@@ -79,7 +79,7 @@ public class QuorumLeadershipTests
     }
 
     [Fact]
-    public void Committed_is_what_a_majority_has_and_nothing_before_the_mark()
+    public void An_offset_is_committed_once_a_majority_has_confirmed_both_it_and_the_quorum_mark()
     {
         var (leadership, _) = Create(isWhole: true, epoch: 3);
         leadership.Lead(4, hasPast: true, isEstablished: true);
@@ -98,7 +98,7 @@ public class QuorumLeadershipTests
     }
 
     [Fact]
-    public void A_node_that_lost_something_counts_from_the_mark_that_names_it()
+    public void A_node_that_lost_writes_counts_again_once_it_confirms_the_mark_that_readmits_it()
     {
         var (leadership, _) = Create(isWhole: true, epoch: 3);
         leadership.Lead(4, hasPast: true, isEstablished: true);
@@ -120,7 +120,7 @@ public class QuorumLeadershipTests
     }
 
     [Fact]
-    public void Members_change_one_at_a_time_each_when_the_one_before_is_committed()
+    public void Members_change_one_at_a_time_and_only_after_the_previous_change_is_committed()
     {
         var standing = new QuorumMemberState("a:1");
         standing.Restore(3, Members, isWhole: true);
@@ -148,7 +148,7 @@ public class QuorumLeadershipTests
     }
 
     [Fact]
-    public void A_mark_comes_back_as_it_was_written()
+    public void A_quorum_mark_survives_a_round_trip()
     {
         var mark = new QuorumEpochMarker(7, Members, "token");
         var batch = new RequestBatch();
@@ -178,7 +178,7 @@ public class QuorumLeadershipTests
     }
 
     [Fact]
-    public void What_gets_into_the_stream_before_the_mark_does_not_make_a_master_have_more()
+    public void Bytes_that_a_new_master_appends_before_its_mark_do_not_advance_its_reported_offset()
     {
         var standing = new QuorumMemberState("a:1");
         standing.Restore(2, Members, isWhole: true);

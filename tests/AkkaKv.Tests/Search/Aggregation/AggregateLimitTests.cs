@@ -31,7 +31,7 @@ public sealed class AggregateLimitTests(AggregateLimitTests.LargeAggregationFixt
     [InlineData("* APPLY @n%9 AS m GROUPBY 1 @m REDUCE RANDOM_SAMPLE 2 @n 1000", false)]
     [InlineData("* SORTBY 2 @n DESC MAX 100", true)]
     [InlineData("* GROUPBY 0 REDUCE STDDEV 1 @n REDUCE FIRST_VALUE 4 @n BY @n DESC REDUCE COUNT_DISTINCTISH 1 @n", true)]
-    public void A_query_that_holds_too_much_fails_and_one_that_holds_little_does_not(string line, bool fits)
+    public void A_query_fails_only_if_it_exceeds_the_memory_limit(string line, bool fits)
     {
         AggregateRequest request = _index.Parse(line);
         request.BytesMax = 100_000;
@@ -64,7 +64,7 @@ public sealed class AggregateLimitTests(AggregateLimitTests.LargeAggregationFixt
     }
 
     [Fact]
-    public void A_row_cannot_join_any_number_of_groups()
+    public void A_row_that_expands_into_too_many_groups_is_an_error()
     {
         string list = $"split('{string.Join(',', Enumerable.Range(0, 1000))}')";
 

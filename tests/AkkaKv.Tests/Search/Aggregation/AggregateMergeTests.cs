@@ -57,7 +57,7 @@ public sealed class AggregateMergeTests : IDisposable
     [Theory]
     [InlineData("* LOAD * SORTBY 1 @a MAX 2")]
     [InlineData("* GROUPBY 0 REDUCE SUM 1 @a")]
-    public void A_part_that_is_cut_changed_or_of_another_pipeline_gives_an_error(string line)
+    public void A_part_that_is_truncated_corrupted_or_from_another_pipeline_is_an_error(string line)
     {
         Fill(new Random(5), 4);
         byte[] part = _whole.PartOf(line);

@@ -80,7 +80,7 @@ public sealed class AggregateTests : IDisposable
     }
 
     [Fact]
-    public void The_nearest_are_chosen_before_the_pipeline_filters_them() => Assert.Equal(
+    public void Nearest_neighbours_are_chosen_before_the_pipeline_filters_them() => Assert.Equal(
         "1: d=1 price=8; d=4 price=3", _shop.Ask($"`*=>[KNN 3 @v $q AS d]` FILTER @price<9 PARAMS 2 q {AggregationFixture.Vector(5)}"));
 
     [Fact]

@@ -73,7 +73,7 @@ public sealed class CursorTableTests : IDisposable
     }
 
     [Fact]
-    public void The_cursors_of_an_index_go_with_it()
+    public void Dropping_an_index_closes_its_cursors()
     {
         Open();
         Open();
@@ -118,7 +118,7 @@ public sealed class CursorTableTests : IDisposable
     }
 
     [Fact]
-    public void A_read_that_is_given_up_closes_the_cursor_so_that_no_rows_are_skipped()
+    public void An_aborted_read_closes_the_cursor_so_that_no_rows_are_skipped()
     {
         Fill(1000);
         RequestArguments read = AggregationFixture.ArgumentsOf($"FT.CURSOR READ i {Open()} COUNT 900");

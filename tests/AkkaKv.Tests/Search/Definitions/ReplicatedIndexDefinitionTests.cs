@@ -52,7 +52,7 @@ public sealed class ReplicatedIndexDefinitionTests : IDisposable
     }
 
     [Fact]
-    public void A_set_follows_random_changes_as_a_server_does_and_brings_any_other_server_and_its_replica_there()
+    public void A_definition_set_tracks_random_changes_and_restores_them_on_another_server_and_its_replica()
     {
         using TestNode target = new(), replica = new();
         var (random, followed) = (new Random(1), IndexDefinitionSet.Empty);
@@ -85,7 +85,7 @@ public sealed class ReplicatedIndexDefinitionTests : IDisposable
     }
 
     [Fact]
-    public void A_restore_keeps_equal_indexes_as_they_are_and_others_only_if_it_is_told_to()
+    public void A_restore_leaves_identical_indexes_untouched_and_keeps_other_indexes_only_on_request()
     {
         _node.Line("FT.CREATE same SCHEMA f TAG");
         _node.Line("FT.CREATE own SCHEMA f TAG");
@@ -113,7 +113,7 @@ public sealed class ReplicatedIndexDefinitionTests : IDisposable
     }
 
     [Fact]
-    public void A_user_cannot_remove_by_a_restore_the_indexes_of_keys_that_it_may_not_read()
+    public void A_restore_cannot_drop_indexes_on_keys_that_the_user_may_not_read()
     {
         _node.Line("FT.CREATE own SCHEMA f TAG");
         _node.Line("ACL SETUSER u on nopass ~u:* +@all");

@@ -33,7 +33,7 @@ public sealed class SavedIndexesTests : IDisposable
     public void Dispose() => _store.Dispose();
 
     [Fact]
-    public void An_index_of_Redis_becomes_its_requests_however_the_file_is_cut()
+    public void An_index_saved_by_Redis_is_converted_to_commands_however_the_file_is_split()
     {
         var file = File(SavedAs(25, Shop, Plain("second", 25, Price)), LaterKey);
         foreach (var size in (int[])[1, 7, file.Length])
@@ -140,7 +140,7 @@ public sealed class SavedIndexesTests : IDisposable
     }
 
     [Fact]
-    public void A_conversion_loses_indexes_only_if_it_is_told_to()
+    public void A_conversion_drops_indexes_only_on_request()
     {
         var folder = Directory.CreateTempSubdirectory();
         var (source, target) = (Path.Combine(folder.FullName, "source.rdb"), Path.Combine(folder.FullName, "target.rdb"));

@@ -61,7 +61,7 @@ public sealed class IndexMemoryTests
     }
 
     [Fact]
-    public void Ids_stay_few_under_churn_although_some_query_always_runs()
+    public void Document_ids_are_reused_under_churn_even_if_a_query_is_always_running()
     {
         using var store = new IndexedStoreFixture(Schema(Tag("t")));
         QueryMatcher Begin() => new(store.Index, store.Parse("*"), store.Scope, Scorer.None);
@@ -109,7 +109,7 @@ public sealed class IndexMemoryTests
     }
 
     [Fact]
-    public void When_memory_runs_out_only_the_key_at_hand_leaves_the_index()
+    public void When_memory_runs_out_only_the_key_being_indexed_is_removed_from_the_index()
     {
         const int Count = 1500;
         var memory = new LimitedMemorySource();

@@ -40,7 +40,7 @@ public sealed class QueryMatchingCostTests(QueryMatchingCostTests.LargeIndexFixt
     [InlineData("*nothing")]
     [InlineData("%nothing%")]
     [InlineData("@n:[0 inf] -@all:{yes}")]
-    public void Long_work_is_sliced_also_if_it_finds_nothing(string query) => Assert.InRange(Store.StepsOf(query), 4, 100);
+    public void A_long_query_is_sliced_even_if_it_finds_nothing(string query) => Assert.InRange(Store.StepsOf(query), 4, 100);
 
     [Fact]
     public void A_prefix_finds_all_its_words() => Assert.Equal(Count, Store.Run(Store.Parse("word*")).Count);
@@ -88,7 +88,7 @@ public sealed class QueryMatchingCostTests(QueryMatchingCostTests.LargeIndexFixt
     }
 
     [Fact]
-    public void KNN_makes_up_for_hits_that_are_removed_before_their_turn()
+    public void KNN_replaces_hits_that_are_deleted_before_they_are_returned()
     {
         using var store = new IndexedStoreFixture(Schema(Vector("v")));
         for (int number = 0; number < 6; number++)

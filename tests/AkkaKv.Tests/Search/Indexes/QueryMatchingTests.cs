@@ -35,7 +35,7 @@ public sealed class QueryMatchingTests
     }
 
     [Fact]
-    public void The_nearest_document_is_found_although_its_vector_is_replaced_after_every_step()
+    public void The_nearest_document_is_found_even_if_its_vector_is_replaced_after_every_step()
     {
         using var store = new IndexedStoreFixture(Schema(Vector("v", VectorAlgorithm.Hnsw)));
         for (int n = 0; n < 3000; n++)

@@ -48,7 +48,7 @@ public sealed class ScoreTests
     }
 
     [Fact]
-    public void Equal_documents_score_alike_although_others_come_during_the_query()
+    public void Identical_documents_get_the_same_score_while_documents_are_added_during_the_query()
     {
         using var store = new IndexedStoreFixture(Schema(Text("t")));
         int number = 0;

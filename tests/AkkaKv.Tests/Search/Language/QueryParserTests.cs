@@ -43,7 +43,7 @@ public sealed class QueryParserTests
     [InlineData("@n:[(1.5, +inf] @n:[-inf (-2e3]", "and(n(1.5 Infinity] n[-Infinity -2000))")]
     [InlineData("@hidden:[1 2]", "nothing")]
     [InlineData("@g:[-1.5 2 3 KM]", "circle(-1.5 2 3000)")]
-    public void Both_dialects_read(string query, string tree, string options = "VERBATIM")
+    public void Common_syntax_parses_the_same_in_both_dialects(string query, string tree, string options = "VERBATIM")
     {
         Assert.Equal(tree, Print(Parse(query, $"DIALECT 1 {options}").Filter));
         Assert.Equal(tree, Print(Parse(query, $"DIALECT 2 {options}").Filter));
@@ -59,7 +59,7 @@ public sealed class QueryParserTests
     [InlineData("-ismissing(@tag) ismissing", "and(not(missing(tag)) ismissing)")]
     [InlineData("it's", "s")]
     [InlineData("@v:[VECTOR_RANGE 0.2 $vec]=>{$YIELD_DISTANCE_AS: d; $epsilon: 0.5} x", "and(near(v,0.2,d,0.5) x)")]
-    public void Dialect_2_also_reads(string query, string tree) => Assert.Equal(tree, Print(Parse(query).Filter));
+    public void Dialect_2_parses_its_additional_syntax(string query, string tree) => Assert.Equal(tree, Print(Parse(query).Filter));
 
     [Theory]
     [InlineData("@nope:x")]

@@ -49,7 +49,7 @@ public sealed class QueryPropertyTests
     }
 
     [Fact]
-    public void An_unmatched_closing_sign_is_reported_at_its_position()
+    public void An_unmatched_closing_delimiter_is_reported_at_its_position()
     {
         var random = new Random(4);
         for (int i = 0; i < 200; i++)

@@ -126,7 +126,7 @@ public sealed class SearchCommandTests : IDisposable
     [InlineData("FORMAT EXPAND", "FORMAT EXPAND is not supported")]
     [InlineData("highlight", "HIGHLIGHT is not supported")]
     [InlineData("WITHPAYLOADS", "WITHPAYLOADS is not supported")]
-    public void A_wrong_option_or_one_that_is_not_served_is_named(string options, string error) =>
+    public void An_invalid_or_unsupported_option_is_named_in_the_error(string options, string error) =>
         Assert.Equal("(error) " + error, Ask("FT.SEARCH h * " + options));
 
     /// <summary>Runs a command and returns its reply as text, with the quotes and the "(integer) " prefixes removed.</summary>

@@ -52,7 +52,7 @@ public sealed class SearchMergeTests
     }
 
     [Fact]
-    public void The_nearest_of_all_shards_are_chosen_before_they_are_sorted_by_a_field()
+    public void Nearest_neighbours_are_chosen_across_all_shards_before_they_are_sorted_by_a_field()
     {
         using StepwiseQueryFixture near = new(HashSchema), far = new(HashSchema);
         near.Write("HSET", "a", "n", "9", "v", Vector(1, 0));

@@ -112,7 +112,7 @@ public sealed class SearchStepTests
     [Theory]
     [InlineData("$..x")]
     [InlineData("$.a")]
-    public void The_paths_of_a_request_may_pass_over_a_document_a_few_times_but_not_a_hundred(string path)
+    public void The_JSON_paths_of_a_request_may_traverse_a_document_a_few_times_but_not_a_hundred(string path)
     {
         using var index = new StepwiseQueryFixture("ON JSON SCHEMA $.n AS n NUMERIC");
         index.Write("JSON.SET", "k", "$", $$"""{"n":1,"a":[{{string.Join(',', Enumerable.Repeat("{\"x\":1234}", 5000))}}]}""");

@@ -60,7 +60,7 @@ public sealed class ConcurrentIndexDefinitionChangeTests : ShardedSearchTestBase
     }
 
     [Fact]
-    public void A_client_that_does_not_read_its_replies_holds_up_nobody()
+    public void A_client_that_does_not_read_its_replies_does_not_block_other_clients()
     {
         var stuck = World.Connect();
         Client.Ask("SETRANGE b 600000 x");

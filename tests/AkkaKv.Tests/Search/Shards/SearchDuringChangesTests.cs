@@ -46,7 +46,7 @@ public sealed class SearchDuringChangesTests : ShardedSearchTestBase
     }
 
     [Fact]
-    public void A_master_gives_no_part_until_the_move_of_its_predecessor_is_decided()
+    public void A_master_returns_no_results_until_the_slot_move_of_its_predecessor_is_decided()
     {
         Replay(World[1], "HSET hello n 0");
         World.BeginMove("hello", to: 1);
@@ -60,7 +60,7 @@ public sealed class SearchDuringChangesTests : ShardedSearchTestBase
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void A_part_is_given_up_when_a_slot_leaves_between_its_slices(bool returns)
+    public void A_shard_aborts_its_part_of_a_search_when_a_slot_moves_away_between_slices(bool returns)
     {
         var slow = World.Master.Node;
         slow.Server.NanosecondsPerLook = 1_000_000;
@@ -96,7 +96,7 @@ public sealed class SearchDuringChangesTests : ShardedSearchTestBase
     }
 
     [Fact]
-    public void A_part_that_is_lost_with_its_master_is_asked_of_the_next_one()
+    public void A_part_that_is_lost_with_its_master_is_requested_from_the_next_master()
     {
         World[2].HoldsReplies = true;
         Client.Send($"{Search}|PING");

@@ -104,7 +104,7 @@ public sealed class SearchOverShardsTests : ShardedSearchTestBase
     }
 
     [Fact]
-    public void The_figures_of_an_index_are_those_of_all_shards()
+    public void The_statistics_of_an_index_cover_all_shards()
     {
         Fill();
         Client.Ask("HSET bar n wrong|HSET foo n wrong");
@@ -165,7 +165,7 @@ public sealed class SearchOverShardsTests : ShardedSearchTestBase
     [Theory]
     [InlineData("proto-max-bulk-len", 2, "exceeds")]
     [InlineData("client-query-buffer-limit", 1, "together exceed")]
-    public void Parts_that_a_master_would_not_take_are_an_error(string limit, int keysOfEach, string error)
+    public void Parts_that_exceed_the_request_limits_of_a_master_are_an_error(string limit, int keysOfEach, string error)
     {
         World.Configure($"CONFIG SET {limit} 1mb");
         Fill();

@@ -9,7 +9,7 @@ public sealed class ShardedIndexDefinitionTests : ShardedSearchTestBase
     [InlineData("FT.ALIASADD second idx", 1, "Alias already exists")]
     [InlineData("FT.ALIASDEL first", 0, "Alias does not exist")]
     [InlineData("FT.DROPINDEX idx", 0, "Unknown Index name")]
-    public void A_change_that_one_shard_has_is_completed_and_only_then_a_duplicate(string change, int changed, string error)
+    public void Repeating_a_partly_applied_change_completes_it_and_repeating_it_again_is_an_error(string change, int changed, string error)
     {
         Client.Ask($"{Create}|FT.ALIASADD first idx");
         Replay(World[changed], change);

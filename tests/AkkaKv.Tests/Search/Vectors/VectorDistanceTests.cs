@@ -46,7 +46,7 @@ public sealed class VectorDistanceTests
     }
 
     [Fact]
-    public void Every_half_is_widened_exactly()
+    public void Every_float16_value_is_widened_exactly()
     {
         using var field = new SampleVectorField(Hnsw(8, VectorMetric.InnerProduct, VectorType.Float16));
         var query = field.Query([0, 0, 0, 0, 0, 32768, 0, 0]);

@@ -189,7 +189,7 @@ public sealed class VectorSearchTests
     }
 
     [Fact]
-    public void A_search_ends_well_if_all_documents_vanish_during_it()
+    public void A_search_returns_no_results_if_all_documents_are_deleted_while_it_runs()
     {
         using var field = new SampleVectorField(Hnsw(200) with { M = 4, EfConstruction = 8 });
         field.Fill(1200);
