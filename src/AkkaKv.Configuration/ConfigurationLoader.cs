@@ -147,14 +147,14 @@ internal static partial class ConfigurationLoader
         try
         {
             var file = new ShardAssignmentFile(disk, settings.StateDirectory);
-            DeclaredShard? place = file.Read();
-            if (place is null && !file.IsPuttingAside && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)
+            DeclaredShard? assigned = file.Read();
+            if (assigned is null && !file.IsPuttingAside && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)
             {
                 problems.Add($"{settings.StateDirectory} has data ({string.Join(", ", data)}) of a node without a shard assignment, which would be lost: "
                     + $"akkakv.shards = [\"*\"] is for new nodes. Start it without that and copy its keys, or move the files away");
             }
 
-            return settings.WithShard(place);
+            return settings.WithShard(assigned);
         }
         catch (Exception e) when (e is FormatException or IOException or UnauthorizedAccessException)
         {

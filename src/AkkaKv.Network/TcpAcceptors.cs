@@ -26,7 +26,7 @@ public static class TcpAcceptors
     /// </exception>
     public static IReadOnlyList<TcpAcceptor> Open(IReadOnlyList<ListenAddress> addresses, int port, int backlog, Action<Socket> accepted)
     {
-        var places = Find(addresses);
+        var resolved = Find(addresses);
 
         // "::" alone also accepts IPv4, as in earlier releases. Together with other addresses it means IPv6 only, as in Redis.
         var isDual = addresses is [{ Host: not "::*" }];
@@ -35,7 +35,7 @@ public static class TcpAcceptors
             var acceptors = new List<TcpAcceptor>();
             try
             {
-                OpenEach(places, isDual, port, backlog, accepted, acceptors);
+                OpenEach(resolved, isDual, port, backlog, accepted, acceptors);
                 return acceptors;
             }
             catch (ListenException e)
@@ -52,13 +52,13 @@ public static class TcpAcceptors
     /// <summary>The IP addresses to bind for each configured address. Those that a wildcard such as <c>0.0.0.0</c> already covers are left out.</summary>
     internal static List<BindTarget> Find(IReadOnlyList<ListenAddress> addresses)
     {
-        var places = new List<BindTarget>();
+        var resolved = new List<BindTarget>();
         ListenException? unknown = null;
         foreach (var address in addresses)
         {
             try
             {
-                places.Add(new BindTarget(address, address.Resolve(isAlone: addresses.Count == 1)));
+                resolved.Add(new BindTarget(address, address.Resolve(isAlone: addresses.Count == 1)));
             }
             catch (SocketException e)
             {
@@ -70,24 +70,25 @@ public static class TcpAcceptors
             }
         }
 
-        if (places.Count == 0)
+        if (resolved.Count == 0)
         {
             throw unknown!;
         }
 
-        var all = places.SelectMany(place => place.Addresses).ToHashSet();
+        var all = resolved.SelectMany(listenAddress => listenAddress.Addresses).ToHashSet();
         var bound = new HashSet<IPAddress>();
         bool IsNeeded(IPAddress address) =>
             (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)
                 || !all.Contains(address.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any))
             && bound.Add(address);
-        return [.. places.Select(place => place with { Addresses = [.. place.Addresses.Where(IsNeeded)] }).Where(place => place.Addresses.Count > 0)];
+        return [.. resolved.Select(listenAddress => listenAddress with { Addresses = [.. listenAddress.Addresses.Where(IsNeeded)] })
+            .Where(listenAddress => listenAddress.Addresses.Count > 0)];
     }
 
-    private static void OpenEach(List<BindTarget> places, bool isDual, int port, int backlog, Action<Socket> accepted, List<TcpAcceptor> acceptors)
+    private static void OpenEach(List<BindTarget> resolved, bool isDual, int port, int backlog, Action<Socket> accepted, List<TcpAcceptor> acceptors)
     {
         ListenException? missing = null;
-        foreach (var (address, ipAddresses) in places)
+        foreach (var (address, ipAddresses) in resolved)
         {
             var opened = acceptors.Count;
             foreach (var ipAddress in ipAddresses)

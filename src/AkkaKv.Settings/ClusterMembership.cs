@@ -53,10 +53,10 @@ public sealed record ClusterMembership(ShardNode Self, int BusPort, Bootstrapped
             }
 
             var cluster = BootstrappedCluster.Parse(json.GetProperty("cluster"));
-            var place = json.GetProperty("first-place").GetString();
+            var initialShard = json.GetProperty("first-place").GetString();
             var self = new ShardNode(json.GetProperty("host").GetString()!, json.GetProperty("port").GetInt32());
             return new ClusterMembership(self, json.GetProperty("bus-port").GetInt32(), cluster,
-                cluster.Shards.FirstOrDefault(shard => shard.Name == place))
+                cluster.Shards.FirstOrDefault(shard => shard.Name == initialShard))
             { Path = path };
         }
         catch (Exception problem) when (problem is JsonException or InvalidOperationException or KeyNotFoundException or FormatException)

@@ -145,11 +145,11 @@ public sealed record NodeSettings
     /// Returns a copy of these settings with the shard that automatic sharding (<see cref="AutoShards"/>) has assigned. Null makes the node a spare, which has
     /// no shard.
     /// </summary>
-    public NodeSettings WithShard(DeclaredShard? place)
+    public NodeSettings WithShard(DeclaredShard? assigned)
     {
-        if (place is not null)
+        if (assigned is not null)
         {
-            return this with { IsSpare = false, Replication = Replication.ForShard(place, new HostPort(Gateway.ReachableHost, Gateway.ReachablePort)) };
+            return this with { IsSpare = false, Replication = Replication.ForShard(assigned, new HostPort(Gateway.ReachableHost, Gateway.ReachablePort)) };
         }
 
         return WithoutData() with { IsSpare = true };

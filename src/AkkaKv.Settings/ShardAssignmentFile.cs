@@ -63,20 +63,20 @@ public sealed class ShardAssignmentFile(IDisk disk, string directory)
     public bool IsPuttingAside => disk.DirectoryExists(_beingPutAside);
 
     /// <summary>Sets or removes the shard assignment. The node's data files are then out of date, and are moved aside.</summary>
-    /// <param name="place">The new shard assignment; null: none.</param>
+    /// <param name="shard">The new shard assignment; null: none.</param>
     /// <param name="persistence">The settings that name the node's data files.</param>
     /// <exception cref="IOException">The shard assignment could not be written, or the data files could not be moved.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not write the directory.</exception>
-    public void Change(DeclaredShard? place, SettingValues persistence)
+    public void Change(DeclaredShard? shard, SettingValues persistence)
     {
         if (_file.Exists || IsPuttingAside)
         {
             PutAside(persistence);
         }
 
-        if (place is not null)
+        if (shard is not null)
         {
-            _file.Write(JsonSerializer.SerializeToUtf8Bytes(new { format = Format, shard = place.Name, nodes = place.Nodes.Select(node => node.ToString()) }));
+            _file.Write(JsonSerializer.SerializeToUtf8Bytes(new { format = Format, shard = shard.Name, nodes = shard.Nodes.Select(node => node.ToString()) }));
         }
     }
 

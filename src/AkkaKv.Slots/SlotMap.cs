@@ -20,7 +20,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
     private readonly SlotSpan[] _spans;
 
     private bool[]? _hasSlots;
-    private Dictionary<string, int>? _places;
+    private Dictionary<string, int>? _indexByShard;
 
     /// <summary>Each shard's slot ranges, computed on demand and cached, since a slot map is immutable.</summary>
     private IReadOnlyList<SlotRange>?[]? _ranges;
@@ -125,7 +125,7 @@ public sealed class SlotMap : IEquatable<SlotMap>
 
     /// <summary>The index of a shard in <see cref="Shards"/>; -1 if it is not listed.</summary>
     public int IndexOf(string shard) =>
-        (_places ??= Shards.Index().ToDictionary(one => one.Item, one => one.Index, StringComparer.Ordinal)).GetValueOrDefault(shard, -1);
+        (_indexByShard ??= Shards.Index().ToDictionary(one => one.Item, one => one.Index, StringComparer.Ordinal)).GetValueOrDefault(shard, -1);
 
     /// <summary>The shard that owns a slot; null if it is unassigned.</summary>
     public string? OwnerOf(int slot) => IndexOfOwner(slot) is var index && index < 0 ? null : Shards[index];

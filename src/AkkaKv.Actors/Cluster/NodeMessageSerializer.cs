@@ -32,7 +32,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private const string SlotChangeManifest = "slot-change-asked/1";
     private const string ShardLoadManifest = "shard-load/1";
     private const string ShareManifest = "share-asked/1";
-    private const string PlaceManifest = "place-told/1";
+    private const string ShardAssignmentManifest = "place-told/1";
     private const string QuorumNodesManifest = "quorum-nodes-told/1";
     private const string LeaveAskedManifest = "leave-asked/1";
     private const string LeaveAnsweredManifest = "leave-answered/1";
@@ -70,7 +70,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         SlotChangeRequest => SlotChangeManifest,
         ShardLoadReport => ShardLoadManifest,
         RebalanceRequest => ShareManifest,
-        ShardAssignmentNotice => PlaceManifest,
+        ShardAssignmentNotice => ShardAssignmentManifest,
         QuorumNodesUpdate => QuorumNodesManifest,
         LeavePermissionRequest => LeaveAskedManifest,
         LeavePermissionResponse => LeaveAnsweredManifest,
@@ -303,7 +303,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 IsIndivisible = HasMore(reader) && reader.ReadBoolean(),
             }),
             ShareManifest => ReadShareAsked(reader),
-            PlaceManifest => new ShardAssignmentNotice(reader.ReadString(), ReadNodes(reader)) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
+            ShardAssignmentManifest =>
+                new ShardAssignmentNotice(reader.ReadString(), ReadNodes(reader)) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
             QuorumNodesManifest => new QuorumNodesUpdate(reader.ReadString(), reader.ReadString()),
             LeaveAskedManifest => new LeavePermissionRequest(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
             LeaveAnsweredManifest => new LeavePermissionResponse((NodeStopDecision)reader.ReadByte()),

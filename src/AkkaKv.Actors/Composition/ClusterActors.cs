@@ -32,7 +32,7 @@ internal sealed class ClusterActors : IClusterActorSystem
     private (AwaitLeavePermission Request, Action<NodeStopDecision> Answered)? _leaving;
     private volatile ActorSystem _system;
     private volatile IActorRef _node = ActorRefs.Nobody;
-    private volatile IActorRef _place = ActorRefs.Nobody;
+    private volatile IActorRef _assignment = ActorRefs.Nobody;
     private volatile IActorRef _sentinel = ActorRefs.Nobody;
     private IActorRef _lease = ActorRefs.Nobody;
 
@@ -44,7 +44,7 @@ internal sealed class ClusterActors : IClusterActorSystem
         _rejoining = new RejoinLoop(this, context.Queue, new ActorLog(local.EventStream, nameof(ClusterActors), typeof(ClusterActors)).AsLog());
         _system = CreateSystem();
         local.ActorOf(RelayActor.Props(() => _node), "node");
-        local.ActorOf(RelayActor.Props(() => _place), "place");
+        local.ActorOf(RelayActor.Props(() => _assignment), "place");
         local.ActorOf(LogLevelActor.Props(level => _system.EventStream.SetLogLevel(level)), "log-level");
     }
 
@@ -83,7 +83,7 @@ internal sealed class ClusterActors : IClusterActorSystem
     /// <inheritdoc cref="INodeActors.AskToLeave"/>
     public void AskToLeave(Action<NodeStopDecision> answered)
     {
-        if (_place.IsNobody())
+        if (_assignment.IsNobody())
         {
             answered(NodeStopDecision.Go);
             return;
@@ -120,7 +120,7 @@ internal sealed class ClusterActors : IClusterActorSystem
             return;
         }
 
-        Requests.Send<NodeStopDecision>(_place, request, verdict =>
+        Requests.Send<NodeStopDecision>(_assignment, request, verdict =>
         {
             if (_leaving is null)
             {
@@ -171,7 +171,7 @@ internal sealed class ClusterActors : IClusterActorSystem
         _context.Systems.StartMembershipActors(system, Settings, _memory);
         if (Settings.AutoShards is { } found && Settings.Has(RoleSet.Data))
         {
-            _place = system.ActorOf(ShardAssignmentActor.Props(Settings, found, keyspace, _context.Control.Reassign), "place");
+            _assignment = system.ActorOf(ShardAssignmentActor.Props(Settings, found, keyspace, _context.Control.Reassign), "place");
         }
 
         _node = system.ActorOf(

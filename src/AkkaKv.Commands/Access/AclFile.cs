@@ -90,8 +90,8 @@ public static class AclFile
                 + $"{UserRules.Describe(user, access.RepliesAsRedis8 ? AclRuleFormat.Given : AclRuleFormat.Portable, access.RepliesAsRedis8)}\n"));
 
     /// <summary>An error message quotes an ACL rule only if it names an unknown command or category; other rules might contain secrets.</summary>
-    private static string Describe(string place, string rule, string error) =>
-        error == AclSelectorRuleParser.Unknown ? $"{place}: Error in applying operation '{rule}': {error}. "
-        : error.StartsWith("Unmatched", StringComparison.Ordinal) ? $"{place}: Unmatched parenthesis in selector definition."
-        : $"{place}: {error}. ";
+    private static string Describe(string location, string rule, string error) =>
+        error == AclSelectorRuleParser.Unknown ? $"{location}: Error in applying operation '{rule}': {error}. "
+        : error.StartsWith("Unmatched", StringComparison.Ordinal) ? $"{location}: Unmatched parenthesis in selector definition."
+        : $"{location}: {error}. ";
 }

@@ -61,31 +61,31 @@ internal sealed class WritableReplicaKeyExpiry(CommandEngine engine)
     /// </summary>
     public bool RemoveNext(long nowMs)
     {
-        while (_next.TryPeek(out (int Database, byte[] Key) place, out long expireAtMs) && nowMs > expireAtMs)
+        while (_next.TryPeek(out (int Database, byte[] Key) databaseAndKey, out long expireAtMs) && nowMs > expireAtMs)
         {
             _next.Dequeue();
-            if (!_expiries.TryGetValue(place, out long current) || current != expireAtMs)
+            if (!_expiries.TryGetValue(databaseAndKey, out long current) || current != expireAtMs)
             {
                 continue;
             }
 
-            _expiries.Remove(place);
-            Database database = engine.Store[place.Database];
-            KeyValueEntry entry = database.Find(place.Key);
+            _expiries.Remove(databaseAndKey);
+            Database database = engine.Store[databaseAndKey.Database];
+            KeyValueEntry entry = database.Find(databaseAndKey.Key);
             if (entry.Exists && entry.IsExpired(nowMs))
             {
-                engine.Expiry.Remove(database, place.Key);
+                engine.Expiry.Remove(database, databaseAndKey.Key);
             }
             else if (entry.Exists && entry.HasExpiringFields)
             {
-                engine.Expiry.Fields.RemoveSome(database, place.Key, nowMs);
+                engine.Expiry.Fields.RemoveSome(database, databaseAndKey.Key, nowMs);
             }
 
             engine.Propagation.Flush();
 
             // Keep tracking the key's expiry if it still exists: a hash may have fields that expire later, or expired fields that were not all removed in this
             // call.
-            Remember(database, place.Key);
+            Remember(database, databaseAndKey.Key);
             return true;
         }
 
@@ -110,15 +110,15 @@ internal sealed class WritableReplicaKeyExpiry(CommandEngine engine)
             expireAtMs = expireAtMs == Database.NoExpiry ? fieldMs : Math.Min(expireAtMs, fieldMs);
         }
 
-        (int Index, byte[] Key) place = (database.Index, key);
+        (int Index, byte[] Key) databaseAndKey = (database.Index, key);
         if (expireAtMs == Database.NoExpiry)
         {
-            _expiries.Remove(place);
+            _expiries.Remove(databaseAndKey);
         }
-        else if (!_expiries.TryGetValue(place, out long known) || known != expireAtMs)
+        else if (!_expiries.TryGetValue(databaseAndKey, out long known) || known != expireAtMs)
         {
-            _expiries[place] = expireAtMs;
-            _next.Enqueue(place, expireAtMs);
+            _expiries[databaseAndKey] = expireAtMs;
+            _next.Enqueue(databaseAndKey, expireAtMs);
         }
     }
 

@@ -20,7 +20,7 @@ internal static class JsonCommandDefinitions
             Syntax = "key.key path value+",
             Complexity = "O(M)",
         },
-        new("json.arrindex", -4, "1.0.0", ReadOnly, InspectionCommands.ArrayIndex)
+        new("json.arrindex", -4, "1.0.0", ReadOnly, JsonInspectionCommands.ArrayIndex)
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -38,7 +38,7 @@ internal static class JsonCommandDefinitions
             Syntax = "key.key path index.int value+",
             Complexity = "O(N)",
         },
-        new("json.arrlen", -2, "1.0.0", ReadOnly, InspectionCommands.ArrayLength)
+        new("json.arrlen", -2, "1.0.0", ReadOnly, JsonInspectionCommands.ArrayLength)
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -80,14 +80,14 @@ internal static class JsonCommandDefinitions
             Summary = "Inspects how documents are stored.",
             Subcommands =
             [
-                new("help", 2, "1.0.0", Loading | Stale, InspectionCommands.Help)
+                new("help", 2, "1.0.0", Loading | Stale, JsonInspectionCommands.Help)
                 {
                     Categories = AclCategories.Json,
                     Routing = RoutingRules.AnyShard,
                     Summary = "Explains the subcommands.",
                     Complexity = "O(1)",
                 },
-                new("memory", -3, "1.0.0", ReadOnly, InspectionCommands.Memory)
+                new("memory", -3, "1.0.0", ReadOnly, JsonInspectionCommands.Memory)
                 {
                     Categories = AclCategories.Json,
                     Keys = [KeySpec.Range("RO", 2)],
@@ -180,7 +180,7 @@ internal static class JsonCommandDefinitions
             Syntax = "key.key path value.double",
             Complexity = "O(M)",
         },
-        new("json.objkeys", -2, "1.0.0", ReadOnly, InspectionCommands.ObjectKeys)
+        new("json.objkeys", -2, "1.0.0", ReadOnly, JsonInspectionCommands.ObjectKeys)
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -189,7 +189,7 @@ internal static class JsonCommandDefinitions
             Syntax = "key.key [path]",
             Complexity = "O(N)",
         },
-        new("json.objlen", -2, "1.0.0", ReadOnly, InspectionCommands.ObjectLength)
+        new("json.objlen", -2, "1.0.0", ReadOnly, JsonInspectionCommands.ObjectLength)
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -225,7 +225,7 @@ internal static class JsonCommandDefinitions
             Syntax = "key.key [path] value",
             Complexity = "O(M)",
         },
-        new("json.strlen", -2, "1.0.0", ReadOnly, InspectionCommands.StringLength)
+        new("json.strlen", -2, "1.0.0", ReadOnly, JsonInspectionCommands.StringLength)
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -243,7 +243,7 @@ internal static class JsonCommandDefinitions
             Syntax = "key.key path",
             Complexity = "O(M)",
         },
-        new("json.type", -2, "1.0.0", ReadOnly, InspectionCommands.Type)
+        new("json.type", -2, "1.0.0", ReadOnly, JsonInspectionCommands.Type)
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RO access", 1)],

@@ -102,7 +102,7 @@ internal static class ListCommandDefinitions
             Syntax = "source.key destination.key1 wherefrom(left!LEFT|right!RIGHT) whereto(left!LEFT|right!RIGHT)",
             Complexity = "O(1)",
         },
-        new("lmpop", -4, "7.0.0", Write | MovableKeys, PopCommands.PopFromMany)
+        new("lmpop", -4, "7.0.0", Write | MovableKeys, ListPopCommands.PopFromMany)
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Counted("RW access delete", 1, 0, 1, 1)],
@@ -111,7 +111,7 @@ internal static class ListCommandDefinitions
             Syntax = "numkeys.int key.key+ where(left!LEFT|right!RIGHT) [COUNT=count.int]",
             Complexity = "O(N+M)",
         },
-        new("lpop", -2, "1.0.0", Write | Fast, PopCommands.PopFirst)
+        new("lpop", -2, "1.0.0", Write | Fast, ListPopCommands.PopFirst)
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW access delete", 1)],
@@ -183,7 +183,7 @@ internal static class ListCommandDefinitions
             Syntax = "key.key start.int stop.int",
             Complexity = "O(N)",
         },
-        new("rpop", -2, "1.0.0", Write | Fast, PopCommands.PopLast)
+        new("rpop", -2, "1.0.0", Write | Fast, ListPopCommands.PopLast)
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW access delete", 1)],

@@ -136,7 +136,7 @@ internal static class SortedSetCommandDefinitions
             Syntax = "key.key min max",
             Complexity = "O(log(N))",
         },
-        new("zmpop", -4, "7.0.0", Write | MovableKeys, PopCommands.PopFromFirst)
+        new("zmpop", -4, "7.0.0", Write | MovableKeys, SortedSetPopCommands.PopFromFirst)
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Counted("RW access delete", 1, 0, 1, 1)],
@@ -154,7 +154,7 @@ internal static class SortedSetCommandDefinitions
             Syntax = "key.key member+",
             Complexity = "O(N)",
         },
-        new("zpopmax", -2, "5.0.0", Write | Fast, PopCommands.PopHighest)
+        new("zpopmax", -2, "5.0.0", Write | Fast, SortedSetPopCommands.PopHighest)
         {
             Categories = AclCategories.SortedSet,
             Touches = TouchedElements.Highest,
@@ -164,7 +164,7 @@ internal static class SortedSetCommandDefinitions
             Syntax = "key.key [count.int]",
             Complexity = "O(log(N)*M)",
         },
-        new("zpopmin", -2, "5.0.0", Write | Fast, PopCommands.PopLowest)
+        new("zpopmin", -2, "5.0.0", Write | Fast, SortedSetPopCommands.PopLowest)
         {
             Categories = AclCategories.SortedSet,
             Touches = TouchedElements.Lowest,
@@ -184,7 +184,7 @@ internal static class SortedSetCommandDefinitions
             Syntax = "key.key [options{count.int [withscores!WITHSCORES]}]",
             Complexity = "O(N)",
         },
-        new("zrange", -4, "1.2.0", ReadOnly, RangeCommands.Range)
+        new("zrange", -4, "1.2.0", ReadOnly, SortedSetRangeCommands.Range)
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -194,7 +194,7 @@ internal static class SortedSetCommandDefinitions
                 + "[withscores!WITHSCORES]",
             Complexity = "O(log(N)+M)",
         },
-        new("zrangebylex", -4, "2.8.9", ReadOnly, RangeCommands.RangeByMember)
+        new("zrangebylex", -4, "2.8.9", ReadOnly, SortedSetRangeCommands.RangeByMember)
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -204,7 +204,7 @@ internal static class SortedSetCommandDefinitions
             Complexity = "O(log(N)+M)",
             Deprecated = ("6.2.0", "ZRANGE, BYLEX"),
         },
-        new("zrangebyscore", -4, "1.0.5", ReadOnly, RangeCommands.RangeByScore)
+        new("zrangebyscore", -4, "1.0.5", ReadOnly, SortedSetRangeCommands.RangeByScore)
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -214,7 +214,7 @@ internal static class SortedSetCommandDefinitions
             Complexity = "O(log(N)+M)",
             Deprecated = ("6.2.0", "ZRANGE, BYSCORE"),
         },
-        new("zrangestore", -5, "6.2.0", Write | DenyOom, RangeCommands.RangeStore)
+        new("zrangestore", -5, "6.2.0", Write | DenyOom, SortedSetRangeCommands.RangeStore)
         {
             Categories = AclCategories.SortedSet,
             Keys =
@@ -274,7 +274,7 @@ internal static class SortedSetCommandDefinitions
             Syntax = "key.key min.double max.double",
             Complexity = "O(log(N)+M)",
         },
-        new("zrevrange", -4, "1.2.0", ReadOnly, RangeCommands.ReverseRange)
+        new("zrevrange", -4, "1.2.0", ReadOnly, SortedSetRangeCommands.ReverseRange)
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -284,7 +284,7 @@ internal static class SortedSetCommandDefinitions
             Complexity = "O(log(N)+M)",
             Deprecated = ("6.2.0", "ZRANGE, REV"),
         },
-        new("zrevrangebylex", -4, "2.8.9", ReadOnly, RangeCommands.ReverseRangeByMember)
+        new("zrevrangebylex", -4, "2.8.9", ReadOnly, SortedSetRangeCommands.ReverseRangeByMember)
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -294,7 +294,7 @@ internal static class SortedSetCommandDefinitions
             Complexity = "O(log(N)+M)",
             Deprecated = ("6.2.0", "ZRANGE, REV, BYLEX"),
         },
-        new("zrevrangebyscore", -4, "2.2.0", ReadOnly, RangeCommands.ReverseRangeByScore)
+        new("zrevrangebyscore", -4, "2.2.0", ReadOnly, SortedSetRangeCommands.ReverseRangeByScore)
         {
             Categories = AclCategories.SortedSet,
             Keys = [KeySpec.Range("RO access", 1)],

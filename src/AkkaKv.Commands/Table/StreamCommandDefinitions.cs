@@ -200,7 +200,7 @@ internal static class StreamCommandDefinitions
                 },
             ],
         },
-        new("xlen", 2, "5.0.0", ReadOnly | Fast, RangeCommands.Length)
+        new("xlen", 2, "5.0.0", ReadOnly | Fast, StreamRangeCommands.Length)
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RO", 1)],
@@ -228,7 +228,7 @@ internal static class StreamCommandDefinitions
             Syntax = "key.key group [filters{[IDLE=min-idle-time.int^6.2.0] start end count.int [consumer]}]",
             Complexity = "O(N)",
         },
-        new("xrange", -4, "5.0.0", ReadOnly, RangeCommands.Range)
+        new("xrange", -4, "5.0.0", ReadOnly, StreamRangeCommands.Range)
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -256,7 +256,7 @@ internal static class StreamCommandDefinitions
                 + "STREAMS=streams{key.key+ id+}",
             Complexity = "O(M)",
         },
-        new("xrevrange", -4, "5.0.0", ReadOnly, RangeCommands.ReverseRange)
+        new("xrevrange", -4, "5.0.0", ReadOnly, StreamRangeCommands.ReverseRange)
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RO access", 1)],

@@ -20,7 +20,7 @@ internal static class VectorSetCommandDefinitions
                 + " [EF=build-exploration-factor.int] [SETATTR=attributes] [M=numlinks.int]",
             Complexity = "O(log N)",
         },
-        new("vcard", 2, "8.0.0", ReadOnly | Fast, InspectionCommands.Count)
+        new("vcard", 2, "8.0.0", ReadOnly | Fast, VectorSetInspectionCommands.Count)
         {
             Keys = FirstKey,
             Routing = RoutingRules.ByKeys,
@@ -28,7 +28,7 @@ internal static class VectorSetCommandDefinitions
             Syntax = "key.key",
             Complexity = "O(1)",
         },
-        new("vdim", 2, "8.0.0", ReadOnly | Fast, InspectionCommands.Dimensions)
+        new("vdim", 2, "8.0.0", ReadOnly | Fast, VectorSetInspectionCommands.Dimensions)
         {
             Keys = FirstKey,
             Routing = RoutingRules.ByKeys,
@@ -36,7 +36,7 @@ internal static class VectorSetCommandDefinitions
             Syntax = "key.key",
             Complexity = "O(1)",
         },
-        new("vemb", -3, "8.0.0", ReadOnly | Fast, InspectionCommands.Embedding)
+        new("vemb", -3, "8.0.0", ReadOnly | Fast, VectorSetInspectionCommands.Embedding)
         {
             Keys = FirstKey,
             Routing = RoutingRules.ByKeys,
@@ -52,7 +52,7 @@ internal static class VectorSetCommandDefinitions
             Syntax = "key.key element",
             Complexity = "O(1)",
         },
-        new("vinfo", 2, "8.0.0", ReadOnly | Fast, InspectionCommands.Info)
+        new("vinfo", 2, "8.0.0", ReadOnly | Fast, VectorSetInspectionCommands.Info)
         {
             Keys = FirstKey,
             Routing = RoutingRules.ByKeys,
@@ -68,7 +68,7 @@ internal static class VectorSetCommandDefinitions
             Syntax = "key.key element",
             Complexity = "O(1)",
         },
-        new("vlinks", -3, "8.0.0", ReadOnly | Fast, InspectionCommands.Links)
+        new("vlinks", -3, "8.0.0", ReadOnly | Fast, VectorSetInspectionCommands.Links)
         {
             Keys = FirstKey,
             Routing = RoutingRules.ByKeys,

@@ -45,13 +45,13 @@ internal static class ShardReassignment
     /// </summary>
     public static bool TakeFirstShard(IDisk disk, NodeSettings settings)
     {
-        if (settings.Membership is not { InitialShard: { } place } member)
+        if (settings.Membership is not { InitialShard: { } initial } member)
         {
             return false;
         }
 
         new ShardAssignmentFile(disk, settings.StateDirectory)
-            .Change(new DeclaredShard(place.Name, [.. place.Nodes.Select(node => node.Address)]), settings.Values);
+            .Change(new DeclaredShard(initial.Name, [.. initial.Nodes.Select(node => node.Address)]), settings.Values);
         (member with { InitialShard = null }).Write(disk, member.Path);
         return true;
     }

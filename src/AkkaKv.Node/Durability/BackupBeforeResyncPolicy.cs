@@ -23,8 +23,8 @@ internal sealed class BackupBeforeResyncPolicy(ShardQuorum quorum, ReplicationHi
     /// <param name="masterEpoch">The master's epoch.</param>
     public string? KeepOwnData(ReplicationId masterId, long masterEpoch)
     {
-        var place = (history.Id, history.Offset);
-        if (!quorum.IsOn || place == _keptAside || !quorum.HasKeys
+        var position = (history.Id, history.Offset);
+        if (!quorum.IsOn || position == _keptAside || !quorum.HasKeys
             || !FullSyncOverwriteRules.MayLoseWrites(quorum.MemberState, masterEpoch, masterId == history.Id))
         {
             return null;
@@ -32,7 +32,7 @@ internal sealed class BackupBeforeResyncPolicy(ShardQuorum quorum, ReplicationHi
 
         var problem = keepAside($"the master of epoch {masterEpoch} replaces them, and may lack writes that this node has (epoch {quorum.MemberState.Epoch}, "
             + $"offset {history.Offset})");
-        _keptAside = problem is null ? place : null;
+        _keptAside = problem is null ? position : null;
         return problem;
     }
 }

@@ -19,10 +19,10 @@ internal static class ReplicationInfoBuilder
         ReplicationHistory history, AttachedReplicas replicas, MasterLinkStatus? master, bool mayDiffer, WriteFence? fence,
         PlannedFailoverState failover, long now)
     {
-        var place = ReplicationHistoryView.Of(history);
+        var view = ReplicationHistoryView.Of(history);
         return new ReplicationStatusInfo
         {
-            Master = master is null ? null : MasterFacts(master, place, mayDiffer, now),
+            Master = master is null ? null : MasterFacts(master, view, mayDiffer, now),
             Replicas =
             [
                 .. replicas.Roster.Views(now)
@@ -31,14 +31,14 @@ internal static class ReplicationInfoBuilder
             Observers = replicas.ObserverCount,
             Lease = fence is null ? null : new WriteLeaseInfo(fence.GetWriteRight(), fence.RemainingMs(), fence.Grants),
             FailoverState = failover.InfoName(),
-            ReplicationId = place.Id.ToString(),
-            ReplicationId2 = place.SecondId.ToString(),
-            Offset = place.Offset,
-            SecondOffset = place.SecondOffset,
-            BacklogActive = place.BacklogActive,
-            BacklogSize = place.BacklogSize,
-            BacklogFirstByteOffset = place.BacklogFirstOffset,
-            BacklogHistoryLength = place.BacklogLength,
+            ReplicationId = view.Id.ToString(),
+            ReplicationId2 = view.SecondId.ToString(),
+            Offset = view.Offset,
+            SecondOffset = view.SecondOffset,
+            BacklogActive = view.BacklogActive,
+            BacklogSize = view.BacklogSize,
+            BacklogFirstByteOffset = view.BacklogFirstOffset,
+            BacklogHistoryLength = view.BacklogLength,
             BufferBytes = history.Buffer.MemoryUsage,
             SyncFull = replicas.FullSyncCount,
             SyncPartialOk = replicas.PartialSyncs,
@@ -46,7 +46,7 @@ internal static class ReplicationInfoBuilder
         };
     }
 
-    private static MasterLinkInfo MasterFacts(MasterLinkStatus view, ReplicationHistoryView place, bool mayDiffer, long now) => new()
+    private static MasterLinkInfo MasterFacts(MasterLinkStatus view, ReplicationHistoryView history, bool mayDiffer, long now) => new()
     {
         Host = view.Host,
         Port = view.Port,
@@ -57,7 +57,7 @@ internal static class ReplicationInfoBuilder
         SyncReadBytes = view.Sync?.ReadBytes ?? 0,
         SyncLastIoSecondsAgo = view.LastIoSecondsAgo(now),
         DownSinceSeconds = view.DownSeconds(now),
-        ReadOffset = place.Offset,
+        ReadOffset = history.Offset,
         MayDiffer = mayDiffer,
     };
 }

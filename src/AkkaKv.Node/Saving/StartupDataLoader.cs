@@ -173,9 +173,9 @@ internal sealed class StartupDataLoader(
         }
 
         // With quorum writes, an append-only file that was just created from the RDB file has no replication position of its own, so use the RDB file's.
-        var place = load.History ?? (replication.Quorum.IsOn ? rdb?.History : null);
+        var position = load.History ?? (replication.Quorum.IsOn ? rdb?.History : null);
         var files = new LoadedDataSummary(
-            place?.Id.ToString(), place?.Offset ?? 0, load is AofStartupLoader { History: not null }, load.KeyCount > 0, _filesAge);
+            position?.Id.ToString(), position?.Offset ?? 0, load is AofStartupLoader { History: not null }, load.KeyCount > 0, _filesAge);
         var keepsHistory = true;
         error ??= context.Engine.Definitions.ReplaceFunctionLibraries(load.FunctionLibraries) ?? replication.Quorum.Examine(files, out keepsHistory);
         if (error is not null)
@@ -198,7 +198,7 @@ internal sealed class StartupDataLoader(
             aof.Continue(file.TakeIncrement());
         }
 
-        if (place is { } history)
+        if (position is { } history)
         {
             replication.Restore(keepsHistory ? history.Id : null, history.Offset, history.StreamDatabase);
         }

@@ -75,9 +75,9 @@ internal static class BlockingRequests
     /// </summary>
     private static void Resolve(RarelyUsedRequestFields details, in RequestArguments arguments, DedicatedConnection connection)
     {
-        var places = FindLastEntryIds(arguments);
-        var (words, left) = (arguments.ToList(), places.Count);
-        foreach (var (key, id) in places)
+        var idPositions = FindLastEntryIds(arguments);
+        var (words, left) = (arguments.ToList(), idPositions.Count);
+        foreach (var (key, id) in idPositions)
         {
             connection.Ask(RouterRequestBuilder.Routed("LASTID", arguments.Text(key)).View, reply =>
             {
@@ -103,15 +103,15 @@ internal static class BlockingRequests
             continue;
         }
 
-        var (count, places) = ((arguments.Count - first) / 2, new List<(int, int)>());
+        var (count, idPositions) = ((arguments.Count - first) / 2, new List<(int, int)>());
         for (var i = first; i < first + count; i++)
         {
             if (arguments.Is(i + count, "$"u8))
             {
-                places.Add((i, i + count));
+                idPositions.Add((i, i + count));
             }
         }
 
-        return places;
+        return idPositions;
     }
 }

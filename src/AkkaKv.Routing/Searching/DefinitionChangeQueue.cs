@@ -13,17 +13,17 @@ namespace AkkaKv.Routing.Searching;
 internal sealed class DefinitionChangeQueue
 {
     private readonly Lock _gate = new();
-    private readonly LinkedList<QueuedDefinitionChange> _places = [];
+    private readonly LinkedList<QueuedDefinitionChange> _changes = [];
     private long _movedAtMs = long.MinValue;
 
     /// <summary>When a request was last removed from the head of the queue of index definition changes, in milliseconds.</summary>
     public long MovedAtMs => Volatile.Read(ref _movedAtMs);
 
-    public LinkedListNode<QueuedDefinitionChange> Join(QueuedDefinitionChange place)
+    public LinkedListNode<QueuedDefinitionChange> Join(QueuedDefinitionChange entry)
     {
         lock (_gate)
         {
-            return _places.AddLast(place);
+            return _changes.AddLast(entry);
         }
     }
 
@@ -34,7 +34,7 @@ internal sealed class DefinitionChangeQueue
     {
         lock (_gate)
         {
-            return node.Previous is null || (node.Value.IsFlush && _places.TakeWhile(place => place != node.Value).All(place => place.IsFlush));
+            return node.Previous is null || (node.Value.IsFlush && _changes.TakeWhile(entry => entry != node.Value).All(entry => entry.IsFlush));
         }
     }
 
@@ -46,14 +46,14 @@ internal sealed class DefinitionChangeQueue
         lock (_gate)
         {
             var wasFirst = node.Previous is null;
-            _places.Remove(node);
+            _changes.Remove(node);
             if (!wasFirst)
             {
                 return null;
             }
 
             Volatile.Write(ref _movedAtMs, nowMs);
-            return _places.First?.Value.Client;
+            return _changes.First?.Value.Client;
         }
     }
 

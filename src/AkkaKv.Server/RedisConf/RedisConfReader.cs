@@ -39,7 +39,7 @@ internal static class RedisConfReader
         }
     }
 
-    private static RedisDirective? Parse(ReadOnlySpan<byte> line, string place, int number)
+    private static RedisDirective? Parse(ReadOnlySpan<byte> line, string location, int number)
     {
         line = line.Trim(" \t\r"u8);
         if (line is [] or [(byte)'#', ..])
@@ -50,18 +50,18 @@ internal static class RedisConfReader
         string text = Encoding.UTF8.GetString(line);
         if (InlineArgumentQuoting.Split(line) is not { } words)
         {
-            throw new RedisConfException(place, number, text, "Unbalanced quotes in configuration line");
+            throw new RedisConfException(location, number, text, "Unbalanced quotes in configuration line");
         }
 
         try
         {
             string[] decoded = [.. words.Select(word => Strict.GetString(Encoding.Latin1.GetBytes(word)))];
-            return decoded.Length == 0 ? null : new RedisDirective(place, number, text, decoded[0].ToLowerInvariant(), decoded[1..]);
+            return decoded.Length == 0 ? null : new RedisDirective(location, number, text, decoded[0].ToLowerInvariant(), decoded[1..]);
         }
         catch (DecoderFallbackException)
         {
             // Refuse invalid UTF-8, which would silently change a password.
-            throw new RedisConfException(place, number, text, "The line is not in UTF-8: save the file in that encoding");
+            throw new RedisConfException(location, number, text, "The line is not in UTF-8: save the file in that encoding");
         }
     }
 

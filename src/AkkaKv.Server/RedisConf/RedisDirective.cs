@@ -11,11 +11,11 @@ namespace AkkaKv.Server.RedisConf;
 internal sealed record RedisDirective(string Location, int Line, string Text, string Name, IReadOnlyList<string> Words);
 
 /// <summary>A configuration line that prevents the start, as it would in Redis.</summary>
-/// <param name="place">The directive's location, as file:line.</param>
+/// <param name="location">The directive's location, as file:line.</param>
 /// <param name="line">The directive's line number; see <see cref="RedisDirective.Line"/>.</param>
 /// <param name="text">The line's original text.</param>
 /// <param name="reason">The error, in Redis's wording where it has one.</param>
-internal sealed class RedisConfException(string place, int line, string text, string reason) : FormatException($"{place}: {reason}")
+internal sealed class RedisConfException(string location, int line, string text, string reason) : FormatException($"{location}: {reason}")
 {
     public RedisConfException(RedisDirective directive, string reason)
         : this(directive.Location, directive.Line, directive.Text, reason)

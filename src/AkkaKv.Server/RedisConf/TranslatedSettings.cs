@@ -10,7 +10,7 @@ internal sealed class TranslatedSettings
 {
     private readonly List<string> _notes = [];
     private readonly List<string> _meaningless = [];
-    private readonly Dictionary<string, RedisDirective> _places = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, RedisDirective> _byLocation = new(StringComparer.Ordinal);
 
     /// <summary>Whether this process will run with the settings, rather than only print them.</summary>
     public bool IsForThisProcess { get; init; }
@@ -42,7 +42,7 @@ internal sealed class TranslatedSettings
     public void Set(string path, string text, RedisDirective from)
     {
         Layer.Set(path, new SettingEntry(text), new SettingSource(from.Location));
-        _places[from.Location] = from;
+        _byLocation[from.Location] = from;
     }
 
     /// <summary>Adds a setting that is a list.</summary>
@@ -86,7 +86,7 @@ internal sealed class TranslatedSettings
 
     /// <summary>Finds the redis.conf directive whose file:line location is at the start of an error message; null if there is none.</summary>
     public RedisDirective? Find(string problem) =>
-        _places.FirstOrDefault(place => problem.StartsWith(place.Key + ": ", StringComparison.Ordinal)).Value;
+        _byLocation.FirstOrDefault(place => problem.StartsWith(place.Key + ": ", StringComparison.Ordinal)).Value;
 }
 
 /// <summary>The redis.conf directives that control how the server process runs: <c>daemonize</c> and <c>pidfile</c>.</summary>

@@ -33,7 +33,7 @@ public sealed class RedisConfRewriter
     private readonly List<ReadOnlyMemory<byte>> _lines = [];
 
     /// <summary>For each redis.conf parameter, the indexes of its lines in the old file that have not been replaced yet.</summary>
-    private readonly Dictionary<string, Queue<int>> _places = [];
+    private readonly Dictionary<string, Queue<int>> _lineNumbers = [];
     private bool _isSigned;
 
     private RedisConfRewriter(ReadOnlyMemory<byte> text)
@@ -106,34 +106,34 @@ public sealed class RedisConfRewriter
             return;
         }
         var name = CanonicalName(word);
-        if (!_places.TryGetValue(name, out var places))
+        if (!_lineNumbers.TryGetValue(name, out var lineNumbers))
         {
-            _places.Add(name, places = new Queue<int>());
+            _lineNumbers.Add(name, lineNumbers = new Queue<int>());
         }
 
-        places.Enqueue(_lines.Count);
+        lineNumbers.Enqueue(_lines.Count);
         _lines.Add(line);
     }
 
     private void Put(RedisConfParameter parameter)
     {
         var name = CanonicalName(parameter.Name);
-        var places = _places.GetValueOrDefault(name);
+        var lineNumbers = _lineNumbers.GetValueOrDefault(name);
         foreach (var (arguments, isDefault) in parameter.Lines)
         {
             var line = Bytes($"{name} {arguments}");
-            if (places is { Count: > 0 })
+            if (lineNumbers is { Count: > 0 })
             {
-                _lines[places.Dequeue()] = line;
+                _lines[lineNumbers.Dequeue()] = line;
             }
             else if (!isDefault)
             {
                 Append(line);
             }
         }
-        while (places is { Count: > 0 })
+        while (lineNumbers is { Count: > 0 })
         {
-            _lines[places.Dequeue()] = default;
+            _lines[lineNumbers.Dequeue()] = default;
         }
     }
 

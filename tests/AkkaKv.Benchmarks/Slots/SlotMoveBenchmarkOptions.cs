@@ -10,7 +10,7 @@ internal sealed record SlotMoveBenchmarkOptions
         slots [--akkakv PATH] [--keys N] [--hash] [--rounds N] [--base-port PORT] [--quick]
           --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
           --keys N           keys in the 4,096 slots that move (1,000,000)
-          --hash             one hash with as many fields in their place
+          --hash             one hash with that many fields instead
           --rounds N         rounds of which the median is shown (3)
           --base-port PORT   first port of the topology (7400)
           --quick            one round with 50,000 keys

@@ -42,9 +42,9 @@ internal static class ServerDataSetReader
             {
                 var name = Encoding.Latin1.GetString(key.Bytes);
                 var type = connection.Ask("TYPE", name).Text;
-                var place = $"{database} {Show(key)}";
-                lines.Add($"{place} {type} until {connection.Ask("PEXPIRETIME", name).Integer}");
-                lines.AddRange(Parts(connection, name, type).Select(part => $"{place} {part}"));
+                var prefix = $"{database} {Show(key)}";
+                lines.Add($"{prefix} {type} until {connection.Ask("PEXPIRETIME", name).Integer}");
+                lines.AddRange(Parts(connection, name, type).Select(part => $"{prefix} {part}"));
             }
         }
 

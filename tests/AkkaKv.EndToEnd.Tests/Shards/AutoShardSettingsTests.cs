@@ -133,7 +133,7 @@ public sealed class AutoShardSettingsTests : IDisposable
         string master = (await RespConnection.OnceAsync(_basePort + Data + (await NodesAsync()).Single(node => node.IsMaster).Number, "CLUSTER", "MYID")).Text;
         int port = _basePort + Data + 4;
         StartData(4);
-        await Eventually.TrueAsync("a node without a place",
+        await Eventually.TrueAsync("a node without a shard",
             async () => (await RespConnection.OnceAsync(port, "CLUSTER", "INFO")).Text.Contains("known_nodes:1\r", StringComparison.Ordinal), Patience);
 
         (int code, string output) = await TestProcess.RunAsync(
@@ -167,7 +167,7 @@ public sealed class AutoShardSettingsTests : IDisposable
             "the newcomer's link", async () => await RespConnection.InfoAsync(port, "replication", "master_link_status") == "up", Patience);
         (code, output) = await TestProcess.RunAsync("redis-cli", "--cluster", "del-node", $"127.0.0.1:{_basePort + Data + 1}", id);
         Assert.True(code == 0, output);
-        await Eventually.TrueAsync("a node without a place",
+        await Eventually.TrueAsync("a node without a shard",
             async () => (await RespConnection.OnceAsync(port, "CLUSTER", "INFO")).Text.Contains("known_nodes:1\r", StringComparison.Ordinal), Patience);
     }
 

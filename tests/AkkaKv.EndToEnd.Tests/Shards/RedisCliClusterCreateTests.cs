@@ -46,7 +46,7 @@ public sealed class RedisCliClusterCreateTests : IDisposable
             return (await first.CallAsync("SET", "hello", "last")).Text == "OK" && (await first.CallAsync("WAIT", "1", "1000")).Integer == 1;
         }, Patience);
         _processes[0].Kill();
-        await Eventually.TrueAsync("a replica in the place of the first master", async () =>
+        await Eventually.TrueAsync("a replica has replaced the first master", async () =>
             (await NodesAsync(1))
                 .Count(line => line.Split(' ') is { Length: > 8 } words && !words[1].StartsWith($"{AddressOf(0)}@", StringComparison.Ordinal)) == 3, Patience);
         await StartAsync(0);

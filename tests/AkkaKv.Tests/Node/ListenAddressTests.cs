@@ -24,7 +24,7 @@ public sealed class ListenAddressTests
     [InlineData("* -::*", "0.0.0.0 ::")]
     [InlineData("::*", "::")]
     public void An_address_that_another_one_includes_is_not_bound_twice(string given, string expected) =>
-        Assert.Equal(expected, string.Join(' ', TcpAcceptors.Find(ListenAddress.ParseAll(given)).SelectMany(place => place.Addresses)));
+        Assert.Equal(expected, string.Join(' ', TcpAcceptors.Find(ListenAddress.ParseAll(given)).SelectMany(found => found.Addresses)));
 
     [Fact]
     public void A_lone_asterisk_also_covers_all_IPv6_addresses() =>

@@ -116,12 +116,12 @@ public sealed class NodeMessageSerializerTests : IDisposable
         var plain = new ShardLayoutUpdate(told.Map, [shard]) { IsWhole = true };
         var ofEarlierVersion = Assert.IsType<ShardLayoutUpdate>(_serializer.FromBinary(_serializer.ToBinary(plain)[..^2], _serializer.Manifest(told)));
         Assert.Equal((false, shard), (ofEarlierVersion.IsWhole, ofEarlierVersion.Shards.Single()));
-        var place = new ShardAssignmentNotice("shard3", [shard.Master, new ShardNode("::1", 6380)]);
-        var placed = Assert.IsType<ShardAssignmentNotice>(_serializer.FromBinary(_serializer.ToBinary(place), _serializer.Manifest(place)));
-        Assert.Equal("shard3", placed.ShardName);
-        Assert.Equal(place.Nodes, placed.Nodes);
+        var assignment = new ShardAssignmentNotice("shard3", [shard.Master, new ShardNode("::1", 6380)]);
+        var decoded = Assert.IsType<ShardAssignmentNotice>(_serializer.FromBinary(_serializer.ToBinary(assignment), _serializer.Manifest(assignment)));
+        Assert.Equal("shard3", decoded.ShardName);
+        Assert.Equal(assignment.Nodes, decoded.Nodes);
         Assert.Equal("pending", Assert.IsType<ShardAssignmentNotice>(
-            _serializer.FromBinary(_serializer.ToBinary(place with { ClusterId = "pending" }), _serializer.Manifest(place))).ClusterId);
+            _serializer.FromBinary(_serializer.ToBinary(assignment with { ClusterId = "pending" }), _serializer.Manifest(assignment))).ClusterId);
         Assert.Null(Assert.IsType<ShardLayoutUpdate>(_serializer.FromBinary(_serializer.ToBinary(told with { Map = null }), _serializer.Manifest(told))).Map);
 
         var announcement = new NodeAnnouncement(["data"], "10.0.0.1", 6379, "", "shard1") { ViewDigest = -3 };

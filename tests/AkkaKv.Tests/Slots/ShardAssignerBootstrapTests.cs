@@ -31,7 +31,7 @@ public sealed class ShardAssignerBootstrapTests : IShardAssignerHost
 
     void IShardAssignerHost.Bootstrap(IReadOnlyList<string> shards) => _isFounded = true;
 
-    void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Assert.Fail("Every node has its place.");
+    void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Assert.Fail("Every node already has a shard.");
 
     void IShardAssignerHost.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => Assert.Fail("No quorum changes.");
 

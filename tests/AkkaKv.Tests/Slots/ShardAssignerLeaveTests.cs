@@ -236,7 +236,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
         Assert.StartsWith("127.0.0.1:7000 may stop, but shard2 keeps its slots", Assert.Single(_log));
     }
 
-    void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Assert.Fail("No node changes its place.");
+    void IShardAssignerHost.Assign(ShardNode node, string shardName, IReadOnlyList<ShardNode> nodes) => Assert.Fail("No node may change its shard.");
 
     void IShardAssignerHost.SetMembers(ShardNode master, string shardName, IReadOnlyList<string> members) => Assert.Fail("No quorum changes.");
 

@@ -28,12 +28,12 @@ internal static class SingleBitCommands
             return;
         }
 
-        ref byte place = ref value[(int)(offset >> 3)];
+        ref byte target = ref value[(int)(offset >> 3)];
         int shift = 7 - (int)(offset & 7);
-        int old = (place >> shift) & 1;
+        int old = (target >> shift) & 1;
         if (grown || old != bit)
         {
-            place = (byte)((place & ~(1 << shift)) | ((int)bit << shift));
+            target = (byte)((target & ~(1 << shift)) | ((int)bit << shift));
             context.SignalModified(key);
             context.NotifyKeyspaceEvent(KeyspaceEvents.String, "setbit"u8, key);
         }

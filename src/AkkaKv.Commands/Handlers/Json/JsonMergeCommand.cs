@@ -56,13 +56,13 @@ internal static class JsonMergeCommand
             }
         }
 
-        EditStableJsonLocations places = request.Workspace.NamedLocations;
+        EditStableJsonLocations locations = request.Workspace.NamedLocations;
         JsonValue emptyObject = request.Parser.EmptyObject();
         Span<int> location = stackalloc int[JsonLimits.DepthMax];
         request.Edited();
-        for (int place = 0; place < places.Count; place++)
+        for (int index = 0; index < locations.Count; index++)
         {
-            if (places.TryFind(place, editor.Root, location, out int depth))
+            if (locations.TryFind(index, editor.Root, location, out int depth))
             {
                 new MergePatchApplier(editor, location, request.Workspace.Positions, emptyObject).Merge(depth, patch);
             }

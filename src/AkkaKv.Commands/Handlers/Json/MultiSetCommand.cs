@@ -146,12 +146,12 @@ internal static class MultiSetCommand
     /// <summary>Stores a JSON value at each previously matched location that still exists in the document. Returns false if nothing was stored.</summary>
     private static bool Apply(in JsonCommandContext request, JsonEditor editor, JsonSetAction action, JsonValue value, int first, int end)
     {
-        EditStableJsonLocations places = request.Workspace.NamedLocations;
+        EditStableJsonLocations locations = request.Workspace.NamedLocations;
         Span<int> location = stackalloc int[JsonLimits.DepthMax];
         bool hasChanged = false;
         for (int position = first; position < end; position++)
         {
-            if (!places.TryFind(position, editor.Root, location, out int depth))
+            if (!locations.TryFind(position, editor.Root, location, out int depth))
             {
                 continue;
             }

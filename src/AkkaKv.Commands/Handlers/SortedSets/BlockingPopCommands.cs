@@ -35,7 +35,7 @@ internal static class BlockingPopCommands
 
     private static void ServeOrWait(CommandContext context, BlockingCommandHandler wait, int firstKey, int keyCount, long deadlineMs)
     {
-        if (!PopCommands.TryFindFirst(context, firstKey, keyCount, out int key, out KeyValueEntry entry))
+        if (!SortedSetPopCommands.TryFindFirst(context, firstKey, keyCount, out int key, out KeyValueEntry entry))
         {
             return;
         }
@@ -59,7 +59,7 @@ internal static class BlockingPopCommands
         {
             context.Reply.Array(3);
             context.Reply.Bulk(key);
-            PopCommands.Take(context, key, context.LookupWrite(key), fromTop, 1, asPairs: false, withHeader: false);
+            SortedSetPopCommands.Take(context, key, context.LookupWrite(key), fromTop, 1, asPairs: false, withHeader: false);
             context.PropagateInstead(fromTop ? "ZPOPMAX"u8 : "ZPOPMIN"u8, key);
             return true;
         }
@@ -72,10 +72,10 @@ internal static class BlockingPopCommands
 
         public override bool Serve(CommandContext context, ReadOnlySpan<byte> key)
         {
-            PopCommands.BeginKeyedReply(context, key);
-            long taken = PopCommands.Take(
+            SortedSetPopCommands.BeginKeyedReply(context, key);
+            long taken = SortedSetPopCommands.Take(
                 context, key, context.LookupWrite(key), request.FromTop, request.Count, asPairs: true, withHeader: true);
-            PopCommands.Propagate(context, key, request.FromTop, taken);
+            SortedSetPopCommands.Propagate(context, key, request.FromTop, taken);
             return true;
         }
     }

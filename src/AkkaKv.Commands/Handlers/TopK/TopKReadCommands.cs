@@ -54,9 +54,9 @@ internal static class TopKReadCommands
 
         var list = new TopKView(entry);
         using var room = new PooledBuffer<long>(list.K);
-        ReadOnlySpan<long> places = list.Rank(room.Span);
-        context.Reply.Array(withCount ? 2 * places.Length : places.Length);
-        foreach (long position in places)
+        ReadOnlySpan<long> ranking = list.Rank(room.Span);
+        context.Reply.Array(withCount ? 2 * ranking.Length : ranking.Length);
+        foreach (long position in ranking)
         {
             context.Reply.Bulk(list.ItemAt((int)position));
             if (withCount)

@@ -15,9 +15,9 @@ public readonly unsafe struct JsonEditor
 {
     private readonly ValueLocation _location;
 
-    internal JsonEditor(ValueLocation place)
+    internal JsonEditor(ValueLocation stored)
     {
-        _location = place;
+        _location = stored;
     }
 
     /// <summary>The root value of the JSON document.</summary>

@@ -168,28 +168,28 @@ internal static class Intset
 
     private static long Read(ReadOnlySpan<byte> set, int width, int index)
     {
-        var place = set[Size(width, index)..];
+        var bytes = set[Size(width, index)..];
         return width switch
         {
-            sizeof(short) => BinaryPrimitives.ReadInt16LittleEndian(place),
-            sizeof(int) => BinaryPrimitives.ReadInt32LittleEndian(place),
-            _ => BinaryPrimitives.ReadInt64LittleEndian(place),
+            sizeof(short) => BinaryPrimitives.ReadInt16LittleEndian(bytes),
+            sizeof(int) => BinaryPrimitives.ReadInt32LittleEndian(bytes),
+            _ => BinaryPrimitives.ReadInt64LittleEndian(bytes),
         };
     }
 
     private static void Write(Span<byte> set, int width, int index, long value)
     {
-        var place = set[Size(width, index)..];
+        var bytes = set[Size(width, index)..];
         switch (width)
         {
             case sizeof(short):
-                BinaryPrimitives.WriteInt16LittleEndian(place, (short)value);
+                BinaryPrimitives.WriteInt16LittleEndian(bytes, (short)value);
                 break;
             case sizeof(int):
-                BinaryPrimitives.WriteInt32LittleEndian(place, (int)value);
+                BinaryPrimitives.WriteInt32LittleEndian(bytes, (int)value);
                 break;
             default:
-                BinaryPrimitives.WriteInt64LittleEndian(place, value);
+                BinaryPrimitives.WriteInt64LittleEndian(bytes, value);
                 break;
         }
     }

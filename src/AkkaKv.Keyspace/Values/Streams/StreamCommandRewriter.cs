@@ -46,16 +46,16 @@ internal sealed class StreamCommandRewriter(ICommandWriter commands) : IIncremen
         var end = node.Pack.Length - 1;
         for (var at = node.EntriesAt; at >= 0 && at < end;)
         {
-            var place = node.EntryAt(at);
-            at = node.Behind(place);
-            if (place.IsDeleted)
+            var stored = node.EntryAt(at);
+            at = node.Behind(stored);
+            if (stored.IsDeleted)
             {
                 continue;
             }
 
-            Begin("XADD"u8, key, 3 + (2 * place.FieldCount));
-            WriteId(place.Id);
-            foreach (var field in new StreamEntry(node, place))
+            Begin("XADD"u8, key, 3 + (2 * stored.FieldCount));
+            WriteId(stored.Id);
+            foreach (var field in new StreamEntry(node, stored))
             {
                 commands.Argument(field.Name.AsBytes(scratch));
                 commands.Argument(field.Value.AsBytes(scratch));

@@ -158,9 +158,9 @@ internal sealed class AofReplay : IDisposable
             }
 
             Execute(session, start, position, bufferAt, ref wholeUntil);
-            if (session.Transaction is null && AofPosition.TryRead(bytes.Slice(position, (int)length), _position, out var place))
+            if (session.Transaction is null && AofPosition.TryRead(bytes.Slice(position, (int)length), _position, out var recorded))
             {
-                (_position, _hasRest) = (place, false);
+                (_position, _hasRest) = (recorded, false);
             }
 
             start = position += (int)length;

@@ -21,7 +21,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
     private readonly List<PipelineStage> _stages = [];
     private readonly List<PipelineRowOperation> _steps = [];
     private readonly OrderedDictionary<string, int> _columns = [];
-    private readonly SortedDictionary<int, LoadStep> _unplacedLoads = [];
+    private readonly SortedDictionary<int, LoadStep> _deferredLoads = [];
     private readonly HashSet<int> _used = [];
     private readonly Dictionary<int, LoadFieldStep> _implicitLoads = [];
     private LoadAllStep? _all;
@@ -57,7 +57,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
 
         SettleWidth();
         PipelineOutput[] outputs = GetOutputs();
-        LoadStep[] late = [.. _unplacedLoads.Values.Where(load => _used.Contains(load.Column))];
+        LoadStep[] late = [.. _deferredLoads.Values.Where(load => _used.Contains(load.Column))];
         return new AggregationPipeline([.. _stages], late, outputs, distances.Count, addsScores);
     }
 
@@ -73,7 +73,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
             case LoadAllClause when _all is null:
                 _allPosition = _columns.Count;
                 _all = new LoadAllStep(_width++, []);
-                _unplacedLoads.Add(_all.Column, _all);
+                _deferredLoads.Add(_all.Column, _all);
                 break;
             case ApplyClause apply:
                 AggregateRowExpression expression = Parse(apply.Expression);
@@ -124,7 +124,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
                 : throw new SearchException(error ?? $"Property `{name}` not loaded nor in pipeline");
         }
 
-        if (_stages.Count == 0 && _unplacedLoads.Remove(column, out LoadStep? load))
+        if (_stages.Count == 0 && _deferredLoads.Remove(column, out LoadStep? load))
         {
             _steps.Add(load);
         }
@@ -150,7 +150,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         }
 
         var load = new LoadFieldStep(Define(name), source, isImplicit && !HasWholeHash && source.Field is { IsSortable: true });
-        _unplacedLoads.Add(load.Column, load);
+        _deferredLoads.Add(load.Column, load);
         if (isImplicit)
         {
             _implicitLoads.Add(load.Column, load);

@@ -143,25 +143,25 @@ internal sealed class GroupByExecutor(GroupByStageTerminator grouping, Aggregati
     /// <summary>
     /// Resets one GROUPBY property to the row's value, or to the first item if that value is a list. A missing value or an empty list is grouped under null.
     /// </summary>
-    private void Restart(int place, ExpressionValue[] row)
+    private void Restart(int position, ExpressionValue[] row)
     {
-        ExpressionValue value = row[grouping.Columns[place]];
-        _itemsLeft[place] = value.Kind == ExpressionValueKind.List ? value.Items : default;
-        value = !_itemsLeft[place].IsAtEnd ? _itemsLeft[place].ReadItem() : value;
-        _values[place] = value.Kind is ExpressionValueKind.Missing or ExpressionValueKind.List ? ExpressionValue.Null : value;
+        ExpressionValue value = row[grouping.Columns[position]];
+        _itemsLeft[position] = value.Kind == ExpressionValueKind.List ? value.Items : default;
+        value = !_itemsLeft[position].IsAtEnd ? _itemsLeft[position].ReadItem() : value;
+        _values[position] = value.Kind is ExpressionValueKind.Missing or ExpressionValueKind.List ? ExpressionValue.Null : value;
     }
 
     private bool TryAdvance(ExpressionValue[] row)
     {
-        for (int place = 0; place < _values.Length; place++)
+        for (int position = 0; position < _values.Length; position++)
         {
-            if (!_itemsLeft[place].IsAtEnd)
+            if (!_itemsLeft[position].IsAtEnd)
             {
-                _values[place] = _itemsLeft[place].ReadItem();
+                _values[position] = _itemsLeft[position].ReadItem();
                 return true;
             }
 
-            Restart(place, row);
+            Restart(position, row);
         }
 
         return false;

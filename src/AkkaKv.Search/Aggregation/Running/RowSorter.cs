@@ -202,16 +202,16 @@ internal sealed class RowSorter : RowCollector
     /// Compares two result rows on one sort criterion. The criteria are the SORTBY values, then the row's search rank, then its document key. Missing values
     /// come last in both ascending and descending order.
     /// </summary>
-    private int Compare(int place, in ExpressionValue left, in ExpressionValue right)
+    private int Compare(int position, in ExpressionValue left, in ExpressionValue right)
     {
         _budget.Meter.AddBytes(32L + Math.Min(left.Length, right.Length));
-        if (place == _sorting.Keys.Length + AggregationPipeline.KeyColumn)
+        if (position == _sorting.Keys.Length + AggregationPipeline.KeyColumn)
         {
             return ResultKeyTieBreaker.Compare(left.Bytes, right.Bytes);
         }
 
         bool isReversed = left.Kind == ExpressionValueKind.Missing || right.Kind == ExpressionValueKind.Missing
-            || (place < _sorting.Keys.Length && _sorting.Keys[place].IsDescending);
+            || (position < _sorting.Keys.Length && _sorting.Keys[position].IsDescending);
         return isReversed ? ExpressionValue.Compare(right, left) : ExpressionValue.Compare(left, right);
     }
 }

@@ -75,9 +75,9 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
     private void Write(Action next)
     {
         var added = Enumerable.Range(_keys.Count, Math.Min(FilledAtOnce, KeyCount - _keys.Count)).ToList();
-        _keys.AddRange(added.Select(place => new IndexedKeyWriteHistory(context, $"{Prefix}{place}}}")));
-        var places = added.Count > 0 ? added : [(int)random.Between(0, (random.Chance(0.8) ? BusyKeyCount : KeyCount) - 1)];
-        var writes = places.ConvertAll(place => NewWrite(place, isDeletion: added.Count == 0 && random.Chance(0.2)));
+        _keys.AddRange(added.Select(keyNumber => new IndexedKeyWriteHistory(context, $"{Prefix}{keyNumber}}}")));
+        var keyNumbers = added.Count > 0 ? added : [(int)random.Between(0, (random.Chance(0.8) ? BusyKeyCount : KeyCount) - 1)];
+        var writes = keyNumbers.ConvertAll(keyNumber => NewWrite(keyNumber, isDeletion: added.Count == 0 && random.Chance(0.2)));
         _writer.Send(writes.ConvertAll(write => write.Request), answers =>
         {
             foreach (var (write, answer) in writes.Zip(answers))
@@ -89,11 +89,11 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
         });
     }
 
-    private (DocumentVersion Version, WorkloadRequest Request) NewWrite(int place, bool isDeletion)
+    private (DocumentVersion Version, WorkloadRequest Request) NewWrite(int keyNumber, bool isDeletion)
     {
-        var (key, ttlMs) = (_keys[place].Name, place < ExpiringKeyCount && !isDeletion ? random.Pick(100L, 700, 2_500) : (long?)null);
+        var (key, ttlMs) = (_keys[keyNumber].Name, keyNumber < ExpiringKeyCount && !isDeletion ? random.Pick(100L, 700, 2_500) : (long?)null);
         var version = new DocumentVersion(context.NextNumber(), OrderedTimestamp.Now(context)) { IsDeletion = isDeletion, TtlMs = ttlMs };
-        _keys[place].Add(version);
+        _keys[keyNumber].Add(version);
         string[] command = isDeletion ? ["DEL", key] : isJson ? version.ToJson(key) : version.ToHash(key);
         return (version, ttlMs is null ? WorkloadRequest.Write(command) : WorkloadRequest.Transaction(command, ["PEXPIRE", key, $"{ttlMs}"]));
     }

@@ -49,11 +49,11 @@ internal sealed class SearchResultChecker(
         }
 
         var last = -1;
-        foreach (var (place, row) in rows.Index().Where(row => _keys[row.Item.Key].States.Certain is not null))
+        foreach (var (rowIndex, row) in rows.Index().Where(row => _keys[row.Item.Key].States.Certain is not null))
         {
             var position = row.Version.Position;
-            if (position < last || offset + place + changing < Certain.Count(other => other.Version.Position < position)
-                || offset + place >= CountPossible(other => other.Position <= position))
+            if (position < last || offset + rowIndex + changing < Certain.Count(other => other.Version.Position < position)
+                || offset + rowIndex >= CountPossible(other => other.Position <= position))
             {
                 throw Violation($"{_keys[row.Key].Key} is not in its place");
             }

@@ -22,7 +22,7 @@ public sealed class JsonModelTests : JsonCommandTestBase
             for (int i = 0; i < 20; i++)
             {
                 ReferenceJsonPath path = random.Path();
-                string[] expected = [.. path.Select(root).Select(place => place.Text)];
+                string[] expected = [.. path.Select(root).Select(location => location.Text)];
                 Assert.Equal($"{path.Text} [{string.Join(',', expected)}]", $"{path.Text} {Node.Do("JSON.GET", "j", path.Text).Text}");
                 Assert.Equal(expected.FirstOrDefault("ERR Path does not exist"), Node.Do("JSON.GET", "j", path.Text[1..]).Text);
                 withMatches += Math.Sign(expected.Length);
@@ -64,8 +64,8 @@ public sealed class JsonModelTests : JsonCommandTestBase
     private static string[] Edit(RandomJson random, string path, JsonModelLocation[] matches)
     {
         string value = random.Value(random.Random.Next(3));
-        JsonModelLocation[] backwards = [.. matches.OrderByDescending(place => place.Address, StringComparer.Ordinal)];
-        JsonArray[] arrays = [.. backwards.Select(place => place.Value).OfType<JsonArray>()];
+        JsonModelLocation[] backwards = [.. matches.OrderByDescending(location => location.Address, StringComparer.Ordinal)];
+        JsonArray[] arrays = [.. backwards.Select(location => location.Value).OfType<JsonArray>()];
         switch (random.Random.Next(12))
         {
             case 0:
@@ -75,7 +75,7 @@ public sealed class JsonModelTests : JsonCommandTestBase
                 Change(backwards, _ => value);
                 return ["JSON.MSET", "j", path, value];
             case 2 when matches.Length > 0:
-                Array.ForEach(matches, place => Put(place, Find(place, out JsonNode? old) ? Merged(old?.DeepClone(), JsonNode.Parse(value)) : null));
+                Array.ForEach(matches, location => Put(location, Find(location, out JsonNode? old) ? Merged(old?.DeepClone(), JsonNode.Parse(value)) : null));
                 return ["JSON.MERGE", "j", path, value];
             case 3:
                 Change(backwards, old => old.Kind == JsonValueKind.Number ? (old.Number + 2).ToString(CultureInfo.InvariantCulture) : null);
@@ -102,23 +102,23 @@ public sealed class JsonModelTests : JsonCommandTestBase
                 Array.ForEach(arrays, array => array.RemoveRange(Math.Min(3, array.Count), Math.Max(array.Count - 3, 0)));
                 return ["JSON.ARRTRIM", "j", path, "0", "2"];
             default:
-                foreach (JsonModelLocation place in backwards.DistinctBy(place => place.Address))
+                foreach (JsonModelLocation location in backwards.DistinctBy(location => location.Address))
                 {
-                    (place.Parent!.Value as JsonObject)?.RemoveAt(place.Index);
-                    (place.Parent.Value as JsonArray)?.RemoveAt(place.Index);
+                    (location.Parent!.Value as JsonObject)?.RemoveAt(location.Index);
+                    (location.Parent.Value as JsonArray)?.RemoveAt(location.Index);
                 }
 
                 return ["JSON.DEL", "j", path];
         }
     }
 
-    private static void Change(JsonModelLocation[] places, Func<JsonModelLocation, string?> change)
+    private static void Change(JsonModelLocation[] locations, Func<JsonModelLocation, string?> change)
     {
-        foreach (JsonModelLocation place in places)
+        foreach (JsonModelLocation location in locations)
         {
-            if (Find(place, out JsonNode? old) && change(new JsonModelLocation(old)) is { } text)
+            if (Find(location, out JsonNode? old) && change(new JsonModelLocation(old)) is { } text)
             {
-                Put(place, JsonNode.Parse(text));
+                Put(location, JsonNode.Parse(text));
             }
         }
     }
@@ -126,26 +126,27 @@ public sealed class JsonModelTests : JsonCommandTestBase
     /// <summary>
     /// Finds the current value at a location in the model JSON document, by following the location's member names and array indexes from the root.
     /// </summary>
-    private static bool Find(JsonModelLocation place, out JsonNode? value)
+    private static bool Find(JsonModelLocation location, out JsonNode? value)
     {
-        value = place.Value;
-        if (place.Parent is null)
+        value = location.Value;
+        if (location.Parent is null)
         {
             return true;
         }
 
-        JsonModelLocation? found = Find(place.Parent, out JsonNode? parent)
-            ? new JsonModelLocation(parent).Children.FirstOrDefault(child => child.Name == place.Name && (place.Name is not null || child.Index == place.Index))
+        JsonModelLocation? found = Find(location.Parent, out JsonNode? parent)
+            ? new JsonModelLocation(parent).Children.FirstOrDefault(child => child.Name == location.Name
+                && (location.Name is not null || child.Index == location.Index))
             : null;
         value = found?.Value;
         return found is not null;
     }
 
-    private static void Put(JsonModelLocation place, JsonNode? value)
+    private static void Put(JsonModelLocation location, JsonNode? value)
     {
-        if (Find(place, out _) && Find(place.Parent!, out JsonNode? parent))
+        if (Find(location, out _) && Find(location.Parent!, out JsonNode? parent))
         {
-            _ = place.Name is null ? parent![place.Index] = value : parent![place.Name] = value;
+            _ = location.Name is null ? parent![location.Index] = value : parent![location.Name] = value;
         }
     }
 

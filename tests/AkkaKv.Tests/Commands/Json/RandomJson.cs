@@ -52,7 +52,7 @@ internal sealed class RandomJson(int seed)
 
     private static int Clamp(int index, int count) => Math.Clamp(index < 0 ? index + count : index, 0, count);
 
-    private static JsonModelLocation RootOf(JsonModelLocation place) => place.Parent is null ? place : RootOf(place.Parent);
+    private static JsonModelLocation RootOf(JsonModelLocation location) => location.Parent is null ? location : RootOf(location.Parent);
 
     private static bool Compare(string comparison, JsonModelLocation left, JsonModelLocation right)
     {
@@ -78,14 +78,14 @@ internal sealed class RandomJson(int seed)
 
     private ReferenceJsonPath Steps(string start, int count, int filters)
     {
-        var path = new ReferenceJsonPath(start, place => [start == "$" ? RootOf(place) : place]);
+        var path = new ReferenceJsonPath(start, location => [start == "$" ? RootOf(location) : location]);
         for (int i = 0; i < count; i++)
         {
             (ReferenceJsonPath before, ReferenceJsonPath step) = (path, Step(filters));
             path = Random.Next(4) == 0
                 ? new ReferenceJsonPath($"{before.Text}..{step.Text.TrimStart('.')}",
-                    place => before.Select(place).SelectMany(found => found.WithDescendants).SelectMany(step.Select))
-                : new ReferenceJsonPath(before.Text + step.Text, place => before.Select(place).SelectMany(step.Select));
+                    location => before.Select(location).SelectMany(found => found.WithDescendants).SelectMany(step.Select))
+                : new ReferenceJsonPath(before.Text + step.Text, location => before.Select(location).SelectMany(step.Select));
         }
 
         return path;
@@ -96,25 +96,25 @@ internal sealed class RandomJson(int seed)
         string[] names = [.. Enumerable.Range(0, Random.Next(1, 3)).Select(_ => Pick(Names))];
         int[] indexes = [.. Enumerable.Range(0, Random.Next(1, 3)).Select(_ => Random.Next(-4, 4))];
         (int? start, int? end, int stride) = (Pick<int?>([null, -2, 0, 1]), Pick<int?>([null, -1, 2, 9]), Random.Next(1, 3));
-        static IEnumerable<JsonModelLocation> Elements(JsonModelLocation place, Func<int, int, bool> isChosen) =>
-            place.Value is JsonArray array ? place.Children.Where(child => isChosen(child.Index, array.Count)) : [];
+        static IEnumerable<JsonModelLocation> Elements(JsonModelLocation location, Func<int, int, bool> isChosen) =>
+            location.Value is JsonArray array ? location.Children.Where(child => isChosen(child.Index, array.Count)) : [];
 
         switch (Random.Next(filters > 0 ? 7 : 5))
         {
             case 0 or 1:
                 string text = names is [{ Length: 1 } name] ? "." + name : $"[{string.Join(", ", names.Select(name => $"'{name}'"))}]";
-                return new ReferenceJsonPath(text, place => names.SelectMany(name => place.Children.Where(child => child.Name == name)));
+                return new ReferenceJsonPath(text, location => names.SelectMany(name => location.Children.Where(child => child.Name == name)));
             case 2:
                 return new ReferenceJsonPath(
-                    $"[{string.Join(',', indexes)}]", place => indexes.SelectMany(index => Elements(place, (at, count) => at == Clamp(index, count))));
+                    $"[{string.Join(',', indexes)}]", location => indexes.SelectMany(index => Elements(location, (at, count) => at == Clamp(index, count))));
             case 3:
-                return new ReferenceJsonPath($"[{start}:{end}:{stride}]", place => Elements(place, (at, count) =>
+                return new ReferenceJsonPath($"[{start}:{end}:{stride}]", location => Elements(location, (at, count) =>
                     at >= Clamp(start ?? 0, count) && at < Clamp(end ?? count, count) && (at - Clamp(start ?? 0, count)) % stride == 0));
             case 4:
-                return new ReferenceJsonPath(Pick([".*", "[*]"]), place => place.Children);
+                return new ReferenceJsonPath(Pick([".*", "[*]"]), location => location.Children);
             default:
                 (string condition, Func<JsonModelLocation, bool> holds) = Condition(filters - 1);
-                return new ReferenceJsonPath($"[?{condition}]", place => place.Children.Where(holds));
+                return new ReferenceJsonPath($"[?{condition}]", location => location.Children.Where(holds));
         }
     }
 
@@ -123,7 +123,7 @@ internal sealed class RandomJson(int seed)
         if (Random.Next(5) == 0)
         {
             var (first, second, third) = (Condition(0), Condition(0), Condition(0));
-            return ($"({first.Text} || {second.Text}&&{third.Text})", place => first.Holds(place) || (second.Holds(place) && third.Holds(place)));
+            return ($"({first.Text} || {second.Text}&&{third.Text})", location => first.Holds(location) || (second.Holds(location) && third.Holds(location)));
         }
 
         string literal = Pick(Scalars);
@@ -133,8 +133,8 @@ internal sealed class RandomJson(int seed)
             : new ReferenceJsonPath(literal, _ => [new JsonModelLocation(JsonNode.Parse(literal))]);
         string comparison = Pick(["", "==", "!=", "<", "<=", ">", ">="]);
         return comparison == ""
-            ? (left.Text, place => left.Select(place).Any())
+            ? (left.Text, location => left.Select(location).Any())
             : (left.Text + comparison + right.Text,
-                place => left.Select(place).Any(one => right.Select(place).Any(other => Compare(comparison, one, other))) != (comparison == "!="));
+                location => left.Select(location).Any(one => right.Select(location).Any(other => Compare(comparison, one, other))) != (comparison == "!="));
     }
 }

@@ -43,9 +43,9 @@ internal static class StoreContentReader
 
                 break;
             case DataType.ZSet:
-                foreach (var place in database.ReadSortedSet(entry))
+                foreach (var element in database.ReadSortedSet(entry))
                 {
-                    value.Elements.Add(TextOf(place.Member), ExpectedKeyValue.ScoreText(place.Score));
+                    value.Elements.Add(TextOf(element.Member), ExpectedKeyValue.ScoreText(element.Score));
                 }
 
                 break;

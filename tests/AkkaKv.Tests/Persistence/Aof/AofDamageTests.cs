@@ -32,16 +32,16 @@ public sealed class AofDamageTests : IDisposable
     public void A_file_of_format_3_as_first_released_loads()
     {
         var file = Encoding.ASCII.GetBytes("#SUM3:27:6466956b:1fecc85b\r\n" + Command("SET", "k", "v"));
-        Assert.Equal(file, Write(withPlaces: false, Command("SET", "k", "v")).File);
+        Assert.Equal(file, Write(withPositions: false, Command("SET", "k", "v")).File);
         Assert.Equal(Replay(Encoding.ASCII.GetBytes(Command("SET", "k", "v"))).Digest, Replay(file).Digest);
     }
 
     [Theory]
     [InlineData(1, false)]
     [InlineData(2, true)]
-    public void Every_flipped_bit_is_detected_or_changes_nothing(int seed, bool withPlaces)
+    public void Every_flipped_bit_is_detected_or_changes_nothing(int seed, bool withPositions)
     {
-        var (file, states) = Write(withPlaces, RandomBlocks(seed, count: 3));
+        var (file, states) = Write(withPositions, RandomBlocks(seed, count: 3));
         for (var bit = 0; bit < file.Length * 8; bit++)
         {
             byte[] damaged = [.. file];
@@ -57,9 +57,9 @@ public sealed class AofDamageTests : IDisposable
     [Theory]
     [InlineData(3, false)]
     [InlineData(4, true)]
-    public void Every_truncation_gives_the_data_and_the_position_of_the_last_whole_block_also_when_zeros_follow(int seed, bool withPlaces)
+    public void Every_truncation_gives_the_data_and_the_position_of_the_last_whole_block_also_when_zeros_follow(int seed, bool withPositions)
     {
-        var (file, states) = Write(withPlaces, RandomBlocks(seed, count: 4));
+        var (file, states) = Write(withPositions, RandomBlocks(seed, count: 4));
         for (var length = 0; length <= file.Length; length++)
         {
             var expected = states.Last(state => state.End <= length);
@@ -76,7 +76,7 @@ public sealed class AofDamageTests : IDisposable
     {
         // With the largest padding, the append-only file's last checksum line straddles two disk sectors.
         string[] before = padding == 0 ? [] : [Command("SET", "k", new string('x', padding))];
-        var (file, states) = Write(withPlaces: false, [.. before, Command("SET", "k", new string('y', 1_500))]);
+        var (file, states) = Write(withPositions: false, [.. before, Command("SET", "k", new string('y', 1_500))]);
         var sectors = (file.Length + SectorLength - 1) / SectorLength;
         for (var lost = 1; lost < 1 << sectors; lost++)
         {
@@ -100,7 +100,7 @@ public sealed class AofDamageTests : IDisposable
     [InlineData(1)]
     public void A_missing_sector_before_the_last_block_is_damage(int sector)
     {
-        var (file, _) = Write(withPlaces: false, Command("SET", "k", new string('x', 1_500)), Command("SET", "k", "v"));
+        var (file, _) = Write(withPositions: false, Command("SET", "k", new string('x', 1_500)), Command("SET", "k", "v"));
         file.AsSpan(sector * SectorLength, SectorLength).Clear();
         Assert.Throws<AofFormatException>(() => Replay(file, beginsWithBlock: true));
     }
@@ -116,7 +116,7 @@ public sealed class AofDamageTests : IDisposable
     [Fact]
     public void A_flipped_bit_in_a_last_block_with_a_value_of_zeros_is_damage()
     {
-        var (file, _) = Write(withPlaces: false, Command("SET", "k", new string('\0', 1_600)));
+        var (file, _) = Write(withPositions: false, Command("SET", "k", new string('\0', 1_600)));
         for (var at = 0; at < file.Length - 1; at += 13)
         {
             byte[] damaged = [.. file];
@@ -128,7 +128,8 @@ public sealed class AofDamageTests : IDisposable
     [Fact]
     public void A_block_longer_than_the_read_buffer_is_verified_to_its_end()
     {
-        var (file, states) = Write(withPlaces: true, string.Concat(Enumerable.Range(0, 30).Select(key => Command("SET", $"{key}", new string('x', 100_000)))));
+        var (file,
+            states) = Write(withPositions: true, string.Concat(Enumerable.Range(0, 30).Select(key => Command("SET", $"{key}", new string('x', 100_000)))));
         Assert.Equal(states[^2], Replay(file[..^1]));
         file[^1000] ^= 1;
         Assert.Equal($"wrong checksum of the commands at offset {states[^2].End}", Assert.Throws<AofFormatException>(() => Replay(file)).Message);
@@ -137,7 +138,7 @@ public sealed class AofDamageTests : IDisposable
     [Fact]
     public void A_block_that_is_missing_in_the_middle_is_detected_unless_checksums_are_turned_off()
     {
-        var (file, states) = Write(withPlaces: false, Command("SET", "k", "v"), Command("FLUSHALL"), Command("SELECT", "0"));
+        var (file, states) = Write(withPositions: false, Command("SET", "k", "v"), Command("FLUSHALL"), Command("SELECT", "0"));
         byte[] edited = [.. file[..(int)states[1].End], .. file[(int)states[2].End..]];
         Assert.Throws<AofFormatException>(() => Replay(edited));
         Assert.Equal(states[1].Digest, Replay(edited, verifies: false).Digest);
@@ -146,7 +147,7 @@ public sealed class AofDamageTests : IDisposable
     [Fact]
     public void Commands_that_another_server_has_appended_are_all_loaded_and_invalidate_the_position()
     {
-        var (file, _) = Write(withPlaces: true, Command("SET", "k", "v"));
+        var (file, _) = Write(withPositions: true, Command("SET", "k", "v"));
         byte[] continued = [.. file, .. Encoding.ASCII.GetBytes(Command("SELECT", "0") + Command("SET", "k", "newer"))];
         var digest = Replay(Encoding.ASCII.GetBytes(Command("SET", "k", "newer"))).Digest;
         Assert.Equal(new AofReplayOutcome(continued.Length, digest, null), Replay([.. continued, .. "*3\r\n$3\r\nSE"u8]));
@@ -178,21 +179,21 @@ public sealed class AofDamageTests : IDisposable
     /// Writes batches of commands to an append-only file. Returns the file's bytes, and the state expected from loading none of the batches, the first, the
     /// first two, and so on.
     /// </summary>
-    private (byte[] File, List<AofReplayOutcome> States) Write(bool withPlaces, params string[] blocks)
+    private (byte[] File, List<AofReplayOutcome> States) Write(bool withPositions, params string[] blocks)
     {
         var file = new FailingFile();
         var stream = new AofStream(MachineServices.Real, file, FsyncPolicy.No, () => { });
-        if (withPlaces)
+        if (withPositions)
         {
             stream.AppendPosition(new AofPosition(History, 0, 0));
         }
 
         List<AofReplayOutcome> states = [Replay([])];
         var plain = "";
-        foreach (var block in withPlaces ? blocks.Prepend("") : blocks)
+        foreach (var block in withPositions ? blocks.Prepend("") : blocks)
         {
             plain += block;
-            AofPosition? position = withPlaces ? new AofPosition(History, plain.Length, 0) : null;
+            AofPosition? position = withPositions ? new AofPosition(History, plain.Length, 0) : null;
             stream.Append(Encoding.ASCII.GetBytes(block), 0);
             stream.EndOfCommand();
             if (position is { } noted)

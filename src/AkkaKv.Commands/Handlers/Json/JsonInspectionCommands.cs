@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.Json;
 /// The JSON commands that report a property, such as the type or length, of each value that a path matches. For a JSONPath the reply is an array, with null for
 /// each match of the wrong type. For a legacy path it is the property of the first match; if nothing matches, the reply depends on the command.
 /// </summary>
-internal static class InspectionCommands
+internal static class JsonInspectionCommands
 {
     /// <summary>A JSON command is charged one unit of its work budget for this many bytes that it examines.</summary>
     private const int BytesPerStep = 8;

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace;
 namespace AkkaKv.Commands.Handlers.Lists;
 
 /// <summary>LPOP, RPOP and LMPOP.</summary>
-internal static class PopCommands
+internal static class ListPopCommands
 {
     /// <summary>LPOP key [count].</summary>
     public static void PopFirst(CommandContext context) => Pop(context, ListEnd.First);

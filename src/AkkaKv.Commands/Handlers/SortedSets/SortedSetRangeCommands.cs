@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.SortedSets;
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
 /// <summary>ZRANGE, ZRANGESTORE, and the older commands that each support one kind of range and one direction.</summary>
-internal static class RangeCommands
+internal static class SortedSetRangeCommands
 {
     /// <summary>ZRANGE key start stop [BYSCORE | BYLEX] [REV] [LIMIT offset count] [WITHSCORES].</summary>
     public static void Range(CommandContext context) => Answer(context, ZRangeKind.Any, RangeDirection.Any);

@@ -7,7 +7,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.VectorSets;
 
 /// <summary>The commands that show how a vector set and its elements are stored.</summary>
-internal static class InspectionCommands
+internal static class VectorSetInspectionCommands
 {
     private const int InfoFields = 9;
 

@@ -5,7 +5,7 @@ using AkkaKv.Keyspace.Values.Streams;
 namespace AkkaKv.Commands.Handlers.Streams;
 
 /// <summary>XRANGE, XREVRANGE and XLEN.</summary>
-internal static class RangeCommands
+internal static class StreamRangeCommands
 {
     /// <summary>XRANGE key start end [COUNT n].</summary>
     public static void Range(CommandContext context) => Range(context, 2, 3, backwards: false);

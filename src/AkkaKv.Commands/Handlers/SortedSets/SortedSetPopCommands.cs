@@ -7,7 +7,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
 /// <summary>ZPOPMIN, ZPOPMAX and ZMPOP, which remove and return the sorted set members with the lowest or highest scores.</summary>
-internal static class PopCommands
+internal static class SortedSetPopCommands
 {
     /// <summary>ZPOPMIN key [count].</summary>
     public static void PopLowest(CommandContext context) => Pop(context, fromTop: false);
