@@ -196,7 +196,7 @@ public sealed class CommandContext
         Changes++;
         if (Settings.MaxMemoryPolicy.IgnoresReads)
         {
-            ModificationClock.Set(this, database, key);
+            LeastRecentlyModifiedClock.Set(this, database, key);
         }
 
         Engine.KeyChanges.KeyChanged(Session, database, key);

@@ -65,9 +65,9 @@ public sealed class CommandEngine : IDisposable
         MigratingKeys = new MigratingKeys(this);
         Tracking = new TrackingTable(Sessions);
         LazyFree = new LazyFree(server, store);
-        Expiry = new ExpiryPolicy(this);
+        Expiry = new ExpiredKeyRemover(this);
         BackgroundWork = new BackgroundWork(this);
-        MemoryLimit = new MemoryLimit(this);
+        MemoryLimit = new MaxMemoryEnforcer(this);
         ClientEviction = new ClientEviction(this);
         Defragmentation = new Defragmentation(this);
         ExecRow = Table.Find("exec"u8)!;
@@ -146,7 +146,7 @@ public sealed class CommandEngine : IDisposable
     public QuorumAccessState Shard { get; } = new();
 
     /// <summary>The status of the node's cluster, for INFO; null: there is none.</summary>
-    public IStatusSource? Status { get; set; }
+    public IClusterStatusSource? Status { get; set; }
 
     /// <summary>The cluster that this node is a part of, with its slots; null: there are no shards, and every key belongs here.</summary>
     public ClusterState? Cluster
@@ -180,7 +180,7 @@ public sealed class CommandEngine : IDisposable
     internal LazyFree LazyFree { get; }
 
     /// <summary>Evicts keys to enforce maxmemory.</summary>
-    internal MemoryLimit MemoryLimit { get; }
+    internal MaxMemoryEnforcer MemoryLimit { get; }
 
     /// <summary>Disconnects clients to enforce maxmemory-clients.</summary>
     internal ClientEviction ClientEviction { get; }
@@ -189,7 +189,7 @@ public sealed class CommandEngine : IDisposable
     internal Defragmentation Defragmentation { get; }
 
     /// <summary>Removes expired keys.</summary>
-    public ExpiryPolicy Expiry { get; }
+    public ExpiredKeyRemover Expiry { get; }
 
     /// <summary>Runs the background work that must not fall behind while the engine is busy with requests.</summary>
     internal BackgroundWork BackgroundWork { get; }

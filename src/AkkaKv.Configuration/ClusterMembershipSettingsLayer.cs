@@ -20,7 +20,7 @@ internal static class ClusterMembershipSettingsLayer
     /// Overrides the given settings with those derived from the cluster config file. Returns two values: the node's membership if it has joined a cluster, and
     /// a pending membership if it has not. Both are null if no cluster config file is configured.
     /// </summary>
-    public static (ClusterMembership? Member, PendingClusterMembership? Awaited) Apply(IDisk disk, SettingsLayer effective, List<string> problems)
+    public static (ManualClusterMembership? Member, PendingManualClusterMembership? Awaited) Apply(IDisk disk, SettingsLayer effective, List<string> problems)
     {
         if (TextOf(effective, FileAt) is not { Length: > 0 } name || problems.Count > 0)
         {
@@ -30,7 +30,7 @@ internal static class ClusterMembershipSettingsLayer
         var path = Path.GetFullPath(Path.Combine(TextOf(effective, "akkakv.data-dir") ?? ".", name));
         try
         {
-            if (ClusterMembership.Read(disk, path) is { } member)
+            if (ManualClusterMembership.Read(disk, path) is { } member)
             {
                 Apply(member, effective);
                 return (member, null);
@@ -46,10 +46,10 @@ internal static class ClusterMembershipSettingsLayer
 
         // Keep the cluster port closed until the node has joined a cluster.
         effective.Set("akkakv.cluster.port", new SettingEntry("0"), new SettingSource(FileAt));
-        return (null, new PendingClusterMembership(path, busPort));
+        return (null, new PendingManualClusterMembership(path, busPort));
     }
 
-    private static void Apply(ClusterMembership member, SettingsLayer effective)
+    private static void Apply(ManualClusterMembership member, SettingsLayer effective)
     {
         var source = new SettingSource(member.Path);
         void Set(string path, string text) => effective.Set(path, new SettingEntry(text), source);

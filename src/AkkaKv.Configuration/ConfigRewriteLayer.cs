@@ -21,13 +21,13 @@ internal static class ConfigRewriteLayer
     {
         var standing = new HashSet<string>(StringComparer.Ordinal);
         var overruled = new List<string>();
-        var file = new RewrittenSettings(disk, directory);
+        var file = new ConfigRewriteFile(disk, directory);
         try
         {
             foreach (ConfigRewriteEntry setting in file.Read())
             {
                 string? declared = effective.Settings.TryGetValue(setting.Path, out (SettingEntry Entry, SettingSource Source) now) ? now.Entry.Text : null;
-                if (RewrittenSettings.FingerprintOf(declared) != setting.InsteadOf || ComesFromFile(setting.Path, effective))
+                if (ConfigRewriteFile.FingerprintOf(declared) != setting.InsteadOf || ComesFromFile(setting.Path, effective))
                 {
                     overruled.Add(setting.Path);
                     continue;
@@ -63,7 +63,7 @@ internal static class ConfigRewriteLayer
             return;
         }
 
-        var file = new RewrittenSettings(disk, directory);
+        var file = new ConfigRewriteFile(disk, directory);
         try
         {
             file.Write([.. file.Read().Where(setting => !overruled.Contains(setting.Path))]);

@@ -95,7 +95,7 @@ internal static partial class ConfigurationLoader
 
     private static LoadedConfiguration Complete(IDisk disk, SettingsLayer effective, HoconObject akka, List<string> problems)
     {
-        (ClusterMembership? member, PendingClusterMembership? awaited) = ClusterMembershipSettingsLayer.Apply(disk, effective, problems);
+        (ManualClusterMembership? member, PendingManualClusterMembership? awaited) = ClusterMembershipSettingsLayer.Apply(disk, effective, problems);
         AutoAnnounceAddress.Fill(effective);
         NodeSettings settings = ReadSettings(disk, effective, problems);
         settings = WithMembership(settings, member, awaited);
@@ -108,7 +108,7 @@ internal static partial class ConfigurationLoader
         if (problems.Count == 0 && settings.Has(RoleSet.Data))
         {
             Dictionary<string, string> declared = OurEntries(effective)
-                .ToDictionary(entry => entry.Key, entry => RewrittenSettings.FingerprintOf(entry.Value.Text));
+                .ToDictionary(entry => entry.Key, entry => ConfigRewriteFile.FingerprintOf(entry.Value.Text));
             string declaredUsers = settings.Gateway.UserLines;
             (IReadOnlySet<string> rewritten, overruled) = ConfigRewriteLayer.Apply(disk, settings.StateDirectory, effective, problems);
             if (rewritten.Count > 0)
@@ -139,7 +139,7 @@ internal static partial class ConfigurationLoader
         };
     }
 
-    private static NodeSettings WithMembership(NodeSettings settings, ClusterMembership? member, PendingClusterMembership? awaited) =>
+    private static NodeSettings WithMembership(NodeSettings settings, ManualClusterMembership? member, PendingManualClusterMembership? awaited) =>
         awaited is null ? settings with { Membership = member } : settings.Awaiting(awaited);
 
     private static NodeSettings WithShardAssignment(IDisk disk, NodeSettings settings, List<string> problems)

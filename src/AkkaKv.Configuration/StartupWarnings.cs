@@ -29,7 +29,7 @@ internal static class StartupWarnings
             NodeLog.Doubt(log, doubt);
         }
 
-        if (settings.Has(RoleSet.Data) && LuaLibrary.Problem is { } problem)
+        if (settings.Has(RoleSet.Data) && NativeLuaLoader.Problem is { } problem)
         {
             NodeLog.NoScripts(log, problem["ERR ".Length..]);
         }

@@ -11,20 +11,20 @@ public sealed unsafe class CopyOnWriteStringReference : MemoryManager<byte>
 {
     private readonly NativeMemorySource _source;
     private readonly int _length;
-    private LargeBlock* _block;
+    private LargeBlockHeader* _block;
 
-    internal CopyOnWriteStringReference(LargeBlock* block, int length, NativeMemorySource source)
+    internal CopyOnWriteStringReference(LargeBlockHeader* block, int length, NativeMemorySource source)
     {
         _block = block;
         (_length, _source) = (length, source);
-        LargeBlock.Share(block);
+        LargeBlockHeader.Share(block);
     }
 
     /// <inheritdoc/>
-    public override Span<byte> GetSpan() => new(LargeBlock.Content(_block), _length);
+    public override Span<byte> GetSpan() => new(LargeBlockHeader.Content(_block), _length);
 
     /// <inheritdoc/>
-    public override MemoryHandle Pin(int elementIndex = 0) => new(LargeBlock.Content(_block) + elementIndex);
+    public override MemoryHandle Pin(int elementIndex = 0) => new(LargeBlockHeader.Content(_block) + elementIndex);
 
     /// <inheritdoc/>
     public override void Unpin()
@@ -37,7 +37,7 @@ public sealed unsafe class CopyOnWriteStringReference : MemoryManager<byte>
     {
         if (_block != null)
         {
-            LargeBlock.Free(_block, _source);
+            LargeBlockHeader.Free(_block, _source);
         }
 
         _block = null;

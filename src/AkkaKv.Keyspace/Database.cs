@@ -20,14 +20,14 @@ public sealed class Database
     public const long NoExpiry = -1;
 
     /// <summary>Longest key and longest string value, in bytes.</summary>
-    public const int MaxLength = EntryBlock.MaxLength;
+    public const int MaxLength = KeyValueMemoryBlock.MaxLength;
 
     // Values smaller than this many bytes are freed at once, which is cheaper than handing them to another thread.
     private const int DetachFrom = 64 * 1024;
 
     private readonly Func<DatabaseContents> _createContents;
     private readonly MemoryCompaction _compaction;
-    private EntryBlock[] _expired = [];
+    private KeyValueMemoryBlock[] _expired = [];
     private DataType? _replaced;
 
     internal Database(int index, Func<DatabaseContents> createContents)
@@ -132,7 +132,8 @@ public sealed class Database
         }
 
         var offered = value.Length >= LargeValueReceiveBuffer.LengthMin && Heap.Context.Offered is { } large && large.Holds(value) ? large : null;
-        if (offered is null && slot.Exists && old.Type == DataType.String && ValueLocation.IsWorthKeeping(old, value.Length) && (old.HasExpirySpace || !expires)
+        if (offered is null && slot.Exists && old.Type == DataType.String && StoredValueHandle.IsWorthKeeping(old, value.Length)
+            && (old.HasExpirySpace || !expires)
             && !old.IsShared)
         {
             value.CopyTo(old.ValueRoom(value.Length));
@@ -142,14 +143,14 @@ public sealed class Database
             return new KeyValueEntry(slot);
         }
 
-        EntryBlock entry;
+        KeyValueMemoryBlock entry;
         if (offered is not null)
         {
-            entry = EntryBlock.CreateAround(Heap, key, offered, expires);
+            entry = KeyValueMemoryBlock.CreateAround(Heap, key, offered, expires);
         }
         else
         {
-            entry = EntryBlock.Create(Heap, key, value.Length, value.Length, expires);
+            entry = KeyValueMemoryBlock.Create(Heap, key, value.Length, value.Length, expires);
             value.CopyTo(entry.Value);
         }
 
@@ -177,7 +178,7 @@ public sealed class Database
     public bool TryOverwriteString(KeyValueEntry entry, ReadOnlySpan<byte> value)
     {
         var block = entry.Block;
-        if (block.IsNull || block.Type != DataType.String || block.IsOutlined || !ValueLocation.IsWorthKeeping(block, value.Length))
+        if (block.IsNull || block.Type != DataType.String || block.IsOutlined || !StoredValueHandle.IsWorthKeeping(block, value.Length))
         {
             return false;
         }
@@ -197,7 +198,7 @@ public sealed class Database
     {
         var block = entry.Block;
         return block.ValueLength >= LargeValueReceiveBuffer.LengthMin && block.IsOutlined
-            ? new CopyOnWriteStringReference(LargeBlock.Of(block.ValueAddress), block.ValueLength, Heap.Context.Source)
+            ? new CopyOnWriteStringReference(LargeBlockHeader.Of(block.ValueAddress), block.ValueLength, Heap.Context.Source)
             : null;
     }
 
@@ -214,11 +215,11 @@ public sealed class Database
         var hash = Table.Hash(key);
         Table.Step();
         var slot = Table.Find(key, hash);
-        EntryBlock entry;
+        KeyValueMemoryBlock entry;
         var oldLength = 0;
         if (!slot.Exists)
         {
-            entry = EntryBlock.Create(Heap, key, length, length, expirySpace: false);
+            entry = KeyValueMemoryBlock.Create(Heap, key, length, length, expirySpace: false);
             Contents.Insert(hash, entry);
             RaiseKeyAdded(key);
         }
@@ -233,7 +234,7 @@ public sealed class Database
             Contents.Marks.BeforeChange(entry);
             entry.EndSharing(Heap);
             oldLength = entry.ValueLength;
-            var location = new ValueLocation(Contents, slot);
+            var location = new StoredValueHandle(Contents, slot);
             location.Resize(length);
             entry = location.Block;
         }
@@ -365,7 +366,7 @@ public sealed class Database
 
         if (_expired.Length < limit)
         {
-            _expired = new EntryBlock[limit];
+            _expired = new KeyValueMemoryBlock[limit];
         }
 
         var found = Contents.Expiry.CollectExpired(nowMs, _expired.AsSpan(0, limit));
@@ -441,24 +442,24 @@ public sealed class Database
     /// <param name="type">The value's type.</param>
     /// <param name="layout">The value's memory layout.</param>
     /// <param name="content">The bytes to store with the key: either the whole value in a compact encoding, or the header of a larger data structure.</param>
-    internal ValueLocation Create(ReadOnlySpan<byte> key, DataType type, ValueLayout layout, ReadOnlySpan<byte> content)
+    internal StoredValueHandle Create(ReadOnlySpan<byte> key, DataType type, ValueLayout layout, ReadOnlySpan<byte> content)
     {
         CheckLength(key.Length);
         Debug.Assert(!Find(key).Exists, "The key is there.");
-        var entry = EntryBlock.Create(Heap, key, content.Length, content.Length, expirySpace: false);
+        var entry = KeyValueMemoryBlock.Create(Heap, key, content.Length, content.Length, expirySpace: false);
         entry.SetTypeAndLayout(type, layout);
         content.CopyTo(entry.Value);
-        return new ValueLocation(Contents, PutEntry(entry, NoExpiry));
+        return new StoredValueHandle(Contents, PutEntry(entry, NoExpiry));
     }
 
     /// <summary>The location of an entry's value, for modifying it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    internal unsafe ValueLocation LocationOf(KeyValueEntry entry)
+    internal unsafe StoredValueHandle LocationOf(KeyValueEntry entry)
     {
         Debug.Assert(entry.Exists);
         var slot = entry.Slot.Exists ? entry.Slot : SlotOf(entry.Block);
         Debug.Assert(slot.Entry.Address == entry.Block.Address, "The entry is out of date.");
-        return new ValueLocation(Contents, slot);
+        return new StoredValueHandle(Contents, slot);
     }
 
     internal DatabaseContents ExchangeForEmpty() => Exchange(_createContents());
@@ -482,7 +483,7 @@ public sealed class Database
     }
 
     /// <summary>Inserts a new entry into the table, replacing any entry with the same key.</summary>
-    internal HashTablePosition PutEntry(EntryBlock entry, long expireAtMs)
+    internal HashTablePosition PutEntry(KeyValueMemoryBlock entry, long expireAtMs)
     {
         var hash = Table.Hash(entry.Key);
         Table.Step();
@@ -520,7 +521,7 @@ public sealed class Database
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private HashTablePosition SlotOf(EntryBlock entry) => Table.Find(entry, Table.Hash(entry.Key));
+    private HashTablePosition SlotOf(KeyValueMemoryBlock entry) => Table.Find(entry, Table.Hash(entry.Key));
 
-    private void Replace(HashTablePosition slot, EntryBlock successor) => new ValueLocation(Contents, slot).Replace(successor);
+    private void Replace(HashTablePosition slot, KeyValueMemoryBlock successor) => new StoredValueHandle(Contents, slot).Replace(successor);
 }

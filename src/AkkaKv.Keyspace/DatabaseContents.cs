@@ -86,7 +86,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     }
 
     /// <summary>Inserts an entry whose key is not yet in the table.</summary>
-    public HashTablePosition Insert(ulong hash, EntryBlock entry)
+    public HashTablePosition Insert(ulong hash, KeyValueMemoryBlock entry)
     {
         var slot = Table.Insert(hash, entry);
         Groups?.Add(entry.Key);
@@ -94,7 +94,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     }
 
     /// <summary>Sets or clears an entry's expiry. To set one, the entry's block must have been allocated with room for an expiry time.</summary>
-    public void SetExpiry(EntryBlock entry, long expireAtMs)
+    public void SetExpiry(KeyValueMemoryBlock entry, long expireAtMs)
     {
         var old = entry.ExpireAtMs;
         if (old == expireAtMs)
@@ -131,7 +131,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     }
 
     /// <summary>Adds a newly stored entry to its expiry index if it is a hash with expiring fields or a stream with idempotent ids.</summary>
-    public void NoteExpiringFields(EntryBlock entry)
+    public void NoteExpiringFields(KeyValueMemoryBlock entry)
     {
         if (entry.HasExpiringFields)
         {
@@ -146,7 +146,7 @@ internal sealed unsafe class DatabaseContents : IDisposable
     /// <summary>
     /// Removes a key from the expiry indexes for hash fields and for the deduplication ids of idempotent XADD. Call this before the key is removed or renamed.
     /// </summary>
-    public void ForgetExpiringFields(EntryBlock entry)
+    public void ForgetExpiringFields(KeyValueMemoryBlock entry)
     {
         if (entry.HasExpiringFields)
         {

@@ -138,9 +138,9 @@ public static class KeyMoveAndCopy
     }
 
     /// <summary>Copies an entry under another name, into any heap. The copy has room for an expiry if the source has one, but the expiry is not set.</summary>
-    private static EntryBlock Copy(EntryBlock source, ReadOnlySpan<byte> key, NativeHeap heap, KeyHasher hasher)
+    private static KeyValueMemoryBlock Copy(KeyValueMemoryBlock source, ReadOnlySpan<byte> key, NativeHeap heap, KeyHasher hasher)
     {
-        var copy = EntryBlock.Create(heap, key, source.ValueLength, source.ValueLength, source.HasExpiry);
+        var copy = KeyValueMemoryBlock.Create(heap, key, source.ValueLength, source.ValueLength, source.HasExpiry);
         copy.CopyMetadataFrom(source);
         source.Value.CopyTo(copy.Value);
         if (!source.IsStructured)

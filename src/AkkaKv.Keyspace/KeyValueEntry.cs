@@ -11,10 +11,10 @@ namespace AkkaKv.Keyspace;
 /// </summary>
 public readonly unsafe struct KeyValueEntry
 {
-    private readonly EntryBlock _block;
+    private readonly KeyValueMemoryBlock _block;
     private readonly HashTablePosition _slot;
 
-    internal KeyValueEntry(EntryBlock block)
+    internal KeyValueEntry(KeyValueMemoryBlock block)
     {
         _block = block;
     }
@@ -87,7 +87,7 @@ public readonly unsafe struct KeyValueEntry
     /// <summary>Whether the value is a compact set of integers.</summary>
     public bool IsIntset => _block.Layout == ValueLayout.Integers;
 
-    internal EntryBlock Block => _block;
+    internal KeyValueMemoryBlock Block => _block;
 
     /// <summary>The position in the database's hash table that points to this entry; empty if the entry was not found through the table.</summary>
     internal HashTablePosition Slot => _slot;

@@ -25,14 +25,14 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
 
     private readonly NativeMemorySource _source;
     private readonly bool _isFresh;
-    private LargeBlock* _block;
+    private LargeBlockHeader* _block;
     private int _users = 1;
 
     internal LargeValueReceiveBuffer(int length, NativeMemorySource source)
     {
         Debug.Assert(length > 0);
         _source = source;
-        _block = LargeBlock.Create(length + LineEndLength, source, out _isFresh);
+        _block = LargeBlockHeader.Create(length + LineEndLength, source, out _isFresh);
         Length = length;
     }
 
@@ -43,7 +43,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     public bool IsTaken => _block == null;
 
     /// <summary>The address of the received value's bytes.</summary>
-    public nint Address => (nint)LargeBlock.Content(_block);
+    public nint Address => (nint)LargeBlockHeader.Content(_block);
 
     /// <summary>Adds a reference to the buffer; false if the last reference was already released.</summary>
     public bool TryUse()
@@ -69,7 +69,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     }
 
     /// <inheritdoc/>
-    public override Span<byte> GetSpan() => new(LargeBlock.Content(_block), Length + LineEndLength);
+    public override Span<byte> GetSpan() => new(LargeBlockHeader.Content(_block), Length + LineEndLength);
 
     /// <summary>
     /// Adds a reference to the receive buffer so that it is not freed while the caller writes to it, starting at <paramref name="elementIndex"/>. The memory
@@ -79,7 +79,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     public override MemoryHandle Pin(int elementIndex = 0)
     {
         ObjectDisposedException.ThrowIf(!TryUse(), this);
-        var from = LargeBlock.Content(_block) + elementIndex;
+        var from = LargeBlockHeader.Content(_block) + elementIndex;
         if (_isFresh)
         {
             _source.Populate((byte*)((nint)from & -Environment.SystemPageSize), (nuint)Math.Min(PopulatedAtOnce, Length + LineEndLength - elementIndex));
@@ -96,10 +96,10 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     /// memory yet.
     /// </summary>
     internal bool Holds(ReadOnlySpan<byte> bytes) =>
-        _block != null && bytes.Length == Length && Unsafe.AreSame(ref MemoryMarshal.GetReference(bytes), ref *LargeBlock.Content(_block));
+        _block != null && bytes.Length == Length && Unsafe.AreSame(ref MemoryMarshal.GetReference(bytes), ref *LargeBlockHeader.Content(_block));
 
     /// <summary>Transfers ownership of the receive buffer's memory to the caller, without copying it.</summary>
-    internal LargeBlock* Take()
+    internal LargeBlockHeader* Take()
     {
         var block = _block;
         _block = null;
@@ -113,7 +113,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     {
         if (_block != null)
         {
-            LargeBlock.Free(Take(), _source);
+            LargeBlockHeader.Free(Take(), _source);
         }
     }
 }

@@ -12,7 +12,7 @@ public sealed unsafe class MemoryPendingFree : IDisposable
     private readonly NativeMemorySource? _source;
     private readonly nuint _mappedSize;
     private readonly NativeHeap? _heap;
-    private LargeBlock* _value;
+    private LargeBlockHeader* _value;
     private byte* _mapped;
 
     internal MemoryPendingFree(params DatabaseContents[] contents)
@@ -32,12 +32,12 @@ public sealed unsafe class MemoryPendingFree : IDisposable
         Bytes = heap.UsedBytes;
     }
 
-    internal MemoryPendingFree(LargeBlock* value, NativeMemorySource source, long keys)
+    internal MemoryPendingFree(LargeBlockHeader* value, NativeMemorySource source, long keys)
     {
         _source = source;
         _contents = [];
         _value = value;
-        Bytes = LargeBlock.CostOf(value->Capacity);
+        Bytes = LargeBlockHeader.CostOf(value->Capacity);
         Keys = keys;
     }
 
@@ -67,7 +67,7 @@ public sealed unsafe class MemoryPendingFree : IDisposable
         _heap?.Dispose();
         if (_value != null)
         {
-            LargeBlock.Free(_value, _source!);
+            LargeBlockHeader.Free(_value, _source!);
         }
 
         if (_mapped != null)

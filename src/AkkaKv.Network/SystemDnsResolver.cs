@@ -19,7 +19,7 @@ internal static class SystemDnsResolver
         }
 
         var answer = new TaskCompletionSource<IPAddress[]>(TaskCreationOptions.RunContinuationsAsynchronously);
-        SystemWorkers.Instance.RunLong("name lookup", () =>
+        SystemBackgroundWorkRunner.Instance.RunLong("name lookup", () =>
         {
             try
             {

@@ -37,7 +37,7 @@ public sealed class SystemNetwork : INetwork
     public void IsOwnHost(string host, Action<bool> done) => Report(() => IsOwnHostAsync(host), done);
 
     /// <inheritdoc/>
-    public void PrefetchAddresses(IReadOnlyList<string> hosts) => _ = StaleAddressCache.Shared.PrefetchAsync(hosts);
+    public void PrefetchAddresses(IReadOnlyList<string> hosts) => _ = DnsFallbackCache.Shared.PrefetchAsync(hosts);
 
     /// <inheritdoc/>
     public int SocketThreads => Io.EpollLoop.Count;

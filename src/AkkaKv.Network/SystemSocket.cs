@@ -81,7 +81,7 @@ public sealed class SystemSocket : ConnectedSocket
     }
 
     /// <inheritdoc/>
-    internal override IBackgroundWorkRunner Workers => SystemWorkers.Instance;
+    internal override IBackgroundWorkRunner Workers => SystemBackgroundWorkRunner.Instance;
 
     /// <summary>Takes ownership of an accepted socket. If <paramref name="tls"/> is given, the TLS handshake runs later, when the client starts it.</summary>
     public static SystemSocket Accepted(Socket socket, TlsContext? tls) => new(socket, null, tls, isWatched: false);

@@ -46,14 +46,14 @@ public static class TcpConnector
     /// <summary>Connects without TLS. The caller's deadline covers the lookup and all addresses together, and replaces <see cref="Timeout"/>.</summary>
     public static async Task<Socket> ConnectAsync(string host, int port, CancellationToken deadline, IPAddress? source = null, bool isUnwatched = false)
     {
-        var addresses = await StaleAddressCache.Shared.FindAsync(host, deadline).ConfigureAwait(false);
+        var addresses = await DnsFallbackCache.Shared.FindAsync(host, deadline).ConfigureAwait(false);
         try
         {
             return await ConnectToAnyAsync(addresses, port, deadline, source, isUnwatched).ConfigureAwait(false);
         }
         catch (SocketException e)
         {
-            StaleAddressCache.Shared.OnConnectFailed(host, e.SocketErrorCode);
+            DnsFallbackCache.Shared.OnConnectFailed(host, e.SocketErrorCode);
             var tried = IPAddress.TryParse(host, out _) ? "" : $" ({string.Join(", ", addresses.Select(address => address.ToString()))})";
             throw new ConnectException(e.SocketErrorCode, $"{Reason(e)}: {Shown(host, port)}{tried}");
         }
@@ -223,7 +223,7 @@ public static class TcpConnector
     private static Task ConnectOnThreadAsync(Socket socket, IPEndPoint endPoint)
     {
         var done = new TaskCompletionSource();
-        SystemWorkers.Instance.RunLong("akkakv connect", () =>
+        SystemBackgroundWorkRunner.Instance.RunLong("akkakv connect", () =>
         {
             try
             {

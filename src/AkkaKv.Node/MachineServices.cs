@@ -13,7 +13,7 @@ public sealed record MachineServices
         Network = SystemNetwork.Instance,
         Process = SystemProcess.Instance,
         Random = SystemRandom.Instance,
-        Workers = SystemWorkers.Instance,
+        Workers = SystemBackgroundWorkRunner.Instance,
         Disk = SystemDisk.Instance,
         Beacons = SystemLivenessBeacons.Instance,
     };

@@ -71,7 +71,7 @@ public struct DataDigest
         _digest.Mix(number);
         if (shortestScores && entry.Type == DataType.ZSet)
         {
-            SortedSetTypeOperations.Digest(entry, ref _digest, ShortestDouble.FormatDigits);
+            SortedSetTypeOperations.Digest(entry, ref _digest, ShortestDoubleFormatter.FormatDigits);
         }
         else
         {

@@ -184,17 +184,17 @@ public sealed class ReplyWriter(OutputBuffer output)
     /// Begins an array reply whose length is not known yet: write the items, then call <see cref="EndArray"/>. This can waste up to one segment of the output
     /// buffer, so count the items first where that is cheap.
     /// </summary>
-    public UnfinishedAggregateReply BeginArray() => new(Muted ? null : Output.OpenGap());
+    public DeferredLengthReply BeginArray() => new(Muted ? null : Output.OpenGap());
 
     /// <summary>Completes the unfinished reply <paramref name="open"/> as a RESP array of <paramref name="count"/> items.</summary>
-    public void EndArray(in UnfinishedAggregateReply open, long count) => End(open, (byte)'*', count);
+    public void EndArray(in DeferredLengthReply open, long count) => End(open, (byte)'*', count);
 
     /// <summary>Completes the unfinished reply <paramref name="open"/> as a RESP map of <paramref name="count"/> pairs.</summary>
-    public void EndMap(in UnfinishedAggregateReply open, long count) =>
+    public void EndMap(in DeferredLengthReply open, long count) =>
         End(open, RespVersion == 2 ? (byte)'*' : (byte)'%', RespVersion == 2 ? count * 2 : count);
 
     /// <summary>Completes the unfinished reply <paramref name="open"/> as a RESP set of <paramref name="count"/> items.</summary>
-    public void EndSet(in UnfinishedAggregateReply open, long count) => End(open, RespVersion == 2 ? (byte)'*' : (byte)'~', count);
+    public void EndSet(in DeferredLengthReply open, long count) => End(open, RespVersion == 2 ? (byte)'*' : (byte)'~', count);
 
     /// <summary>
     /// Writes a double reply; in RESP2 a bulk string. It has 17 significant digits, like C's <c>%.17g</c>, unless <see cref="ShortestDoubles"/> is set.
@@ -203,7 +203,7 @@ public sealed class ReplyWriter(OutputBuffer output)
     public void Double(double value)
     {
         Span<byte> text = stackalloc byte[32];
-        int length = ShortestDoubles ? ShortestDouble.Format(value, text) : FormatDouble(value, text);
+        int length = ShortestDoubles ? ShortestDoubleFormatter.Format(value, text) : FormatDouble(value, text);
         if (RespVersion == 2)
         {
             Bulk(text[..length]);
@@ -347,7 +347,7 @@ public sealed class ReplyWriter(OutputBuffer output)
         }
     }
 
-    private void End(in UnfinishedAggregateReply open, byte type, long count)
+    private void End(in DeferredLengthReply open, byte type, long count)
     {
         if (open.Gap is null)
         {
@@ -412,9 +412,9 @@ public sealed class ReplyWriter(OutputBuffer output)
 }
 
 /// <summary>An array, map or set reply whose length header is written later, once the number of items is known.</summary>
-public readonly struct UnfinishedAggregateReply
+public readonly struct DeferredLengthReply
 {
-    internal UnfinishedAggregateReply(OutputSegment? gap) => Gap = gap;
+    internal DeferredLengthReply(OutputSegment? gap) => Gap = gap;
 
     internal OutputSegment? Gap { get; }
 }

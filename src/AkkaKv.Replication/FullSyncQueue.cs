@@ -20,7 +20,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// </summary>
     private const long KeptGraceMs = 1_000;
 
-    private readonly List<WaitingReplica> _waiting = [];
+    private readonly List<ReplicaAwaitingFullSync> _waiting = [];
     private readonly List<SnapshotReceiver> _taking = [];
     private bool _isRunning;
     private long _notBefore;
@@ -42,7 +42,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// <param name="format">Identifies the snapshot format that the replica needs; only replicas with the same format share a snapshot.</param>
     public void Ask(long now, long replica, bool isAlone, List<FullSyncEffect> outbox, int format = 0)
     {
-        _waiting.Add(new WaitingReplica(replica, isAlone, format, now));
+        _waiting.Add(new ReplicaAwaitingFullSync(replica, isAlone, format, now));
         BeginIfDue(now, outbox);
     }
 
@@ -84,7 +84,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// <summary>Records that the snapshot could not be started, and returns its replicas to the front of the queue.</summary>
     public void BeginFailed(long now)
     {
-        _waiting.InsertRange(0, _taking.Select(taking => new WaitingReplica(taking.Replica, taking.IsAlone, taking.Format, taking.AskedAt)));
+        _waiting.InsertRange(0, _taking.Select(taking => new ReplicaAwaitingFullSync(taking.Replica, taking.IsAlone, taking.Format, taking.AskedAt)));
         _taking.Clear();
         _isRunning = false;
         _notBefore = now + RetryMs;
@@ -163,7 +163,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
             return;
         }
 
-        List<WaitingReplica> chosen = _waiting[0].IsAlone
+        List<ReplicaAwaitingFullSync> chosen = _waiting[0].IsAlone
             ? [_waiting[0]]
             : [.. _waiting.Where(waiting => !waiting.IsAlone && waiting.Format == _waiting[0].Format)];
         _waiting.RemoveAll(chosen.Contains);
@@ -172,9 +172,9 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         outbox.Add(new FullSyncEffect.BeginFullSyncSnapshot([.. chosen.Select(waiting => waiting.Replica)]));
     }
 
-    private sealed record WaitingReplica(long Replica, bool IsAlone, int Format, long AskedAt);
+    private sealed record ReplicaAwaitingFullSync(long Replica, bool IsAlone, int Format, long AskedAt);
 
-    private sealed class SnapshotReceiver(WaitingReplica waiting, long now)
+    private sealed class SnapshotReceiver(ReplicaAwaitingFullSync waiting, long now)
     {
         public long Replica => waiting.Replica;
 

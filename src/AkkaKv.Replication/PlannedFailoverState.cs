@@ -14,7 +14,7 @@ public enum PlannedFailoverState
 }
 
 /// <summary>The names of the planned failover states in INFO.</summary>
-public static class PlannedFailoverStates
+public static class PlannedFailoverStateNames
 {
     /// <summary>The state's name in INFO's master_failover_state field.</summary>
     public static string InfoName(this PlannedFailoverState state) => state switch

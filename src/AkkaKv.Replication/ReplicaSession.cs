@@ -40,7 +40,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
     public long AckedOffset { get; private set; }
 
     /// <summary>
-    /// The time by which <see cref="Step"/> must next be called with a <see cref="ReplicaInput.ReplicaSessionTick"/>, to send keep-alives and check the
+    /// The time by which <see cref="Step"/> must next be called with a <see cref="ReplicaSessionInput.ReplicaSessionTick"/>, to send keep-alives and check the
     /// replica's link.
     /// </summary>
     public long NextDeadline => State switch
@@ -50,7 +50,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         _ => _watchedAt + WatchEveryMs,
     };
 
-    public void Step(long now, ReplicaInput input, List<ReplicaEffect> outbox)
+    public void Step(long now, ReplicaSessionInput input, List<ReplicaSessionEffect> outbox)
     {
         if (State == ReplicaState.Closed)
         {
@@ -59,33 +59,33 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
 
         switch (input)
         {
-            case ReplicaInput.WaitingForSnapshot when !_hasStarted:
+            case ReplicaSessionInput.WaitingForSnapshot when !_hasStarted:
                 _keptAliveAt = now;
                 Change(ReplicaState.WaitsForSnapshot, outbox);
                 break;
-            case ReplicaInput.PsyncDecided decided when !_hasStarted:
+            case ReplicaSessionInput.PsyncDecided decided when !_hasStarted:
                 Start(now, decided, outbox);
                 break;
-            case ReplicaInput.PsyncRefused refused when !_hasStarted:
+            case ReplicaSessionInput.PsyncRefused refused when !_hasStarted:
                 Send($"-{refused.Error}\r\n", outbox);
                 Close("its request was refused", true, outbox);
                 break;
-            case ReplicaInput.UnsupportedCommand:
+            case ReplicaSessionInput.UnsupportedCommandReached:
                 Close("it does not support the next command in the replication stream", true, outbox);
                 break;
-            case ReplicaInput.SnapshotReady ready when _hasStarted && State == ReplicaState.WaitsForSnapshot:
+            case ReplicaSessionInput.SnapshotReady ready when _hasStarted && State == ReplicaState.WaitsForSnapshot:
                 SendSnapshot(now, ready, outbox);
                 break;
-            case ReplicaInput.SnapshotSent when State == ReplicaState.ReceivesSnapshot:
+            case ReplicaSessionInput.SnapshotSent when State == ReplicaState.ReceivesSnapshot:
                 FinishSnapshot(now, outbox);
                 break;
-            case ReplicaInput.SnapshotProgressed or ReplicaInput.KeepAliveReceived:
+            case ReplicaSessionInput.SnapshotProgressed or ReplicaSessionInput.KeepAliveReceived:
                 _aliveAt = now;
                 break;
-            case ReplicaInput.ReplicaAckReceived acked:
+            case ReplicaSessionInput.ReplicaAckReceived acked:
                 Acknowledge(now, acked.Offset, outbox);
                 break;
-            case ReplicaInput.ReplicaSessionTick tick:
+            case ReplicaSessionInput.ReplicaSessionTick tick:
                 Watch(now, tick, outbox);
                 break;
             default:
@@ -93,7 +93,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         }
     }
 
-    private void Start(long now, ReplicaInput.PsyncDecided decided, List<ReplicaEffect> outbox)
+    private void Start(long now, ReplicaSessionInput.PsyncDecided decided, List<ReplicaSessionEffect> outbox)
     {
         _hasStarted = true;
         _aliveAt = _keptAliveAt = _watchedAt = now;
@@ -102,7 +102,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
             AckedOffset = decided.Decision.Offset;
             Send(Handshake.UnderstandsPsync2 ? $"+CONTINUE {decided.Id}\r\n" : "+CONTINUE\r\n", outbox);
             Change(ReplicaState.Online, outbox);
-            outbox.Add(ReplicaEffect.StartStream.Instance);
+            outbox.Add(ReplicaSessionEffect.StartReplicationStream.Instance);
             return;
         }
 
@@ -114,7 +114,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         Change(ReplicaState.WaitsForSnapshot, outbox);
     }
 
-    private void SendSnapshot(long now, ReplicaInput.SnapshotReady ready, List<ReplicaEffect> outbox)
+    private void SendSnapshot(long now, ReplicaSessionInput.SnapshotReady ready, List<ReplicaSessionEffect> outbox)
     {
         _aliveAt = now;
         if (ready.Length is { } length && !Handshake.UnderstandsEndMark)
@@ -132,10 +132,10 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         }
 
         Change(ReplicaState.ReceivesSnapshot, outbox);
-        outbox.Add(ReplicaEffect.SendSnapshot.Instance);
+        outbox.Add(ReplicaSessionEffect.SendSnapshot.Instance);
     }
 
-    private void FinishSnapshot(long now, List<ReplicaEffect> outbox)
+    private void FinishSnapshot(long now, List<ReplicaSessionEffect> outbox)
     {
         _aliveAt = now;
         if (_endMark is not null)
@@ -153,11 +153,11 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         _streamWaitsForAck = _endMark is not null;
         if (!_streamWaitsForAck)
         {
-            outbox.Add(ReplicaEffect.StartStream.Instance);
+            outbox.Add(ReplicaSessionEffect.StartReplicationStream.Instance);
         }
     }
 
-    private void Acknowledge(long now, long offset, List<ReplicaEffect> outbox)
+    private void Acknowledge(long now, long offset, List<ReplicaSessionEffect> outbox)
     {
         _aliveAt = now;
         if (State != ReplicaState.Online)
@@ -168,14 +168,14 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         if (_streamWaitsForAck)
         {
             _streamWaitsForAck = false;
-            outbox.Add(ReplicaEffect.StartStream.Instance);
+            outbox.Add(ReplicaSessionEffect.StartReplicationStream.Instance);
         }
 
         AckedOffset = Math.Max(AckedOffset, offset);
-        outbox.Add(new ReplicaEffect.ReplicaOffsetAcknowledged(AckedOffset));
+        outbox.Add(new ReplicaSessionEffect.ReplicaOffsetAcknowledged(AckedOffset));
     }
 
-    private void Watch(long now, ReplicaInput.ReplicaSessionTick tick, List<ReplicaEffect> outbox)
+    private void Watch(long now, ReplicaSessionInput.ReplicaSessionTick tick, List<ReplicaSessionEffect> outbox)
     {
         _watchedAt = now;
         if (tick.IsOverrun)
@@ -206,7 +206,7 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         }
     }
 
-    private void KeepAlive(long now, List<ReplicaEffect> outbox)
+    private void KeepAlive(long now, List<ReplicaSessionEffect> outbox)
     {
         if (now - _keptAliveAt < Settings.KeepAliveMs)
         {
@@ -214,21 +214,21 @@ public sealed class ReplicaSession(ReplicaHandshake handshake, bool isOldForm, R
         }
 
         _keptAliveAt = now;
-        outbox.Add(new ReplicaEffect.SendBytesToReplica(NewLine));
+        outbox.Add(new ReplicaSessionEffect.SendBytesToReplica(NewLine));
     }
 
-    private void Change(ReplicaState state, List<ReplicaEffect> outbox)
+    private void Change(ReplicaState state, List<ReplicaSessionEffect> outbox)
     {
         State = state;
-        outbox.Add(new ReplicaEffect.ReplicaStateChanged(state));
+        outbox.Add(new ReplicaSessionEffect.ReplicaStateChanged(state));
     }
 
-    private void Close(string reason, bool afterSending, List<ReplicaEffect> outbox)
+    private void Close(string reason, bool afterSending, List<ReplicaSessionEffect> outbox)
     {
         Change(ReplicaState.Closed, outbox);
-        outbox.Add(new ReplicaEffect.CloseReplicaLink(reason, afterSending));
+        outbox.Add(new ReplicaSessionEffect.CloseReplicaLink(reason, afterSending));
     }
 
-    private static void Send(string text, List<ReplicaEffect> outbox) =>
-        outbox.Add(new ReplicaEffect.SendBytesToReplica(Encoding.ASCII.GetBytes(text)));
+    private static void Send(string text, List<ReplicaSessionEffect> outbox) =>
+        outbox.Add(new ReplicaSessionEffect.SendBytesToReplica(Encoding.ASCII.GetBytes(text)));
 }

@@ -17,7 +17,7 @@ public sealed class ReplicationBuffer
     /// Bytes per block of the replication buffer: small enough that the backlog is trimmed to within a few percent of its size, large enough that a send
     /// usually needs only one block.
     /// </summary>
-    public const int BlockSize = NativeBlock.Size;
+    public const int BlockSize = PooledNativeMemoryBlock.Size;
 
     /// <summary>Redis's default for repl-backlog-size.</summary>
     public const long DefaultSizeMax = 1024 * 1024;
@@ -30,11 +30,11 @@ public sealed class ReplicationBuffer
     /// Memory blocks that were dropped from the replication backlog but cannot be reused yet, because a reader that was cut off for lagging may still be
     /// sending from them.
     /// </summary>
-    private readonly List<ReplicationBlock> _left = [];
+    private readonly List<ReplicationStreamBlock> _left = [];
 
-    private ReplicationBlock? _head;
-    private ReplicationBlock? _tail;
-    private ReplicationBlock? _free;
+    private ReplicationStreamBlock? _head;
+    private ReplicationStreamBlock? _tail;
+    private ReplicationStreamBlock? _free;
     private int _freeCount;
     private int _blockCount;
     private int _overrunCount;
@@ -222,7 +222,7 @@ public sealed class ReplicationBuffer
     /// Cuts off the readers that still need this block of the replication backlog but are over their lag limit. Returns false if a reader within its limit
     /// still needs the block.
     /// </summary>
-    private bool CutOffReadersOf(ReplicationBlock block)
+    private bool CutOffReadersOf(ReplicationStreamBlock block)
     {
         for (var index = _cursors.Count - 1; index >= 0; index--)
         {
@@ -279,12 +279,12 @@ public sealed class ReplicationBuffer
         _freeCount++;
     }
 
-    private ReplicationBlock TakeBlock()
+    private ReplicationStreamBlock TakeBlock()
     {
         var block = _free;
         if (block is null)
         {
-            block = new ReplicationBlock();
+            block = new ReplicationStreamBlock();
         }
         else
         {

@@ -6,7 +6,7 @@ namespace AkkaKv.Replication;
 /// </summary>
 public sealed class ReplicationCursor
 {
-    private ReplicationBlock _block;
+    private ReplicationStreamBlock _block;
     private int _inBlock;
     private long _offset;
     private long _heldStart;
@@ -16,9 +16,9 @@ public sealed class ReplicationCursor
     /// The newest block of the replication buffer at the time this cursor was cut off, for example for lagging too far. Later blocks may be reused although the
     /// cursor has not read them.
     /// </summary>
-    private ReplicationBlock? _lastBlock;
+    private ReplicationStreamBlock? _lastBlock;
 
-    internal ReplicationCursor(ReplicationBlock block, long offset, long lagMax)
+    internal ReplicationCursor(ReplicationStreamBlock block, long offset, long lagMax)
     {
         _block = block;
         _inBlock = (int)(offset - block.Start);
@@ -74,7 +74,7 @@ public sealed class ReplicationCursor
         MoveToUnread();
         var total = 0;
         var from = _inBlock;
-        for (ReplicationBlock? block = _block, next; block is not null && total < bytesMax; block = next)
+        for (ReplicationStreamBlock? block = _block, next; block is not null && total < bytesMax; block = next)
         {
             next = After(block);
             var length = Math.Min(block.Length - from, bytesMax - total);
@@ -125,7 +125,7 @@ public sealed class ReplicationCursor
         Volatile.Write(ref _heldStart, other._heldStart);
     }
 
-    internal void CutOff(ReplicationBlock newest) => Volatile.Write(ref _lastBlock, newest);
+    internal void CutOff(ReplicationStreamBlock newest) => Volatile.Write(ref _lastBlock, newest);
 
     internal bool TryRelease() => !_isReleased && (_isReleased = true);
 
@@ -133,7 +133,7 @@ public sealed class ReplicationCursor
     /// Returns the next buffer block that this cursor may read. <c>Next</c> must be read before <c>_lastBlock</c>: a reader that sees a block appended after
     /// its cursor was cut off is then sure to see the cut-off too.
     /// </summary>
-    private ReplicationBlock? After(ReplicationBlock block) => block.Next is { } next && block != Volatile.Read(ref _lastBlock) ? next : null;
+    private ReplicationStreamBlock? After(ReplicationStreamBlock block) => block.Next is { } next && block != Volatile.Read(ref _lastBlock) ? next : null;
 
     private void MoveToUnread()
     {

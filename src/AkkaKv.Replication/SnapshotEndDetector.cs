@@ -32,10 +32,10 @@ public sealed class SnapshotEndDetector
     /// <summary>
     /// Consumes received bytes and emits those that belong to the RDB. Returns how many bytes were consumed: all, unless the RDB ends among them.
     /// </summary>
-    public int Take(ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox) =>
+    public int Take(ReadOnlyMemory<byte> bytes, List<UpstreamLinkEffect> outbox) =>
         _mark is null ? TakeCounted(bytes, outbox) : TakeUntil(_mark, bytes, outbox);
 
-    private int TakeCounted(ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
+    private int TakeCounted(ReadOnlyMemory<byte> bytes, List<UpstreamLinkEffect> outbox)
     {
         var taken = (int)Math.Min(_left, bytes.Length);
         Emit(bytes[..taken], outbox);
@@ -44,7 +44,7 @@ public sealed class SnapshotEndDetector
         return taken;
     }
 
-    private int TakeUntil(byte[] mark, ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
+    private int TakeUntil(byte[] mark, ReadOnlyMemory<byte> bytes, List<UpstreamLinkEffect> outbox)
     {
         var heldBefore = _heldLength;
         if (heldBefore > 0)
@@ -76,7 +76,7 @@ public sealed class SnapshotEndDetector
         return bytes.Length - heldBefore;
     }
 
-    private void Emit(ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
+    private void Emit(ReadOnlyMemory<byte> bytes, List<UpstreamLinkEffect> outbox)
     {
         if (bytes.Length == 0)
         {
@@ -84,6 +84,6 @@ public sealed class SnapshotEndDetector
         }
 
         Read += bytes.Length;
-        outbox.Add(new UpstreamEffect.LoadSnapshotBytes(bytes));
+        outbox.Add(new UpstreamLinkEffect.LoadSnapshotBytes(bytes));
     }
 }

@@ -27,7 +27,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     private bool _asksFailover = settings.Takeover != TakeoverRequest.None;
     private bool _failoverOutcomeUnknown;
     private bool _hasMetUnsupported;
-    private UpstreamInput.ReplicationPositionReported? _position;
+    private UpstreamLinkInput.ReplicationPositionReported? _position;
     private SnapshotEndDetector? _payload;
     private long _attemptAt;
     private long _streamsSince;
@@ -57,7 +57,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     /// </summary>
     public long? FsyncedOffset { get; set; }
 
-    /// <summary>The latest time at which the host must call <see cref="Step"/> with a <see cref="UpstreamInput.UpstreamTimerTick"/>.</summary>
+    /// <summary>The latest time at which the host must call <see cref="Step"/> with a <see cref="UpstreamLinkInput.UpstreamTimerTick"/>.</summary>
     public long NextDeadline => State switch
     {
         UpstreamState.Stopped => long.MaxValue,
@@ -67,42 +67,42 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         _ => _ioAt + Settings.TimeoutMs,
     };
 
-    public void Step(long now, UpstreamInput input, List<UpstreamEffect> outbox)
+    public void Step(long now, UpstreamLinkInput input, List<UpstreamLinkEffect> outbox)
     {
         switch (input)
         {
-            case UpstreamInput.StartReplicating when State == UpstreamState.Stopped:
+            case UpstreamLinkInput.StartReplicating when State == UpstreamState.Stopped:
                 _attemptAt = now;
                 Wait(outbox);
                 break;
-            case UpstreamInput.StopReplicating:
+            case UpstreamLinkInput.StopReplicating:
                 Leave("The link to the master is closed: this node stops following it", now, outbox);
                 State = UpstreamState.Stopped;
                 break;
-            case UpstreamInput.ReplicationPositionReported position when State == UpstreamState.Waiting:
+            case UpstreamLinkInput.ReplicationPositionReported position when State == UpstreamState.Waiting:
                 _position = position;
                 _appliedOffset = position.Offset;
                 Connect(now, outbox);
                 break;
-            case UpstreamInput.ConnectedToMaster when State == UpstreamState.Connecting:
+            case UpstreamLinkInput.ConnectedToMaster when State == UpstreamState.Connecting:
                 _ioAt = now;
                 State = UpstreamState.AwaitsPong;
                 Send(now, UpstreamHandshake.Ping, outbox);
                 break;
-            case UpstreamInput.DisconnectedFromMaster lost when IsConnected:
+            case UpstreamLinkInput.DisconnectedFromMaster lost when IsConnected:
                 Fail(now, lost.Reason, outbox);
                 break;
-            case UpstreamInput.SnapshotLoadCompleted when State == UpstreamState.Loading:
-                outbox.Add(new UpstreamEffect.LogUpstreamMessage("MASTER <-> REPLICA sync: Finished with success"));
+            case UpstreamLinkInput.SnapshotLoadCompleted when State == UpstreamState.Loading:
+                outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage("MASTER <-> REPLICA sync: Finished with success"));
                 Stream(now, outbox);
                 break;
-            case UpstreamInput.SnapshotLoadFailed { IsUnsupported: true } failed when State is UpstreamState.Loading or UpstreamState.ReceivesSnapshot:
+            case UpstreamLinkInput.SnapshotLoadFailed { IsUnsupported: true } failed when State is UpstreamState.Loading or UpstreamState.ReceivesSnapshot:
                 BackOff(now, failed.Reason, outbox);
                 break;
-            case UpstreamInput.SnapshotLoadFailed failed when State is UpstreamState.Loading or UpstreamState.ReceivesSnapshot:
+            case UpstreamLinkInput.SnapshotLoadFailed failed when State is UpstreamState.Loading or UpstreamState.ReceivesSnapshot:
                 Fail(now, failed.Reason, outbox);
                 break;
-            case UpstreamInput.OffsetApplied applied:
+            case UpstreamLinkInput.OffsetApplied applied:
                 var isNews = applied.Offset > _appliedOffset;
                 _appliedOffset = Math.Max(_appliedOffset, applied.Offset);
                 if (isNews && ConfirmsAtOnce && State == UpstreamState.Streaming)
@@ -111,21 +111,21 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 }
 
                 break;
-            case UpstreamInput.AckRequested requested when State == UpstreamState.Streaming:
+            case UpstreamLinkInput.AckRequested requested when State == UpstreamState.Streaming:
                 _appliedOffset = Math.Max(_appliedOffset, requested.Offset);
                 Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
                 break;
-            case UpstreamInput.ReconnectNow when State is UpstreamState.Connecting or UpstreamState.AwaitsPong or UpstreamState.AwaitsAnswers:
+            case UpstreamLinkInput.ReconnectNow when State is UpstreamState.Connecting or UpstreamState.AwaitsPong or UpstreamState.AwaitsAnswers:
                 Leave("Reconnecting to the master, because the settings have changed", now, outbox);
                 _attemptAt = now;
                 Wait(outbox);
                 break;
-            case UpstreamInput.ReconnectNow when State == UpstreamState.Waiting:
-            case UpstreamInput.CancelReconnectBackoff when State == UpstreamState.Waiting && _hasMetUnsupported:
+            case UpstreamLinkInput.ReconnectNow when State == UpstreamState.Waiting:
+            case UpstreamLinkInput.CancelReconnectBackoff when State == UpstreamState.Waiting && _hasMetUnsupported:
                 _attemptAt = now;
                 Connect(now, outbox);
                 break;
-            case UpstreamInput.UpstreamTimerTick:
+            case UpstreamLinkInput.UpstreamTimerTick:
                 Watch(now, outbox);
                 break;
         }
@@ -136,7 +136,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     /// are commands for the caller to execute. If bytes are left over, the caller must perform the effects and then pass those bytes again. In the state
     /// <see cref="UpstreamState.Loading"/>, it must first report the result of the snapshot load.
     /// </summary>
-    public int Receive(long now, ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
+    public int Receive(long now, ReadOnlyMemory<byte> bytes, List<UpstreamLinkEffect> outbox)
     {
         if (!IsConnected)
         {
@@ -178,7 +178,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
 
     private bool IsConnected => State is not (UpstreamState.Stopped or UpstreamState.Waiting);
 
-    private void Answer(long now, string line, List<UpstreamEffect> outbox)
+    private void Answer(long now, string line, List<UpstreamLinkEffect> outbox)
     {
         switch (State)
         {
@@ -227,16 +227,16 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
     }
 
-    private void AskSync(long now, List<UpstreamEffect> outbox)
+    private void AskSync(long now, List<UpstreamLinkEffect> outbox)
     {
         var (id, offset) = (_position!.Id, _position.Offset);
-        outbox.Add(new UpstreamEffect.LogUpstreamMessage(id.IsNone
+        outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage(id.IsNone
             ? "Partial resynchronization not possible (no cached master)"
             : $"Trying a partial resynchronization (request {id}:{offset + 1})."));
         Send(now, UpstreamHandshake.Psync(id, offset, _asksFailover), outbox);
     }
 
-    private void AnswerSync(long now, string line, List<UpstreamEffect> outbox)
+    private void AnswerSync(long now, string line, List<UpstreamLinkEffect> outbox)
     {
         if (_asksFailover)
         {
@@ -250,13 +250,13 @@ public sealed class UpstreamLink(UpstreamSettings settings)
             _pauses.BeginFullSync();
             if (FullSyncOverwriteRules.Refusal(_position!.Member, new EpochAndOffset(_handshake.MasterEpoch, offset)) is { } refusal)
             {
-                outbox.Add(new UpstreamEffect.LogUpstreamMessage(refusal, IsWarning: true));
+                outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage(refusal, IsWarning: true));
                 Fail(now, "The link to the master is closed, and this node keeps its data", outbox);
                 return;
             }
 
-            outbox.Add(new UpstreamEffect.LogUpstreamMessage($"Full resync from master: {id}:{offset}"));
-            outbox.Add(new UpstreamEffect.BeginSnapshotLoad(id, offset) { MasterEpoch = _handshake.MasterEpoch });
+            outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage($"Full resync from master: {id}:{offset}"));
+            outbox.Add(new UpstreamLinkEffect.BeginSnapshotLoad(id, offset) { MasterEpoch = _handshake.MasterEpoch });
             _appliedOffset = offset;
             _payload = null;
             State = UpstreamState.AwaitsSnapshot;
@@ -284,23 +284,23 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     /// Handles the reply to PSYNC FAILOVER. If an earlier reply was lost, the promoted replica refuses the repeated request because it is already a master, so
     /// that error counts as success. Aborting the failover, as Redis does, would leave two masters.
     /// </summary>
-    private void AnswerFailover(string line, List<UpstreamEffect> outbox)
+    private void AnswerFailover(string line, List<UpstreamLinkEffect> outbox)
     {
         var accepted = line.StartsWith("+FULLRESYNC", StringComparison.Ordinal) || line.StartsWith("+CONTINUE", StringComparison.Ordinal)
             || (_failoverOutcomeUnknown && line.StartsWith("-ERR PSYNC FAILOVER can't be sent to a master", StringComparison.Ordinal));
         _asksFailover = false;
-        outbox.Add(new UpstreamEffect.HandoverAnswered(accepted));
+        outbox.Add(new UpstreamLinkEffect.FailoverTargetReplied(accepted));
     }
 
-    private void Continue(long now, ReplicationId id, List<UpstreamEffect> outbox)
+    private void Continue(long now, ReplicationId id, List<UpstreamLinkEffect> outbox)
     {
-        outbox.Add(new UpstreamEffect.LogUpstreamMessage("Successful partial resynchronization with master."));
-        outbox.Add(new UpstreamEffect.ResumePartialResync(id));
+        outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage("Successful partial resynchronization with master."));
+        outbox.Add(new UpstreamLinkEffect.ResumePartialResync(id));
         _pauses.Continue();
         Stream(now, outbox);
     }
 
-    private void BeginSnapshot(long now, string line, List<UpstreamEffect> outbox)
+    private void BeginSnapshot(long now, string line, List<UpstreamLinkEffect> outbox)
     {
         if (line.StartsWith("$EOF:", StringComparison.Ordinal) && line.Length == 5 + SnapshotEndDetector.MarkLength)
         {
@@ -316,7 +316,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
             return;
         }
 
-        outbox.Add(new UpstreamEffect.LogUpstreamMessage(_payload.Length is { } known
+        outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage(_payload.Length is { } known
             ? $"MASTER <-> REPLICA sync: receiving {known} bytes from master"
             : "MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF"));
         _saidAt = now;
@@ -327,7 +327,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
     }
 
-    private int ReceiveSnapshot(ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
+    private int ReceiveSnapshot(ReadOnlyMemory<byte> bytes, List<UpstreamLinkEffect> outbox)
     {
         var used = _payload!.Take(bytes, outbox);
         if (_payload.IsComplete)
@@ -338,26 +338,26 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         return used;
     }
 
-    private void EndSnapshot(List<UpstreamEffect> outbox)
+    private void EndSnapshot(List<UpstreamLinkEffect> outbox)
     {
         State = UpstreamState.Loading;
-        outbox.Add(UpstreamEffect.FinishSnapshotLoad.Instance);
+        outbox.Add(UpstreamLinkEffect.FinishSnapshotLoad.Instance);
     }
 
-    private void Stream(long now, List<UpstreamEffect> outbox)
+    private void Stream(long now, List<UpstreamLinkEffect> outbox)
     {
         State = UpstreamState.Streaming;
         _ioAt = _streamsSince = now;
         _downSince = null;
         _hasMetUnsupported = false;
         _pauses.BeginStream(Settings);
-        outbox.Add(UpstreamEffect.LinkUp.Instance);
+        outbox.Add(UpstreamLinkEffect.LinkUp.Instance);
 
         // Send REPLCONF ACK at once: after a diskless snapshot transfer, the master sends no commands until it gets one.
         Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
     }
 
-    private void Watch(long now, List<UpstreamEffect> outbox)
+    private void Watch(long now, List<UpstreamLinkEffect> outbox)
     {
         if (State == UpstreamState.Waiting)
         {
@@ -386,22 +386,22 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         }
     }
 
-    private void Connect(long now, List<UpstreamEffect> outbox)
+    private void Connect(long now, List<UpstreamLinkEffect> outbox)
     {
         if (_position is null || now < _attemptAt)
         {
             return;
         }
 
-        outbox.Add(new UpstreamEffect.LogUpstreamMessage($"Connecting to MASTER {Settings.Host}:{Settings.Port}"));
-        outbox.Add(new UpstreamEffect.ConnectToMaster(Settings.Host, Settings.Port));
+        outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage($"Connecting to MASTER {Settings.Host}:{Settings.Port}"));
+        outbox.Add(new UpstreamLinkEffect.ConnectToMaster(Settings.Host, Settings.Port));
         _ioAt = now;
         _handshake = new UpstreamHandshake(Settings);
         _lines.Clear();
         State = UpstreamState.Connecting;
     }
 
-    private void Fail(long now, string reason, List<UpstreamEffect> outbox, bool isEarly = false)
+    private void Fail(long now, string reason, List<UpstreamLinkEffect> outbox, bool isEarly = false)
     {
         Leave(reason, now, outbox);
         _attemptAt = now + (isEarly ? _pauses.NextSoon(Settings) : _pauses.Next(Settings));
@@ -412,11 +412,11 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     /// Closes the replication link after a snapshot that cannot be loaded, and waits minutes before reconnecting, because each attempt makes the master take a
     /// new snapshot.
     /// </summary>
-    private void BackOff(long now, string reason, List<UpstreamEffect> outbox)
+    private void BackOff(long now, string reason, List<UpstreamLinkEffect> outbox)
     {
         if (!_hasMetUnsupported)
         {
-            outbox.Add(new UpstreamEffect.LogUpstreamMessage(
+            outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage(
                 $"The master's data cannot be loaded ({reason}). This node keeps its own data and tries again every few minutes. "
                     + $"Delete such keys on the master, then repeat REPLICAOF to try at once",
                 IsWarning: true));
@@ -428,7 +428,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         Wait(outbox);
     }
 
-    private void Leave(string reason, long now, List<UpstreamEffect> outbox)
+    private void Leave(string reason, long now, List<UpstreamLinkEffect> outbox)
     {
         if (!IsConnected)
         {
@@ -438,34 +438,34 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         _failoverOutcomeUnknown |= _asksFailover && State == UpstreamState.AwaitsSync;
         if (State.IsSyncing())
         {
-            outbox.Add(UpstreamEffect.AbandonSnapshotLoad.Instance);
+            outbox.Add(UpstreamLinkEffect.AbandonSnapshotLoad.Instance);
         }
 
-        outbox.Add(UpstreamEffect.DisconnectFromMaster.Instance);
+        outbox.Add(UpstreamLinkEffect.DisconnectFromMaster.Instance);
         if (State == UpstreamState.Streaming)
         {
             _downSince = now;
             _pauses.EndStream(now - _streamsSince);
-            outbox.Add(new UpstreamEffect.LinkDown(reason));
+            outbox.Add(new UpstreamLinkEffect.LinkDown(reason));
         }
         else
         {
-            outbox.Add(new UpstreamEffect.LogUpstreamMessage(reason));
+            outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage(reason));
         }
     }
 
-    private void Wait(List<UpstreamEffect> outbox)
+    private void Wait(List<UpstreamLinkEffect> outbox)
     {
         State = UpstreamState.Waiting;
         _position = null;
         _payload = null;
-        outbox.Add(UpstreamEffect.RequestReplicationPosition.Instance);
+        outbox.Add(UpstreamLinkEffect.RequestReplicationPosition.Instance);
     }
 
-    private void Send(long now, ReadOnlyMemory<byte> bytes, List<UpstreamEffect> outbox)
+    private void Send(long now, ReadOnlyMemory<byte> bytes, List<UpstreamLinkEffect> outbox)
     {
         _saidAt = now;
-        outbox.Add(new UpstreamEffect.SendBytesToMaster(bytes));
+        outbox.Add(new UpstreamLinkEffect.SendBytesToMaster(bytes));
     }
 
     private static bool TryId(string text, out ReplicationId id) => ReplicationId.TryParse(Encoding.Latin1.GetBytes(text), out id);

@@ -17,7 +17,7 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     /// Supplies the status with which <see cref="StatusInfoResponder"/> answers status requests. If null, those requests are forwarded to a master like any
     /// other INFO.
     /// </summary>
-    public IStatusSource? Status { get; init; }
+    public IClusterStatusSource? Status { get; init; }
 
     internal RouterLimits Limits => limits;
 
@@ -25,7 +25,7 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
 
     internal RouterScriptCache Scripts { get; } = new();
 
-    internal DefinitionChangeQueue Changes { get; } = new();
+    internal IndexDefinitionChangeQueue Changes { get; } = new();
 
     /// <summary>The total buffer memory, in bytes, of those router clients whose buffers are large; see <see cref="Clients.ClientLimits"/>.</summary>
     internal long HeldBytes => Volatile.Read(ref _heldBytes);

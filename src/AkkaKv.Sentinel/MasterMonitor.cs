@@ -54,7 +54,7 @@ public sealed class MasterMonitor
         MasterSettings settings,
         SentinelTimings timings,
         DeclaredVoters? voters,
-        MasterState? restored,
+        PersistedMasterState? restored,
         long now,
         ulong seed)
     {
@@ -221,7 +221,7 @@ public sealed class MasterMonitor
             case PeerMessageArrived { Message: SentinelHello hello }:
                 _peers.OnHello(hello);
                 break;
-            case PeerMessageArrived { Message: CandidacyNotice notice }:
+            case PeerMessageArrived { Message: ElectionCandidacyAnnouncement notice }:
                 _peers.OnNotice(notice);
                 break;
             case PeerMessageArrived { Message: VoteRequest request }:
@@ -277,7 +277,7 @@ public sealed class MasterMonitor
             case InfoRefreshRequested:
                 _reports.Refresh();
                 break;
-            case ResetRequested:
+            case SentinelResetRequested:
                 Reset();
                 break;
             case ReplicaRemoved dismissed:
@@ -319,7 +319,7 @@ public sealed class MasterMonitor
             case ConfiguredMasterCredentials login:
                 State.Settings = login.ApplyTo(State.Settings);
                 break;
-            case TimingsChanged changed:
+            case SentinelTimingsChanged changed:
                 State.Timings = changed.Timings;
                 break;
             case SentinelIdentityChanged changed:
@@ -572,7 +572,7 @@ public sealed class MasterMonitor
         NextDeadline = long.MaxValue;
     }
 
-    private void Restore(MasterState restored)
+    private void Restore(PersistedMasterState restored)
     {
         State.SettingsAreRunTime = restored.RunTimeSettings is not null;
         State.CurrentEpoch = restored.CurrentEpoch;

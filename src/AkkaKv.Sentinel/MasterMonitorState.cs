@@ -233,7 +233,7 @@ internal sealed class MasterMonitorState
     }
 
     /// <summary>The state to persist. After a promotion it names the promoted replica as master, in case this process crashes.</summary>
-    public MasterState Snapshot() => new(
+    public PersistedMasterState Snapshot() => new(
         Settings.Name,
         CurrentAddress,
         ConfigEpoch,

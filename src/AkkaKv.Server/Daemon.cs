@@ -28,7 +28,7 @@ internal static partial class Daemon
     /// <param name="directory">This process's original working directory, from which relative paths are resolved.</param>
     public static int Start(IEnumerable<string> arguments, byte[] input, string directory)
     {
-        ProcessStartInfo info = OwnExecutable.StartInfo(arguments);
+        ProcessStartInfo info = SelfLaunchCommandBuilder.StartInfo(arguments);
         info.WorkingDirectory = directory;
         info.Environment[Variable] = "1";
         // Redirect all streams. Otherwise .NET would keep copies of our terminal or pipes open in the daemon, and block a caller that waits for them to close.

@@ -8,7 +8,7 @@ internal static class ThreadPoolWarmUp
 {
     /// <summary>
     /// How many thread pool threads to start beyond the processor count. The pool needs extra threads when it probes for higher throughput, and when it takes
-    /// over work for which <see cref="Platform.SystemWorkers.RunLong"/> could not start a thread.
+    /// over work for which <see cref="Platform.SystemBackgroundWorkRunner.RunLong"/> could not start a thread.
     /// </summary>
     private const int Spare = 6;
 

@@ -73,7 +73,7 @@ public sealed record DeclaredShard(string Name, IReadOnlyList<HostPort> Nodes)
 
     internal static void CheckVoters(NodeSettings settings, SettingsReader reader)
     {
-        if (settings.Sentinel.Voters.Any(DeclaredSentinelState.IsId))
+        if (settings.Sentinel.Voters.Any(ConfigFileSentinelState.IsId))
         {
             reader.Report(At, "expected nothing, because a Redis Sentinel is among akkakv.sentinel.voters, which does not support shards");
         }

@@ -17,6 +17,6 @@ public static class FormerSettingPaths
     /// </summary>
     internal static ConfigRewriteEntry Resolve(ConfigRewriteEntry setting) => Moved.TryGetValue(setting.Path, out var path)
         ? new ConfigRewriteEntry(
-            path, setting.Text, setting.InsteadOf == RewrittenSettings.FingerprintOf(null) ? RewrittenSettings.FingerprintOf("") : setting.InsteadOf)
+            path, setting.Text, setting.InsteadOf == ConfigRewriteFile.FingerprintOf(null) ? ConfigRewriteFile.FingerprintOf("") : setting.InsteadOf)
         : setting;
 }

@@ -66,10 +66,10 @@ public sealed record NodeSettings
     public AutoShardSettings? AutoShards { get; init; }
 
     /// <summary>The node's membership record, if the cluster uses <see cref="AutoShards"/> and was created manually by an operator; otherwise null.</summary>
-    public ClusterMembership? Membership { get; init; }
+    public ManualClusterMembership? Membership { get; init; }
 
     /// <summary>The node's pending cluster membership while it waits for an operator to add it to a cluster; otherwise null.</summary>
-    public PendingClusterMembership? AwaitedCluster { get; init; }
+    public PendingManualClusterMembership? AwaitedCluster { get; init; }
 
     /// <summary>Whether the keys are divided among several masters.</summary>
     public bool HasShards => Shards.Count > 0 || AutoShards is not null || AwaitedCluster is not null;
@@ -107,7 +107,7 @@ public sealed record NodeSettings
     /// <summary>The values of Redis parameters that have no effect in AkkaKv. They are kept only so that CONFIG GET can show them.</summary>
     public IReadOnlyList<(string Name, string Value)> Shown { get; init; } = [];
 
-    /// <summary>The fingerprint (<see cref="RewrittenSettings.FingerprintOf"/>) of each value that the configuration itself declares, by path.</summary>
+    /// <summary>The fingerprint (<see cref="ConfigRewriteFile.FingerprintOf"/>) of each value that the configuration itself declares, by path.</summary>
     public IReadOnlyDictionary<string, string> Declared { get; init; } = new Dictionary<string, string>();
 
     /// <summary>The users that the configuration itself declares, without those saved by CONFIG REWRITE.</summary>
@@ -123,7 +123,7 @@ public sealed record NodeSettings
     public SecretFile? SecretFileOf(string? path) => SecretFiles.FirstOrDefault(file => file.Setting == path);
 
     /// <summary>The fingerprint of a setting's value as the configuration declares it, ignoring what CONFIG REWRITE has saved.</summary>
-    public string FingerprintOfDeclared(string path) => Declared.GetValueOrDefault(path, RewrittenSettings.FingerprintOf(null));
+    public string FingerprintOfDeclared(string path) => Declared.GetValueOrDefault(path, ConfigRewriteFile.FingerprintOf(null));
 
     /// <summary>Returns the paths of all settings that the configuration declares within the given section.</summary>
     public IEnumerable<string> DeclaredPaths(string section) => Declared.Keys.Where(path => path.StartsWith(section + ".", StringComparison.Ordinal));
@@ -156,7 +156,7 @@ public sealed record NodeSettings
     }
 
     /// <summary>Returns a copy of the node settings for a data node that waits to be added to a cluster.</summary>
-    public NodeSettings Awaiting(PendingClusterMembership cluster) => WithoutData() with { AwaitedCluster = cluster };
+    public NodeSettings Awaiting(PendingManualClusterMembership cluster) => WithoutData() with { AwaitedCluster = cluster };
 
     /// <summary>
     /// Returns a copy of the node settings for a node without a shard, which has no data to persist and gets no write lease from the sentinels.

@@ -149,7 +149,7 @@ public sealed record SentinelSettings
     private static string ReadId(SettingsReader reader, string path)
     {
         var id = reader.Text(path);
-        if (id.Length > 0 && !DeclaredSentinelState.IsId(id))
+        if (id.Length > 0 && !ConfigFileSentinelState.IsId(id))
         {
             reader.Report(path, $"expected 40 hexadecimal digits, or nothing, found '{id}'");
         }
@@ -203,7 +203,7 @@ public sealed record WatchedMasterSettings
     public required IReadOnlyList<string> RenameCommands { get; init; }
 
     /// <summary>The sentinels, replicas and epochs known for this master at the very first start.</summary>
-    public DeclaredSentinelState Known { get; init; } = DeclaredSentinelState.None;
+    public ConfigFileSentinelState Known { get; init; } = ConfigFileSentinelState.None;
 
     /// <summary>User for the watched instances; empty: the default user.</summary>
     public required string User { get; init; }
@@ -231,7 +231,7 @@ public sealed record WatchedMasterSettings
             NotificationScript = Script(reader, $"{at}.notification-script", Default("notification-script")),
             ClientReconfigScript = Script(reader, $"{at}.client-reconfig-script", Default("client-reconfig-script")),
             RenameCommands = Renamed(reader, $"{at}.rename-commands", Default("rename-commands")),
-            Known = DeclaredSentinelState.Read(reader, at, defaults),
+            Known = ConfigFileSentinelState.Read(reader, at, defaults),
             User = reader.Text($"{at}.user", Default("user")),
             Password = defaults is null
                 ? reader.Secrets.Read($"{at}.password")

@@ -34,9 +34,9 @@ public sealed record BootstrappedCluster(
     /// <summary>Builds the cluster from its masters and replicas, and picks the voters.</summary>
     /// <param name="shards">The masters in the order of their slots, with their replicas.</param>
     /// <param name="secret">The cluster's secret.</param>
-    public static BootstrappedCluster Of(IReadOnlyList<(BootstrapNode Master, List<BootstrapNode> Replicas)> shards, string secret)
+    public static BootstrappedCluster Of(IReadOnlyList<(NodeBootstrapState Master, List<NodeBootstrapState> Replicas)> shards, string secret)
     {
-        List<BootstrapNode> nodes = [.. shards.Select(shard => shard.Master), .. shards.SelectMany(shard => shard.Replicas)];
+        List<NodeBootstrapState> nodes = [.. shards.Select(shard => shard.Master), .. shards.SelectMany(shard => shard.Replicas)];
 
         // Use an odd number of voters: one more voter would also need one more vote for a majority.
         var voters = Math.Min(VotersMax, nodes.Count - (nodes.Count % 2 == 0 ? 1 : 0));

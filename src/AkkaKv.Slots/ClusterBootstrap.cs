@@ -28,7 +28,7 @@ public sealed class ClusterBootstrap
 
     private const long NewsMs = 1_000;
 
-    private readonly SortedDictionary<string, BootstrapNode> _nodes = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, NodeBootstrapState> _nodes = new(StringComparer.Ordinal);
     private readonly HashSet<ShardNode> _toMeet = [];
 
     /// <summary>The gossip lines that were already parsed, kept because most gossip repeats known state.</summary>
@@ -42,10 +42,10 @@ public sealed class ClusterBootstrap
     /// <param name="self">This node's address, as far as it knows it.</param>
     /// <param name="busPort">The cluster port, on which this node will talk to the other nodes.</param>
     /// <param name="now">The current time in Unix milliseconds.</param>
-    public ClusterBootstrap(ShardNode self, int busPort, long now) => SetOwn(new BootstrapNode(self, busPort, now, [], ""), now);
+    public ClusterBootstrap(ShardNode self, int busPort, long now) => SetOwn(new NodeBootstrapState(self, busPort, now, [], ""), now);
 
     /// <summary>This node's own bootstrap state: its address, slots and master.</summary>
-    public BootstrapNode Own { get; private set; }
+    public NodeBootstrapState Own { get; private set; }
 
     /// <summary>The cluster that this node is about to join, because a node that it has met belongs to it; null if there is none yet.</summary>
     public BootstrappedCluster? Joined { get; private set; }
@@ -57,7 +57,7 @@ public sealed class ClusterBootstrap
     public bool IsAlone => _nodes.Count == 1 && _toMeet.Count == 0;
 
     /// <summary>All known nodes, including this one.</summary>
-    public IReadOnlyCollection<BootstrapNode> Nodes => _nodes.Values;
+    public IReadOnlyCollection<NodeBootstrapState> Nodes => _nodes.Values;
 
     /// <summary>The nodes to gossip with now: the new nodes that have yet to be contacted, plus the next few known nodes in round-robin order.</summary>
     public IReadOnlyList<ShardNode> NextPeers(long now)
@@ -155,7 +155,7 @@ public sealed class ClusterBootstrap
     {
         var isNews = false;
         var lines = text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Where(line => !_read.Contains(line)).ToList();
-        var heard = lines.ConvertAll(BootstrapNode.Parse);
+        var heard = lines.ConvertAll(NodeBootstrapState.Parse);
         _read.UnionWith(lines);
         if (from is not null)
         {
@@ -250,14 +250,14 @@ public sealed class ClusterBootstrap
     /// Whether every hash slot has exactly one master. Counting the slots would not be enough, because two nodes may have been assigned the same slots before
     /// they learned of each other.
     /// </summary>
-    private static bool HasEachSlotOneMaster(List<BootstrapNode> masters) =>
+    private static bool HasEachSlotOneMaster(List<NodeBootstrapState> masters) =>
         masters.SelectMany(Slots).Order().SequenceEqual(Enumerable.Range(0, KeySlot.Count));
 
     private static IReadOnlyList<SlotSpan> Spans(IEnumerable<int> slots) => [.. Join(slots).Select(range => new SlotSpan(range, 1))];
 
-    private static bool Has(BootstrapNode node, int slot) => node.Slots.Any(range => slot >= range.First && slot <= range.Last);
+    private static bool Has(NodeBootstrapState node, int slot) => node.Slots.Any(range => slot >= range.First && slot <= range.Last);
 
-    private static IEnumerable<int> Slots(BootstrapNode node) => node.Slots.SelectMany(range => Enumerable.Range(range.First, range.Count));
+    private static IEnumerable<int> Slots(NodeBootstrapState node) => node.Slots.SelectMany(range => Enumerable.Range(range.First, range.Count));
 
     private static List<SlotRange> Join(IEnumerable<int> slots)
     {
@@ -278,14 +278,14 @@ public sealed class ClusterBootstrap
     }
 
     /// <summary>The masters, ordered by their first hash slot. Masters without slots come last.</summary>
-    private IEnumerable<BootstrapNode> Masters() =>
+    private IEnumerable<NodeBootstrapState> Masters() =>
         _nodes.Values.Where(node => node.MasterId.Length == 0 || !_nodes.ContainsKey(node.MasterId))
             .OrderBy(node => node.Slots.Count == 0 ? KeySlot.Count : node.Slots[0].First);
 
-    private List<BootstrapNode> Replicas(BootstrapNode master) => [.. _nodes.Values.Where(node => node.MasterId == master.Node.Id)];
+    private List<NodeBootstrapState> Replicas(NodeBootstrapState master) => [.. _nodes.Values.Where(node => node.MasterId == master.Node.Id)];
 
     [MemberNotNull(nameof(Own))]
-    private void SetOwn(BootstrapNode own, long now)
+    private void SetOwn(NodeBootstrapState own, long now)
     {
         Own = own with { Stamp = Math.Max(own.Stamp + 1, now) };
         _nodes[Own.Node.Id] = Own;

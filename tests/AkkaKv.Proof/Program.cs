@@ -7,11 +7,11 @@ using AkkaKv.Proof.Soak.Scaling;
 var root = new RootCommand(
     "Proof that anyone can rerun: real processes under faults, with histories that are checked; fuzzing of everything that parses bytes from outside.");
 root.Add(SoakCommand.Create());
-root.Add(ScalingCommand.Create());
+root.Add(ScalingSoakCommand.Create());
 root.Add(FuzzCommand.Create());
 root.Add(MutantsCommand.Create());
 root.Add(FuzzCommand.CreateOne());
 var parsed = root.Parse(args);
 // On a stop signal, soak and scaling runs need time to end their processes, unmount their disks and report. The other commands exit at once.
-TimeSpan? patience = parsed.CommandResult.Command.Name is SoakCommand.Name or ScalingCommand.Name ? TimeSpan.FromMinutes(5) : null;
+TimeSpan? patience = parsed.CommandResult.Command.Name is SoakCommand.Name or ScalingSoakCommand.Name ? TimeSpan.FromMinutes(5) : null;
 return await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = patience });

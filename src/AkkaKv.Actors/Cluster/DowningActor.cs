@@ -15,7 +15,7 @@ namespace AkkaKv.Actors.Cluster;
 /// If a node receives gossip from a member that is marked unreachable, that member is alive and some link to it works. Akka does not always pass this proof of
 /// life to a leader without its own link to the member, so every node that has the proof reports it to the leaders.
 /// </remarks>
-internal sealed class DowningActor : HandlerActor
+internal sealed class DowningActor : LightweightReceiveActor
 {
     private const long CheckIntervalMs = 500;
 

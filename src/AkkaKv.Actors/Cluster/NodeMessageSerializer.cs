@@ -59,11 +59,11 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         ShardLayoutUpdate => ShardsManifest,
         MessagePublished => PublishedManifest,
         DataNodeStatus => StatusManifest,
-        KeyspaceBusyNotice => AtWorkManifest,
+        BusyNodeHeartbeat => AtWorkManifest,
         MasterChanged => MasterManifest,
         SentinelViewRequest => ViewAskedManifest,
-        SentinelView => ViewManifest,
-        HandoverNotice => LeavesManifest,
+        SentinelViewResponse => ViewManifest,
+        UpcomingHandoverAnnouncement => LeavesManifest,
         MembershipRequest => MembershipAskedManifest,
         NotInThisClusterReply => OtherClusterManifest,
         ReachableMembersReport => MembersReachedManifest,
@@ -72,8 +72,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         RebalanceRequest => ShareManifest,
         ShardAssignmentNotice => ShardAssignmentManifest,
         QuorumNodesUpdate => QuorumNodesManifest,
-        LeavePermissionRequest => LeaveAskedManifest,
-        LeavePermissionResponse => LeaveAnsweredManifest,
+        ShutdownPermissionRequest => LeaveAskedManifest,
+        ShutdownPermissionResponse => LeaveAnsweredManifest,
         ClusterSettingsReply => SettingsManifest,
         SlotMapRequest => MapAskedManifest,
         SlotMapResponse => MapRecalledManifest,
@@ -148,7 +148,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 }
 
                 break;
-            case KeyspaceBusyNotice m:
+            case BusyNodeHeartbeat m:
                 writer.Write(m.Host);
                 writer.Write(m.Port);
                 writer.Write(m.RunId);
@@ -165,10 +165,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 break;
             case SlotMapRequest:
                 break;
-            case SentinelView m:
+            case SentinelViewResponse m:
                 WriteCompressed(writer, Encoding.UTF8.GetBytes(m.Json));
                 break;
-            case HandoverNotice m:
+            case UpcomingHandoverAnnouncement m:
                 writer.Write(m.MasterName);
                 break;
             case MembershipRequest m:
@@ -232,13 +232,13 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 writer.Write(m.ShardName);
                 writer.Write(m.Nodes);
                 break;
-            case LeavePermissionRequest m:
+            case ShutdownPermissionRequest m:
                 writer.Write(m.Host);
                 writer.Write(m.Port);
                 writer.Write(m.ShardName);
                 writer.Write(m.WaitedMs);
                 break;
-            case LeavePermissionResponse m:
+            case ShutdownPermissionResponse m:
                 writer.Write((byte)m.Verdict);
                 break;
             default:
@@ -286,13 +286,13 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 NodeTimeoutMs = HasMore(reader) ? reader.ReadInt64() : 0,
                 Zone = HasMore(reader) ? reader.ReadString() : null,
             },
-            AtWorkManifest => new KeyspaceBusyNotice(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
+            AtWorkManifest => new BusyNodeHeartbeat(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
             MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(),
                 reader.ReadInt64())
             { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
             ViewAskedManifest => new SentinelViewRequest { OutlookVersion = HasMore(reader) ? reader.ReadInt32() : 0 },
-            ViewManifest => new SentinelView(Encoding.UTF8.GetString(ReadCompressed(reader))),
-            LeavesManifest => new HandoverNotice(reader.ReadString()),
+            ViewManifest => new SentinelViewResponse(Encoding.UTF8.GetString(ReadCompressed(reader))),
+            LeavesManifest => new UpcomingHandoverAnnouncement(reader.ReadString()),
             MembershipAskedManifest => new MembershipRequest(reader.ReadInt32()) { IsStranger = HasMore(reader) && reader.ReadBoolean() },
             OtherClusterManifest => ReadOtherCluster(reader),
             MembersReachedManifest => ReadMembersReached(reader),
@@ -306,8 +306,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             ShardAssignmentManifest =>
                 new ShardAssignmentNotice(reader.ReadString(), ReadNodes(reader)) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
             QuorumNodesManifest => new QuorumNodesUpdate(reader.ReadString(), reader.ReadString()),
-            LeaveAskedManifest => new LeavePermissionRequest(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
-            LeaveAnsweredManifest => new LeavePermissionResponse((NodeStopDecision)reader.ReadByte()),
+            LeaveAskedManifest => new ShutdownPermissionRequest(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
+            LeaveAnsweredManifest => new ShutdownPermissionResponse((NodeStopDecision)reader.ReadByte()),
             _ => throw new ArgumentException($"Unknown node message '{manifest}'.", nameof(manifest)),
         };
     }

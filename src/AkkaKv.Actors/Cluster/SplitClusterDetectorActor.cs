@@ -18,7 +18,7 @@ namespace AkkaKv.Actors.Cluster;
 /// If the <see cref="RejoinPolicy"/> decides that this node must rejoin, the node marks itself as Down in the Akka cluster, and
 /// <see cref="LifeCycle.RejoinLoop"/> joins the cluster again.
 /// </remarks>
-internal sealed class SplitClusterDetectorActor : HandlerActor, IWithTimers
+internal sealed class SplitClusterDetectorActor : LightweightReceiveActor, IWithTimers
 {
     /// <summary>
     /// How many answers this node accepts from a node of a second, split-off cluster before it logs an error. The answering node should have joined this

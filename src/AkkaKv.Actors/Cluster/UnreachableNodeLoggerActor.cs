@@ -12,7 +12,7 @@ namespace AkkaKv.Actors.Cluster;
 /// Logs why another node cannot be reached, once per reason rather than per attempt: a node that is down is retried several times a second. A refused handshake
 /// is logged again every minute, because it persists until an operator fixes it.
 /// </summary>
-internal sealed class UnreachableNodeLoggerActor : HandlerActor
+internal sealed class UnreachableNodeLoggerActor : LightweightReceiveActor
 {
     private readonly ILoggingAdapter _log = Context.GetActorLog();
     private readonly Dictionary<Address, (string Reason, long At)> _reported = [];

@@ -57,7 +57,7 @@ public sealed class AkkaActorSystemFactory(Config akka, ILoggerFactory loggers) 
             local.ActorOf(FullSyncWarmUp.Props(settings.StateDirectory), "rehearsal");
         }
 
-        SystemWorkers.Instance.Run(() => FailoverWarmUp.Run(settings));
+        SystemBackgroundWorkRunner.Instance.Run(() => FailoverWarmUp.Run(settings));
     }
 
     /// <inheritdoc/>

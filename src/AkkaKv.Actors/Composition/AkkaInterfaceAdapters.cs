@@ -11,7 +11,7 @@ internal static class AkkaInterfaceAdapters
 {
     /// <summary>The clock, disk and network of an actor system: the machine given to <see cref="RunOn"/>, or else the real machine.</summary>
     public static MachineServices GetMachine(this ActorSystem system) =>
-        system.TryGetExtension<MachineExtension>(out var extension) ? extension.Machine : MachineServices.Real;
+        system.TryGetExtension<MachineServicesExtension>(out var extension) ? extension.Machine : MachineServices.Real;
 
     /// <inheritdoc cref="GetMachine(ActorSystem)"/>
     public static MachineServices GetMachine(this IActorContext context) => context.System.GetMachine();
@@ -19,7 +19,7 @@ internal static class AkkaInterfaceAdapters
     /// <summary>
     /// Gives a new actor system its machine services, such as the clock and the disk. Call it before starting any AkkaKv actor in the system.
     /// </summary>
-    public static void RunOn(this ActorSystem system, MachineServices machine) => system.RegisterExtension(new MachineExtensionId(machine));
+    public static void RunOn(this ActorSystem system, MachineServices machine) => system.RegisterExtension(new MachineServicesExtensionId(machine));
 
     /// <summary>Wraps an actor as a mailbox that forwards all messages to the actor.</summary>
     /// <param name="actor">The actor that receives the mailbox's messages.</param>
@@ -29,11 +29,11 @@ internal static class AkkaInterfaceAdapters
     /// <summary>Wraps an Akka log for code that does not depend on Akka.</summary>
     public static ILog AsLog(this ILoggingAdapter log) => new AkkaLogAdapter(log);
 
-    private sealed record MachineExtension(MachineServices Machine) : IExtension;
+    private sealed record MachineServicesExtension(MachineServices Machine) : IExtension;
 
-    private sealed class MachineExtensionId(MachineServices machine) : ExtensionIdProvider<MachineExtension>
+    private sealed class MachineServicesExtensionId(MachineServices machine) : ExtensionIdProvider<MachineServicesExtension>
     {
-        public override MachineExtension CreateExtension(ExtendedActorSystem system) => new(machine);
+        public override MachineServicesExtension CreateExtension(ExtendedActorSystem system) => new(machine);
     }
 
     private sealed class ActorMailbox(ICanTell actor, IActorRef? sender) : IMailbox

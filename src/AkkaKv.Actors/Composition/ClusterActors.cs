@@ -178,7 +178,7 @@ internal sealed class ClusterActors : IClusterActorSystem
             NodeActor.Props(_context.Machine, Announcement(Settings) with { Zone = Settings.Zone }, keyspace, _sentinel, router, Settings, _memory), "node");
         if (Settings.Has(RoleSet.Data))
         {
-            system.ActorOf(BusyNoticeActor.Props(Settings, keyspace), "pulse");
+            system.ActorOf(BusyNodeHeartbeatActor.Props(Settings, keyspace), "pulse");
         }
     }
 

@@ -8,7 +8,7 @@ using LogLevel = Microsoft.Extensions.Logging.LogLevel;
 namespace AkkaKv.Actors.Composition;
 
 /// <summary>Carries the actor system's log events to the process's log.</summary>
-internal sealed class LogForwarder : HandlerActor
+internal sealed class LogForwarder : LightweightReceiveActor
 {
     /// <summary>Creates the log forwarding actor. The caller must subscribe the actor to the log events.</summary>
     public LogForwarder(ILoggerFactory loggers) => Receive<LogEvent>(e => Forward(loggers, e));

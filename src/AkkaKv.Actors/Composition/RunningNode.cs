@@ -29,7 +29,7 @@ public sealed class RunningNode : INodeControl
     public NodeSettings Settings { get; }
 
     /// <summary>The node's life-cycle state.</summary>
-    public NodeState State => _life.State;
+    public NodeLifeCycleState State => _life.State;
 
     /// <summary>
     /// The address at which the node listens for clients, with the actual port if the operating system chose it. A node with several roles reports the address
@@ -54,7 +54,7 @@ public sealed class RunningNode : INodeControl
 
     void INodeControl.Reassign(ShardAssignmentChange change) => _queue.Post(() => _life.Reassign(change));
 
-    void INodeControl.Join(ClusterMembership membership) => _queue.Post(() => _life.Join(membership));
+    void INodeControl.Join(ManualClusterMembership membership) => _queue.Post(() => _life.Join(membership));
 
     void INodeControl.OnActorsEnded() => _queue.Post(_life.OnActorsEnded);
 

@@ -22,7 +22,7 @@ namespace AkkaKv.Actors.DataNode;
 internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
 {
     private readonly Action _shutdown;
-    private readonly Action<ClusterMembership> _joined;
+    private readonly Action<ManualClusterMembership> _joined;
     private readonly DataNodeCore _node;
 
     /// <summary>Creates the keyspace actor with an empty keyspace.</summary>
@@ -31,7 +31,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
     /// <param name="setup">The objects shared with the node's other actors.</param>
     /// <param name="shutdown">Stops the node; called for the SHUTDOWN command.</param>
     /// <param name="joined">Restarts the node as a member of a cluster that an operator has assembled with commands.</param>
-    public KeyspaceActor(NodeSettings settings, TrafficCounters traffic, DataNodeSetup setup, Action shutdown, Action<ClusterMembership> joined)
+    public KeyspaceActor(NodeSettings settings, TrafficCounters traffic, DataNodeSharedServices setup, Action shutdown, Action<ManualClusterMembership> joined)
     {
         (_shutdown, _joined) = (shutdown, joined);
         _node = new DataNodeCore(
@@ -56,13 +56,13 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
     IMailbox IDataNodeHost.Sender => Sender.AsMailbox(Self);
 
     /// <summary>
-    /// The Akka props that create the keyspace actor, for use with the inline dispatcher. See the constructor and <see cref="DataNodeSetup"/>.
+    /// The Akka props that create the keyspace actor, for use with the inline dispatcher. See the constructor and <see cref="DataNodeSharedServices"/>.
     /// </summary>
     public static Props Props(
         NodeSettings settings, ServerSettings inForce, TlsContext tls, TrafficCounters traffic, BusyScriptResponder desk, WriteFence? fence, Action shutdown,
-        Action<ClusterMembership> joined)
+        Action<ManualClusterMembership> joined)
     {
-        var setup = new DataNodeSetup(inForce, tls, desk, fence);
+        var setup = new DataNodeSharedServices(inForce, tls, desk, fence);
         return Akka.Actor.Props.Create(() => new KeyspaceActor(settings, traffic, setup, shutdown, joined));
     }
 
@@ -83,7 +83,7 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
 
     void IDataNodeHost.EndNode() => _shutdown();
 
-    void IDataNodeHost.Join(ClusterMembership membership) => _joined(membership);
+    void IDataNodeHost.Join(ManualClusterMembership membership) => _joined(membership);
 
     /// <inheritdoc/>
     protected override void PreStart() => _node.Start();

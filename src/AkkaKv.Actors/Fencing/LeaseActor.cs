@@ -14,7 +14,7 @@ namespace AkkaKv.Actors.Fencing;
 /// <summary>
 /// <c>/user/lease</c>: runs the <see cref="WriteLeaseRenewer"/> apart from the keyspace, so that a long command does not cost a master its lease.
 /// </summary>
-internal sealed class LeaseActor : HandlerActor, IWithTimers
+internal sealed class LeaseActor : LightweightReceiveActor, IWithTimers
 {
     private readonly IActorRef _self = Context.Self;
     private readonly WriteFence _fence;

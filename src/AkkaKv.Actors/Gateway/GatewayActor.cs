@@ -13,7 +13,7 @@ namespace AkkaKv.Actors.Gateway;
 /// <c>/user/gateway</c>: the data node's RESP port and Unix socket. It accepts and counts connections, and closes them when it stops. Requests go from the
 /// socket's thread directly to the keyspace actor.
 /// </summary>
-public sealed class GatewayActor : HandlerActor
+public sealed class GatewayActor : LightweightReceiveActor
 {
     private readonly ClientPorts _ports;
 

@@ -20,7 +20,7 @@ namespace AkkaKv.Actors.Node;
 /// delivered locally and never forwarded.
 /// </summary>
 /// <remarks>No failover waits for the node actor: membership finds the peers, and sentinels then talk to each other and to the data nodes directly.</remarks>
-public sealed class NodeActor : HandlerActor, IWithTimers
+public sealed class NodeActor : LightweightReceiveActor, IWithTimers
 {
     private readonly ILog _log = Context.GetActorLog().AsLog();
     private readonly IMembership _membership = Context.GetMembership();
@@ -78,7 +78,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         Receive<ActorIdentity>(OnProbeAnswered);
         Receive<DataNodeStatus>(OnStatus);
         Receive<MasterChanged>(OnMasterChanged);
-        Receive<HandoverNotice>(OnMasterLeaves);
+        Receive<UpcomingHandoverAnnouncement>(OnMasterLeaves);
         Receive<ShardLayoutUpdate>(OnShards);
         Receive<SlotChangeRequest>(OnSlotChangeAsked);
         Receive<ShardLoadReport>(OnLoad);
@@ -318,7 +318,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         _messenger.TellShard(change.MasterName, change);
     }
 
-    private void OnMasterLeaves(HandoverNotice leaves)
+    private void OnMasterLeaves(UpcomingHandoverAnnouncement leaves)
     {
         _router.Tell(leaves, Sender);
         if (IsFromThisNode)
@@ -336,7 +336,7 @@ public sealed class NodeActor : HandlerActor, IWithTimers
         }
 
         var question = new SentinelViewRequest { OutlookVersion = _hyperion.TryUse() ? SentinelOutlook.Version : 0 };
-        Context.ActorOf(SentinelViewsActor.Props(sentinels, question, Sender));
+        Context.ActorOf(SentinelReportCollectorActor.Props(sentinels, question, Sender));
     }
 
     private void OnViewAsked(SentinelViewRequest question)

@@ -14,7 +14,7 @@ namespace AkkaKv.Actors.Node;
 /// The actor <c>/user/place</c>, which runs a data node's <see cref="ShardAssignment"/> and <see cref="LeavePermissionRequester"/> when the sentinels assign
 /// nodes to shards.
 /// </summary>
-internal sealed class ShardAssignmentActor : HandlerActor, IWithTimers
+internal sealed class ShardAssignmentActor : LightweightReceiveActor, IWithTimers
 {
     private readonly LeavePermissionRequester _departure;
     private IDisposable? _subscription;
@@ -37,8 +37,8 @@ internal sealed class ShardAssignmentActor : HandlerActor, IWithTimers
         Receive<ManualShardAssignment>(assignment.OnChosen);
         Receive<ReleaseAssignmentResult>(assignment.OnReleased);
         Receive<AwaitLeavePermission>(ask => _departure.Begin(ask, Sender.AsMailbox(Self)));
-        Receive<LeavePermissionRequest>(asked => _departure.OnAskedByDataNode(asked, Sender.AsMailbox(Self)));
-        Receive<LeavePermissionResponse>(OnAnswered);
+        Receive<ShutdownPermissionRequest>(asked => _departure.OnAskedByDataNode(asked, Sender.AsMailbox(Self)));
+        Receive<ShutdownPermissionResponse>(OnAnswered);
     }
 
     /// <inheritdoc/>
@@ -58,7 +58,7 @@ internal sealed class ShardAssignmentActor : HandlerActor, IWithTimers
     /// <inheritdoc/>
     protected override void PostStop() => _subscription?.Dispose();
 
-    private void OnAnswered(LeavePermissionResponse answer)
+    private void OnAnswered(ShutdownPermissionResponse answer)
     {
         if (Sender.Path.Name == ActorNames.Assignment)
         {

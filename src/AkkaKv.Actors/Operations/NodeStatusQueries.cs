@@ -22,7 +22,7 @@ public sealed class NodeStatusQueries(RunningNode node)
         var report = await new NodeInspector(actors.Keyspace, actors.Sentinel, actors.Router).InspectAsync().ConfigureAwait(false);
         return report with
         {
-            IsStopping = node.State > NodeState.Serving,
+            IsStopping = node.State > NodeLifeCycleState.Serving,
             HasSecretReloadFailed = actors.Secrets is { HasFailed: true },
             Tls = actors.Certificates?.Describe(),
         };
@@ -45,7 +45,7 @@ public sealed class NodeStatusQueries(RunningNode node)
 
         try
         {
-            var answer = await member.Ask<SentinelViews>(CollectSentinelViews.Instance, ViewTimeout).ConfigureAwait(false);
+            var answer = await member.Ask<CollectedSentinelReports>(CollectSentinelViews.Instance, ViewTimeout).ConfigureAwait(false);
             return answer.Views;
         }
         catch (AskTimeoutException)

@@ -10,7 +10,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Actors.Operations;
 
 /// <summary>Collects the facts for a <see cref="ClusterStatusBuilder"/> on request. Requests at about the same time share one collection round.</summary>
-internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusSource, IExtension
+internal sealed class StatusCollector(RunningNode node, IClock clock) : IClusterStatusSource, IExtension
 {
     /// <summary>
     /// How long a collected cluster status is reused: long enough for a distant client to poll again, and shorter than the status page's refresh interval.
@@ -45,11 +45,11 @@ internal sealed class StatusCollector(RunningNode node, IClock clock) : IStatusS
 
     /// <inheritdoc/>
     public string Describe(bool isRedacted) =>
-        FindRound() is not { IsCompletedSuccessfully: true, Result: var round } ? Section(IStatusSource.Pending) : isRedacted
+        FindRound() is not { IsCompletedSuccessfully: true, Result: var round } ? Section(IClusterStatusSource.Pending) : isRedacted
             ? round.RedactedSection
             : round.Section;
 
-    private static string Section(string value) => $"# Status\r\n{IStatusSource.Section}:{value}\r\n";
+    private static string Section(string value) => $"# Status\r\n{IClusterStatusSource.Section}:{value}\r\n";
 
     private Task<CollectedStatus> FindRound()
     {

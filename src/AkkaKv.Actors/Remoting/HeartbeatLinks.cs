@@ -17,7 +17,8 @@ internal sealed class HeartbeatLinks(ExtendedActorSystem system) : IExtension
     /// Whether a message is sent over the separate heartbeat connection between nodes, which carries the small periodic messages and the failover messages.
     /// </summary>
     public static bool Carries(object message) =>
-        message is PeerMessage or LeaseMessage or DataNodeStatus or NodeAnnouncement or MasterChanged or HandoverNotice or KeyspaceBusyNotice or ShardLoadReport
+        message is PeerMessage or LeaseMessage or DataNodeStatus or NodeAnnouncement or MasterChanged or UpcomingHandoverAnnouncement or BusyNodeHeartbeat
+            or ShardLoadReport
             or MembershipRequest;
 
     /// <summary>The heartbeat link to the node with the given Akka address.</summary>

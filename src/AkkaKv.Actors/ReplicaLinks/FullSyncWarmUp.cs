@@ -19,7 +19,7 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// <c>/user/rehearsal</c>: warms up the code of a full resynchronisation by attaching a dummy replica to a small scratch keyspace on a background thread, then
 /// stops. Otherwise compiling that code would block the keyspace for 40 ms when the first replica attaches.
 /// </summary>
-internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
+internal sealed class FullSyncWarmUp : LightweightReceiveActor, IWithTimers
 {
     /// <summary>
     /// The delay before the full resynchronisation code is warmed up, so that the node's more urgent start-up work goes first. If a replica attaches sooner,
@@ -36,7 +36,7 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
     public FullSyncWarmUp(string directory)
     {
         _directory = directory;
-        Receive<StartWarmUp>(_ => OnBegin());
+        Receive<StartFullSyncWarmUp>(_ => OnBegin());
     }
 
     /// <inheritdoc/>
@@ -50,7 +50,7 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
     public static Props Props(string directory) => Akka.Actor.Props.Create(() => new FullSyncWarmUp(directory));
 
     /// <inheritdoc/>
-    protected override void PreStart() => Timers.StartSingleTimer(nameof(StartWarmUp), StartWarmUp.Instance, Delay);
+    protected override void PreStart() => Timers.StartSingleTimer(nameof(StartFullSyncWarmUp), StartFullSyncWarmUp.Instance, Delay);
 
     /// <inheritdoc/>
     protected override void PostStop()
@@ -109,8 +109,8 @@ internal sealed class FullSyncWarmUp : HandlerActor, IWithTimers
         }
     }
 
-    private sealed class StartWarmUp
+    private sealed class StartFullSyncWarmUp
     {
-        public static readonly StartWarmUp Instance = new();
+        public static readonly StartFullSyncWarmUp Instance = new();
     }
 }

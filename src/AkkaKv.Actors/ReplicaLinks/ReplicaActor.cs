@@ -10,7 +10,7 @@ internal sealed class ReplicaActor : ReplicationLinkActor
     public ReplicaActor(Func<IReplicationLinkActor, ReplicationStreamSender> createCore)
     {
         _feeder = createCore(this);
-        Receive<ReplicaMessage>(_feeder.Handle);
+        Receive<ReplicaActorMessage>(_feeder.Handle);
     }
 
     /// <inheritdoc/>

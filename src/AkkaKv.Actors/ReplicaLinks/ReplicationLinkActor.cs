@@ -8,7 +8,7 @@ using AkkaKv.Node.ReplicaLinks;
 namespace AkkaKv.Actors.ReplicaLinks;
 
 /// <summary>The base actor for a replication link. It gives the link's logic a mailbox, a log and a timer.</summary>
-internal abstract class ReplicationLinkActor : HandlerActor, IWithTimers, IReplicationLinkActor
+internal abstract class ReplicationLinkActor : LightweightReceiveActor, IWithTimers, IReplicationLinkActor
 {
     private const string TimerKey = "tick";
 

@@ -18,7 +18,7 @@ namespace AkkaKv.Actors.Router;
 /// <c>/user/router</c>: offers one stable port to clients that do not support Sentinel. It forwards each client to the master that the sentinels name, and
 /// moves the clients to the new master after a failover.
 /// </summary>
-public sealed class RouterActor : HandlerActor, IWithTimers
+public sealed class RouterActor : LightweightReceiveActor, IWithTimers
 {
     private readonly RouterCore _router;
     private readonly string _masterName;
@@ -36,7 +36,7 @@ public sealed class RouterActor : HandlerActor, IWithTimers
         Receive<MasterChanged>(_router.OnMasterChanged);
         Receive<ClusterView>(_router.OnShards);
         Receive<MasterAddressComparisonResult>(_router.OnHostsCompared);
-        Receive<HandoverNotice>(_router.OnMasterLeaves);
+        Receive<UpcomingHandoverAnnouncement>(_router.OnMasterLeaves);
         Receive<OnDemandTimer>(OnTick);
         Receive<StartOnDemandTimer>(wanted => Timers.StartPeriodicTimer(wanted.Ticker, wanted.Ticker, wanted.Ticker.Interval));
         Receive<OpenPortsRequest>(_ => OnListen());

@@ -10,7 +10,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Actors.Router;
 
 /// <summary>Keeps a router connected to one sentinel, and forwards the master that the sentinel names as <see cref="MasterChanged"/>.</summary>
-public sealed class SentinelLinkActor : HandlerActor, IWithTimers
+public sealed class SentinelLinkActor : LightweightReceiveActor, IWithTimers
 {
     private readonly SentinelLink _link;
 
@@ -22,7 +22,7 @@ public sealed class SentinelLinkActor : HandlerActor, IWithTimers
     {
         _link = new SentinelLink(sentinel, masterName, tls, Context.GetMachine().Network, Self.AsMailbox(), Context.GetActorLog().AsLog());
         Receive<MasterChanged>(change => Context.Parent.Tell(change));
-        Receive<SentinelReached>(_ => Timers.StartPeriodicTimer(nameof(PollMasterAddress), new PollMasterAddress(), SentinelLink.PollInterval));
+        Receive<SentinelConnectionEstablished>(_ => Timers.StartPeriodicTimer(nameof(PollMasterAddress), new PollMasterAddress(), SentinelLink.PollInterval));
         Receive<PollMasterAddress>(_ => _link.Poll());
         Receive<SentinelLost>(OnLost);
         Receive<ReconnectToSentinel>(_ => _link.Connect());

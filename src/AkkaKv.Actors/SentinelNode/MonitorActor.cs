@@ -10,7 +10,7 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Actors.SentinelNode;
 
 /// <summary><c>/user/sentinel/NAME</c>: runs the <see cref="MasterMonitor"/> of one master through a <see cref="MasterMonitorDriver"/>.</summary>
-internal sealed class MonitorActor : HandlerActor, IWithTimers
+internal sealed class MonitorActor : LightweightReceiveActor, IWithTimers
 {
     private readonly MasterMonitorConnections _links;
     private readonly MasterMonitorDriver _driver;
@@ -31,7 +31,7 @@ internal sealed class MonitorActor : HandlerActor, IWithTimers
         Receive<MonitorConnectResult>(ended => Array.ForEach(_links.OnConnectEnded(ended), _driver.Step));
         Receive<StatePersisted>(_driver.OnPersisted);
         Receive<StateNotPersisted>(_driver.OnNotPersisted);
-        Receive<ExecuteCommand>(_driver.OnCommand);
+        Receive<ExecuteSentinelCommand>(_driver.OnCommand);
         Receive<DescribeMaster>(question =>
         {
             if (question == DescribeMaster.Refreshed)

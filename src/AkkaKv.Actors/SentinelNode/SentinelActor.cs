@@ -21,7 +21,7 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <summary>
 /// <c>/user/sentinel</c>: builds a sentinel from its parts, and delivers to them the messages of other nodes, of its monitors and of its clients.
 /// </summary>
-public sealed class SentinelActor : HandlerActor, IWithTimers
+public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
 {
     /// <summary>Redis's exit code for a crash asked for by SENTINEL SIMULATE-FAILURE.</summary>
     private const int SimulatedCrashExitCode = 99;
@@ -40,7 +40,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
     private readonly SentinelPort _port;
     private readonly SentinelViewBuilder _description;
     private readonly SentinelPasswordFiles _passwordFiles;
-    private OtherClusterNodes _foreign = OtherClusterNodes.None;
+    private NodesOfOtherClusters _foreign = NodesOfOtherClusters.None;
 
     /// <summary>Creates a sentinel that opens its port and starts monitoring when it receives <see cref="OpenPortsRequest"/>.</summary>
     /// <exception cref="FormatException">The sentinel's state file is damaged.</exception>
@@ -150,8 +150,8 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         Receive<DataNodeStatus>(reports.OnStatus);
         Receive<ShardLayoutUpdate>(reports.OnShardsRecalled);
         Receive<ShardLoadReport>(reports.OnLoad);
-        Receive<KeyspaceBusyNotice>(reports.OnBusy);
-        Receive<LeavePermissionRequest>(OnLeaveAsked);
+        Receive<BusyNodeHeartbeat>(reports.OnBusy);
+        Receive<ShutdownPermissionRequest>(OnLeaveAsked);
         Receive<SlotMessage>(message => _shards?.Step(message));
         Receive<SlotMapResponse>(recalled => _shards?.Hear(recalled));
         Receive<SlotChangeRequest>(asked => _shards?.Hear(asked));
@@ -231,7 +231,7 @@ public sealed class SentinelActor : HandlerActor, IWithTimers
         _masters.Find(message.MasterName)?.Post(message);
     }
 
-    private void OnLeaveAsked(LeavePermissionRequest asked)
+    private void OnLeaveAsked(ShutdownPermissionRequest asked)
     {
         if (_shards?.Hear(asked) is { } answer)
         {

@@ -32,7 +32,7 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
     {
         SentinelHello { MasterEpoch.Number: > 0 } => QuorumHelloManifest,
         SentinelHello => HelloManifest,
-        CandidacyNotice => CandidacyManifest,
+        ElectionCandidacyAnnouncement => CandidacyManifest,
         ReplicaForgotten => ForgottenManifest,
         VoteRequest => VoteRequestManifest,
         VoteReply => VoteReplyManifest,
@@ -79,7 +79,7 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
 
                 OptionalTrailingString.Write(writer, m.EndedRunId);
                 break;
-            case CandidacyNotice:
+            case ElectionCandidacyAnnouncement:
                 break;
             case ReplicaForgotten m:
                 Write(writer, m.Address);
@@ -118,7 +118,7 @@ public sealed class SentinelMessageSerializer(ExtendedActorSystem system) : Seri
                     : MasterEpoch.None,
                 EndedRunId = OptionalTrailingString.Read(reader),
             },
-            CandidacyManifest => new CandidacyNotice(reader.ReadString(), reader.ReadString()),
+            CandidacyManifest => new ElectionCandidacyAnnouncement(reader.ReadString(), reader.ReadString()),
             ForgottenManifest => new ReplicaForgotten(reader.ReadString(), reader.ReadString(), ReadAddress(reader)),
             VoteRequestManifest =>
                 new VoteRequest(reader.ReadString(), reader.ReadString(), reader.ReadInt64(), reader.ReadInt64()) { SparesLease = reader.ReadBoolean() },

@@ -68,7 +68,7 @@ internal sealed class SentinelScriptRunner(IActorRef self, IActorWorkScheduler t
                 case KillScript kill:
                     Kill(kill.Job.Number);
                     break;
-                case ScriptEvent happened:
+                case PublishScriptEvent happened:
                     publish(new PublishEvent(happened.Level, happened.Channel, happened.Message));
                     break;
             }

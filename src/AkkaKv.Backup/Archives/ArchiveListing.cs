@@ -103,7 +103,7 @@ internal sealed record ArchiveListing(
             group.Select(flush => flush.Event.Client).FirstOrDefault(client => client != "", "")));
     }
 
-    private sealed record BackupChainDatabaseEvent(StoredChain Chain, FlushOrSwapEvent Event)
+    private sealed record BackupChainDatabaseEvent(ManifestChainEntry Chain, FlushOrSwapEvent Event)
     {
         public (string Command, int? Database) Action => (Event.Command, Event.Databases is [var database] ? database : null);
     }

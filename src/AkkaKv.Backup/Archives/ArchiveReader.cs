@@ -148,11 +148,11 @@ internal sealed class ArchiveReader(ArchiveFiles files, IReadOnlyList<BackupFold
             ? before is null || (startMs <= timeMs && before.TimeMs <= startMs)
             : backup.Manifest.NewestPoint() is not { } known || known.TimeMs < timeMs);
 
-    private async Task<LogSegment> FindSegmentAsync(StoredChain chain, long offset, CancellationToken stop) =>
+    private async Task<LogSegment> FindSegmentAsync(ManifestChainEntry chain, long offset, CancellationToken stop) =>
         await _pages.FindFirstAsync(ArchivePathNames.FolderOf(chain.Id), ManifestListTypes.Segments, chain.Log, offset, offset, stop)
         ?? throw files.Damaged(ArchivePathNames.FolderOf(chain.Id), $"its log lacks offset {offset}");
 
-    private async Task<T> ReadChainAsync<T>(string chainId, CancellationToken stop, Func<StoredChain, Task<T>> read)
+    private async Task<T> ReadChainAsync<T>(string chainId, CancellationToken stop, Func<ManifestChainEntry, Task<T>> read)
     {
         var name = ArchivePathNames.BackupOf(chainId);
         var backup = backups.FirstOrDefault(backup => backup.Name == name) ?? throw Expired();

@@ -42,7 +42,7 @@ internal sealed class ArchiveVerifier
     private async Task<VerifyReport> RunAsync()
     {
         _progress.Begin("verifying");
-        var chains = new List<(BackupFolder Backup, StoredChain Chain)>();
+        var chains = new List<(BackupFolder Backup, ManifestChainEntry Chain)>();
         foreach (var backup in await BackupFolder.LoadAllAsync(_files, _stop))
         {
             if (backup.Damage is { } damage)
@@ -99,7 +99,7 @@ internal sealed class ArchiveVerifier
             [.. UnusedArchiveFiles.ListObsolete(backup.Name, backup.Entries, backup.Manifest.Sequence, spare), .. found.Files, .. found.Folders]);
     }
 
-    private async Task<List<StoredChain>> CheckIndexAsync(BackupFolder backup)
+    private async Task<List<ManifestChainEntry>> CheckIndexAsync(BackupFolder backup)
     {
         var known = _problems.Count;
         for (var attempt = 1; ; attempt++)
@@ -120,7 +120,7 @@ internal sealed class ArchiveVerifier
         }
     }
 
-    private async Task<long> CheckPointsAsync(BackupFolder backup, Manifest manifest, List<StoredChain> chains, bool hasAllChains)
+    private async Task<long> CheckPointsAsync(BackupFolder backup, Manifest manifest, List<ManifestChainEntry> chains, bool hasAllChains)
     {
         var byId = chains.DistinctBy(chain => chain.Id).ToDictionary(chain => chain.Id);
         var (count, lastMs, reported) = (0L, -1L, new HashSet<string>());
@@ -153,7 +153,7 @@ internal sealed class ArchiveVerifier
         }
     }
 
-    private async Task CheckBaseAsync(StoredChain chain)
+    private async Task CheckBaseAsync(ManifestChainEntry chain)
     {
         var folder = ArchivePathNames.FolderOf(chain.Id);
         using var rdb = new SnapshotReadabilityVerifier(_files.Loop);
@@ -174,7 +174,7 @@ internal sealed class ArchiveVerifier
         }
     }
 
-    private async Task CheckLogAsync(ArchiveReader reader, StoredChain chain)
+    private async Task CheckLogAsync(ArchiveReader reader, ManifestChainEntry chain)
     {
         var (folder, known, offset) = (ArchivePathNames.FolderOf(chain.Id), _problems.Count, chain.BaseOffset);
         var commands = new ReplicationCommandAssembler();
@@ -245,7 +245,7 @@ internal sealed class ArchiveVerifier
         }
     }
 
-    private async Task ForgetIfExpiredAsync(BackupFolder backup, StoredChain chain, int firstProblem)
+    private async Task ForgetIfExpiredAsync(BackupFolder backup, ManifestChainEntry chain, int firstProblem)
     {
         await backup.HasChangedAsync(backup.Manifest, _stop);
         if (await backup.ReadAsync(manifest => backup.FindChainAsync(new ManifestPageReader(_files), manifest, chain.Id, _stop), _stop) is null)

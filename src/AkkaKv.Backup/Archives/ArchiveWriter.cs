@@ -26,7 +26,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     private readonly EventLoopConditionVariable _due;
     private readonly CancellationTokenSource _closed = new();
     private readonly Dictionary<string, (long From, long To)> _openLogs;
-    private ArchiveBatch _batch = new();
+    private PendingArchiveAdditions _batch = new();
     private long _storingBytes;
     private RestorePoint? _lastAdded;
     private ExceptionDispatchInfo? _failure;
@@ -96,13 +96,14 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
 
         void Add(ArchiveFileEntry file)
         {
-            _batch.NewChains.Add(new StoredChain(id, shard, offset, file, new StreamPosition(replicationId, offset, 0), new([], []), new([], [])));
+            _batch.NewChains.Add(
+                new ManifestChainEntry(id, shard, offset, file, new ReplicationStreamPosition(replicationId, offset, 0), new([], []), new([], [])));
             _openLogs[id] = (offset, offset);
             StoredBytes += file.Bytes;
         }
     }
 
-    public void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<FlushOrSwapEvent> events)
+    public void AppendLog(string chainId, ReadOnlySpan<byte> commands, ReplicationStreamPosition end, IReadOnlyList<FlushOrSwapEvent> events)
     {
         _failure?.Throw();
         if (!_openLogs.TryGetValue(chainId, out var log) || log.To + commands.Length != end.Offset)
@@ -196,7 +197,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     /// Tries to continue a stored backup chain. Ends the chain and returns null if its base snapshot is missing or damaged, because a log is useless without
     /// it. An object store's lifecycle rule may have deleted the snapshot.
     /// </summary>
-    private async Task<BackupChain?> TryResumeAsync(StoredChain chain, CancellationToken stop)
+    private async Task<BackupChain?> TryResumeAsync(ManifestChainEntry chain, CancellationToken stop)
     {
         try
         {
@@ -239,7 +240,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     private async Task StoreBatchAsync()
     {
         var batch = _batch;
-        (_batch, _storingBytes) = (new ArchiveBatch(), batch.Bytes);
+        (_batch, _storingBytes) = (new PendingArchiveAdditions(), batch.Bytes);
         var logBytes = batch.Changes.Values.Sum(change => change.Segments.Sum(segment => (long)segment.Length));
         await _committer.StoreAsync(batch);
         (batch.IsStored, _storingBytes) = (true, 0);

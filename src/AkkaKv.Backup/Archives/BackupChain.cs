@@ -12,7 +12,7 @@ namespace AkkaKv.Backup.Archives;
 /// </param>
 /// <param name="Events">The FLUSHALL, FLUSHDB and SWAPDB commands in the chain's log, sorted by offset.</param>
 internal sealed record BackupChain(
-    string Id, string Shard, long BaseOffset, long BaseBytes, StreamPosition End, string? Replaces, IReadOnlyList<FlushOrSwapEvent> Events)
+    string Id, string Shard, long BaseOffset, long BaseBytes, ReplicationStreamPosition End, string? Replaces, IReadOnlyList<FlushOrSwapEvent> Events)
 {
     /// <summary>The time of the first restore point that uses this backup chain (a snapshot and its log), if there is one.</summary>
     public long? FirstPointMs { get; init; }
@@ -22,7 +22,7 @@ internal sealed record BackupChain(
 /// <param name="ReplicationId">The replication id with which PSYNC continues from this stream position.</param>
 /// <param name="Offset">The replication offset.</param>
 /// <param name="Database">The database that is selected at this position of the replication stream.</param>
-internal sealed record StreamPosition(string ReplicationId, long Offset, int Database);
+internal sealed record ReplicationStreamPosition(string ReplicationId, long Offset, int Database);
 
 /// <summary>A FLUSHALL, FLUSHDB or SWAPDB in a log.</summary>
 /// <param name="Command">The command's name in upper case.</param>

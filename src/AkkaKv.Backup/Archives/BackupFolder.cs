@@ -99,7 +99,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         return Manifest.Sequence != since.Sequence;
     }
 
-    public async Task<StoredChain?> FindChainAsync(ManifestPageReader pages, Manifest manifest, string chainId, CancellationToken stop)
+    public async Task<ManifestChainEntry?> FindChainAsync(ManifestPageReader pages, Manifest manifest, string chainId, CancellationToken stop)
     {
         var key = ArchivePathNames.KeyOf(chainId);
         var found = manifest.Chains.FirstOrDefault(chain => chain.Id == chainId) ?? await pages.FindFirstAsync(

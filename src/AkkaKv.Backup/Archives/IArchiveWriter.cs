@@ -18,7 +18,7 @@ internal interface IArchiveWriter
     IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset);
 
     /// <summary>Appends a copy of complete, committed commands and transactions to a backup chain's log, which then ends at <paramref name="end"/>.</summary>
-    void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<FlushOrSwapEvent> events);
+    void AppendLog(string chainId, ReadOnlySpan<byte> commands, ReplicationStreamPosition end, IReadOnlyList<FlushOrSwapEvent> events);
 
     /// <summary>
     /// Records that a new backup chain (a snapshot and its log) replaces an older one, by setting <see cref="BackupChain.Replaces"/>. Call it before adding the

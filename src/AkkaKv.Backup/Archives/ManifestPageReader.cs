@@ -18,14 +18,14 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
 
     private readonly OrderedDictionary<ArchiveFileEntry, object> _cache = [];
 
-    public IAsyncEnumerable<T> WalkAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, CancellationToken stop) =>
+    public IAsyncEnumerable<T> WalkAsync<T>(string folder, ManifestListPagingRules<T> kind, ManifestPagedList<T> list, CancellationToken stop) =>
         WalkAsync(folder, kind, list, long.MinValue, long.MaxValue, stop);
 
     /// <summary>
     /// Enumerates, in order, the items of a backup manifest's list whose keys overlap the range from <paramref name="min"/> to <paramref name="max"/>.
     /// </summary>
     public async IAsyncEnumerable<T> WalkAsync<T>(
-        string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, long min, long max, [EnumeratorCancellation] CancellationToken stop)
+        string folder, ManifestListPagingRules<T> kind, ManifestPagedList<T> list, long min, long max, [EnumeratorCancellation] CancellationToken stop)
     {
         foreach (var link in list.Pages.Where(link => link.Max >= min && link.Min <= max))
         {
@@ -42,7 +42,8 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
     }
 
     /// <summary>Finds the first item of a backup manifest's list whose keys overlap the range from <paramref name="min"/> to <paramref name="max"/>.</summary>
-    public async Task<T?> FindFirstAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, long min, long max, CancellationToken stop)
+    public async Task<T?> FindFirstAsync<T>(
+        string folder, ManifestListPagingRules<T> kind, ManifestPagedList<T> list, long min, long max, CancellationToken stop)
     {
         await foreach (var item in WalkAsync(folder, kind, list, min, max, stop))
         {
@@ -53,14 +54,14 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
     }
 
     /// <summary>Finds the last item of a backup manifest's list whose key is at most <paramref name="max"/>.</summary>
-    public async Task<T?> FindLastAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, long max, CancellationToken stop)
+    public async Task<T?> FindLastAsync<T>(string folder, ManifestListPagingRules<T> kind, ManifestPagedList<T> list, long max, CancellationToken stop)
         where T : class =>
         list.Items.LastOrDefault(item => kind.Keys(item).Min <= max)
         ?? (list.Pages.LastOrDefault(link => link.Min <= max) is { } last
             ? await FindLastAsync(folder, kind, await ReadAsync(folder, kind, last, stop), max, stop)
             : null);
 
-    public async Task<List<T>> ReadAllAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, CancellationToken stop)
+    public async Task<List<T>> ReadAllAsync<T>(string folder, ManifestListPagingRules<T> kind, ManifestPagedList<T> list, CancellationToken stop)
     {
         var items = new List<T>();
         foreach (var page in await ConcurrentStoreCalls.MapAsync(list.Pages, link => ReadAsync(folder, kind, link, stop)))
@@ -72,7 +73,7 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
         return items;
     }
 
-    public async Task<List<StoredChain>> ReadChainsAsync(string backup, Manifest manifest, CancellationToken stop) =>
+    public async Task<List<ManifestChainEntry>> ReadChainsAsync(string backup, Manifest manifest, CancellationToken stop) =>
         [.. await ReadAllAsync(ArchivePathNames.Index(backup), ManifestListTypes.Chains, manifest.EndedChains, stop), .. manifest.Chains];
 
     /// <summary>
@@ -80,7 +81,7 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
     /// name the leaves.
     /// </summary>
     public async Task CollectNamesAsync<T>(
-        string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, HashSet<string> names, CancellationToken stop)
+        string folder, ManifestListPagingRules<T> kind, ManifestPagedList<T> list, HashSet<string> names, CancellationToken stop)
     {
         names.UnionWith(list.Pages.Select(link => link.File.Name));
         foreach (var page in await ConcurrentStoreCalls.MapAsync(list.Pages.Where(link => link.Level > 0), link => ReadAsync(folder, kind, link, stop)))
@@ -89,7 +90,7 @@ internal sealed class ManifestPageReader(ArchiveFiles files, Action<BackupExcept
         }
     }
 
-    public async Task<ManifestPagedList<T>> ReadAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPageLink link, CancellationToken stop)
+    public async Task<ManifestPagedList<T>> ReadAsync<T>(string folder, ManifestListPagingRules<T> kind, ManifestPageLink link, CancellationToken stop)
     {
         if (_cache.TryGetValue(link.File, out var cached) && cached is ManifestPagedList<T> known)
         {

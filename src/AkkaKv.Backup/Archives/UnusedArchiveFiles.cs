@@ -52,6 +52,6 @@ internal sealed class UnusedArchiveFiles
     public static IEnumerable<string> ListObsolete(string backup, FolderEntries entries, long sequence, long? spare) => entries.Files
         .Where(file => ArchivePathNames.SequenceOf(file, ArchivePathNames.ManifestPrefix) < sequence
             || ArchivePathNames.SequenceOf(file, ArchivePathNames.SparePrefix) < spare
-            || file == ArchivePathNames.Unfinished || file.EndsWith(DirectoryStore.TemporarySuffix, StringComparison.Ordinal))
+            || file == ArchivePathNames.Unfinished || file.EndsWith(DirectoryArchiveStore.TemporarySuffix, StringComparison.Ordinal))
         .Select(file => $"{backup}/{file}");
 }

@@ -43,7 +43,7 @@ internal sealed class CopyStagingArchive : IAsyncDisposable
     public static async Task<CopyStagingArchive> OpenAsync(JobEventLoop loop, WorkDirectory directory, CancellationToken stop)
     {
         var options = new ArchiveOptions { IsContinuous = true, RetentionMs = 0, FlushIntervalMs = 100 };
-        var writer = await ArchiveWriter.OpenAsync(loop, new DirectoryStore(loop, directory.ArchivePath, syncs: false), options, stop);
+        var writer = await ArchiveWriter.OpenAsync(loop, new DirectoryArchiveStore(loop, directory.ArchivePath, syncs: false), options, stop);
         writer.KeepFromMs = 0;
         return new CopyStagingArchive(loop, writer);
     }

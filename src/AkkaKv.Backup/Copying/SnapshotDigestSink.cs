@@ -158,7 +158,7 @@ internal sealed class SnapshotDigestSink(SlotDigests digests, SlotSet slots, lon
         }
     }
 
-    public void OnStreamState(in RdbStreamState state) => Add(_key.With("last"u8).With(state.LastId));
+    public void OnStreamState(in RdbStreamMetadata state) => Add(_key.With("last"u8).With(state.LastId));
 
     public void OnStreamGroup(ReadOnlySpan<byte> name, RdbStreamId lastId, long? entriesRead) => Add(_group = _key.With("group"u8).With(name).With(lastId));
 

@@ -16,7 +16,7 @@ internal sealed class BackupChainLogState(BackupChain chain, long startedAt)
     /// The position in the replication stream up to which the backup has the shard's log. It is always a committed position, so that after a failover the
     /// backup can continue from it at the new master.
     /// </summary>
-    public StreamPosition End { get; set; } = chain.End;
+    public ReplicationStreamPosition End { get; set; } = chain.End;
 
     /// <summary>
     /// The time of the last checkpoint (a master's committed replication offset) that the archived log has reached. Before the first checkpoint, it is the time

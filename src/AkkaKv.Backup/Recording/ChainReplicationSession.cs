@@ -71,7 +71,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
             await link.SynchronizeAsync(feed.Log?.End, dropped);
             _synchronizedAt = run.Loop.NowMs;
             var start = link.SnapshotOffset is { } offset
-                ? new StreamPosition(link.ReplicationId, offset, 0)
+                ? new ReplicationStreamPosition(link.ReplicationId, offset, 0)
                 : feed.Log!.End with { ReplicationId = link.ReplicationId };
             _stream = new UnarchivedStreamBuffer(start);
             run.Watch(link.KeepAliveAsync(dropped));
@@ -117,7 +117,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
     /// Receives the master's snapshot and writes it to the archive. Losing the replication connection does not cancel an archive write: the session waits for
     /// it, so that no further snapshot is requested while the archive is down.
     /// </summary>
-    private async Task StoreBaseAsync(PassiveReplicaLink link, UnarchivedStreamBuffer stream, StreamPosition start, CancellationToken dropped)
+    private async Task StoreBaseAsync(PassiveReplicaLink link, UnarchivedStreamBuffer stream, ReplicationStreamPosition start, CancellationToken dropped)
     {
         feed.BeginBase(master);
         _storingSince = run.Loop.NowMs;

@@ -22,7 +22,7 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
     /// </summary>
     private const long KeepAliveMs = 250;
 
-    private readonly List<UpstreamEffect> _pieces = [];
+    private readonly List<UpstreamLinkEffect> _pieces = [];
     private bool _isStreaming;
     private bool _knowsVersions;
 
@@ -37,7 +37,7 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
     /// <summary>The snapshot's size, estimated from the master's memory use; 0: unknown.</summary>
     public long EstimatedBytes { get; private set; }
 
-    public async Task SynchronizeAsync(StreamPosition? from, CancellationToken stop)
+    public async Task SynchronizeAsync(ReplicationStreamPosition? from, CancellationToken stop)
     {
         var memory = await connection.CallAsync(["INFO", "memory"], stop);
         if (long.TryParse(MasterCheckpointClient.FindField(memory.Text, "used_memory_dataset"), CultureInfo.InvariantCulture, out var bytes))
@@ -96,7 +96,7 @@ internal sealed class PassiveReplicaLink(JobEventLoop loop, ServerConnection con
             var used = payload.Take(connection.Input, _pieces);
             foreach (var piece in _pieces)
             {
-                await write(((UpstreamEffect.LoadSnapshotBytes)piece).Bytes);
+                await write(((UpstreamLinkEffect.LoadSnapshotBytes)piece).Bytes);
             }
 
             _pieces.Clear();

@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Recording;
 /// Buffers the replication stream received from one master until it is archived. Bytes may be archived only once a backup checkpoint with the same replication
 /// id has reached their offset. The rest are dropped when the connection closes.
 /// </summary>
-internal sealed class UnarchivedStreamBuffer(StreamPosition start)
+internal sealed class UnarchivedStreamBuffer(ReplicationStreamPosition start)
 {
     public const int ReadAheadBytes = 4 << 20;
 
@@ -72,7 +72,7 @@ internal sealed class UnarchivedStreamBuffer(StreamPosition start)
             throw new InvalidDataException("the master's offset is not at the end of a command");
         }
 
-        var end = new StreamPosition(ReplicationId, _scanner.Offset, _scanner.Database);
+        var end = new ReplicationStreamPosition(ReplicationId, _scanner.Offset, _scanner.Database);
         if (whole > 0)
         {
             writer.AppendLog(log.Id, _buffer.AsSpan(_head, whole), end, [.. _scanner.Events.Select(found => Date(found, log.ReachedMs, next))]);

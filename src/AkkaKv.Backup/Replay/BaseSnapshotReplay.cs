@@ -140,7 +140,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
                 StepsPerSlice,
                 ref commands,
                 static (ref KeyCommandWriter it, int _, KeyValueEntry entry) => it.Write(entry),
-                static (ref KeyCommandWriter it, int _, in SnapshotPart part) => it.Write(part));
+                static (ref KeyCommandWriter it, int _, in LargeValueSnapshotPart part) => it.Write(part));
             PassCommands(database);
             if (_writer.Target.IsFull)
             {

@@ -45,18 +45,18 @@ internal sealed class FunctionLibrarySet
 
     /// <summary>One idempotent command that loads all libraries atomically, so that no client finds a function missing in between.</summary>
     public OwnedRequestArguments ToCommand(bool keepsOthers) =>
-        new("FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), FunctionPayload.Create(_sources.Values).ToArray(),
+        new("FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), FunctionDumpPayload.Create(_sources.Values).ToArray(),
             (keepsOthers ? "REPLACE"u8 : "FLUSH"u8).ToArray());
 
     private static string NameOf(byte[] source) =>
-        LibraryHeader.Read(source, out var header) is { } error
+        FunctionLibraryHeader.Read(source, out var header) is { } error
             ? throw new NotSupportedException($"a function library cannot be loaded: {error}")
             : header.Name;
 
     private static List<byte[]> ReadPayload(ReadOnlySpan<byte> payload)
     {
         var sources = new List<byte[]>();
-        return DumpPayload.IsIntact(payload, verifyChecksum: false) && FunctionPayload.TryRead(payload, sources)
+        return DumpPayload.IsIntact(payload, verifyChecksum: false) && FunctionDumpPayload.TryRead(payload, sources)
             ? sources
             : throw new NotSupportedException("FUNCTION RESTORE has a payload that AkkaKv cannot read");
     }

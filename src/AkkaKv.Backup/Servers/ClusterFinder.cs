@@ -17,7 +17,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
 
     private readonly List<DiscoveredClusterNode> _contacts =
         [new(access.Address, new NodeClusterReportReader(loop, access, access.Address) { MayBeSentinel = true })];
-    private readonly SingleMasterSelector _single = new(access.Address);
+    private readonly UnshardedMasterSelector _single = new(access.Address);
     private readonly ShardMasterSelector _shards = new();
     private string _masterName = access.MasterName;
     private string _clusterId = "";

@@ -11,17 +11,17 @@ internal sealed class ServerConnection : IDisposable
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
-    private readonly OnDemandSocket _socket;
+    private readonly BackpressuredSocket _socket;
     private readonly ReplyReader _reader = new() { BulkLengthMax = int.MaxValue };
 
-    private ServerConnection(HostPort address, OnDemandSocket socket) => (Address, _socket) = (address, socket);
+    private ServerConnection(HostPort address, BackpressuredSocket socket) => (Address, _socket) = (address, socket);
 
     public HostPort Address { get; }
 
     /// <summary>How long the server may be silent while a reader waits.</summary>
     public long SilenceMaxMs { get; set; } = 5_000;
 
-    /// <inheritdoc cref="OnDemandSocket.Input"/>
+    /// <inheritdoc cref="BackpressuredSocket.Input"/>
     public ArraySegment<byte> Input => _socket.Input;
 
     /// <summary>Connects to one of the cluster's servers and logs in.</summary>
@@ -37,7 +37,7 @@ internal sealed class ServerConnection : IDisposable
                 $"Cannot connect to {address}: {result.Error.Message}");
         }
 
-        var connection = new ServerConnection(address, new OnDemandSocket(loop, result.Socket, new TrafficCounters()));
+        var connection = new ServerConnection(address, new BackpressuredSocket(loop, result.Socket, new TrafficCounters()));
         try
         {
             stop.ThrowIfCancellationRequested();

@@ -20,7 +20,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     private readonly TargetClusterOptions _options;
     private readonly TargetMasters _masters;
     private readonly RestoreTargetLock _claim;
-    private readonly BatchSender _sender;
+    private readonly TargetShardBatchSender _sender;
 
     /// <summary>Cancels running batches on disposal. A batch outlives the call that sent it, so that call's token cannot be used.</summary>
     private readonly CancellationTokenSource _disposed = new();
@@ -34,7 +34,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
         (_loop, _access, _options) = (loop, access, options);
         _masters = new TargetMasters(loop, access, options.PatienceMs);
         _claim = new RestoreTargetLock(loop, _masters, options);
-        _sender = new BatchSender(_masters, _claim);
+        _sender = new TargetShardBatchSender(_masters, _claim);
     }
 
     public bool IsFull => _filling.IsFull;

@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>Removes keys from the destination cluster of a restore or copy. The marker keys that record the job's progress are kept.</summary>
-internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock claim, BatchSender sender)
+internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock claim, TargetShardBatchSender sender)
 {
     public async Task RunAsync(SlotSet slots, int? database, byte[]? glob, bool mayFlush, CancellationToken stop)
     {

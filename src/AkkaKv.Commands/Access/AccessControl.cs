@@ -70,7 +70,7 @@ internal sealed class AccessControl
     public AclLog Log { get; } = new();
 
     /// <summary>The user passwords that are read from password files.</summary>
-    public FilePasswords Files { get; } = new();
+    public UsersWithPasswordFiles Files { get; } = new();
 
     /// <summary>All ACL users, sorted by name.</summary>
     public IEnumerable<AclUser> Users => _users.Values;
@@ -90,7 +90,7 @@ internal sealed class AccessControl
     public AclUser NewDefault()
     {
         AclUser user = Create(DefaultName);
-        UserRules.ApplyAll(user, ["on", "nopass", "~*", "&*", "+@all"], out _);
+        AclUserRules.ApplyAll(user, ["on", "nopass", "~*", "&*", "+@all"], out _);
         return user;
     }
 
@@ -120,7 +120,7 @@ internal sealed class AccessControl
     /// <summary>Applies requirepass: gives the default user one password, or none if the text is empty.</summary>
     public void SetDefaultPassword(string password)
     {
-        UserRules.ApplyAll(Default, ["resetpass", password.Length == 0 ? "nopass" : "#" + AclUser.Hash(Encoding.UTF8.GetBytes(password))], out _);
+        AclUserRules.ApplyAll(Default, ["resetpass", password.Length == 0 ? "nopass" : "#" + AclUser.Hash(Encoding.UTF8.GetBytes(password))], out _);
         _defaultChanged?.Invoke(Default);
     }
 

@@ -30,7 +30,7 @@ public static class AclFile
         }
 
         AclUser user = new(name, table);
-        return UserRules.ApplyAll(user, Words(rules), out _);
+        return AclUserRules.ApplyAll(user, Words(rules), out _);
     }
 
     /// <summary>Splits a line of an ACL file at spaces.</summary>
@@ -65,7 +65,7 @@ public static class AclFile
             else
             {
                 AclUser user = access.Create(words[1]);
-                if (UserRules.ApplyAll(user, words[2..], out string rule) is { } error)
+                if (AclUserRules.ApplyAll(user, words[2..], out string rule) is { } error)
                 {
                     found.Append(Describe($"{name}:{i + 1}", rule, error));
                 }
@@ -87,7 +87,7 @@ public static class AclFile
     internal static string Format(AccessControl access) =>
         string.Concat(access.Users.Select(access.Files.ForSaving)
             .Select(user => $"user {user.Name} "
-                + $"{UserRules.Describe(user, access.RepliesAsRedis8 ? AclRuleFormat.Given : AclRuleFormat.Portable, access.RepliesAsRedis8)}\n"));
+                + $"{AclUserRules.Describe(user, access.RepliesAsRedis8 ? AclRuleFormat.Given : AclRuleFormat.Portable, access.RepliesAsRedis8)}\n"));
 
     /// <summary>An error message quotes an ACL rule only if it names an unknown command or category; other rules might contain secrets.</summary>
     private static string Describe(string location, string rule, string error) =>

@@ -28,7 +28,7 @@ internal static class AclReplies
         reply.Array(users.Length);
         foreach (AclUser user in users)
         {
-            reply.Bulk(AclByteStringConverter.Bytes($"user {user.Name} {UserRules.Describe(user, FormOf(access), access.RepliesAsRedis8)}"));
+            reply.Bulk(AclByteStringConverter.Bytes($"user {user.Name} {AclUserRules.Describe(user, FormOf(access), access.RepliesAsRedis8)}"));
         }
     }
 
@@ -41,7 +41,7 @@ internal static class AclReplies
             return;
         }
 
-        string[] flags = [.. UserRules.Flags(user, access.RepliesAsRedis8)];
+        string[] flags = [.. AclUserRules.Flags(user, access.RepliesAsRedis8)];
         reply.Map(3 + FieldCount(user.Root));
         reply.Bulk("flags"u8);
         reply.Set(flags.Length);
@@ -88,7 +88,7 @@ internal static class AclReplies
             rules.Add(AclByteStringConverter.Of(request[i]));
         }
 
-        if (UserRules.ApplyAll(user, rules, out string invalid) is { } error)
+        if (AclUserRules.ApplyAll(user, rules, out string invalid) is { } error)
         {
             reply.Error(
                 error.StartsWith("Unmatched", StringComparison.Ordinal) ? $"ERR {error}" : $"ERR Error in ACL SETUSER modifier '{invalid}': {error}");

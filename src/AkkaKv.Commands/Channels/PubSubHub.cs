@@ -265,7 +265,7 @@ public sealed class PubSubHub
 
         byte[] key = name.ToArray();
         own.Add(key);
-        session.Subscriptions!.Bytes += SessionMemory.OfSubscription(key.Length);
+        session.Subscriptions!.Bytes += SessionMemoryEstimator.OfSubscription(key.Length);
         if (!table.TryGetValue(key, out HashSet<ClientSession>? listeners))
         {
             table.Add(key, listeners = []);
@@ -283,7 +283,7 @@ public sealed class PubSubHub
             return false;
         }
 
-        session.Subscriptions!.Bytes -= SessionMemory.OfSubscription(name.Length);
+        session.Subscriptions!.Bytes -= SessionMemoryEstimator.OfSubscription(name.Length);
         Dictionary<byte[], HashSet<ClientSession>>.AlternateLookup<ReadOnlySpan<byte>> lookup =
             table.GetAlternateLookup<ReadOnlySpan<byte>>();
         HashSet<ClientSession> listeners = lookup[name];

@@ -86,8 +86,8 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
         int BusPortOf(ShardNode node) => Bootstrapped?.Voters.FirstOrDefault(voter => voter.Node.Id == node.Id)?.BusPort ?? 0;
         var version = View.Map?.Version ?? 1;
         return string.Join('\n', View.Shards.SelectMany(shard => shard.Nodes.Select(node => node == shard.Master
-            ? new BootstrapNode(node, BusPortOf(node), version, View.Map?.RangesOf(shard.Name) ?? [], "", shard.Name)
-            : new BootstrapNode(node, BusPortOf(node), version, [], shard.Master.Id, shard.Name))));
+            ? new NodeBootstrapState(node, BusPortOf(node), version, View.Map?.RangesOf(shard.Name) ?? [], "", shard.Name)
+            : new NodeBootstrapState(node, BusPortOf(node), version, [], shard.Master.Id, shard.Name))));
     }
 
     /// <summary>Replaces the cluster view.</summary>

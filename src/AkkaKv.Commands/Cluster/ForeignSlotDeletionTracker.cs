@@ -9,9 +9,9 @@ namespace AkkaKv.Commands.Cluster;
 /// </summary>
 internal sealed class ForeignSlotDeletionTracker
 {
-    private readonly SlotKeyOrigin[] _origins = new SlotKeyOrigin[KeySlot.Count];
+    private readonly ForeignSlotKeyOrigin[] _origins = new ForeignSlotKeyOrigin[KeySlot.Count];
 
-    private enum SlotKeyOrigin : byte
+    private enum ForeignSlotKeyOrigin : byte
     {
         /// <summary>The slot's local keys are of unknown origin and may be the only copy.</summary>
         Unknown,
@@ -27,10 +27,10 @@ internal sealed class ForeignSlotDeletionTracker
     }
 
     /// <summary>Whether this node may delete its copies of a hash slot's keys, because the slot's owner is known to have them.</summary>
-    public bool AllowsRemoval(int slot) => _origins[slot] == SlotKeyOrigin.Obsolete;
+    public bool AllowsRemoval(int slot) => _origins[slot] == ForeignSlotKeyOrigin.Obsolete;
 
     /// <summary>Whether the keys of a slot may exist nowhere else.</summary>
-    public bool MayBeOnlyCopy(int slot) => _origins[slot] == SlotKeyOrigin.Unknown;
+    public bool MayBeOnlyCopy(int slot) => _origins[slot] == ForeignSlotKeyOrigin.Unknown;
 
     /// <summary>
     /// Uses a new slot map to update which hash slots this node may delete its keys from, because another shard is known to have those keys. If the map's
@@ -56,13 +56,13 @@ internal sealed class ForeignSlotDeletionTracker
                 bool isProven = ended.From == shard
                     ? after.OwnerOf(slot) == ended.To && after.IsHandedOver(slot) && after.SinceOf(slot) > before!.Version
                     : after.OwnerOf(slot) == ended.From && after.SinceOf(slot) == before!.SinceOf(slot) && !MayBeOnlyCopy(slot);
-                _origins[slot] = isProven ? SlotKeyOrigin.Obsolete : SlotKeyOrigin.Unknown;
+                _origins[slot] = isProven ? ForeignSlotKeyOrigin.Obsolete : ForeignSlotKeyOrigin.Unknown;
             }
         }
 
         foreach (int slot in after.Moves.Except(known).Where(move => move.To == shard).SelectMany(SlotsOf))
         {
-            _origins[slot] = !MayBeOnlyCopy(slot) || isEmpty(slot) ? SlotKeyOrigin.Copied : SlotKeyOrigin.Unknown;
+            _origins[slot] = !MayBeOnlyCopy(slot) || isEmpty(slot) ? ForeignSlotKeyOrigin.Copied : ForeignSlotKeyOrigin.Unknown;
         }
 
         foreach (SlotRange owned in after.RangesOf(shard))
@@ -79,7 +79,7 @@ internal sealed class ForeignSlotDeletionTracker
     {
         foreach (int slot in slots)
         {
-            _origins[slot] = SlotKeyOrigin.Obsolete;
+            _origins[slot] = ForeignSlotKeyOrigin.Obsolete;
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class ForeignSlotDeletionTracker
     {
         if (AllowsRemoval(slot))
         {
-            _origins[slot] = SlotKeyOrigin.Copied;
+            _origins[slot] = ForeignSlotKeyOrigin.Copied;
         }
     }
 
@@ -97,7 +97,7 @@ internal sealed class ForeignSlotDeletionTracker
     {
         foreach (int slot in SlotsOf(move))
         {
-            _origins[slot] = SlotKeyOrigin.Copied;
+            _origins[slot] = ForeignSlotKeyOrigin.Copied;
         }
     }
 

@@ -13,7 +13,7 @@ public sealed class SlotOwnership
 
     internal SlotOwnership(CommandEngine engine)
     {
-        (_engine, Redirections, Notices, Imports) = (engine, new RedirectionDelay(engine), new SlotMoveNotifier(engine.Settings),
+        (_engine, Redirections, Notices, Imports) = (engine, new RequestsAwaitingRedirection(engine), new SlotMoveNotifier(engine.Settings),
             new SlotImportCoordinator(engine));
         (Usage, Memory) = (new SlotUsageStatistics(engine), new SlotMemoryMeter(engine));
     }
@@ -34,7 +34,7 @@ public sealed class SlotOwnership
     public long CountKeys(SlotMove move) => move.Slots.Sum(range => Enumerable.Range(range.First, range.Count).Sum(_engine.ForeignKeys.CountOf));
 
     /// <summary>Delays client requests until this node can redirect them to another node.</summary>
-    internal RedirectionDelay Redirections { get; }
+    internal RequestsAwaitingRedirection Redirections { get; }
 
     /// <summary>
     /// Picks hash slots that together hold the given fraction of the shard's keys. Each slot is weighted as its key count plus one, which matters when there

@@ -21,7 +21,7 @@ internal sealed class CommandRunner
     private readonly WriteCommandPropagator _propagation;
     private readonly ServerStatistics _statistics;
     private readonly CommandCallRecorder _calls;
-    private readonly IndexUpdates _indexUpdates;
+    private readonly SearchIndexUpdater _indexUpdates;
     private readonly CommandContext _context;
     private int _errorsSeen;
     private long _endedAt;

@@ -193,7 +193,7 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
     /// the user's permissions could name commands that an older release does not know.
     /// </summary>
     private static byte[][] Encode(AclUser user) =>
-        Encode(["ACL", "SETUSER", user.Name, "reset", .. AclFile.Words(UserRules.Describe(user, AclRuleFormat.Given))], AclByteStringConverter.Bytes);
+        Encode(["ACL", "SETUSER", user.Name, "reset", .. AclFile.Words(AclUserRules.Describe(user, AclRuleFormat.Given))], AclByteStringConverter.Bytes);
 
     private static byte[][] Encode(string[] words, Func<string, byte[]> encode) => [.. words.Select(encode)];
 

@@ -65,7 +65,7 @@ public sealed class WatchedKeys
         KeyValueEntry entry = database.Find(key);
         var added = new WatchedKey(session, database.Index, key.ToArray(), entry.Exists && entry.IsExpired(nowMs));
         session.Watched.Keys.Add(added);
-        session.Watched.Bytes += SessionMemory.OfWatchedKey(key.Length);
+        session.Watched.Bytes += SessionMemoryEstimator.OfWatchedKey(key.Length);
         Dictionary<byte[], List<WatchedKey>> keys = _byDatabase[database.Index];
         if (!keys.TryGetValue(added.Key, out List<WatchedKey>? watchers))
         {

@@ -320,7 +320,7 @@ public sealed class WriteCommandPropagator
 
     private void AddRespelled(CommandRow row, in RequestArguments request, int database)
     {
-        Span<byte> bound = stackalloc byte[1 + ShortestDouble.MaxLength];
+        Span<byte> bound = stackalloc byte[1 + ShortestDoubleFormatter.MaxLength];
         bound[0] = (byte)'(';
         Add(database, request.Count);
         AddArgument(row.NameBytes.Span);
@@ -328,7 +328,7 @@ public sealed class WriteCommandPropagator
         {
             if (_respelled.Remove(i, out double value))
             {
-                int end = 1 + ShortestDouble.Format(value, bound[1..]);
+                int end = 1 + ShortestDoubleFormatter.Format(value, bound[1..]);
                 AddArgument(request[i].StartsWith("("u8) ? bound[..end] : bound[1..end]);
             }
             else

@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Parameters;
 /// <summary>Why a parameter cannot be set.</summary>
 /// <param name="Name">The parameter's name, as the client spelled it.</param>
 /// <param name="Reason">Redis's error text; null if there is no such parameter.</param>
-public sealed record ParameterProblem(string Name, string? Reason);
+public sealed record ConfigSetError(string Name, string? Reason);
 
 /// <summary>Applies a CONFIG SET atomically: all parameters or none. Effects that depend on several parameters run once, at the end.</summary>
 internal static class AtomicConfigSetApplier
@@ -14,7 +14,7 @@ internal static class AtomicConfigSetApplier
     /// <param name="engine">The engine whose settings change.</param>
     /// <param name="values">The names and new values of the parameters to set.</param>
     /// <param name="session">The client that sent CONFIG SET.</param>
-    public static ParameterProblem? Apply(CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session)
+    public static ConfigSetError? Apply(CommandEngine engine, IReadOnlyList<(string Name, string Value)> values, ClientSession session)
     {
         values = [.. values.Where(value => !IsUnchangedFixedValue(engine, value.Name, value.Value))];
         var parameters = new List<ConfigParameter>(values.Count);
@@ -23,24 +23,24 @@ internal static class AtomicConfigSetApplier
         {
             if (ConfigTable.Find(name) is not { } parameter)
             {
-                return new ParameterProblem(name, null);
+                return new ConfigSetError(name, null);
             }
 
             // As in Redis, a parameter may be given under both its old and its new name; the last value wins.
             bool isFixed = parameter.Is(SettingTraits.Fixed);
             if (isFixed || !names.Add(name))
             {
-                return new ParameterProblem(name, isFixed ? "can't set immutable config" : "duplicate parameter");
+                return new ConfigSetError(name, isFixed ? "can't set immutable config" : "duplicate parameter");
             }
 
             if (parameter.Is(SettingTraits.Protected) && !engine.Settings.ProtectedConfigs.Allows(session))
             {
-                return new ParameterProblem(name, "can't set protected config");
+                return new ConfigSetError(name, "can't set protected config");
             }
 
             if (engine.Definitions.Passwords.IsFromFile(parameter))
             {
-                return new ParameterProblem(name, "it comes from a password file; change that file");
+                return new ConfigSetError(name, "it comes from a password file; change that file");
             }
 
             parameters.Add(parameter);
@@ -52,7 +52,7 @@ internal static class AtomicConfigSetApplier
             if (Change(engine, parameters[i], values[i].Value, restore[i]) is { } wrong)
             {
                 RollBack(engine, parameters, restore, i);
-                return new ParameterProblem(values[i].Name, wrong);
+                return new ConfigSetError(values[i].Name, wrong);
             }
         }
 
@@ -60,7 +60,7 @@ internal static class AtomicConfigSetApplier
         {
             RollBack(engine, parameters, restore, parameters.Count);
             engine.Server.EndSettings();
-            return new ParameterProblem(values[^1].Name, problem);
+            return new ConfigSetError(values[^1].Name, problem);
         }
 
         // The default user's password is set last, because a rollback of requirepass could not restore passwords that ACL SETUSER gave that user.

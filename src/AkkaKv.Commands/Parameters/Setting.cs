@@ -165,7 +165,7 @@ public static class Setting
     public static readonly Setting<double> BloomErrorRate = Row("bf-error-rate", Probability, 0.01);
     public static readonly Setting<int> BloomCapacity = Row("bf-initial-size", Whole(1, BloomAndCuckooLimits.CapacityMax), 100);
     public static readonly Setting<int> BloomExpansion = Row("bf-expansion-factor", Whole(0, BloomAndCuckooLimits.ExpansionMax), 2);
-    public static readonly Setting<int> CuckooBucketSize = Row("cf-bucket-size", Whole(1, CuckooHeader.BucketSizeMax), 2);
+    public static readonly Setting<int> CuckooBucketSize = Row("cf-bucket-size", Whole(1, CuckooScanDumpHeader.BucketSizeMax), 2);
     public static readonly Setting<int> CuckooCapacity = Row("cf-initial-size", Whole(2, BloomAndCuckooLimits.CapacityMax), 1024);
     public static readonly Setting<int> CuckooIterationsMax = Row("cf-max-iterations", Whole(1, ushort.MaxValue), 20);
     public static readonly Setting<int> CuckooExpansion = Row("cf-expansion-factor", Whole(0, BloomAndCuckooLimits.ExpansionMax), 1);
@@ -234,7 +234,7 @@ public static class Setting
         Row("cluster-preferred-endpoint-type", OneOf(("ip", ClusterEndpointType.Ip), ("hostname", ClusterEndpointType.Hostname),
             ("unknown-endpoint", ClusterEndpointType.Unknown)), s => s.PreferredEndpoint, (s, v) => s.PreferredEndpoint = v);
     public static readonly Setting<string> ClusterAnnounceHostname = Row(
-        "cluster-announce-hostname", CheckedText(ClusterEndpoints.CheckHostname), "", traits: PerNode);
+        "cluster-announce-hostname", CheckedText(PreferredEndpointSelector.CheckHostname), "", traits: PerNode);
     public static readonly Setting<SlotMetrics> ClusterSlotStats =
         Row("cluster-slot-stats-enabled", SlotMetricsSetting.Type, s => s.SlotMetrics, (s, v) => s.SlotMetrics = v, traits: SeveralWords);
     public static readonly Setting<long> ClusterNodeTimeoutMs = Row("cluster-node-timeout", Number(0), 15_000);

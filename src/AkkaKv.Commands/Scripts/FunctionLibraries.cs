@@ -64,7 +64,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
     /// <param name="name">The library's name.</param>
     public string? Load(byte[] code, bool replace, out string name)
     {
-        string? error = LibraryHeader.Read(code, out LibraryHeader header) ?? LuaLibrary.Problem;
+        string? error = FunctionLibraryHeader.Read(code, out FunctionLibraryHeader header) ?? NativeLuaLoader.Problem;
         name = header.Name;
         if (error is not null)
         {
@@ -151,7 +151,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
         return old;
     }
 
-    private string? Compile(byte[] code, LibraryHeader header, out FunctionLibrary? library)
+    private string? Compile(byte[] code, FunctionLibraryHeader header, out FunctionLibrary? library)
     {
         library = null;
         LuaRuntime lua = Lua;

@@ -83,7 +83,7 @@ internal sealed class ScriptCache(IScriptHost host, ServerSettings settings)
     public CachedScript? Add(ScriptDigest digest, ReadOnlySpan<byte> source, out string? error)
     {
         Shebang shebang = Shebang.Read(source);
-        error = shebang.Error ?? LuaLibrary.Problem;
+        error = shebang.Error ?? NativeLuaLoader.Problem;
         if (error is not null)
         {
             return null;

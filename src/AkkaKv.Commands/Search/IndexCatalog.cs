@@ -23,7 +23,7 @@ public sealed class IndexCatalog : IDisposable
     internal IndexCatalog(CommandEngine engine, ulong randomSeed)
     {
         _engine = engine;
-        Updates = new IndexUpdates(engine);
+        Updates = new SearchIndexUpdater(engine);
         Cursors = new CursorTable(randomSeed);
     }
 
@@ -39,7 +39,7 @@ public sealed class IndexCatalog : IDisposable
     /// <summary>The managed memory that search indexes and cursors use outside the store, in bytes.</summary>
     internal long ManagedBytes => (_byName.Count * IndexOverheadBytes) + Cursors.BytesHeld;
 
-    internal IndexUpdates Updates { get; }
+    internal SearchIndexUpdater Updates { get; }
 
     /// <summary>The open cursors of FT.AGGREGATE.</summary>
     internal CursorTable Cursors { get; }

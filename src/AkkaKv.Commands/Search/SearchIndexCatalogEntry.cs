@@ -5,7 +5,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Commands.Search;
 
 /// <summary>A search index's entry in the catalog: the index itself, and the background scan that adds the keys that existed before it was created.</summary>
-/// <remarks>Keys that change during the scan are indexed by <see cref="IndexUpdates"/>, so the index is complete when the scan ends.</remarks>
+/// <remarks>Keys that change during the scan are indexed by <see cref="SearchIndexUpdater"/>, so the index is complete when the scan ends.</remarks>
 public sealed class SearchIndexCatalogEntry
 {
     private const int BucketsPerStep = 16;

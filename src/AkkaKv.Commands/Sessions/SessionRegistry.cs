@@ -13,7 +13,7 @@ public sealed class SessionRegistry
     public int Count => _sessions.Count;
 
     /// <summary>The memory of all sessions, excluding connection buffers.</summary>
-    internal long Bytes => (_sessions.Count * SessionMemory.SessionBytes) + _stateBytes;
+    internal long Bytes => (_sessions.Count * SessionMemoryEstimator.SessionBytes) + _stateBytes;
 
     /// <summary>The id that the newest connection was given.</summary>
     internal long LastId => _lastId;
@@ -64,7 +64,7 @@ public sealed class SessionRegistry
     /// <summary>Updates the memory counted for a session's state.</summary>
     internal void Recount(ClientSession session)
     {
-        long bytes = SessionMemory.OfState(session);
+        long bytes = SessionMemoryEstimator.OfState(session);
         if (bytes != session.CountedStateBytes)
         {
             _stateBytes += bytes - session.CountedStateBytes;

@@ -13,7 +13,7 @@ internal sealed class HeavyKeySketch
     private const int BucketBits = 8;
     private const int CountersPerBucket = 8;
 
-    private readonly KeyWeightCounter[] _counters = new KeyWeightCounter[CountersPerBucket << BucketBits];
+    private readonly HotKeyCounter[] _counters = new HotKeyCounter[CountersPerBucket << BucketBits];
 
     /// <summary>
     /// Hashes a key with FNV-1a, mixed so that the high bits depend on the last bytes too. There is no seed, so that simulations are reproducible.
@@ -31,9 +31,9 @@ internal sealed class HeavyKeySketch
 
     public void Add(ReadOnlySpan<byte> key, ulong hash, long amount)
     {
-        Span<KeyWeightCounter> bucket = _counters.AsSpan((int)(hash >> (64 - BucketBits)) * CountersPerBucket, CountersPerBucket);
-        ref KeyWeightCounter smallest = ref bucket[0];
-        foreach (ref KeyWeightCounter counter in bucket)
+        Span<HotKeyCounter> bucket = _counters.AsSpan((int)(hash >> (64 - BucketBits)) * CountersPerBucket, CountersPerBucket);
+        ref HotKeyCounter smallest = ref bucket[0];
+        foreach (ref HotKeyCounter counter in bucket)
         {
             if (counter.Hash == hash && counter.Sum > 0)
             {
@@ -70,7 +70,7 @@ internal sealed class HeavyKeySketch
             .Select(counter => (new ReadOnlyMemory<byte>(counter.Name, 0, counter.NameLength), counter.Sum)),
     ];
 
-    private struct KeyWeightCounter
+    private struct HotKeyCounter
     {
         public ulong Hash;
         public long Sum;

@@ -11,7 +11,7 @@ internal static class JsonCommandDefinitions
 {
     public static readonly CommandRow[] Rows =
     [
-        new("json.arrappend", -4, "1.0.0", Write | DenyOom, ArrayCommands.Append)
+        new("json.arrappend", -4, "1.0.0", Write | DenyOom, JsonArrayCommands.Append)
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1)],
@@ -29,7 +29,7 @@ internal static class JsonCommandDefinitions
             Syntax = "key.key path value [range{start.int [stop.int]}]",
             Complexity = "O(N)",
         },
-        new("json.arrinsert", -5, "1.0.0", Write | DenyOom, ArrayCommands.Insert)
+        new("json.arrinsert", -5, "1.0.0", Write | DenyOom, JsonArrayCommands.Insert)
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1)],
@@ -47,7 +47,7 @@ internal static class JsonCommandDefinitions
             Syntax = "key.key [path]",
             Complexity = "O(M)",
         },
-        new("json.arrpop", -2, "1.0.0", Write, ArrayPopCommand.Run)
+        new("json.arrpop", -2, "1.0.0", Write, JsonArrayPopCommand.Run)
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW access update", 1)],
@@ -56,7 +56,7 @@ internal static class JsonCommandDefinitions
             Syntax = "key.key [FORMAT=format(strings!STRINGS|expand1!EXPAND1|expand!EXPAND)] [place{path [index.int]}]",
             Complexity = "O(N)",
         },
-        new("json.arrtrim", 5, "1.0.0", Write, ArrayCommands.Trim)
+        new("json.arrtrim", 5, "1.0.0", Write, JsonArrayCommands.Trim)
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1)],
@@ -144,11 +144,11 @@ internal static class JsonCommandDefinitions
             Syntax = "key.key+ path",
             Complexity = "O(K*N)",
         },
-        new("json.mset", -4, "2.6.0", Write | DenyOom, MultiSetCommand.Run)
+        new("json.mset", -4, "2.6.0", Write | DenyOom, JsonMsetCommand.Run)
         {
             Categories = AclCategories.Json,
             Keys = [KeySpec.Range("RW update", 1, -1, 3)],
-            Routing = RoutingRules.Split(ReplyMergeMode.First) with { FindMalformedKey = MultiSetCommand.FindMalformed },
+            Routing = RoutingRules.Split(ReplyMergeMode.First) with { FindMalformedKey = JsonMsetCommand.FindMalformed },
             Summary = "Sets values in several documents at once.",
             Syntax = "triplet{key.key path value}+",
             Complexity = "O(K*(M+N))",

@@ -13,7 +13,7 @@ internal static class RequestKeyAccessFlags
     public static string For(CommandRow row, KeySpec spec, in RequestArguments request) => row.Name switch
     {
         "set" => HasWord(request, 3, "GET"u8) ? "RW access update"
-            : StringOptions.TryParseSet(request, out StringOptions options) && options.ComparedArgument != 0 ? "RW update" : "OW update",
+            : SetAndGetExOptions.TryParseSet(request, out SetAndGetExOptions options) && options.ComparedArgument != 0 ? "RW update" : "OW update",
         "delex" => request.Count > 2 ? "RW delete" : "RM delete",
         "bitfield" => OnlyGets(request) ? "RO access" : "RW access update",
         _ => spec.Flags,

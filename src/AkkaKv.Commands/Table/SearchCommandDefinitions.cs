@@ -10,7 +10,7 @@ internal static class SearchCommandDefinitions
 {
     public static readonly CommandRow[] Rows =
     [
-        new("ft._list", 1, "2.0.0", ReadOnly, RoutedSearchRequests.OfOwners(IndexCommands.List))
+        new("ft._list", 1, "2.0.0", ReadOnly, RoutedSearchRequests.OfOwners(IndexListAndInfoCommands.List))
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.Owners(ReplyMergeMode.CommonElements),
@@ -116,7 +116,7 @@ internal static class SearchCommandDefinitions
             Syntax = "index [dd!DD]",
             Complexity = "O(1), or O(N) with DD",
         },
-        new("ft.info", 2, "1.0.0", ReadOnly, RoutedSearchRequests.OfOwners(IndexCommands.Info))
+        new("ft.info", 2, "1.0.0", ReadOnly, RoutedSearchRequests.OfOwners(IndexListAndInfoCommands.Info))
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.Owners(ReplyMergeMode.IndexInfo),

@@ -18,7 +18,7 @@ internal static class StreamCommandDefinitions
             Syntax = "key.key group id+",
             Complexity = "O(1)",
         },
-        new("xackdel", -6, "8.2.0", Write | Fast, DeleteCommands.AcknowledgeAndDelete)
+        new("xackdel", -6, "8.2.0", Write | Fast, GroupAwareDeleteCommands.AcknowledgeAndDelete)
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW update delete", 1)],
@@ -79,7 +79,7 @@ internal static class StreamCommandDefinitions
             Syntax = "key.key id+",
             Complexity = "O(1)",
         },
-        new("xdelex", -5, "8.2.0", Write | Fast, DeleteCommands.Delete)
+        new("xdelex", -5, "8.2.0", Write | Fast, GroupAwareDeleteCommands.Delete)
         {
             Categories = AclCategories.Stream,
             Keys = [KeySpec.Range("RW delete", 1)],

@@ -62,7 +62,7 @@ internal static class StringCommandDefinitions
             Syntax = "key.key",
             Complexity = "O(N)",
         },
-        new("get", 2, "1.0.0", ReadOnly | Fast, ReadCommands.Get)
+        new("get", 2, "1.0.0", ReadOnly | Fast, StringReadCommands.Get)
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -89,7 +89,7 @@ internal static class StringCommandDefinitions
             Syntax = "key.key [expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|persist!PERSIST)]",
             Complexity = "O(1)",
         },
-        new("getrange", 4, "2.4.0", ReadOnly, ReadCommands.Range)
+        new("getrange", 4, "2.4.0", ReadOnly, StringReadCommands.Range)
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1)],
@@ -154,7 +154,7 @@ internal static class StringCommandDefinitions
             Syntax = "key1.key key2.key [len!LEN] [idx!IDX] [MINMATCHLEN=len.int] [withmatchlen!WITHMATCHLEN]",
             Complexity = "O(N*M)",
         },
-        new("mget", -2, "1.0.0", ReadOnly | Fast, ReadCommands.MultiGet)
+        new("mget", -2, "1.0.0", ReadOnly | Fast, StringReadCommands.MultiGet)
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1, last: -1)],
@@ -164,7 +164,7 @@ internal static class StringCommandDefinitions
             Syntax = "key.key+",
             Complexity = "O(N)",
         },
-        new("mset", -3, "1.0.1", Write | DenyOom, MultiSetCommands.MultiSet)
+        new("mset", -3, "1.0.1", Write | DenyOom, MSetCommands.MultiSet)
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW update", 1, last: -1, step: 2)],
@@ -174,7 +174,7 @@ internal static class StringCommandDefinitions
             Syntax = "key_value{key.key value}+",
             Complexity = "O(N)",
         },
-        new("msetex", -4, "8.4.0", Write | DenyOom | MovableKeys, MultiSetCommands.MultiSetWithExpiry)
+        new("msetex", -4, "8.4.0", Write | DenyOom | MovableKeys, MSetCommands.MultiSetWithExpiry)
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Counted("OW update", 1, numberIndex: 0, firstKey: 1, step: 2)],
@@ -185,7 +185,7 @@ internal static class StringCommandDefinitions
                 + "[expiration(EX=seconds.int|PX=milliseconds.int|EXAT=unix-time-seconds.time|PXAT=unix-time-milliseconds.time|keepttl!KEEPTTL)]",
             Complexity = "O(N)",
         },
-        new("msetnx", -3, "1.0.1", Write | DenyOom, MultiSetCommands.MultiSetIfAbsent)
+        new("msetnx", -3, "1.0.1", Write | DenyOom, MSetCommands.MultiSetIfAbsent)
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("OW insert", 1, last: -1, step: 2)],
@@ -243,7 +243,7 @@ internal static class StringCommandDefinitions
             Syntax = "key.key offset.int value",
             Complexity = "O(1)",
         },
-        new("strlen", 2, "2.2.0", ReadOnly | Fast, ReadCommands.Length)
+        new("strlen", 2, "2.2.0", ReadOnly | Fast, StringReadCommands.Length)
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO", 1)],
@@ -252,7 +252,7 @@ internal static class StringCommandDefinitions
             Syntax = "key.key",
             Complexity = "O(1)",
         },
-        new("substr", 4, "1.0.0", ReadOnly, ReadCommands.Range)
+        new("substr", 4, "1.0.0", ReadOnly, StringReadCommands.Range)
         {
             Categories = AclCategories.String,
             Keys = [KeySpec.Range("RO access", 1)],

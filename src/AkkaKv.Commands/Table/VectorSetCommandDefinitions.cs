@@ -118,7 +118,7 @@ internal static class VectorSetCommandDefinitions
             Syntax = "key.key element json",
             Complexity = "O(1)",
         },
-        new("vsim", -4, "8.0.0", ReadOnly, SimilarityCommand.Run)
+        new("vsim", -4, "8.0.0", ReadOnly, VectorSimilarityCommand.Run)
         {
             Keys = FirstKey,
             Routing = RoutingRules.ByKeys,

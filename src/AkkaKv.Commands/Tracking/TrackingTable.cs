@@ -65,7 +65,7 @@ public sealed class TrackingTable
         }
 
         session.Tracking = tracking;
-        tracking.PrefixBytes = tracking.Prefixes.Sum(static prefix => SessionMemory.OfPrefix(prefix.Length));
+        tracking.PrefixBytes = tracking.Prefixes.Sum(static prefix => SessionMemoryEstimator.OfPrefix(prefix.Length));
         foreach (byte[] prefix in tracking.Prefixes)
         {
             _broadcasts.Add(session, prefix);
@@ -178,7 +178,7 @@ public sealed class TrackingTable
     {
         foreach ((ClientSession reader, byte[]? key) in _ownKeys)
         {
-            TrackingMessages.Send(_sessions, reader, key is null ? null : [key]);
+            InvalidationMessageSender.Send(_sessions, reader, key is null ? null : [key]);
         }
 
         _ownKeys.Clear();
@@ -191,7 +191,7 @@ public sealed class TrackingTable
 
         if (_broadcasts.HasChanges)
         {
-            _broadcasts.Flush((session, keys) => TrackingMessages.Send(_sessions, session, keys));
+            _broadcasts.Flush((session, keys) => InvalidationMessageSender.Send(_sessions, session, keys));
         }
     }
 
@@ -228,7 +228,7 @@ public sealed class TrackingTable
         }
         else
         {
-            TrackingMessages.Send(_sessions, session, key is null ? null : [key]);
+            InvalidationMessageSender.Send(_sessions, session, key is null ? null : [key]);
         }
     }
 }

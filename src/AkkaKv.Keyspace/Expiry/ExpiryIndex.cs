@@ -33,13 +33,13 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
 
     /// <summary>Bytes of native memory that the expiry index takes.</summary>
     public long Bytes => _pages.Count == 0 ? 0
-        : LargeBlock.CostOf((long)_firstPageCapacity * BytesPerEntry) + ((_pages.Count - 1L) * PagePool.PageSize);
+        : LargeBlockHeader.CostOf((long)_firstPageCapacity * BytesPerEntry) + ((_pages.Count - 1L) * PagePool.PageSize);
 
     /// <summary>The earliest expiry time in the expiry index, in Unix milliseconds. The index must not be empty.</summary>
     public long NextExpireAtMs => At(0)->ExpireAtMs;
 
     /// <summary>Adds a key's entry to the expiry index and sets its expiry time. The entry must have room for an expiry, and must not have one yet.</summary>
-    public void Add(EntryBlock entry, long expireAtMs)
+    public void Add(KeyValueMemoryBlock entry, long expireAtMs)
     {
         Debug.Assert(expireAtMs != Database.NoExpiry && entry.ExpireAtMs == Database.NoExpiry);
         if (Count == uint.MaxValue)
@@ -54,7 +54,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     }
 
     /// <summary>Changes the expiry of an entry that has one.</summary>
-    public void Change(EntryBlock entry, long expireAtMs)
+    public void Change(KeyValueMemoryBlock entry, long expireAtMs)
     {
         Debug.Assert(expireAtMs != Database.NoExpiry);
         AssertHas(entry);
@@ -64,7 +64,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     }
 
     /// <summary>Removes a key's entry from the expiry index and clears its expiry time.</summary>
-    public void Remove(EntryBlock entry)
+    public void Remove(KeyValueMemoryBlock entry)
     {
         AssertHas(entry);
         EndDeferral(entry);
@@ -83,7 +83,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     /// Postpones the expiration of a key by sorting it in the expiry index as if it never expired. The key's entry keeps its real expiry time, so a postponed
     /// key is recognized by the mismatch with the time in the index.
     /// </summary>
-    public void Defer(EntryBlock entry)
+    public void Defer(KeyValueMemoryBlock entry)
     {
         AssertHas(entry);
         if (At(entry.ExpiryPosition)->ExpireAtMs == long.MaxValue)
@@ -127,7 +127,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     /// Replaces <paramref name="entry"/> in the expiry index with <paramref name="successor"/>, which takes over the expiry time and must have been allocated
     /// with room for it.
     /// </summary>
-    public void Replace(EntryBlock entry, EntryBlock successor)
+    public void Replace(KeyValueMemoryBlock entry, KeyValueMemoryBlock successor)
     {
         AssertHas(entry);
         var position = entry.ExpiryPosition;
@@ -137,14 +137,14 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     }
 
     /// <summary>Updates the expiry index's pointer at the given min-heap position after the key's entry has moved in memory.</summary>
-    public void Moved(uint position, EntryBlock entry)
+    public void Moved(uint position, KeyValueMemoryBlock entry)
     {
         At(position)->Entry = entry;
         AssertHas(entry);
     }
 
     /// <summary>Fills the span with expired entries, roughly in expiry order, and returns how many it found.</summary>
-    public int CollectExpired(long nowMs, Span<EntryBlock> expired)
+    public int CollectExpired(long nowMs, Span<KeyValueMemoryBlock> expired)
     {
         // Walk the min-heap breadth-first, using the output span as the queue. The walk stops at unexpired nodes, because none of their descendants can have
         // expired.
@@ -171,7 +171,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     }
 
     /// <summary>Gets an entry with an expiry by its position below <see cref="Count"/>, for random sampling.</summary>
-    public EntryBlock ElementAt(long number) => At((uint)number)->Entry;
+    public KeyValueMemoryBlock ElementAt(long number) => At((uint)number)->Entry;
 
     /// <summary>Frees the expiry index, but not the entries.</summary>
     public void Dispose()
@@ -192,7 +192,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         return (ExpiryHeapNode*)_pages[(int)(position >> PageShift)] + (position & (EntriesPerPage - 1));
     }
 
-    private void EndDeferral(EntryBlock entry)
+    private void EndDeferral(KeyValueMemoryBlock entry)
     {
         if (_deferredCount > 0 && At(entry.ExpiryPosition)->ExpireAtMs != entry.ExpireAtMs)
         {
@@ -332,13 +332,13 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
     }
 
     [Conditional("DEBUG")]
-    private void AssertHas(EntryBlock entry) =>
+    private void AssertHas(KeyValueMemoryBlock entry) =>
         Debug.Assert(entry.ExpiryPosition < Count && At(entry.ExpiryPosition)->Entry.Address == entry.Address, "The entry is not at its recorded position.");
 
     [StructLayout(LayoutKind.Sequential)]
     private struct ExpiryHeapNode
     {
         public long ExpireAtMs;
-        public EntryBlock Entry;
+        public KeyValueMemoryBlock Entry;
     }
 }

@@ -102,7 +102,7 @@ internal sealed unsafe class LargeBlockCache(NativeMemorySource source)
     /// </summary>
     public void Discard(byte* block, nuint size)
     {
-        if (size is >= SizeMin and < LargeBlock.MappedFrom)
+        if (size is >= SizeMin and < LargeBlockHeader.MappedFrom)
         {
             var mask = (nuint)Environment.SystemPageSize - 1;
             var (first, end) = (((nuint)block + mask) & ~mask, ((nuint)block + size) & ~mask);

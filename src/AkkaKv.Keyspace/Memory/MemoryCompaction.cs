@@ -165,11 +165,11 @@ internal sealed unsafe class MemoryCompaction(Database database)
         Moved++;
     }
 
-    private static OrderStatisticTreeHeader* ExpiriesOf(EntryBlock entry) =>
+    private static OrderStatisticTreeHeader* ExpiriesOf(KeyValueMemoryBlock entry) =>
         entry.HasExpiringFields && entry.IsStructured ? &((ExpiringHashHeader*)entry.ValueAddress)->Expiries : null;
 
     /// <summary>The hash table that holds a collection's elements, if memory compaction is allowed to move them; otherwise null.</summary>
-    private static HashTableHeader* MovableElements(EntryBlock entry) =>
+    private static HashTableHeader* MovableElements(KeyValueMemoryBlock entry) =>
         entry.IsStructured ? ValueTypeRegistry.StructureOf(entry).MovableElementsOf(entry) : null;
 
     private ref struct CompactionScanState

@@ -19,7 +19,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     private readonly long[] _pageCounts = new long[SizeClasses.Count];
     private readonly long[] _usedBlocks = new long[SizeClasses.Count];
     private readonly SlabBlockMisuseDetector? _guard;
-    private LargeBlock* _largeBlocks;
+    private LargeBlockHeader* _largeBlocks;
     private long _largeBytes;
     private long _reclaimCount;
     private SharedHeapState _context;
@@ -196,11 +196,11 @@ internal sealed unsafe class NativeHeap : IDisposable
 
     /// <summary>The capacity of an allocated block, in bytes.</summary>
     public static long CapacityOf(byte* block, byte sizeClass) =>
-        sizeClass == SizeClasses.Large ? LargeBlock.Of(block)->Capacity : SizeClasses.SizeOf(sizeClass);
+        sizeClass == SizeClasses.Large ? LargeBlockHeader.Of(block)->Capacity : SizeClasses.SizeOf(sizeClass);
 
     /// <summary>Bytes of memory that an allocated block takes, including overhead.</summary>
     public static long CostOf(byte* block, byte sizeClass) =>
-        sizeClass == SizeClasses.Large ? LargeBlock.CostOf(LargeBlock.Of(block)->Capacity) : SizeClasses.SizeOf(sizeClass);
+        sizeClass == SizeClasses.Large ? LargeBlockHeader.CostOf(LargeBlockHeader.Of(block)->Capacity) : SizeClasses.SizeOf(sizeClass);
 
     /// <summary>Allocates a whole page, filled with zeros.</summary>
     public byte* AllocatePage()
@@ -221,15 +221,15 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Allocates a large block with undefined content.</summary>
     public byte* AllocateLarge(long capacity)
     {
-        var block = LargeBlock.Create(capacity, _context.Source);
+        var block = LargeBlockHeader.Create(capacity, _context.Source);
         Link(block);
-        return LargeBlock.Content(block);
+        return LargeBlockHeader.Content(block);
     }
 
     /// <summary>Frees a block from <see cref="AllocateLarge"/>.</summary>
     public void FreeLarge(byte* content)
     {
-        var block = LargeBlock.Of(content);
+        var block = LargeBlockHeader.Of(content);
         Unlink(block);
         if (block->Capacity >= FreedElsewhereFrom && _context.FreesElsewhere is { } free)
         {
@@ -237,40 +237,40 @@ internal sealed unsafe class NativeHeap : IDisposable
         }
         else
         {
-            LargeBlock.Free(block, _context.Source);
+            LargeBlockHeader.Free(block, _context.Source);
         }
     }
 
     /// <summary>Changes a large block's capacity, keeping the content that fits. Returns the new address.</summary>
     public byte* ResizeLarge(byte* content, long capacity)
     {
-        var block = LargeBlock.Of(content);
+        var block = LargeBlockHeader.Of(content);
         Unlink(block);
         try
         {
-            block = LargeBlock.Resize(block, capacity, _context.Source);
+            block = LargeBlockHeader.Resize(block, capacity, _context.Source);
         }
         finally
         {
             Link(block);
         }
 
-        return LargeBlock.Content(block);
+        return LargeBlockHeader.Content(block);
     }
 
     /// <summary>Detaches a large block from this heap. The caller attaches it to another heap or frees it.</summary>
-    public LargeBlock* DetachLarge(byte* content)
+    public LargeBlockHeader* DetachLarge(byte* content)
     {
-        var block = LargeBlock.Of(content);
+        var block = LargeBlockHeader.Of(content);
         Unlink(block);
         return block;
     }
 
     /// <summary>Takes over a large block that another heap detached.</summary>
-    public byte* AttachLarge(LargeBlock* block)
+    public byte* AttachLarge(LargeBlockHeader* block)
     {
         Link(block);
-        return LargeBlock.Content(block);
+        return LargeBlockHeader.Content(block);
     }
 
     /// <summary>Frees all memory, including blocks still in use. All addresses become invalid.</summary>
@@ -286,7 +286,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         {
             var block = _largeBlocks;
             _largeBlocks = block->Next;
-            LargeBlock.Free(block, _context.Source);
+            LargeBlockHeader.Free(block, _context.Source);
         }
 
         _largeBytes = 0;
@@ -407,9 +407,9 @@ internal sealed unsafe class NativeHeap : IDisposable
         _pages.Return((byte*)page);
     }
 
-    private void Link(LargeBlock* block)
+    private void Link(LargeBlockHeader* block)
     {
-        var cost = LargeBlock.CostOf(block->Capacity);
+        var cost = LargeBlockHeader.CostOf(block->Capacity);
         Count(cost);
         _largeBytes += cost;
         block->Previous = null;
@@ -422,9 +422,9 @@ internal sealed unsafe class NativeHeap : IDisposable
         _largeBlocks = block;
     }
 
-    private void Unlink(LargeBlock* block)
+    private void Unlink(LargeBlockHeader* block)
     {
-        var cost = LargeBlock.CostOf(block->Capacity);
+        var cost = LargeBlockHeader.CostOf(block->Capacity);
         Count(-cost);
         _largeBytes -= cost;
         if (block->Previous != null)

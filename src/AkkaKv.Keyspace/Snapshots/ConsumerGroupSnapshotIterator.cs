@@ -24,7 +24,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
     /// <param name="owner">The heap that holds the consumer group.</param>
     /// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
     /// <param name="heap">The heap in which the snapshot keeps copies of data that change before it has saved them.</param>
-    public ConsumerGroupSnapshotIterator(EntryBlock element, NativeHeap owner, byte bit, NativeHeap heap)
+    public ConsumerGroupSnapshotIterator(KeyValueMemoryBlock element, NativeHeap owner, byte bit, NativeHeap heap)
         : base(element, &ConsumerGroupState.Of(element)->Pending, heap)
     {
         _state = ConsumerGroupState.Of(element);
@@ -37,7 +37,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
     /// <summary>
     /// Call before a consumer or one of its pending entries changes, so that the snapshot can save the old state. An entry that XNACK released has no consumer.
     /// </summary>
-    public void BeforeChange(EntryBlock consumer, StreamId? delivery)
+    public void BeforeChange(KeyValueMemoryBlock consumer, StreamId? delivery)
     {
         var walk = consumer.IsNull ? null : _consumers.Find(consumer);
         if (delivery is not { } id)
@@ -54,7 +54,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
     }
 
     /// <summary>Call before a consumer is freed, after the old state of all its pending entries has been saved for the snapshot.</summary>
-    public void BeforeRemoval(EntryBlock consumer)
+    public void BeforeRemoval(KeyValueMemoryBlock consumer)
     {
         if (_consumers.Find(consumer) is not { } walk)
         {
@@ -155,7 +155,7 @@ internal sealed unsafe class ConsumerGroupSnapshotIterator : PendingEntriesSnaps
 }
 
 /// <summary>Snapshot iteration over one consumer's pending entries.</summary>
-internal sealed unsafe class ConsumerSnapshotIterator(EntryBlock element, NativeHeap heap)
+internal sealed unsafe class ConsumerSnapshotIterator(KeyValueMemoryBlock element, NativeHeap heap)
     : PendingEntriesSnapshotIterator(element, &ConsumerState.Of(element)->Pending, heap)
 {
     /// <summary>The consumer's last-seen time at the snapshot's start, Unix milliseconds.</summary>

@@ -24,10 +24,10 @@ internal sealed unsafe class CopyOnWriteEntries(NativeHeap heap)
     public long Count { get; private set; }
 
     /// <summary>The keyspace entry that was most recently copied for the snapshot; at least one copy must exist. It is valid until <see cref="Pop"/>.</summary>
-    public EntryBlock Last => new((byte*)_block[_used - 1]);
+    public KeyValueMemoryBlock Last => new((byte*)_block[_used - 1]);
 
     /// <summary>Saves a copy of an entry for the snapshot: its key, value, type, encoding and expiry.</summary>
-    public void Push(EntryBlock entry, KeyHasher hasher)
+    public void Push(KeyValueMemoryBlock entry, KeyHasher hasher)
     {
         if (_block == null || _used == AddressesPerBlock)
         {
@@ -64,7 +64,7 @@ internal sealed unsafe class CopyOnWriteEntries(NativeHeap heap)
     }
 
     /// <summary>A copy of an entry without its value: key, type, expiry. It is the caller's to free.</summary>
-    public static EntryBlock CopyKey(EntryBlock entry, NativeHeap heap)
+    public static KeyValueMemoryBlock CopyKey(KeyValueMemoryBlock entry, NativeHeap heap)
     {
         var copy = CopyOf(entry, 0, heap);
         copy.SetTypeAndLayout(entry.Type, ValueLayout.Packed);
@@ -97,9 +97,9 @@ internal sealed unsafe class CopyOnWriteEntries(NativeHeap heap)
         _used = AddressesPerBlock;
     }
 
-    private static EntryBlock CopyOf(EntryBlock entry, int valueLength, NativeHeap heap)
+    private static KeyValueMemoryBlock CopyOf(KeyValueMemoryBlock entry, int valueLength, NativeHeap heap)
     {
-        var copy = EntryBlock.Create(heap, entry.Key, valueLength, valueLength, entry.HasExpiry);
+        var copy = KeyValueMemoryBlock.Create(heap, entry.Key, valueLength, valueLength, entry.HasExpiry);
         copy.CopyMetadataFrom(entry);
         if (entry.HasExpiry)
         {

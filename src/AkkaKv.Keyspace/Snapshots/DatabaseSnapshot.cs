@@ -74,7 +74,7 @@ internal sealed class DatabaseSnapshot : IDisposable
     public long KeptBytes => _heap.UsedBytes;
 
     /// <summary>Saves a key's current value for the snapshot before the key is changed. The caller must mark the key as visited by the snapshot.</summary>
-    public void Keep(EntryBlock entry, KeyHasher hasher)
+    public void Keep(KeyValueMemoryBlock entry, KeyHasher hasher)
     {
         if (IsWalkedInParts(entry))
         {
@@ -146,10 +146,10 @@ internal sealed class DatabaseSnapshot : IDisposable
         Contents.Dispose();
     }
 
-    private bool IsWalkedInParts(EntryBlock entry) =>
+    private bool IsWalkedInParts(KeyValueMemoryBlock entry) =>
         _inParts && entry.IsStructured && ValueTypeRegistry.HasParts(entry.Type) && ValueTypeRegistry.PartsOf(entry.Type).IsWorthWalking(entry);
 
-    private void BeginWalk(EntryBlock entry)
+    private void BeginWalk(KeyValueMemoryBlock entry)
     {
         var walk = ValueTypeRegistry.PartsOf(entry.Type).BeginWalk(Contents, entry, _bit, _heap);
         Contents.Heap.Walks.Add(walk);
@@ -157,7 +157,7 @@ internal sealed class DatabaseSnapshot : IDisposable
     }
 
     /// <summary>Marks all elements of a collection as visited by the snapshot, after the snapshot has saved the whole collection at once.</summary>
-    private void MarkElements(EntryBlock entry)
+    private void MarkElements(KeyValueMemoryBlock entry)
     {
         if (entry.IsStructured && ValueTypeRegistry.HasParts(entry.Type))
         {

@@ -12,7 +12,7 @@ internal sealed unsafe class HashTableSnapshotIterator : LargeValueSnapshotItera
     private ulong _cursor;
     private bool _isWalked;
 
-    public HashTableSnapshotIterator(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap)
+    public HashTableSnapshotIterator(DatabaseContents contents, KeyValueMemoryBlock entry, byte bit, NativeHeap heap)
         : base(contents, entry, bit, heap)
     {
         _changed = new CopyOnWriteEntries(heap);
@@ -24,7 +24,7 @@ internal sealed unsafe class HashTableSnapshotIterator : LargeValueSnapshotItera
     }
 
     /// <summary>Preserves a copy of a collection's element before it changes, if the running snapshot has not visited the element yet.</summary>
-    public void BeforeChange(EntryBlock element)
+    public void BeforeChange(KeyValueMemoryBlock element)
     {
         if (!IsUnseen(element.SnapshotMarks))
         {

@@ -8,14 +8,14 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// </summary>
 internal abstract class LargeValueSnapshotIterator
 {
-    private readonly EntryBlock _head;
+    private readonly KeyValueMemoryBlock _head;
 
     /// <summary>Begins a snapshot iteration over an entry's value in its current state.</summary>
     /// <param name="contents">The contents of the database that holds the entry.</param>
     /// <param name="entry">The entry whose large value the snapshot iterates over.</param>
     /// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
     /// <param name="heap">The snapshot's heap, for copies.</param>
-    protected LargeValueSnapshotIterator(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap)
+    protected LargeValueSnapshotIterator(DatabaseContents contents, KeyValueMemoryBlock entry, byte bit, NativeHeap heap)
     {
         Contents = contents;
         Bit = bit;
@@ -28,7 +28,7 @@ internal abstract class LargeValueSnapshotIterator
     /// The keyspace entry of the large value that the snapshot is iterating over. The entry may move to another address, and may stay allocated after its key
     /// is deleted.
     /// </summary>
-    public EntryBlock Block { get; set; }
+    public KeyValueMemoryBlock Block { get; set; }
 
     /// <summary>The number of elements that the large value had when the snapshot started. For a list it is the number of linked-list nodes.</summary>
     public long Count { get; protected init; }
@@ -60,11 +60,11 @@ internal abstract class LargeValueSnapshotIterator
     public abstract bool Step<TState>(int database, ref TState state, SnapshotPartVisitor<TState>? visit);
 
     /// <summary>Creates a snapshot part that carries the large value's key and element count.</summary>
-    public SnapshotPart Part(SnapshotPartKind kind) =>
+    public LargeValueSnapshotPart Part(SnapshotPartKind kind) =>
         new(kind, new KeyValueEntry(_head), Count) { NextFieldExpiryMs = NextFieldExpiryMs, StreamBytes = StreamBytes, StreamRdbType = StreamRdbType };
 
     /// <summary>Creates the snapshot part that marks the end of the large value.</summary>
-    public virtual SnapshotPart End() => Part(SnapshotPartKind.End);
+    public virtual LargeValueSnapshotPart End() => Part(SnapshotPartKind.End);
 
     /// <summary>Frees the memory of a finished snapshot iteration.</summary>
     public virtual void Free() => _head.FreeBlocks(Heap);

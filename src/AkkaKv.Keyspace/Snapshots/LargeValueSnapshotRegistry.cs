@@ -29,7 +29,7 @@ internal sealed unsafe class LargeValueSnapshotRegistry
     }
 
     /// <summary>Notifies the snapshots iterating over a value before one of its elements is changed or removed.</summary>
-    public void BeforeChange(uint link, EntryBlock element)
+    public void BeforeChange(uint link, KeyValueMemoryBlock element)
     {
         foreach (var walk in _walked[link].Walks)
         {
@@ -56,7 +56,7 @@ internal sealed unsafe class LargeValueSnapshotRegistry
     }
 
     /// <summary>Notifies the snapshots iterating over a stream before one of its consumer groups is changed.</summary>
-    public void BeforeChange(uint link, EntryBlock group, EntryBlock consumer, StreamId? delivery)
+    public void BeforeChange(uint link, KeyValueMemoryBlock group, KeyValueMemoryBlock consumer, StreamId? delivery)
     {
         foreach (var walk in _walked[link].Walks)
         {
@@ -65,7 +65,7 @@ internal sealed unsafe class LargeValueSnapshotRegistry
     }
 
     /// <summary>Notifies the snapshots iterating over a stream before one of its producers is changed or freed.</summary>
-    public void BeforeProducerChange(uint link, EntryBlock producer)
+    public void BeforeProducerChange(uint link, KeyValueMemoryBlock producer)
     {
         foreach (var walk in _walked[link].Walks)
         {
@@ -74,7 +74,7 @@ internal sealed unsafe class LargeValueSnapshotRegistry
     }
 
     /// <summary>Call before a stream consumer is freed, after snapshots have been notified of the change to each of its pending entries.</summary>
-    public void BeforeRemoval(uint link, EntryBlock group, EntryBlock consumer)
+    public void BeforeRemoval(uint link, KeyValueMemoryBlock group, KeyValueMemoryBlock consumer)
     {
         foreach (var walk in _walked[link].Walks)
         {
@@ -86,10 +86,10 @@ internal sealed unsafe class LargeValueSnapshotRegistry
     /// Keeps a removed consumer group's memory allocated until all snapshots have finished iterating over its stream. The caller wraps the group in a temporary
     /// stream that belongs to no key.
     /// </summary>
-    public void Keep(uint link, EntryBlock group) => _walked[link].Groups.Add(group);
+    public void Keep(uint link, KeyValueMemoryBlock group) => _walked[link].Groups.Add(group);
 
     /// <summary>Updates the snapshot iterators of a large value after its key has moved to a new memory block.</summary>
-    public void Moved(EntryBlock successor)
+    public void Moved(KeyValueMemoryBlock successor)
     {
         if (!TryFind(successor, out var walked))
         {
@@ -106,7 +106,7 @@ internal sealed unsafe class LargeValueSnapshotRegistry
     /// Call when a large value's key is removed. Returns true if a snapshot is still iterating over the value, which must then not be freed; <see cref="End"/>
     /// frees it later.
     /// </summary>
-    public bool Keep(EntryBlock entry)
+    public bool Keep(KeyValueMemoryBlock entry)
     {
         if (!TryFind(entry, out var walked))
         {
@@ -141,9 +141,9 @@ internal sealed unsafe class LargeValueSnapshotRegistry
         }
     }
 
-    private static uint* LinkOf(EntryBlock entry) => ValueTypeRegistry.PartsOf(entry.Type).SnapshotLinkOf(entry);
+    private static uint* LinkOf(KeyValueMemoryBlock entry) => ValueTypeRegistry.PartsOf(entry.Type).SnapshotLinkOf(entry);
 
-    private bool TryFind(EntryBlock entry, [NotNullWhen(true)] out LargeValueSnapshotState? walked)
+    private bool TryFind(KeyValueMemoryBlock entry, [NotNullWhen(true)] out LargeValueSnapshotState? walked)
     {
         walked = null;
         if (!ValueTypeRegistry.HasParts(entry.Type))
@@ -169,7 +169,7 @@ internal sealed unsafe class LargeValueSnapshotRegistry
     {
         public List<LargeValueSnapshotIterator> Walks { get; } = [];
 
-        public List<EntryBlock> Groups { get; } = [];
+        public List<KeyValueMemoryBlock> Groups { get; } = [];
 
         public bool HasNoKey { get; set; }
     }

@@ -13,7 +13,7 @@ internal sealed unsafe class ListSnapshotIterator : LargeValueSnapshotIterator
     private readonly Dictionary<nint, ListNode> _changed = [];
     private int _next;
 
-    public ListSnapshotIterator(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap)
+    public ListSnapshotIterator(DatabaseContents contents, KeyValueMemoryBlock entry, byte bit, NativeHeap heap)
         : base(contents, entry, bit, heap)
     {
         var root = (LargeListHeader*)entry.ValueAddress;

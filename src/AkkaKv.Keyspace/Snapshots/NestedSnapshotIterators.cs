@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// <param name="heap">The heap that holds the stream's groups or consumers.</param>
 /// <param name="bit">The bit that this snapshot uses in each entry to record that it has visited the entry.</param>
 /// <param name="begin">Creates the snapshot iterator for one consumer group or consumer, from its current state.</param>
-internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, Func<EntryBlock, TWalk> begin)
+internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, Func<KeyValueMemoryBlock, TWalk> begin)
     where TWalk : PendingEntriesSnapshotIterator
 {
     private readonly Dictionary<nint, TWalk> _begun = [];
@@ -21,7 +21,7 @@ internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, 
     /// <summary>
     /// Gets the snapshot iterator of a consumer group or consumer that is about to change; null if it is newer than the snapshot or was already visited.
     /// </summary>
-    public unsafe TWalk? Find(EntryBlock element)
+    public unsafe TWalk? Find(KeyValueMemoryBlock element)
     {
         BeginIfUnseen(element);
         return _begun.GetValueOrDefault((nint)element.Address);
@@ -47,7 +47,7 @@ internal sealed class NestedSnapshotIterators<TWalk>(NativeHeap heap, byte bit, 
     /// <summary>Drops the snapshot iterator of a consumer group or consumer that has been fully visited or is about to be freed.</summary>
     public unsafe void Forget(TWalk walk) => _begun.Remove((nint)walk.Element.Address);
 
-    private unsafe void BeginIfUnseen(EntryBlock element)
+    private unsafe void BeginIfUnseen(KeyValueMemoryBlock element)
     {
         if (((element.SnapshotMarks ^ heap.EntryMarks) & bit) == 0)
         {

@@ -24,7 +24,7 @@ internal unsafe class PendingEntriesSnapshotIterator
     /// <param name="element">The memory block that stores the consumer group or consumer whose pending entries are iterated.</param>
     /// <param name="pending">The current pending entries.</param>
     /// <param name="heap">The heap in which the snapshot keeps copies of pending entries that change while it runs.</param>
-    public PendingEntriesSnapshotIterator(EntryBlock element, IdTreeHeader* pending, NativeHeap heap)
+    public PendingEntriesSnapshotIterator(KeyValueMemoryBlock element, IdTreeHeader* pending, NativeHeap heap)
     {
         Element = element;
         _pending = pending;
@@ -37,7 +37,7 @@ internal unsafe class PendingEntriesSnapshotIterator
     /// <summary>
     /// The memory block that stores the consumer group or consumer being snapshotted; a null block once that group or consumer has been deleted.
     /// </summary>
-    public EntryBlock Element { get; private set; }
+    public KeyValueMemoryBlock Element { get; private set; }
 
     /// <summary>The name of the group or consumer.</summary>
     public ReadOnlySpan<byte> Name => _name ?? Element.Key;

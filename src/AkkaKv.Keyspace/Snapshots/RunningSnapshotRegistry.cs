@@ -48,7 +48,7 @@ internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
 
     /// <summary>Call before a database entry is changed or removed. Gives a copy of the entry to each running snapshot that has not visited it yet.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public void BeforeChange(EntryBlock entry)
+    public void BeforeChange(KeyValueMemoryBlock entry)
     {
         if (entry.SnapshotMarks != heap.EntryMarks)
         {
@@ -57,7 +57,7 @@ internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void HandOver(EntryBlock entry)
+    private void HandOver(KeyValueMemoryBlock entry)
     {
         // Mark the entry as visited separately for each snapshot, right after copying it for that snapshot. If a later copy runs out of memory and the write is
         // abandoned, no snapshot gets the entry twice.

@@ -126,7 +126,8 @@ public sealed class StoreSnapshot : IDisposable
         {
             Abandon();
             var nothing = 0;
-            while (!Continue(int.MaxValue, ref nothing, static (ref int _, int _, KeyValueEntry _) => { }, static (ref int _, int _, in SnapshotPart _) => { }))
+            while (!Continue(
+                int.MaxValue, ref nothing, static (ref int _, int _, KeyValueEntry _) => { }, static (ref int _, int _, in LargeValueSnapshotPart _) => { }))
             {
                 // The loop body is empty: one call of Continue is enough to finish an abandoned snapshot.
             }

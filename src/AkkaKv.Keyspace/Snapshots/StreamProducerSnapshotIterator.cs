@@ -13,15 +13,15 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// <param name="heap">The snapshot's heap, for copies.</param>
 internal sealed unsafe class StreamProducerSnapshotIterator(DatabaseContents contents, byte bit, NativeHeap heap)
 {
-    private readonly Queue<EntryBlock> _copies = new();
-    private EntryBlock _current;
+    private readonly Queue<KeyValueMemoryBlock> _copies = new();
+    private KeyValueMemoryBlock _current;
     private ulong _cursor;
     private bool _isScanned;
 
     /// <summary>
     /// Copies the state of a producer of idempotent XADDs into the snapshot, if the producer existed when the snapshot began and has not been copied yet.
     /// </summary>
-    public void CopyIfUnseen(EntryBlock producer)
+    public void CopyIfUnseen(KeyValueMemoryBlock producer)
     {
         if (((producer.SnapshotMarks ^ contents.Heap.EntryMarks) & bit) == 0)
         {
@@ -36,7 +36,7 @@ internal sealed unsafe class StreamProducerSnapshotIterator(DatabaseContents con
     /// Gets the stream's next producer of idempotent XADDs, valid until the next call. Each call scans at most one hash table bucket, so
     /// <paramref name="producer"/> may be null although more remain. Returns false when all producers have been visited.
     /// </summary>
-    public bool TryNext(IdempotentProducersHeader* root, out EntryBlock producer)
+    public bool TryNext(IdempotentProducersHeader* root, out KeyValueMemoryBlock producer)
     {
         if (!_current.IsNull)
         {

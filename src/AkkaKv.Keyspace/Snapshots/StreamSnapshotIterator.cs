@@ -16,7 +16,7 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
 
     private readonly (StreamId Id, nint Block)[] _nodes;
     private readonly Dictionary<nint, StreamBlock> _changed = [];
-    private readonly EntryBlock _start;
+    private readonly KeyValueMemoryBlock _start;
     private readonly NestedSnapshotIterators<ConsumerGroupSnapshotIterator> _groups;
     private readonly PendingStreamEntrySnapshot[] _deliveries = new PendingStreamEntrySnapshot[DeliveriesAtOnce];
     private readonly IdempotencyState _idempotency;
@@ -26,7 +26,7 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
     private bool _isStateVisited;
     private int _next;
 
-    public StreamSnapshotIterator(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap)
+    public StreamSnapshotIterator(DatabaseContents contents, KeyValueMemoryBlock entry, byte bit, NativeHeap heap)
         : base(contents, entry, bit, heap)
     {
         var root = (StreamValueHeader*)entry.ValueAddress;
@@ -42,7 +42,7 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
         (StreamRdbType, _idempotency) = (view.RdbType, view.Idempotency);
         _producers = new StreamProducerSnapshotIterator(contents, bit, heap);
 
-        _start = EntryBlock.Create(heap, default, sizeof(StreamValueHeader), sizeof(StreamValueHeader), expirySpace: false);
+        _start = KeyValueMemoryBlock.Create(heap, default, sizeof(StreamValueHeader), sizeof(StreamValueHeader), expirySpace: false);
         _start.SetTypeAndLayout(DataType.Stream, ValueLayout.Structured);
         var state = *root;
         (state.Nodes, state.Groups, state.SnapshotLink) = (default, new HashTableHeader { Count = root->Groups.Count }, 0);
@@ -68,7 +68,7 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
     /// Saves a consumer group's old state for the snapshot before the group is changed or removed. If a consumer or a pending entry is given, its old state is
     /// saved too.
     /// </summary>
-    public void BeforeChange(EntryBlock group, EntryBlock consumer, StreamId? delivery)
+    public void BeforeChange(KeyValueMemoryBlock group, KeyValueMemoryBlock consumer, StreamId? delivery)
     {
         if (_groups.Find(group) is { } walk)
         {
@@ -77,10 +77,10 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
     }
 
     /// <summary>Call before a consumer is freed, after the old state of all its pending entries has been saved for the snapshot.</summary>
-    public void BeforeRemoval(EntryBlock group, EntryBlock consumer) => _groups.Find(group)?.BeforeRemoval(consumer);
+    public void BeforeRemoval(KeyValueMemoryBlock group, KeyValueMemoryBlock consumer) => _groups.Find(group)?.BeforeRemoval(consumer);
 
     /// <summary>Call before a stream's record of an idempotent XADD producer is changed or freed, so that the snapshot can copy the old state.</summary>
-    public void BeforeProducerChange(EntryBlock producer) => _producers.CopyIfUnseen(producer);
+    public void BeforeProducerChange(KeyValueMemoryBlock producer) => _producers.CopyIfUnseen(producer);
 
     /// <inheritdoc/>
     /// <remarks>
@@ -137,7 +137,7 @@ internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
     }
 
     /// <inheritdoc/>
-    public override SnapshotPart End() => base.End() with { Idempotency = _idempotency };
+    public override LargeValueSnapshotPart End() => base.End() with { Idempotency = _idempotency };
 
     /// <inheritdoc/>
     public override void Free()

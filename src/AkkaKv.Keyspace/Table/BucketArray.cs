@@ -47,7 +47,7 @@ internal unsafe struct BucketArray
             }
 
             var size = BlockSize;
-            var bytes = size > SizeClasses.MaxSize ? LargeBlock.CostOf(size) : SizeClasses.SizeOf(SizeClasses.ClassOf((int)size));
+            var bytes = size > SizeClasses.MaxSize ? LargeBlockHeader.CostOf(size) : SizeClasses.SizeOf(SizeClasses.ClassOf((int)size));
             for (var i = 0L; !IsSmall && i < SegmentCount; i++)
             {
                 bytes += Segments[i] == null ? 0 : PagePool.PageSize;

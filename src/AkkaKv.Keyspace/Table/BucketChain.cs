@@ -21,7 +21,7 @@ internal static unsafe class BucketChain
             for (var matches = bucket->MatchTag(tag); matches != 0; matches &= matches - 1)
             {
                 var slot = BitOperations.TrailingZeroCount(matches);
-                if (new EntryBlock(bucket->AddressAt(slot)).Key.SequenceEqual(key))
+                if (new KeyValueMemoryBlock(bucket->AddressAt(slot)).Key.SequenceEqual(key))
                 {
                     return new HashTablePosition(bucket, slot);
                 }
@@ -32,7 +32,7 @@ internal static unsafe class BucketChain
     }
 
     /// <summary>Finds an entry's position in a chain of hash table buckets by comparing memory addresses instead of keys.</summary>
-    public static HashTablePosition Find(HashTableBucket* bucket, EntryBlock entry, byte tag)
+    public static HashTablePosition Find(HashTableBucket* bucket, KeyValueMemoryBlock entry, byte tag)
     {
         for (; bucket != null; bucket = bucket->Next)
         {

@@ -66,7 +66,7 @@ internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap
     public void PrefetchElements(Span<ulong> hashes) => Prefetch(hashes, ElementEnd);
 
     /// <summary>Prefetches an element of a large hash, set or sorted set into the CPU cache.</summary>
-    public static void PrefetchElement(EntryBlock element)
+    public static void PrefetchElement(KeyValueMemoryBlock element)
     {
         if (!Sse.IsSupported)
         {
@@ -78,11 +78,11 @@ internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap
     }
 
     /// <summary>Finds the position of an entry that is known to be in the hash table.</summary>
-    public HashTablePosition Find(EntryBlock entry, ulong hash) => BucketChain.Find(FirstBucket(hash), entry, HashTableBucket.TagOf(hash));
+    public HashTablePosition Find(KeyValueMemoryBlock entry, ulong hash) => BucketChain.Find(FirstBucket(hash), entry, HashTableBucket.TagOf(hash));
 
     /// <summary>Call before an element of a large value is changed, replaced or removed, so that running snapshots can copy it.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public void BeforeChange(EntryBlock element)
+    public void BeforeChange(KeyValueMemoryBlock element)
     {
         if (root->SnapshotLink != 0)
         {
@@ -91,7 +91,7 @@ internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap
     }
 
     /// <summary>Adds an entry whose key is not yet in the hash table, and returns the entry's position in the table.</summary>
-    public HashTablePosition Insert(ulong hash, EntryBlock entry)
+    public HashTablePosition Insert(ulong hash, KeyValueMemoryBlock entry)
     {
         Debug.Assert(!Find(entry.Key, hash).Exists);
         if (root->Main.IsNull)
@@ -252,7 +252,7 @@ internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap
             {
                 for (var occupied = bucket->Occupied; occupied != 0; occupied &= occupied - 1)
                 {
-                    free(new EntryBlock(bucket->AddressAt(BitOperations.TrailingZeroCount(occupied))), heap);
+                    free(new KeyValueMemoryBlock(bucket->AddressAt(BitOperations.TrailingZeroCount(occupied))), heap);
                     root->Count--;
                     budget--;
                 }
@@ -274,4 +274,4 @@ internal readonly unsafe struct HashTable(HashTableHeader* root, NativeHeap heap
 }
 
 /// <summary>Frees a hash table entry's value and the entry's own memory.</summary>
-internal delegate void EntryFreer(EntryBlock entry, NativeHeap heap);
+internal delegate void EntryFreer(KeyValueMemoryBlock entry, NativeHeap heap);

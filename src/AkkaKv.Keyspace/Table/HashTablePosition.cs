@@ -17,5 +17,5 @@ internal readonly unsafe struct HashTablePosition(HashTableBucket* bucket, int i
 
     public bool Exists => _packed != 0;
 
-    public EntryBlock Entry => Exists ? new EntryBlock(Bucket->AddressAt(Index)) : default;
+    public KeyValueMemoryBlock Entry => Exists ? new KeyValueMemoryBlock(Bucket->AddressAt(Index)) : default;
 }

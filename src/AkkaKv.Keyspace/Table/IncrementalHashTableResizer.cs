@@ -200,7 +200,7 @@ internal readonly unsafe struct IncrementalHashTableResizer(HashTableHeader* roo
                     var address = bucket->AddressAt(slot);
 
                     // Keys need rehashing only when the hash table grows. When it shrinks, the new bucket index is the low bits of the old index.
-                    var hash = grows ? hasher!.Hash(new EntryBlock(address).Key) : root->MovedBuckets;
+                    var hash = grows ? hasher!.Hash(new KeyValueMemoryBlock(address).Key) : root->MovedBuckets;
                     BucketChain.Add(root->Target.Get(hash & root->Target.Mask, heap), bucket->TagAt(slot), address, heap);
                     moved++;
                 }

@@ -21,7 +21,7 @@ internal unsafe struct TableEnumerator
     }
 
     /// <summary>The entry at the enumerator's position.</summary>
-    public EntryBlock Current { get; private set; }
+    public KeyValueMemoryBlock Current { get; private set; }
 
     public bool MoveNext()
     {
@@ -33,7 +33,7 @@ internal unsafe struct TableEnumerator
             }
         }
 
-        Current = new EntryBlock(_bucket->AddressAt(BitOperations.TrailingZeroCount(_left)));
+        Current = new KeyValueMemoryBlock(_bucket->AddressAt(BitOperations.TrailingZeroCount(_left)));
         _left &= _left - 1;
         return true;
     }

@@ -23,7 +23,7 @@ internal sealed unsafe class ValueReclaimer(NativeHeap heap)
     /// <summary>
     /// Frees the memory of a key and its value after the key was removed from the hash table. A large value is queued to be freed incrementally.
     /// </summary>
-    public void Free(EntryBlock entry)
+    public void Free(KeyValueMemoryBlock entry)
     {
         if (entry.IsStructured)
         {
@@ -52,7 +52,7 @@ internal sealed unsafe class ValueReclaimer(NativeHeap heap)
     {
         while (budget > 0 && _waiting.TryPeek(out var address))
         {
-            var entry = new EntryBlock((byte*)address);
+            var entry = new KeyValueMemoryBlock((byte*)address);
             budget--;
             var before = heap.UsedBytes;
             if (ValueTypeRegistry.StructureOf(entry).FreeSome(entry, heap, ref budget))

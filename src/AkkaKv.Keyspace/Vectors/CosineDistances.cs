@@ -14,8 +14,8 @@ internal static unsafe class CosineDistances
     private const float Farthest = 2;
 
     /// <summary>
-    /// The distance between two stored vectors, each given with its quantization range (<see cref="VectorScale.Range"/>). The result is symmetric and never
-    /// NaN.
+    /// The distance between two stored vectors, each given with its quantization range (<see cref="VectorScaleFactors.Range"/>). The result is symmetric and
+    /// never NaN.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
     public static float Between(VectorFormat format, byte* left, float leftRange, byte* right, float rightRange)

@@ -33,7 +33,7 @@ internal unsafe struct GraphNode
 
     public byte SizeClass;
 
-    public VectorScale Scale;
+    public VectorScaleFactors Scale;
 
     /// <summary>The size in bytes of the graph node with its vector and links.</summary>
     public readonly int Bytes => LinksOffset + GraphNeighborList.BytesFor(BaseRoom) + (Level * GraphNeighborList.BytesFor(UpperRoom));

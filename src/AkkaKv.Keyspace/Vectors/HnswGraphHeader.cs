@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Vectors;
 
 /// <summary>
 /// The top-level struct of a hierarchical navigable small world graph (Malkov and Yashunin, 2016). Nothing points at this struct, so it may move in memory.
-/// <see cref="GraphSearch"/> reads the graph, and <see cref="GraphEditor"/> changes it.
+/// <see cref="HnswGraphSearch"/> reads the graph, and <see cref="HnswGraphEditor"/> changes it.
 /// </summary>
 /// <remarks>
 /// Unlike in the HNSW paper, every link goes both ways. Redis's files require that, and it lets a removal find all links to a node without a scan.

@@ -84,7 +84,7 @@ internal readonly unsafe struct HnswNeighborSelector(HnswGraphHeader* graph, int
                 continue;
             }
 
-            var search = GraphSearch.Current;
+            var search = HnswGraphSearch.Current;
             var start = orphan->Links(layer).Count > 0 ? orphan : search.Descend(graph, orphan, layer);
             Link(orphan, search.InLayer(graph, orphan, start, layer, RepairEf, default(AcceptAllNodesFilter), long.MaxValue), int.MaxValue);
         }

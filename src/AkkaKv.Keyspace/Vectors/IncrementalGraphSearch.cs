@@ -16,8 +16,8 @@ internal unsafe interface IGraphNodeLabeler
 }
 
 /// <summary>
-/// A resumable version of <see cref="GraphSearch"/>. It stores graph node ids instead of addresses, so the HNSW graph may change or move while the search is
-/// paused. Removing a node reassigns its id to another node, which the search may then skip or visit twice.
+/// A resumable version of <see cref="HnswGraphSearch"/>. It stores graph node ids instead of addresses, so the HNSW graph may change or move while the search
+/// is paused. Removing a node reassigns its id to another node, which the search may then skip or visit twice.
 /// </summary>
 internal sealed unsafe class IncrementalGraphSearch
 {

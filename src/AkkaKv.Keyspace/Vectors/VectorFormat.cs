@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Vectors;
 /// <summary>The scale factors needed to recover a vector's original magnitude from its normalized, quantized form.</summary>
 /// <param name="Norm">The length that the vector had before it was normalized.</param>
 /// <param name="Range">With <see cref="Quantization.Q8"/>, the normalized component value that a stored 127 represents; otherwise 0.</param>
-internal readonly record struct VectorScale(float Norm, float Range);
+internal readonly record struct VectorScaleFactors(float Norm, float Range);
 
 /// <summary>
 /// The storage format of the vectors in one HNSW graph: normalized, then quantized. Rounding matches Redis exactly, because the stored bits are visible to
@@ -30,14 +30,14 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
     };
 
     /// <summary>Normalizes and quantizes a vector into its stored form of <see cref="Bytes"/> bytes.</summary>
-    public VectorScale Encode(ReadOnlySpan<float> vector, Span<byte> stored)
+    public VectorScaleFactors Encode(ReadOnlySpan<float> vector, Span<byte> stored)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(vector.Length, Dimensions);
         var norm = NormOf(vector);
         switch (Quantization)
         {
             case Quantization.Q8:
-                return new VectorScale(norm, EncodeQ8(vector, norm, stored));
+                return new VectorScaleFactors(norm, EncodeQ8(vector, norm, stored));
             case Quantization.None:
                 var floats = MemoryMarshal.Cast<byte, float>(stored);
                 for (var index = 0; index < vector.Length; index++)
@@ -56,13 +56,13 @@ internal readonly record struct VectorFormat(int Dimensions, Quantization Quanti
                 break;
         }
 
-        return new VectorScale(norm, 0);
+        return new VectorScaleFactors(norm, 0);
     }
 
     /// <summary>
     /// Reconstructs the original vector from its stored form, apart from quantization error. With binary quantization each component becomes 1 or -1.
     /// </summary>
-    public void Decode(ReadOnlySpan<byte> stored, VectorScale scale, Span<float> vector)
+    public void Decode(ReadOnlySpan<byte> stored, VectorScaleFactors scale, Span<float> vector)
     {
         for (var index = 0; index < Dimensions; index++)
         {

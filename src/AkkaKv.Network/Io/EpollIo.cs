@@ -302,7 +302,7 @@ internal sealed unsafe class EpollIo : SocketIo
             }
         }
 
-        var message = new LinuxCalls.MessageHeader { Runs = runs, RunCount = (nuint)count };
+        var message = new LinuxCalls.LinuxMsgHdr { Runs = runs, RunCount = (nuint)count };
         return LinuxCalls.Send(descriptor, &message, LinuxCalls.AtOnce);
     }
 }

@@ -153,7 +153,7 @@ public sealed unsafe class EpollLoop
         return LinuxCalls.ControlEpoll(_epoll, operation, descriptor, change) == 0;
     }
 
-    private static void Start(EpollEventBatch round) => SystemWorkers.Instance.RunLong("akkakv sockets", round.Run);
+    private static void Start(EpollEventBatch round) => SystemBackgroundWorkRunner.Instance.RunLong("akkakv sockets", round.Run);
 
     /// <summary>The epoll events that one thread has fetched, and its progress in delivering them.</summary>
     private sealed class EpollEventBatch(EpollLoop loop)

@@ -48,7 +48,7 @@ internal static unsafe partial class LinuxCalls
     public static partial nint Send(int socket, byte* buffer, nuint length, int flags);
 
     [LibraryImport("libc", EntryPoint = "sendmsg")]
-    public static partial nint Send(int socket, MessageHeader* message, int flags);
+    public static partial nint Send(int socket, LinuxMsgHdr* message, int flags);
 
     /// <summary>A pointer and length of one buffer segment (struct iovec).</summary>
     public struct IoVector
@@ -58,7 +58,7 @@ internal static unsafe partial class LinuxCalls
     }
 
     /// <summary>Buffer segments to send in one system call (struct msghdr).</summary>
-    public struct MessageHeader
+    public struct LinuxMsgHdr
     {
         public void* Name;
         public nuint NameLength;

@@ -72,7 +72,7 @@ public sealed class TlsContext
                 throw new TlsConfigurationException("cert-file", "the TLS port needs a certificate");
             }
 
-            TlsReloadCheck.Check(_state.Credentials, state.Credentials, settings, DateTimeOffset.UtcNow);
+            ReloadedCertificateValidator.Check(_state.Credentials, state.Credentials, settings, DateTimeOffset.UtcNow);
             _state = state;
         }
 
@@ -97,7 +97,7 @@ public sealed class TlsContext
             }
 
             var state = Load(readFor, files);
-            if (!TlsReloadCheck.Check(_state.Credentials, state.Credentials, readFor, now))
+            if (!ReloadedCertificateValidator.Check(_state.Credentials, state.Credentials, readFor, now))
             {
                 return false;
             }

@@ -97,11 +97,11 @@ public sealed record QuorumNodesUpdate(string ShardName, string Nodes) : NodeMes
 /// <param name="Port">The port that the node announces.</param>
 /// <param name="ShardName">The name of the stopping node's shard.</param>
 /// <param name="WaitedMs">How long the node has been asking for permission to stop, in milliseconds.</param>
-public sealed record LeavePermissionRequest(string Host, int Port, string ShardName, long WaitedMs) : NodeMessage;
+public sealed record ShutdownPermissionRequest(string Host, int Port, string ShardName, long WaitedMs) : NodeMessage;
 
-/// <summary>A sentinel's answer to <see cref="LeavePermissionRequest"/>.</summary>
+/// <summary>A sentinel's answer to <see cref="ShutdownPermissionRequest"/>.</summary>
 /// <param name="Verdict">Whether the node may stop.</param>
-public sealed record LeavePermissionResponse(NodeStopDecision Verdict) : NodeMessage;
+public sealed record ShutdownPermissionResponse(NodeStopDecision Verdict) : NodeMessage;
 
 /// <summary>A data node asks a sentinel to change the slot map. It repeats the request until it receives a newer map, from any sentinel.</summary>
 /// <param name="Change">The requested change to the slot map.</param>
@@ -162,11 +162,11 @@ public sealed record DataNodeStatus(
 /// <param name="Port">The port that the node announces.</param>
 /// <param name="RunId">The node's run id.</param>
 /// <param name="ForMs">How long the busy node's clients have waited, in milliseconds.</param>
-public sealed record KeyspaceBusyNotice(string Host, int Port, string RunId, long ForMs) : NodeMessage;
+public sealed record BusyNodeHeartbeat(string Host, int Port, string RunId, long ForMs) : NodeMessage;
 
 /// <summary>A sentinel's notice that the master is about to hand over its role. Routers hold back the requests that they have not sent yet.</summary>
 /// <param name="MasterName">The name under which the master is watched.</param>
-public sealed record HandoverNotice(string MasterName) : NodeMessage;
+public sealed record UpcomingHandoverAnnouncement(string MasterName) : NodeMessage;
 
 /// <summary>A sentinel's notice of the current master. Sent when the master changes, and to every data node and router that announces itself.</summary>
 /// <param name="MasterName">The name under which the master is watched.</param>
@@ -175,7 +175,9 @@ public sealed record HandoverNotice(string MasterName) : NodeMessage;
 /// <param name="ConfigEpoch">The epoch of the failover that promoted the master; a larger epoch is newer.</param>
 public sealed record MasterChanged(string MasterName, string Host, int Port, long ConfigEpoch) : SentinelPushMessage;
 
-/// <summary>Requests a sentinel's view of the cluster. The answer is a <see cref="Operations.SentinelOutlook"/> or a <see cref="SentinelView"/>.</summary>
+/// <summary>
+/// Requests a sentinel's view of the cluster. The answer is a <see cref="Operations.SentinelOutlook"/> or a <see cref="SentinelViewResponse"/>.
+/// </summary>
 public sealed record SentinelViewRequest : NodeMessage
 {
     /// <summary>
@@ -187,7 +189,7 @@ public sealed record SentinelViewRequest : NodeMessage
 
 /// <summary>A sentinel's view of the cluster, in the format that every version can read.</summary>
 /// <param name="Json">A JSON object with the sentinel's masters and latest events.</param>
-public sealed record SentinelView(string Json) : NodeMessage;
+public sealed record SentinelViewResponse(string Json) : NodeMessage;
 
 /// <summary>Asks a seed node whether the asking node is in its cluster; see <see cref="SeedWatch"/>.</summary>
 /// <param name="Uid">The Akka.Cluster uid of the asking node's current process.</param>

@@ -51,7 +51,7 @@ internal sealed class ClusterBootstrapStateExchange(
 
         if (cluster.Bootstrapped is not null ? nowMs - _foundedAt >= RestartDelayMs : gathering.MayBegin(nowMs))
         {
-            shell.Join(new ClusterMembership(gathering.Own.Node, gathering.Own.BusPort, gathering.Joined!, gathering.ShardInJoined()));
+            shell.Join(new ManualClusterMembership(gathering.Own.Node, gathering.Own.BusPort, gathering.Joined!, gathering.ShardInJoined()));
             return;
         }
 
@@ -79,7 +79,7 @@ internal sealed class ClusterBootstrapStateExchange(
             Logins = replication.Credentials.ToCommands(),
             TimeoutKind = RequestTimeoutScope.WholeCall,
         };
-        RespCall.Start(machine.Network, machine.Workers, request, outcome => shell.Keyspace.Post(new BootstrapResponse(this, other, outcome.Answer)));
+        RespCall.Start(machine.Network, machine.Workers, request, outcome => shell.Keyspace.Post(new PeerBootstrapStateReply(this, other, outcome.Answer)));
     }
 
     /// <summary>Handles another node's answer to a bootstrap request; the answer is null if the call failed.</summary>
@@ -125,7 +125,7 @@ internal sealed class ClusterBootstrapStateExchange(
 }
 
 /// <summary>Another node's answer to a <see cref="ClusterBootstrapStateExchange"/> request; the answer is null if the call failed.</summary>
-internal sealed record BootstrapResponse(ClusterBootstrapStateExchange Talk, ShardNode Other, RespValue? Answer) : IKeyspaceWorkItem
+internal sealed record PeerBootstrapStateReply(ClusterBootstrapStateExchange Talk, ShardNode Other, RespValue? Answer) : IKeyspaceWorkItem
 {
     public void Execute(KeyspaceWorkContext turn) => Talk.OnAnswer(Other, Answer, turn.NowMs);
 }

@@ -18,7 +18,7 @@ internal sealed class ConfigurationRewrite
     private readonly IDisk _disk;
     private readonly NodeSettings _settings;
     private readonly CommandEngine _engine;
-    private readonly RewrittenSettings _file;
+    private readonly ConfigRewriteFile _file;
     private readonly Dictionary<string, string> _atStart;
     private readonly string _usersAtStart;
     private readonly Action _usersSaved;
@@ -27,7 +27,7 @@ internal sealed class ConfigurationRewrite
     public ConfigurationRewrite(IDisk disk, NodeSettings settings, CommandEngine engine, Action usersSaved)
     {
         (_disk, _settings, _engine, _usersSaved) = (disk, settings, engine, usersSaved);
-        _file = new RewrittenSettings(disk, settings.StateDirectory);
+        _file = new ConfigRewriteFile(disk, settings.StateDirectory);
         _atStart = Kept().ToDictionary(parameter => parameter.Name, parameter => parameter.Show(engine.Settings));
         _usersAtStart = engine.Definitions.GetUserLines();
 

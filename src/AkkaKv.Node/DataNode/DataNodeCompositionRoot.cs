@@ -21,7 +21,7 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
     private readonly IDisk _disk;
 
     /// <summary>Builds the data node's parts, without touching the data files or the network.</summary>
-    public DataNodeCompositionRoot(DataNodeContext context, DataNodeSetup setup)
+    public DataNodeCompositionRoot(DataNodeContext context, DataNodeSharedServices setup)
     {
         var (settings, machine, log) = (context.Settings, context.Machine, context.Log);
         _disk = machine.Disk;
@@ -106,7 +106,7 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
 
     void IReplicationListener.LeadershipEnded() => Turn.GiveUpQuorum();
 
-    string? IReplicationListener.KeepAside(string reason) => OverwrittenDataBackup.Keep(_disk, Persistence, Aof, reason);
+    string? IReplicationListener.KeepAside(string reason) => BackupBeforeFullResync.Keep(_disk, Persistence, Aof, reason);
 
     void IReplicationListener.DataAdopted() => Aof.DataReplaced();
 

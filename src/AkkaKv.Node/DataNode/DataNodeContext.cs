@@ -13,7 +13,7 @@ namespace AkkaKv.Node.DataNode;
 internal sealed record DataNodeContext(NodeSettings Settings, MachineServices Machine, ILog Log, TrafficCounters Traffic, IDataNodeHost Shell)
 {
     /// <summary>Provides the cluster's status for operators.</summary>
-    public IStatusSource? Status { get; init; }
+    public IClusterStatusSource? Status { get; init; }
 
     /// <summary>Monotonic milliseconds, for timeouts.</summary>
     public long MonotonicMs => Machine.Clock.MonotonicMs;

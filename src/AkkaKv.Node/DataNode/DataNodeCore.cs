@@ -23,7 +23,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     private readonly NodeAof _aof;
 
     /// <summary>Creates a node with an empty keyspace.</summary>
-    public DataNodeCore(DataNodeContext context, DataNodeSetup setup)
+    public DataNodeCore(DataNodeContext context, DataNodeSharedServices setup)
     {
         (_context, _fence) = (context, setup.Fence);
         _parts = new DataNodeCompositionRoot(context, setup);
@@ -137,7 +137,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             case RebalanceRequest asked:
                 _parts.Mover?.GiveAway(asked.Share, asked.Version);
                 break;
-            case ReleaseAssignment request:
+            case ReleaseShardAssignment request:
                 _context.Shell.Sender.Post(new ReleaseAssignmentResult(TryReleaseAssignment(request)));
                 break;
             case CanHandOverQuery:
@@ -189,7 +189,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         _parts.Mover?.ShardsChanged(isNewMap);
     }
 
-    private bool TryReleaseAssignment(ReleaseAssignment request)
+    private bool TryReleaseAssignment(ReleaseShardAssignment request)
     {
         // A replica can safely leave its shard if it is not a quorum member, or if it is empty and has never had a master: it then holds no data that exists
         // nowhere else.

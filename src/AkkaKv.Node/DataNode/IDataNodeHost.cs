@@ -31,5 +31,5 @@ internal interface IDataNodeHost
     void EndNode();
 
     /// <summary>Restarts the node as a member of a manually created cluster.</summary>
-    void Join(ClusterMembership membership);
+    void Join(ManualClusterMembership membership);
 }

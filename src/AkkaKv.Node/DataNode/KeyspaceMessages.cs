@@ -33,9 +33,9 @@ internal sealed record PrepareStopResult(string? Unsaved);
 /// True if an operator asked the node to give up its shard assignment. False if a sentinel asked, which may not know yet that the shard has received slots.
 /// </param>
 /// <param name="Master">The master that no longer needs this replica. It is set only in a shard without a write quorum.</param>
-internal sealed record ReleaseAssignment(bool IsByOperator, ShardNode? Master = null);
+internal sealed record ReleaseShardAssignment(bool IsByOperator, ShardNode? Master = null);
 
-/// <summary>The answer to <see cref="ReleaseAssignment"/>.</summary>
+/// <summary>The answer to <see cref="ReleaseShardAssignment"/>.</summary>
 /// <param name="IsDone">Whether the node has given up its shard assignment. If so, it holds no data that other nodes need, and accepts no new data.</param>
 internal sealed record ReleaseAssignmentResult(bool IsDone);
 

@@ -29,7 +29,7 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
     public OutputBufferLimitCache Limits { get; } = new(engine.Settings);
 
     /// <summary>Clients that exceed their soft output buffer limit.</summary>
-    public LaggingClients Lagging { get; } = new();
+    public ClientsOverSoftOutputLimit Lagging { get; } = new();
 
     /// <summary>The time at which the keyspace handles its current message, in Unix milliseconds.</summary>
     public long NowMs { get; private set; }

@@ -148,7 +148,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
     private string MarkOf(string path) =>
         Settings.SecretFileOf(path) is not null
             ? "file"
-            : Settings.FingerprintOfDeclared(path) is var mark && mark != RewrittenSettings.FingerprintOf("") ? mark : "";
+            : Settings.FingerprintOfDeclared(path) is var mark && mark != ConfigRewriteFile.FingerprintOf("") ? mark : "";
 
     private void SetFromFile(string user, CurrentAndPreviousSecret passwords)
     {

@@ -62,23 +62,23 @@ internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationCont
 
         var change = heard.Change;
         var verdict = _agreement.OnMasterNotice(change, heard.IsSelf, replication.IsReplica);
-        if (verdict != RoleDecision.Stay)
+        if (verdict != MasterNoticeReaction.Stay)
         {
             ShowLoading();
         }
 
         switch (verdict)
         {
-            case RoleDecision.ServeAsMaster:
+            case MasterNoticeReaction.ServeAsMaster:
                 replication.ConfirmMaster();
                 context.Log.Info("The sentinels confirm this node as the master, epoch {0}", change.ConfigEpoch);
                 break;
-            case RoleDecision.TakeRole:
+            case MasterNoticeReaction.TakeRole:
                 context.Log.Info(
                     "The sentinels name this node as the master, epoch {0}: it was promoted after its configuration was written", change.ConfigEpoch);
                 replication.ReplicaOf(null, 0);
                 break;
-            case RoleDecision.Follow:
+            case MasterNoticeReaction.Follow:
                 context.Log.Info(
                     "The sentinels name {0} as the master, epoch {1}: this node becomes its replica", new HostPort(change.Host, change.Port),
                     change.ConfigEpoch);

@@ -3,7 +3,7 @@ using AkkaKv.Node.Cluster;
 namespace AkkaKv.Node.DataNode;
 
 /// <summary>What a data node does when a sentinel tells it which node is its shard's master.</summary>
-internal enum RoleDecision
+internal enum MasterNoticeReaction
 {
     /// <summary>Keep the current role: it is correct, or the sentinel's notice is stale or concerns another shard.</summary>
     Stay,
@@ -51,16 +51,16 @@ internal sealed class StaleMasterPolicy(string masterName, bool startsAsMaster, 
     /// <param name="change">The sentinel's notice that names the current master.</param>
     /// <param name="isSelf">Whether the sentinel's notice names this node as the master.</param>
     /// <param name="isReplica">Whether this node is a replica now.</param>
-    public RoleDecision OnMasterNotice(MasterChanged change, bool isSelf, bool isReplica)
+    public MasterNoticeReaction OnMasterNotice(MasterChanged change, bool isSelf, bool isReplica)
     {
         if (change.MasterName != masterName || change.ConfigEpoch < _epoch)
         {
-            return RoleDecision.Stay;
+            return MasterNoticeReaction.Stay;
         }
 
         if (!isSelf && !_isConfirmed && _promotedFrom == (change.Host, change.Port))
         {
-            return RoleDecision.Stay;
+            return MasterNoticeReaction.Stay;
         }
 
         var isNews = change.ConfigEpoch > _epoch || !_isConfirmed;
@@ -71,17 +71,17 @@ internal sealed class StaleMasterPolicy(string masterName, bool startsAsMaster, 
         {
             var wasPending = IsPending;
             IsPending = false;
-            return wasPending ? RoleDecision.ServeAsMaster
-                : isReplica && isFirst && change.ConfigEpoch > 0 ? RoleDecision.TakeRole
-                : RoleDecision.Stay;
+            return wasPending ? MasterNoticeReaction.ServeAsMaster
+                : isReplica && isFirst && change.ConfigEpoch > 0 ? MasterNoticeReaction.TakeRole
+                : MasterNoticeReaction.Stay;
         }
         if (!isNews || (isReplica && !isFirst))
         {
-            return RoleDecision.Stay;
+            return MasterNoticeReaction.Stay;
         }
 
         IsPending = false;
-        return RoleDecision.Follow;
+        return MasterNoticeReaction.Follow;
     }
 
     /// <summary>

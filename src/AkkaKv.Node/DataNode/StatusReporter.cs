@@ -33,7 +33,7 @@ internal sealed class StatusReporter(DataNodeContext context, CommandEngine engi
         // already told them.
         if (replication.IsFailingOver && !_wasFailingOver)
         {
-            context.Shell.Announcer.Post(new HandoverNotice(context.ShardName));
+            context.Shell.Announcer.Post(new UpcomingHandoverAnnouncement(context.ShardName));
         }
 
         _wasFailingOver = replication.IsFailingOver;

@@ -35,15 +35,15 @@ internal sealed record QuorumFileContent(
     DurabilityLevel KeptBy,
     string Boot,
     long? KeptUntil = null,
-    IReadOnlyList<MemberStateAtEpoch>? Earlier = null)
+    IReadOnlyList<QuorumMemberStateAtEpoch>? Earlier = null)
 {
     public const int CurrentFormat = 1;
 
     /// <summary>
     /// Finds the node's newest saved quorum member state that applies to data with the given replication id and offset; null if none applies.
     /// </summary>
-    public MemberStateAtEpoch? Find(string history, long offset) => (Earlier ?? [])
-        .Append(new MemberStateAtEpoch(Epoch, Members, IsWhole, History, MarkedAt))
+    public QuorumMemberStateAtEpoch? Find(string history, long offset) => (Earlier ?? [])
+        .Append(new QuorumMemberStateAtEpoch(Epoch, Members, IsWhole, History, MarkedAt))
         .LastOrDefault(standing => standing is { Members: not null } && standing.History == history && offset >= standing.MarkedAt);
 }
 
@@ -53,7 +53,7 @@ internal sealed record QuorumFileContent(
 /// <param name="IsWhole">Whether the node still had every write that it had confirmed to a master.</param>
 /// <param name="History">The replication id of the node's data when the master announced its epoch.</param>
 /// <param name="MarkedAt">The replication offset just after the master's epoch announcement.</param>
-internal sealed record MemberStateAtEpoch(long Epoch, IReadOnlyList<string> Members, bool IsWhole, string History, long MarkedAt);
+internal sealed record QuorumMemberStateAtEpoch(long Epoch, IReadOnlyList<string> Members, bool IsWhole, string History, long MarkedAt);
 
 /// <summary>The durability level of the writes that a node confirms, from the weakest to the strongest.</summary>
 internal enum DurabilityLevel

@@ -16,23 +16,25 @@ internal sealed class QuorumStateLogMessages(string shardName, string path)
         + $"and send a sentinel {AcceptLoss}.";
 
     /// <summary>
-    /// The startup log message that says whether the node still has all the writes that it confirmed. For <see cref="StartupDataState.Replaced"/>, the reason
-    /// why the node refuses to start.
+    /// The startup log message that says whether the node still has all the writes that it confirmed. For <see cref="StartupDataCheckResult.Replaced"/>, the
+    /// reason why the node refuses to start.
     /// </summary>
-    public string Start(StartupDataState kind, long epoch, long offset) => kind switch
+    public string Start(StartupDataCheckResult kind, long epoch, long offset) => kind switch
     {
-        StartupDataState.FirstStart => "This node starts without data. It counts in the quorum once a master has admitted it.",
-        StartupDataState.Whole =>
+        StartupDataCheckResult.FirstStart => "This node starts without data. It counts in the quorum once a master has admitted it.",
+        StartupDataCheckResult.Whole =>
             string.Create(CultureInfo.InvariantCulture, $"This node has every write that it ever confirmed (epoch {epoch}, offset {offset})."),
-        StartupDataState.NoRecord => "This node has data but no usable quorum.json, so it cannot tell whether it has every write that it ever confirmed. "
+        StartupDataCheckResult.NoRecord => "This node has data but no usable quorum.json, so it cannot tell whether it has every write that it ever confirmed. "
             + "Its data begins a new replication history, and it counts in the quorum once a master has admitted it. "
             + $"If the other data nodes have the shard's data, a resynchronisation replaces this node's copy. If a backup was restored on all of them, "
             + $"send a sentinel {AcceptLoss}.",
-        StartupDataState.NoData => Doubt("it starts without its data"),
-        StartupDataState.NotReadmitted => Doubt("it had not caught up with a master when it stopped"),
-        StartupDataState.MemoryLost => Doubt("it did not shut down cleanly, and had no complete append-only file"),
-        StartupDataState.MachineRestarted => Doubt("the machine has restarted, and only appendfsync always keeps the last writes through a loss of power"),
-        StartupDataState.OtherFiles => $"{Doubt("its data files are not the last ones that it wrote")} The data of a master will replace them. {RestoreSteps}",
+        StartupDataCheckResult.NoData => Doubt("it starts without its data"),
+        StartupDataCheckResult.NotReadmitted => Doubt("it had not caught up with a master when it stopped"),
+        StartupDataCheckResult.MemoryLost => Doubt("it did not shut down cleanly, and had no complete append-only file"),
+        StartupDataCheckResult.MachineRestarted =>
+            Doubt("the machine has restarted, and only appendfsync always keeps the last writes through a loss of power"),
+        StartupDataCheckResult.OtherFiles =>
+            $"{Doubt("its data files are not the last ones that it wrote")} The data of a master will replace them. {RestoreSteps}",
         _ => $"the data files are not the ones that this node stopped with, and the other data nodes of the shard would overwrite them. {RestoreSteps} "
             + $"To have this node take the shard's present data instead, delete {path}.",
     };

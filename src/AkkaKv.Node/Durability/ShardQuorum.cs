@@ -21,7 +21,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <summary>How long the master may be without a majority of its quorum members before it rejects writes without executing them.</summary>
     private const long AbsenceMaxMs = 1_000;
 
-    private readonly LeadershipMonitor _watch = new();
+    private readonly QuorumLeadershipDriver _watch = new();
     private readonly QuorumSettings _settings;
     private readonly string _shardName;
     private readonly ReplicationHistory _history;
@@ -33,7 +33,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     private readonly IQuorumHost _host;
     private readonly ConfiguredQuorumMembers _declared;
     private readonly MasterReplacementMonitor _replacement;
-    private readonly MemberStateJournal? _journal;
+    private readonly QuorumMemberStateJournal? _journal;
 
     /// <summary>
     /// Whether a node that becomes master keeps the shard's current quorum members, instead of adopting those named in its own configuration.
@@ -60,7 +60,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
         _replacement = new MasterReplacementMonitor(fence, log);
         ReplyTimeout = _settings.ReplyTimeout;
         MemberState = new QuorumMemberState(new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort).ToString());
-        _journal = IsOn ? new MemberStateJournal(MemberState, history, _file, machine.Disk.BootId, _text, log) : null;
+        _journal = IsOn ? new QuorumMemberStateJournal(MemberState, history, _file, machine.Disk.BootId, _text, log) : null;
     }
 
     /// <summary>This node's state as a member of the quorum.</summary>
@@ -193,7 +193,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     {
         var verdict = _journal?.Examine(files);
         keepsHistory = verdict?.KeepsHistory ?? true;
-        return verdict is { Kind: StartupDataState.Replaced } ? _text.Start(verdict.Kind, epoch: 0, files.Offset) : null;
+        return verdict is { Kind: StartupDataCheckResult.Replaced } ? _text.Start(verdict.Kind, epoch: 0, files.Offset) : null;
     }
 
     /// <summary>Called when the node has loaded its data.</summary>

@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Durability;
 internal readonly record struct LoadedDataSummary(string? History, long Offset, bool IsAppendOnly, bool HasKeys, TimeSpan Age = default);
 
 /// <summary>The result of checking a starting node's data files against its quorum state file, quorum.json.</summary>
-internal enum StartupDataState
+internal enum StartupDataCheckResult
 {
     /// <summary>The node has neither data nor a quorum.json.</summary>
     FirstStart,
@@ -50,13 +50,13 @@ internal enum StartupDataState
 /// The node's quorum membership state as of the loaded data's replication id and offset, according to quorum.json; null if that file has no record for this
 /// position.
 /// </param>
-internal sealed record StartupQuorumStateDecision(StartupDataState Kind, MemberStateAtEpoch? MemberState = null)
+internal sealed record StartupQuorumStateDecision(StartupDataCheckResult Kind, QuorumMemberStateAtEpoch? MemberState = null)
 {
     /// <summary>
     /// Whether the loaded data keep their replication id. If not, the node takes a new id, so that a partial resynchronisation cannot combine its data with
     /// different data.
     /// </summary>
-    public bool KeepsHistory => MemberState is not null && Kind is not (StartupDataState.OtherFiles or StartupDataState.Replaced);
+    public bool KeepsHistory => MemberState is not null && Kind is not (StartupDataCheckResult.OtherFiles or StartupDataCheckResult.Replaced);
 
     /// <summary>Compares quorum.json with the loaded files.</summary>
     /// <param name="memory">The content of quorum.json; null if the file is missing.</param>
@@ -66,44 +66,44 @@ internal sealed record StartupQuorumStateDecision(StartupDataState Kind, MemberS
     {
         if (memory is null or { Epoch: 0, IsWhole: false, Members.Count: 0 })
         {
-            return new(files.HasKeys ? StartupDataState.NoRecord : StartupDataState.FirstStart);
+            return new(files.HasKeys ? StartupDataCheckResult.NoRecord : StartupDataCheckResult.FirstStart);
         }
 
         if (files is { History: null, HasKeys: false })
         {
-            return new(StartupDataState.NoData);
+            return new(StartupDataCheckResult.NoData);
         }
 
         var standing = files.History is { } history ? memory.Find(history, files.Offset) : null;
-        var kind = standing is null ? StartupDataState.OtherFiles : Compare(memory, files, boot);
-        if (kind == StartupDataState.OtherFiles && files.HasKeys && memory is { EndedAt: not null, IsWhole: true, KeptBy: not DurabilityLevel.Memory })
+        var kind = standing is null ? StartupDataCheckResult.OtherFiles : Compare(memory, files, boot);
+        if (kind == StartupDataCheckResult.OtherFiles && files.HasKeys && memory is { EndedAt: not null, IsWhole: true, KeptBy: not DurabilityLevel.Memory })
         {
-            kind = StartupDataState.Replaced;
+            kind = StartupDataCheckResult.Replaced;
         }
 
-        if (kind == StartupDataState.Whole && !(memory.IsWhole && standing!.IsWhole))
+        if (kind == StartupDataCheckResult.Whole && !(memory.IsWhole && standing!.IsWhole))
         {
-            kind = StartupDataState.NotReadmitted;
+            kind = StartupDataCheckResult.NotReadmitted;
         }
 
         return new(kind, standing);
     }
 
-    private static StartupDataState Compare(QuorumFileContent memory, LoadedDataSummary files, string boot)
+    private static StartupDataCheckResult Compare(QuorumFileContent memory, LoadedDataSummary files, string boot)
     {
         if (files.Offset >= memory.EndedAt)
         {
-            return StartupDataState.Whole;
+            return StartupDataCheckResult.Whole;
         }
 
         if (memory.KeptBy == DurabilityLevel.Memory)
         {
-            return memory.EndedAt is null ? StartupDataState.MemoryLost : StartupDataState.OtherFiles;
+            return memory.EndedAt is null ? StartupDataCheckResult.MemoryLost : StartupDataCheckResult.OtherFiles;
         }
 
         if (!files.IsAppendOnly)
         {
-            return StartupDataState.OtherFiles;
+            return StartupDataCheckResult.OtherFiles;
         }
 
         // A power loss may cut off the end of the append-only file, unless it was fsynced at shutdown. In that case, a file that is shorter than expected is no
@@ -111,9 +111,9 @@ internal sealed record StartupQuorumStateDecision(StartupDataState Kind, MemberS
         var hasLostCache = memory.KeptBy == DurabilityLevel.System && (boot.Length == 0 || memory.Boot != boot);
         if (files.Offset < (memory.KeptUntil ?? memory.EndedAt) && !(hasLostCache && memory.EndedAt is null))
         {
-            return StartupDataState.OtherFiles;
+            return StartupDataCheckResult.OtherFiles;
         }
 
-        return hasLostCache ? StartupDataState.MachineRestarted : StartupDataState.Whole;
+        return hasLostCache ? StartupDataCheckResult.MachineRestarted : StartupDataCheckResult.Whole;
     }
 }

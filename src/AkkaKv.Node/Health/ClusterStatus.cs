@@ -47,8 +47,8 @@ public enum ProcessState
 public sealed record ClusterStatus(
     HealthLevel Health, string Summary, string Node, string Version, long TimeMs, HealthProblem[] Problems, SizeAndLoadFigures Totals, ZoneStatus[] Zones,
     ShardStatus[] Shards,
-    SpareStatus[] Spares,
-    SentinelStatus[] Sentinels, MoveStatus[] Moves, FailoverStatus[] Failovers, EventStatus[] Events, ProcessStatus? Process)
+    SpareNodeStatus[] Spares,
+    SentinelStatus[] Sentinels, MoveStatus[] Moves, FailoverStatus[] Failovers, PublishedSentinelEvent[] Events, ProcessStatus? Process)
 {
     /// <summary>
     /// Returns a copy of the status for a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.
@@ -91,7 +91,7 @@ public sealed record NodeSummary(string Address, string Zone, string Role, Proce
 public sealed record ZoneStatus(string Name, int Nodes, int NodesDown, int Masters, int Sentinels, string[] StopsShards);
 
 /// <summary>A data node that waits for a shard assignment.</summary>
-public sealed record SpareStatus(string Address, string Zone);
+public sealed record SpareNodeStatus(string Address, string Zone);
 
 /// <summary>A sentinel in the cluster status. Its address is empty if no other sentinel has ever had contact with it.</summary>
 public sealed record SentinelStatus(string Name, string Address, string Zone, ProcessState State);
@@ -104,7 +104,7 @@ public sealed record FailoverStatus(
     string Shard, string From, string? To, bool Manual, string Outcome, long Epoch, long AgoMs, int Count, Operations.StepOutlook[] Steps);
 
 /// <summary>An event that a sentinel has published.</summary>
-public sealed record EventStatus(long AgoMs, string Name, string Text);
+public sealed record PublishedSentinelEvent(long AgoMs, string Name, string Text);
 
 /// <summary>The statistics of the data node that answers the status request.</summary>
 public sealed record ProcessStatus(

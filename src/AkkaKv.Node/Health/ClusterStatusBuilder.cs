@@ -12,7 +12,7 @@ internal static class ClusterStatusBuilder
     public static ClusterStatus Of(HealthCheckInput facts)
     {
         var cluster = new ObservedCluster(facts);
-        var (check, zones) = (new ClusterCheck(facts, cluster), new ZoneCheck(cluster));
+        var (check, zones) = (new ClusterHealthCheck(facts, cluster), new ZoneHealthCheck(cluster));
         List<HealthFinding> findings = [.. check.Run(), .. cluster.Shards.SelectMany(shard => Check(shard, cluster)), .. zones.Run()];
         findings.AddRange(check.CheckOwn(isDown: HealthOf(findings) == HealthLevel.Down));
 
@@ -25,7 +25,7 @@ internal static class ClusterStatusBuilder
                 : Sum([.. shards.Where((shard, index) => shard.Keys is not null || cluster.Shards[index].IsInUse)]),
             zones.Zones,
             shards,
-            [.. (cluster.Newest?.Spares ?? []).Select(spare => new SpareStatus(spare.Address, zones.Of(spare)))],
+            [.. (cluster.Newest?.Spares ?? []).Select(spare => new SpareNodeStatus(spare.Address, zones.Of(spare)))],
             [.. cluster.Sentinels.Select(
                 one => new SentinelStatus(one.Process.Name, one.Process.Address, zones.Of(one), one.IsUp ? ProcessState.Ok : ProcessState.Down))],
             [.. (cluster.Newest?.Moves ?? []).Select(move => new MoveStatus(move.From, move.To, ObservedShard.ParseSlots(move.Slots)))],
@@ -38,7 +38,7 @@ internal static class ClusterStatusBuilder
     /// Runs the health checks of a shard and its nodes. A shard without slots serves no clients, so its outage makes the cluster only degraded, not down.
     /// </summary>
     private static IEnumerable<HealthFinding> Check(ObservedShard shard, ObservedCluster cluster) =>
-        from finding in shard.Nodes.SelectMany(node => new DataNodeHealthCheck(node, shard, cluster).Run()).Concat(new ShardCheck(shard, cluster).Run())
+        from finding in shard.Nodes.SelectMany(node => new DataNodeHealthCheck(node, shard, cluster).Run()).Concat(new ShardHealthCheck(shard, cluster).Run())
         select shard.IsInUse || finding.Severity != ProblemSeverity.Down ? finding : new HealthFinding(
             "empty_shard", ProblemSeverity.Degraded, "A shard without slots does not serve",
             "Wait if it is joining. If you have drained and stopped it, send each sentinel SENTINEL REMOVE with its name.")

@@ -24,7 +24,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             FindClientLimit(),
             FindStrayKeys(),
         }
-            .OfType<HealthFinding>().Concat(CredentialCheck.Run(Info))
+            .OfType<HealthFinding>().Concat(CredentialHealthCheck.Run(Info))
         select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{node.Address} ({detail})" : node.Address };
 
     private HealthFinding DescribeSilence()

@@ -29,11 +29,11 @@ internal static class FailoverHistory
         ];
     }
 
-    public static EventStatus[] Events(HealthCheckInput facts)
+    public static PublishedSentinelEvent[] Events(HealthCheckInput facts)
     {
-        var kept = new List<EventStatus>();
+        var kept = new List<PublishedSentinelEvent>();
         var all = facts.Views.SelectMany(
-            view => Enumerable.Reverse(view.Events).Select(one => new EventStatus(Ago(facts, view, one.AtUnixMs), one.Name, one.Text)));
+            view => Enumerable.Reverse(view.Events).Select(one => new PublishedSentinelEvent(Ago(facts, view, one.AtUnixMs), one.Name, one.Text)));
         foreach (var one in all.OrderBy(one => one.AgoMs))
         {
             if (kept.Count < EntriesMax && !kept.Exists(later => later.Name == one.Name && later.Text == one.Text && one.AgoMs - later.AgoMs < SameEventMs))

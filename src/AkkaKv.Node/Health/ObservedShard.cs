@@ -100,7 +100,7 @@ internal sealed class ObservedShard
 
     public bool KeepsMinReplicasWithoutAnyOne() => Nodes.All(lost => KeepsMinReplicas(node => node == lost));
 
-    public ShardStatus Describe(HealthLevel health, ZoneCheck zones)
+    public ShardStatus Describe(HealthLevel health, ZoneHealthCheck zones)
     {
         var (keys, memory, maxMemory, requests, latency, clients) = ObservedNode.FiguresOf(Master.Info);
         NodeSummary[] nodes =

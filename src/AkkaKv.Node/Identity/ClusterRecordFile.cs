@@ -29,7 +29,7 @@ internal sealed class ClusterRecordFile(IDisk disk, string directory)
     /// Redis.
     /// </param>
     /// <exception cref="NodeStartException">The file cluster.json is damaged or cannot be read.</exception>
-    public ClusterRecord Read(ClusterMembership? membership)
+    public ClusterRecord Read(ManualClusterMembership? membership)
     {
         try
         {

@@ -8,10 +8,10 @@ namespace AkkaKv.Node.Identity;
 
 /// <summary>The processes that know this cluster's secret and have another cluster's id. Their messages are dropped.</summary>
 /// <param name="Addresses">The addresses of the processes that have another cluster's id.</param>
-internal sealed record OtherClusterNodes(ImmutableHashSet<HostPort> Addresses)
+internal sealed record NodesOfOtherClusters(ImmutableHashSet<HostPort> Addresses)
 {
     /// <summary>The empty set of processes from other clusters.</summary>
-    public static readonly OtherClusterNodes None = new([]);
+    public static readonly NodesOfOtherClusters None = new([]);
 
     /// <summary>Whether the process at this address belongs to another cluster.</summary>
     public bool Has(HostPort address) => !Addresses.IsEmpty && Addresses.Contains(address);
@@ -19,7 +19,7 @@ internal sealed record OtherClusterNodes(ImmutableHashSet<HostPort> Addresses)
     /// <summary>
     /// Returns an updated set of the nodes that belong to other clusters, with the given address added or removed. The original set is not modified.
     /// </summary>
-    public OtherClusterNodes With(HostPort address, bool isForeign) =>
+    public NodesOfOtherClusters With(HostPort address, bool isForeign) =>
         Has(address) == isForeign ? this : new(isForeign ? Addresses.Add(address) : Addresses.Remove(address));
 }
 
@@ -30,7 +30,7 @@ internal sealed record OtherClusterNodes(ImmutableHashSet<HostPort> Addresses)
 /// <param name="ClusterId">The cluster id that this node reports as its own; see <see cref="Slots.ClusterIds"/>.</param>
 /// <param name="DurableMapVersion">The version of the slot map on this node's disk.</param>
 /// <param name="Foreign">The nodes of other clusters, whose messages must be dropped.</param>
-internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, OtherClusterNodes Foreign) : IKeyspaceWorkItem
+internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, NodesOfOtherClusters Foreign) : IKeyspaceWorkItem
 {
     /// <inheritdoc/>
     public void Execute(KeyspaceWorkContext turn)

@@ -62,7 +62,7 @@ internal sealed class PersistedClusterState
     public ClusterRecordUpdate Update => new(Record.ClusterId, _durable.Map?.Version ?? 0, Foreign);
 
     /// <summary>The other processes that have announced another cluster's id.</summary>
-    public OtherClusterNodes Foreign { get; private set; } = OtherClusterNodes.None;
+    public NodesOfOtherClusters Foreign { get; private set; } = NodesOfOtherClusters.None;
 
     /// <summary>Whether the cluster id has yet to be learned.</summary>
     public bool IsPending => Record.ClusterId == ClusterIds.Pending;

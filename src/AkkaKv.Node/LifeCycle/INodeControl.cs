@@ -12,7 +12,7 @@ internal interface INodeControl
     void Reassign(ShardAssignmentChange change);
 
     /// <inheritdoc cref="NodeLifeCycle.Join"/>
-    void Join(ClusterMembership membership);
+    void Join(ManualClusterMembership membership);
 
     /// <inheritdoc cref="NodeLifeCycle.OnActorsEnded"/>
     void OnActorsEnded();

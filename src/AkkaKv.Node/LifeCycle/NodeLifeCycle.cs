@@ -4,7 +4,9 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Node.LifeCycle;
 
-/// <summary>Decides the order in which a node starts and stops; <see cref="NodeState"/> has the diagram. All methods must be called on its queue.</summary>
+/// <summary>
+/// Decides the order in which a node starts and stops; <see cref="NodeLifeCycleState"/> has the diagram. All methods must be called on its queue.
+/// </summary>
 internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeLifeCycleListener listener)
 {
     private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(3);
@@ -22,7 +24,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     /// </summary>
     private static readonly TimeSpan DrainAfterSaveMax = TimeSpan.FromSeconds(1);
 
-    private volatile NodeState _state;
+    private volatile NodeLifeCycleState _state;
     private NodeStopResult _outcome = new();
     private IDisposable? _timer;
 
@@ -33,9 +35,9 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     private int _step;
 
     /// <summary>The node's current life cycle state. Safe from any thread.</summary>
-    public NodeState State => _state;
+    public NodeLifeCycleState State => _state;
 
-    private bool IsStopping => _state >= NodeState.Draining;
+    private bool IsStopping => _state >= NodeLifeCycleState.Draining;
 
     /// <summary>Starts the node, unless it has been stopped already.</summary>
     public void Start()
@@ -45,7 +47,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
             return;
         }
 
-        Enter(NodeState.Starting);
+        Enter(NodeLifeCycleState.Starting);
         parts.Start(InThisStep(Load), InThisStep<Exception>(Fail));
     }
 
@@ -53,11 +55,11 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     /// <param name="isInterrupt">True for SIGINT, false for SIGTERM. Redis's parameters may give the two signals different meanings.</param>
     public void Signal(bool isInterrupt)
     {
-        if (_state < NodeState.Serving || !parts.HasData)
+        if (_state < NodeLifeCycleState.Serving || !parts.HasData)
         {
             Stop();
         }
-        else if (_state == NodeState.Serving)
+        else if (_state == NodeLifeCycleState.Serving)
         {
             Leave(isInterrupt);
         }
@@ -71,15 +73,15 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
             return;
         }
 
-        if (_state < NodeState.Serving || _outcome.Failure is not null || parts.DrainTimeout is not { } timeout)
+        if (_state < NodeLifeCycleState.Serving || _outcome.Failure is not null || parts.DrainTimeout is not { } timeout)
         {
             StopData();
             return;
         }
 
         // Draining the router's client connections cannot be undone, so it does not begin while the node may still refuse to stop.
-        var isCutShort = _state == NodeState.Saving && timeout > DrainAfterSaveMax;
-        Enter(NodeState.Draining);
+        var isCutShort = _state == NodeLifeCycleState.Saving && timeout > DrainAfterSaveMax;
+        Enter(NodeLifeCycleState.Draining);
         Wait(isCutShort ? DrainAfterSaveMax : timeout, StopData);
         parts.Drain(InThisStep(StopData));
     }
@@ -92,7 +94,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     }
 
     /// <summary>Stops the node because it was added to a manually created cluster.</summary>
-    public void Join(ClusterMembership membership)
+    public void Join(ManualClusterMembership membership)
     {
         _outcome = _outcome with { Membership = membership };
         Stop();
@@ -106,11 +108,11 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
         {
             Stop();
         }
-        else if (_state < NodeState.Terminating)
+        else if (_state < NodeLifeCycleState.Terminating)
         {
             Terminate();
         }
-        else if (_state == NodeState.Terminating)
+        else if (_state == NodeLifeCycleState.Terminating)
         {
             End();
         }
@@ -119,7 +121,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     /// <summary>Handles the end of the local actor system. Unless the node requested it, this is a bug, and no actor is left to save the data.</summary>
     public void OnActorsEnded()
     {
-        if (_state >= NodeState.Terminating)
+        if (_state >= NodeLifeCycleState.Terminating)
         {
             return;
         }
@@ -130,20 +132,20 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
 
     private void Load()
     {
-        Enter(NodeState.Loading);
+        Enter(NodeLifeCycleState.Loading);
         parts.AwaitData(InThisStep(Serve), InThisStep<Exception>(Fail));
     }
 
     private void Serve()
     {
-        Enter(NodeState.Serving);
+        Enter(NodeLifeCycleState.Serving);
         parts.WarmUp();
         listener.OnStarted();
     }
 
     private void Leave(bool isInterrupt)
     {
-        Enter(NodeState.Leaving);
+        Enter(NodeLifeCycleState.Leaving);
         parts.AskToLeave(verdict =>
         {
             // The node has given up its shard assignment. Record this even if the shutdown has meanwhile changed from graceful to forced.
@@ -152,12 +154,12 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
                 _outcome = _outcome with { AssignmentChange = new ShardAssignmentChange(null) };
             }
 
-            if (_state != NodeState.Leaving)
+            if (_state != NodeLifeCycleState.Leaving)
             {
                 return;
             }
 
-            Enter(NodeState.HandingOver);
+            Enter(NodeLifeCycleState.HandingOver);
             HandOver(() => SaveOrRefuse(isInterrupt));
         });
     }
@@ -190,7 +192,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
 
     private void SaveOrRefuse(bool isInterrupt)
     {
-        Enter(NodeState.Saving);
+        Enter(NodeLifeCycleState.Saving);
         Save(new PrepareStop(IsForced: false, isInterrupt), unsaved =>
         {
             if (unsaved is null)
@@ -199,7 +201,7 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
                 return;
             }
 
-            Enter(NodeState.Serving);
+            Enter(NodeLifeCycleState.Serving);
             listener.OnStopRefused(unsaved);
         });
     }
@@ -212,13 +214,13 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
             return;
         }
 
-        Enter(NodeState.FinalHandover);
+        Enter(NodeLifeCycleState.FinalHandover);
         HandOver(SaveFinally);
     }
 
     private void SaveFinally()
     {
-        Enter(NodeState.FinalSave);
+        Enter(NodeLifeCycleState.FinalSave);
         Save(PrepareStop.Forced, unsaved =>
         {
             _outcome = _outcome with { Unsaved = unsaved };
@@ -239,17 +241,17 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
 
     private void Terminate()
     {
-        Enter(NodeState.Terminating);
+        Enter(NodeLifeCycleState.Terminating);
         parts.Terminate(InThisStep(End));
     }
 
     private void End()
     {
-        Enter(NodeState.Stopped);
+        Enter(NodeLifeCycleState.Stopped);
         listener.OnStopped(_outcome);
     }
 
-    private void Enter(NodeState state)
+    private void Enter(NodeLifeCycleState state)
     {
         if (!_state.MayBecome(state))
         {

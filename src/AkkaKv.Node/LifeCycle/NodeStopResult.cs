@@ -9,7 +9,7 @@ public sealed record NodeStopResult
     public ShardAssignmentChange? AssignmentChange { get; init; }
 
     /// <summary>The manually created cluster that the node was added to, if the node must restart to join it; otherwise null.</summary>
-    public ClusterMembership? Membership { get; init; }
+    public ManualClusterMembership? Membership { get; init; }
 
     /// <summary>Why data were lost when the node stopped; null if none were.</summary>
     public string? Unsaved { get; init; }

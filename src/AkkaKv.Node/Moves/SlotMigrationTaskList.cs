@@ -9,7 +9,7 @@ internal sealed class SlotMigrationTaskList(SlotMoveServices host, SlotMover mov
 {
     private const int ImportsKept = 50;
 
-    private readonly List<ImportRequest> _imports = [];
+    private readonly List<SlotImportTask> _imports = [];
 
     private List<SlotMoveReport> Moves => [.. mover.Waiting, .. mover.Reports];
 
@@ -29,7 +29,7 @@ internal sealed class SlotMigrationTaskList(SlotMoveServices host, SlotMover mov
         }
 
         var id = host.Machine.Random.NextHex(40);
-        _imports.Add(new ImportRequest(host, new SlotMigrationTask(id, slots, sourceShard, host.Cluster.ShardName, host.NowMs)));
+        _imports.Add(new SlotImportTask(host, new SlotMigrationTask(id, slots, sourceShard, host.Cluster.ShardName, host.NowMs)));
         return id;
     }
 

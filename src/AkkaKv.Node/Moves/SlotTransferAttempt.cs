@@ -31,7 +31,7 @@ internal sealed class SlotTransferAttempt
     private readonly TransferPacer _pacer;
     private readonly SlotMoveSender _feed;
     private MoveTargetInfo _target = new(RoomBytes: null, HasQuorum: false);
-    private SlotMoveSizer? _size;
+    private SlotMoveMemoryEstimator? _size;
     private long _catchUpSince;
     private bool _isStartRefused;
     private bool _isClosed;
@@ -180,7 +180,7 @@ internal sealed class SlotTransferAttempt
 
     private TransferAttemptResult.PermanentTransferFailure? Measure()
     {
-        _size ??= new SlotMoveSizer(_host.Engine.Store, _move);
+        _size ??= new SlotMoveMemoryEstimator(_host.Engine.Store, _move);
         if (_size.Continue() is not { } bytes)
         {
             _state.Progress.Worked(Now);

@@ -9,7 +9,8 @@ namespace AkkaKv.Node.Operations;
 /// <summary>A sentinel's view of the cluster, for the status page of any node. It contains no secrets.</summary>
 /// <remarks>
 /// These C# record types are serialised by Hyperion, which sends type names followed by unnamed fields, so sender and receiver must have identical definitions.
-/// A sentinel therefore sends them only to a node that has asked with the same <see cref="Version"/>; any other node gets JSON in a <see cref="SentinelView"/>.
+/// A sentinel therefore sends them only to a node that has asked with the same <see cref="Version"/>; any other node gets JSON in a
+/// <see cref="SentinelViewResponse"/>.
 /// </remarks>
 /// <param name="Masters">The masters that the sentinel watches.</param>
 /// <param name="Events">The sentinel's latest events.</param>

@@ -10,10 +10,10 @@ namespace AkkaKv.Node.Operations;
 /// </summary>
 internal static class SentinelOutlookJsonCodec
 {
-    public static SentinelView Write(SentinelOutlook outlook) => new(JsonSerializer.Serialize(outlook, OutlookJsonContext.Default.SentinelOutlook));
+    public static SentinelViewResponse Write(SentinelOutlook outlook) => new(JsonSerializer.Serialize(outlook, OutlookJsonContext.Default.SentinelOutlook));
 
     /// <summary>Parses a sentinel's view of the cluster from JSON; null if the JSON is not such a view.</summary>
-    public static SentinelOutlook? TryRead(SentinelView view)
+    public static SentinelOutlook? TryRead(SentinelViewResponse view)
     {
         try
         {

@@ -11,7 +11,7 @@ internal static class SentinelViewWriter
     private const int FailoversMax = 10;
 
     /// <summary>Serialises a sentinel's view of the cluster as JSON.</summary>
-    public static SentinelView Write(SentinelOutlook sentinel)
+    public static SentinelViewResponse Write(SentinelOutlook sentinel)
     {
         using var stream = new MemoryStream();
         using (var json = new Utf8JsonWriter(stream))
@@ -36,7 +36,7 @@ internal static class SentinelViewWriter
             json.WriteEndArray();
             json.WriteEndObject();
         }
-        return new SentinelView(Encoding.UTF8.GetString(stream.GetBuffer(), 0, (int)stream.Length));
+        return new SentinelViewResponse(Encoding.UTF8.GetString(stream.GetBuffer(), 0, (int)stream.Length));
     }
 
     private static void WriteMaster(Utf8JsonWriter json, MasterOutlook master)

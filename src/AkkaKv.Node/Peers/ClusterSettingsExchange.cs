@@ -23,13 +23,13 @@ internal sealed class ClusterSettingsExchange(
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Asks other nodes for the cluster's settings repeatedly, until the keyspace no longer needs them.</summary>
-    public void Fetch() => keyspace.Post(new CheckClusterSettingsNeededWork(machine.Clock, () => turns.Post(AskOthers)));
+    public void Fetch() => keyspace.Post(new PollClusterSettingsWait(machine.Clock, () => turns.Post(AskOthers)));
 
     /// <summary>Handles another node's request for the settings.</summary>
     public void OnRequest(IMailbox asker) => keyspace.Post(new AnswerClusterSettingsRequest(asker));
 
     /// <summary>Applies the settings that another node has sent.</summary>
-    public void OnUpdate(ClusterSettingsReply told) => keyspace.Post(new ApplySettings(told));
+    public void OnUpdate(ClusterSettingsReply told) => keyspace.Post(new ApplyClusterSettings(told));
 
     private void AskOthers()
     {
@@ -48,7 +48,7 @@ internal sealed class ClusterSettingsExchange(
         }
     }
 
-    private sealed record CheckClusterSettingsNeededWork(IClock Clock, Action WhenWanted) : IKeyspaceWorkItem
+    private sealed record PollClusterSettingsWait(IClock Clock, Action WhenWanted) : IKeyspaceWorkItem
     {
         public void Execute(KeyspaceWorkContext turn)
         {
@@ -73,7 +73,7 @@ internal sealed class ClusterSettingsExchange(
         }
     }
 
-    private sealed record ApplySettings(ClusterSettingsReply Told) : IKeyspaceWorkItem
+    private sealed record ApplyClusterSettings(ClusterSettingsReply Told) : IKeyspaceWorkItem
     {
         public void Execute(KeyspaceWorkContext turn) => turn.Engine.Cluster?.SettingsWait?.Receive(turn.Engine, Told.Requests, turn.NowMs);
     }

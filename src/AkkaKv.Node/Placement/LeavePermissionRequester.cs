@@ -63,11 +63,11 @@ internal sealed class LeavePermissionRequester(
     /// Answers another data node that is stopping and cannot get an answer from the sentinels. That node wants to know whether any shard remains that could
     /// take its slots.
     /// </summary>
-    public void OnAskedByDataNode(LeavePermissionRequest asked, IMailbox asker)
+    public void OnAskedByDataNode(ShutdownPermissionRequest asked, IMailbox asker)
     {
         if (_wait is null && asked.ShardName != settings.Replication.MasterName)
         {
-            asker.Post(new LeavePermissionResponse(NodeStopDecision.Stay));
+            asker.Post(new ShutdownPermissionResponse(NodeStopDecision.Stay));
         }
     }
 
@@ -86,7 +86,7 @@ internal sealed class LeavePermissionRequester(
         if (verdict == NodeStopDecision.GoAndRelease)
         {
             // Ask the keyspace to confirm that no data is lost if this node leaves its shard. The keyspace sends its answer to ShardAssignment.
-            keyspace.Post(new ReleaseAssignment(IsByOperator: false));
+            keyspace.Post(new ReleaseShardAssignment(IsByOperator: false));
         }
         else if (verdict != NodeStopDecision.Stay)
         {
@@ -119,7 +119,7 @@ internal sealed class LeavePermissionRequester(
             _hasWarned = true;
         }
 
-        var asked = new LeavePermissionRequest(
+        var asked = new ShutdownPermissionRequest(
             settings.Gateway.ReachableHost, settings.Gateway.ReachablePort, settings.Replication.MasterName, wait.WaitedMs(Now));
         sentinels.TellAll(asked);
         if (step != ShutdownPermissionNextAction.AskSentinels)
@@ -128,7 +128,7 @@ internal sealed class LeavePermissionRequester(
         }
     }
 
-    private void AskOtherDataNodes(LeavePermissionRequest asked)
+    private void AskOtherDataNodes(ShutdownPermissionRequest asked)
     {
         HostPort[] others = [.. links.OthersWith(RoleNames.Data)];
         machine.Random.Shuffle(others.AsSpan());

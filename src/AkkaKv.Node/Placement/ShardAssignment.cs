@@ -35,7 +35,7 @@ internal sealed class ShardAssignment(
     /// <summary>Handles an operator's command that assigns the node to a shard or releases it.</summary>
     public void OnChosen(ManualShardAssignment chosen) => turns.StartTimer(nameof(ShardAssignment), ReplyTime, () => Take(chosen.Assignment, isWanted: true));
 
-    /// <summary>Handles the keyspace's answer to <see cref="ReleaseAssignment"/>.</summary>
+    /// <summary>Handles the keyspace's answer to <see cref="ReleaseShardAssignment"/>.</summary>
     public void OnReleased(ReleaseAssignmentResult answer)
     {
         if (answer.IsDone && departure.IsWaiting)
@@ -66,7 +66,7 @@ internal sealed class ShardAssignment(
         }
         else
         {
-            keyspace.Post(new ReleaseAssignment(isWanted, told is { ShardName: "", Nodes: [var master, ..] } ? master : null));
+            keyspace.Post(new ReleaseShardAssignment(isWanted, told is { ShardName: "", Nodes: [var master, ..] } ? master : null));
         }
     }
 

@@ -23,7 +23,7 @@ internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailb
     {
         if (feed.TryWake())
         {
-            actor.Post(ReplicaMessage.StreamAppended.Instance);
+            actor.Post(ReplicaActorMessage.ReplicationStreamAppended.Instance);
         }
     }
 

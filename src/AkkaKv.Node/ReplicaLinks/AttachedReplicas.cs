@@ -202,7 +202,7 @@ internal sealed class AttachedReplicas
         if (Refusal(feed.Name, feed.Session.Handshake, feed.Dialect, request.Asked, request.Offset) is { } refusal && !request.IsTakeover)
         {
             replica.Actor.Post(
-                new ReplicaMessage.RefuseReplicaSync(
+                new ReplicaActorMessage.RefuseReplicaSync(
                     dialect is null ? $"{refusal}. The master cannot ask this replica for its version on its own port" : refusal));
             return;
         }
@@ -211,10 +211,10 @@ internal sealed class AttachedReplicas
     }
 
     /// <summary>Opens the replica's cursor on the stream after <paramref name="offset"/>, and lets its actor start sending.</summary>
-    public void BeginFeed(AttachedReplica replica, ReplicaInput.PsyncDecided decided, long offset)
+    public void BeginFeed(AttachedReplica replica, ReplicaSessionInput.PsyncDecided decided, long offset)
     {
         replica.Feed.Cursor = _history.Buffer.OpenCursor(offset, Settings.LagHardMax);
-        replica.Actor.Post(new ReplicaMessage.BeginReplicaSync(decided, replica.Feed.Cursor));
+        replica.Actor.Post(new ReplicaActorMessage.BeginReplicaSync(decided, replica.Feed.Cursor));
     }
 
     /// <summary>The attached replica with the given session number, or null.</summary>
@@ -239,7 +239,7 @@ internal sealed class AttachedReplicas
         _quorum?.Acknowledged(session.Id, offset);
         if (replica.Feed.Streamer is null)
         {
-            replica.Actor.Post(new ReplicaMessage.OffsetAcknowledged(offset));
+            replica.Actor.Post(new ReplicaActorMessage.OffsetAcknowledged(offset));
         }
         else
         {
@@ -381,7 +381,7 @@ internal sealed class AttachedReplicas
         var tls = feed.Connection.IsTls ? Access?.Tls : null;
         ReplicaCapabilityProbe.Ask(
             _context.Machine, host, handshake.ListeningPort, tls,
-            dialect => _context.Actors.Keyspace.Post(new ReplicaKeyspaceWork.CapabilityProbeFinished(this, feed, dialect, request)));
+            dialect => _context.Actors.Keyspace.Post(new ReplicaKeyspaceWork.ReplicaCapabilitiesDetected(this, feed, dialect, request)));
     }
 
     private void Serve(AttachedReplica replica, ReplicationId asked, long offset)
@@ -395,7 +395,7 @@ internal sealed class AttachedReplicas
         Log(feed, decision);
         if (decision.IsContinue)
         {
-            BeginFeed(replica, new ReplicaInput.PsyncDecided(decision, _history.Id, _history.Offset), decision.Offset);
+            BeginFeed(replica, new ReplicaSessionInput.PsyncDecided(decision, _history.Id, _history.Offset), decision.Offset);
         }
         else
         {

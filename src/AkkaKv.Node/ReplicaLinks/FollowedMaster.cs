@@ -123,7 +123,7 @@ internal sealed class FollowedMaster
         }
 
         _settings = change(_settings);
-        _upstream.Post(new UpstreamMessage.ChangeLinkSettings(_generation, _settings));
+        _upstream.Post(new UpstreamMessage.ChangeMasterLinkSettings(_generation, _settings));
     }
 
     /// <summary>
@@ -136,7 +136,7 @@ internal sealed class FollowedMaster
         _upstream.Post(new UpstreamMessage.RetryConnectNow(_generation));
     }
 
-    /// <inheritdoc cref="UpstreamInput.CancelReconnectBackoff"/>
+    /// <inheritdoc cref="UpstreamLinkInput.CancelReconnectBackoff"/>
     public void EndBackOff()
     {
         if (!IsLinkUp)
@@ -225,17 +225,17 @@ internal sealed class FollowedMaster
     /// Prepares to load the master's snapshot into a new store that is configured like this node's own. The store uses this node's hash seed unless the
     /// snapshot has one. Called by the actor that connects to the master.
     /// </summary>
-    public SnapshotLoad BeginLoad(UpstreamEffect.BeginSnapshotLoad begin)
+    public SnapshotLoadInProgress BeginLoad(UpstreamLinkEffect.BeginSnapshotLoad begin)
     {
         var engine = _context.Engine;
         var use = engine.KeyUseAt(_context.Machine.Clock.UnixMs());
-        return new SnapshotLoad(begin.Id, begin.Offset, engine.Store.DatabaseCount, engine.Store.HashSeed, engine.Store.Grouping,
+        return new SnapshotLoadInProgress(begin.Id, begin.Offset, engine.Store.DatabaseCount, engine.Store.HashSeed, engine.Store.Grouping,
             use)
         { MasterEpoch = begin.MasterEpoch };
     }
 
     /// <summary>Replaces the node's data and replication history with those of the master's loaded snapshot.</summary>
-    public void Adopt(int generation, SnapshotLoad load, long nowMs)
+    public void Adopt(int generation, SnapshotLoadInProgress load, long nowMs)
     {
         if (generation != _generation)
         {

@@ -159,7 +159,7 @@ internal sealed class FullSyncCoordinator(
         var format = RdbFormat.Stream with { Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000), IsForValkey = isForValkey };
         _snapshot = new ChunkedRdbSnapshotWriter(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
         context.Log.Info("Taking a snapshot to send to {0}", Plural.Of(numbers.Count, this == replicas.ObserverSyncs ? "backup or copy job" : "replica"));
-        var decided = new ReplicaInput.PsyncDecided(PsyncDecision.Full(FullSyncReason.NothingInCommon), history.Id, history.Offset);
+        var decided = new ReplicaSessionInput.PsyncDecided(PsyncDecision.Full(FullSyncReason.NothingInCommon), history.Id, history.Offset);
         foreach (var number in numbers)
         {
             if (replicas.Find(number) is not { } replica)
@@ -180,7 +180,7 @@ internal sealed class FullSyncCoordinator(
         for (var index = 0; index < readers.Count; index++)
         {
             var isLastReader = index == readers.Count - 1;
-            replicas.Find(readers[index])?.Actor.Post(new ReplicaMessage.SnapshotChunk(isLastReader ? piece : Copy(piece), snapshot.IsComplete));
+            replicas.Find(readers[index])?.Actor.Post(new ReplicaActorMessage.SnapshotChunk(isLastReader ? piece : Copy(piece), snapshot.IsComplete));
         }
 
         if (readers.Count == 0)

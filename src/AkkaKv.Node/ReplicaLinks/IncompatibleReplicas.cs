@@ -155,7 +155,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     private static bool Has(Database database, IncompatibleKey key)
     {
         var entry = database.Find(key.Key);
-        return entry.Exists && DialectCapabilities.FeatureOf(entry) == key.Feature;
+        return entry.Exists && ReceiverFormatCapabilities.FeatureOf(entry) == key.Feature;
     }
 
     private IncompatibleReplicaIncident Note(string replica, ReceiverFormatSupport dialect, IncompatibleKey obstacle)

@@ -28,7 +28,7 @@ internal abstract class MasterLinkKeyspaceWork(FollowedMaster master, int genera
     }
 
     /// <summary>Replaces the replica's data with the snapshot that it has received and loaded from its master.</summary>
-    internal sealed class InstallMasterSnapshot(FollowedMaster master, int generation, SnapshotLoad load) : MasterLinkKeyspaceWork(master, generation)
+    internal sealed class InstallMasterSnapshot(FollowedMaster master, int generation, SnapshotLoadInProgress load) : MasterLinkKeyspaceWork(master, generation)
     {
         public override void Execute(KeyspaceWorkContext turn) => Master.Adopt(Generation, load, turn.NowMs);
     }

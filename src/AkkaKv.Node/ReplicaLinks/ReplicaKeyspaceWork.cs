@@ -25,7 +25,8 @@ internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspa
     }
 
     /// <summary>Reports the result of probing which commands and data types a Redis replica supports.</summary>
-    internal sealed class CapabilityProbeFinished(AttachedReplicas replicas, SharedReplicaLinkState feed, ReceiverFormatSupport? dialect, PendingPsync request)
+    internal sealed class ReplicaCapabilitiesDetected(
+        AttachedReplicas replicas, SharedReplicaLinkState feed, ReceiverFormatSupport? dialect, PendingPsync request)
         : ReplicaKeyspaceWork(replicas)
     {
         public override void Execute(KeyspaceWorkContext turn) => Replicas.BeginInDialect(feed, dialect, request);

@@ -4,9 +4,9 @@ using AkkaKv.Replication;
 namespace AkkaKv.Node.ReplicaLinks;
 
 /// <summary>A message to the actor that feeds a replica.</summary>
-internal abstract record ReplicaMessage
+internal abstract record ReplicaActorMessage
 {
-    private ReplicaMessage()
+    private ReplicaActorMessage()
     {
     }
 
@@ -14,31 +14,31 @@ internal abstract record ReplicaMessage
     /// Tells the actor that feeds a replica how the replica's PSYNC was decided and where to start reading the replication stream. Sent immediately for a
     /// partial resynchronisation, otherwise when the snapshot begins.
     /// </summary>
-    internal sealed record BeginReplicaSync(ReplicaInput.PsyncDecided Decided, ReplicationCursor Cursor) : ReplicaMessage;
+    internal sealed record BeginReplicaSync(ReplicaSessionInput.PsyncDecided Decided, ReplicationCursor Cursor) : ReplicaActorMessage;
 
     /// <summary>Refuses the replica's PSYNC with the given error.</summary>
-    internal sealed record RefuseReplicaSync(string Error) : ReplicaMessage;
+    internal sealed record RefuseReplicaSync(string Error) : ReplicaActorMessage;
 
     /// <summary>Notifies the replica's actor that the replication stream has new bytes.</summary>
-    internal sealed record StreamAppended : ReplicaMessage
+    internal sealed record ReplicationStreamAppended : ReplicaActorMessage
     {
-        public static readonly StreamAppended Instance = new();
+        public static readonly ReplicationStreamAppended Instance = new();
     }
 
     /// <summary>Delivers the next chunk of the snapshot to the actor that feeds a replica, which has asked for it.</summary>
-    internal sealed record SnapshotChunk(OutputBuffer Bytes, bool IsLast) : ReplicaMessage;
+    internal sealed record SnapshotChunk(OutputBuffer Bytes, bool IsLast) : ReplicaActorMessage;
 
     /// <summary>Notifies the replica's actor that the replica has confirmed the replication stream up to an offset.</summary>
-    internal sealed record OffsetAcknowledged(long Offset) : ReplicaMessage;
+    internal sealed record OffsetAcknowledged(long Offset) : ReplicaActorMessage;
 
     /// <summary>Notifies the replica's actor that all queued bytes have been sent.</summary>
-    internal sealed record SendQueueDrained : ReplicaMessage
+    internal sealed record SendQueueDrained : ReplicaActorMessage
     {
         public static readonly SendQueueDrained Instance = new();
     }
 
     /// <summary>The periodic timer message of the replica's actor.</summary>
-    internal sealed record ReplicaTimerTick : ReplicaMessage
+    internal sealed record ReplicaTimerTick : ReplicaActorMessage
     {
         public static readonly ReplicaTimerTick Instance = new();
     }

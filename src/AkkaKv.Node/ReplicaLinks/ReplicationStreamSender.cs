@@ -28,7 +28,7 @@ internal sealed class ReplicationStreamSender
     private readonly OutputBuffer _output = new();
     private readonly List<ReadOnlyMemory<byte>> _segments = [];
     private ReplicationCursor? _cursor;
-    private StreamCompatibilityFilter? _screen;
+    private ReplicaCommandCompatibilityScanner? _screen;
     private int _awaitsDrain;
     private SnapshotSpool? _spool;
     private bool _sendsSnapshot;
@@ -54,7 +54,7 @@ internal sealed class ReplicationStreamSender
     public void Start()
     {
         _feed.Connection.Drained += PostDrained;
-        Step(ReplicaInput.WaitingForSnapshot.Instance);
+        Step(ReplicaSessionInput.WaitingForSnapshot.Instance);
         ArmTimer();
     }
 
@@ -101,31 +101,31 @@ internal sealed class ReplicationStreamSender
     }
 
     /// <summary>Handles a message to the replica's actor.</summary>
-    public void Handle(ReplicaMessage message)
+    public void Handle(ReplicaActorMessage message)
     {
         using var held = _gate.EnterScope();
         switch (message)
         {
-            case ReplicaMessage.StreamAppended:
+            case ReplicaActorMessage.ReplicationStreamAppended:
                 OnWake();
                 break;
-            case ReplicaMessage.OffsetAcknowledged acked:
-                Step(new ReplicaInput.ReplicaAckReceived(acked.Offset));
+            case ReplicaActorMessage.OffsetAcknowledged acked:
+                Step(new ReplicaSessionInput.ReplicaAckReceived(acked.Offset));
                 break;
-            case ReplicaMessage.BeginReplicaSync begin:
+            case ReplicaActorMessage.BeginReplicaSync begin:
                 OnBegin(begin);
                 break;
-            case ReplicaMessage.RefuseReplicaSync refuse:
+            case ReplicaActorMessage.RefuseReplicaSync refuse:
                 _isRefused = true;
-                Step(new ReplicaInput.PsyncRefused(refuse.Error));
+                Step(new ReplicaSessionInput.PsyncRefused(refuse.Error));
                 break;
-            case ReplicaMessage.SnapshotChunk piece:
+            case ReplicaActorMessage.SnapshotChunk piece:
                 OnPiece(piece);
                 break;
-            case ReplicaMessage.SendQueueDrained:
+            case ReplicaActorMessage.SendQueueDrained:
                 OnDrained();
                 break;
-            case ReplicaMessage.ReplicaTimerTick:
+            case ReplicaActorMessage.ReplicaTimerTick:
                 OnTick();
                 break;
         }
@@ -136,14 +136,14 @@ internal sealed class ReplicationStreamSender
     {
         if (Interlocked.Exchange(ref _awaitsDrain, 0) == 1)
         {
-            _actor.Mailbox.Post(ReplicaMessage.SendQueueDrained.Instance);
+            _actor.Mailbox.Post(ReplicaActorMessage.SendQueueDrained.Instance);
         }
     }
 
-    private void OnBegin(ReplicaMessage.BeginReplicaSync begin)
+    private void OnBegin(ReplicaActorMessage.BeginReplicaSync begin)
     {
         _cursor = begin.Cursor;
-        _screen = _feed.Dialect == ReceiverFormatSupport.Current ? null : new StreamCompatibilityFilter(_feed.Dialect);
+        _screen = _feed.Dialect == ReceiverFormatSupport.Current ? null : new ReplicaCommandCompatibilityScanner(_feed.Dialect);
         Step(begin.Decided);
         if (!begin.Decided.Decision.IsContinue)
         {
@@ -177,7 +177,7 @@ internal sealed class ReplicationStreamSender
     {
         if (_feed.Session.Handshake.UnderstandsEndMark)
         {
-            Step(new ReplicaInput.SnapshotReady(null, _feed.EndMark));
+            Step(new ReplicaSessionInput.SnapshotReady(null, _feed.EndMark));
             return;
         }
 
@@ -187,7 +187,7 @@ internal sealed class ReplicationStreamSender
         }
     }
 
-    private void OnPiece(ReplicaMessage.SnapshotChunk piece)
+    private void OnPiece(ReplicaActorMessage.SnapshotChunk piece)
     {
         _awaitsPiece = false;
         _hasLastPiece = piece.IsLast;
@@ -201,7 +201,7 @@ internal sealed class ReplicationStreamSender
 
             if (_hasLastPiece)
             {
-                Step(new ReplicaInput.SnapshotReady(spool.Length, _feed.EndMark));
+                Step(new ReplicaSessionInput.SnapshotReady(spool.Length, _feed.EndMark));
             }
             else
             {
@@ -248,10 +248,10 @@ internal sealed class ReplicationStreamSender
         }
 
         _sendsSnapshot = false;
-        Step(ReplicaInput.SnapshotSent.Instance);
+        Step(ReplicaSessionInput.SnapshotSent.Instance);
     }
 
-    /// <summary>Whether the connection can take more of the snapshot. If not, <see cref="ReplicaMessage.SendQueueDrained"/> follows when it can.</summary>
+    /// <summary>Whether the connection can take more of the snapshot. If not, <see cref="ReplicaActorMessage.SendQueueDrained"/> follows when it can.</summary>
     private bool TakesMore() => _feed.Connection.UnsentBytes < UnsentMax || !WaitsForNetwork();
 
     /// <summary>
@@ -288,17 +288,17 @@ internal sealed class ReplicationStreamSender
     {
         if (_feed.TakeAck() is { } ackedAtMs)
         {
-            _feed.Session.Step(ackedAtMs, ReplicaInput.KeepAliveReceived.Instance, []);
+            _feed.Session.Step(ackedAtMs, ReplicaSessionInput.KeepAliveReceived.Instance, []);
         }
 
         var taken = _snapshotBytes - _feed.Connection.UnsentBytes;
         if (_sendsSnapshot && taken > _takenBefore)
         {
-            Step(ReplicaInput.SnapshotProgressed.Instance);
+            Step(ReplicaSessionInput.SnapshotProgressed.Instance);
         }
 
         _takenBefore = taken;
-        Step(new ReplicaInput.ReplicaSessionTick(_cursor?.CountUnread() ?? 0, _cursor is { IsOverrun: true }));
+        Step(new ReplicaSessionInput.ReplicaSessionTick(_cursor?.CountUnread() ?? 0, _cursor is { IsOverrun: true }));
         Pump();
         ArmTimer();
     }
@@ -308,13 +308,13 @@ internal sealed class ReplicationStreamSender
         var delayMs = Math.Max(1, _feed.Session.NextDeadline - _machine.Clock.MonotonicMs);
         if (_feed.Session.State != ReplicaState.Closed)
         {
-            _actor.StartTimer(ReplicaMessage.ReplicaTimerTick.Instance, TimeSpan.FromMilliseconds(delayMs));
+            _actor.StartTimer(ReplicaActorMessage.ReplicaTimerTick.Instance, TimeSpan.FromMilliseconds(delayMs));
         }
     }
 
-    private void Step(ReplicaInput input)
+    private void Step(ReplicaSessionInput input)
     {
-        List<ReplicaEffect> outbox = [];
+        List<ReplicaSessionEffect> outbox = [];
         _feed.Session.Step(_machine.Clock.MonotonicMs, input, outbox);
         foreach (var effect in outbox)
         {
@@ -322,37 +322,37 @@ internal sealed class ReplicationStreamSender
         }
     }
 
-    private void Perform(ReplicaEffect effect)
+    private void Perform(ReplicaSessionEffect effect)
     {
         switch (effect)
         {
-            case ReplicaEffect.SendBytesToReplica send:
+            case ReplicaSessionEffect.SendBytesToReplica send:
                 _output.Write(send.Bytes.Span);
                 _feed.Send(_output);
                 break;
-            case ReplicaEffect.SendSnapshot:
+            case ReplicaSessionEffect.SendSnapshot:
                 _sendsSnapshot = true;
                 _spool?.Rewind();
                 ContinueSnapshot();
                 break;
-            case ReplicaEffect.StartStream:
+            case ReplicaSessionEffect.StartReplicationStream:
                 _streams = true;
                 _feed.Streamer = this;
                 Pump();
                 break;
-            case ReplicaEffect.ReplicaStateChanged changed:
+            case ReplicaSessionEffect.ReplicaStateChanged changed:
                 _keyspace.Post(new ReplicaKeyspaceWork.ReplicaStateUpdate(_replicas, _feed, changed.State));
                 break;
-            case ReplicaEffect.ReplicaOffsetAcknowledged:
+            case ReplicaSessionEffect.ReplicaOffsetAcknowledged:
                 // Nothing to do: the keyspace has already recorded the replica's offset when it received the REPLCONF ACK.
                 break;
-            case ReplicaEffect.CloseReplicaLink close:
+            case ReplicaSessionEffect.CloseReplicaLink close:
                 Close(close);
                 break;
         }
     }
 
-    private void Close(ReplicaEffect.CloseReplicaLink close)
+    private void Close(ReplicaSessionEffect.CloseReplicaLink close)
     {
         // Do not log the disconnect of a refused replica: it reconnects every second, and the keyspace has already logged why it was refused.
         if (!_isRefused)
@@ -377,7 +377,7 @@ internal sealed class ReplicationStreamSender
         {
             if (cursor.IsOverrun)
             {
-                Step(new ReplicaInput.ReplicaSessionTick(0, true));
+                Step(new ReplicaSessionInput.ReplicaSessionTick(0, true));
                 return;
             }
 
@@ -389,7 +389,7 @@ internal sealed class ReplicationStreamSender
             if (_screen?.Obstacle is { } obstacle)
             {
                 _keyspace.Post(new ReplicaKeyspaceWork.UnsupportedCommandFound(_replicas, _feed, obstacle, cursor.Offset));
-                Step(ReplicaInput.UnsupportedCommand.Instance);
+                Step(ReplicaSessionInput.UnsupportedCommandReached.Instance);
                 return;
             }
         }
@@ -419,7 +419,7 @@ internal sealed class ReplicationStreamSender
     }
 
     /// <summary>
-    /// Whether some bytes for the replica are still unsent. If so, a <see cref="ReplicaMessage.SendQueueDrained"/> message arrives once they are sent.
+    /// Whether some bytes for the replica are still unsent. If so, a <see cref="ReplicaActorMessage.SendQueueDrained"/> message arrives once they are sent.
     /// </summary>
     private bool WaitsForNetwork()
     {

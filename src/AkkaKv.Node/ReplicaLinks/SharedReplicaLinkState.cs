@@ -24,7 +24,7 @@ internal sealed class SharedReplicaLinkState(long number, IReplicaConnection con
 
     /// <summary>
     /// The replica's read position in the replication stream; null until it has one. Only the keyspace uses this property; the replica's actor receives the
-    /// cursor in <see cref="ReplicaMessage.BeginReplicaSync"/>.
+    /// cursor in <see cref="ReplicaActorMessage.BeginReplicaSync"/>.
     /// </summary>
     public ReplicationCursor? Cursor { get; set; }
 
@@ -35,7 +35,7 @@ internal sealed class SharedReplicaLinkState(long number, IReplicaConnection con
     public string LogName => $"{(Session.Handshake.IsObserver ? "a backup or copy at" : "replica")} {Connection.PeerName}";
 
     /// <summary>
-    /// The set of commands and data types that the replica understands. The keyspace sets it before <see cref="ReplicaMessage.BeginReplicaSync"/>.
+    /// The set of commands and data types that the replica understands. The keyspace sets it before <see cref="ReplicaActorMessage.BeginReplicaSync"/>.
     /// </summary>
     public ReceiverFormatSupport Dialect { get; set; }
 

@@ -25,7 +25,7 @@ internal sealed class UpstreamClient(
     private readonly OutputBuffer _output = new();
     private readonly ActorConnector _connects = new(context.Machine.Network);
 
-    private List<UpstreamEffect>? _spareOutbox;
+    private List<UpstreamLinkEffect>? _spareOutbox;
     private UpstreamLink? _link;
     private int _generation;
     private int _attempt;
@@ -33,7 +33,7 @@ internal sealed class UpstreamClient(
     private MasterCommandBatch? _commands;
     private bool _isReceiving;
     private bool _keyspaceHasBuffer;
-    private SnapshotLoad? _load;
+    private SnapshotLoadInProgress? _load;
     private long _timerAt = long.MaxValue;
     private long _viewedAt;
 
@@ -51,37 +51,37 @@ internal sealed class UpstreamClient(
                 OnApplied(applied.Commands);
                 break;
             case UpstreamMessage.OffsetFsynced fsynced when fsynced.Generation == _generation:
-                Step(new UpstreamInput.AckRequested(fsynced.Offset));
+                Step(new UpstreamLinkInput.AckRequested(fsynced.Offset));
                 break;
             case UpstreamMessage.StartFollowingMaster follow:
                 OnFollow(follow);
                 break;
-            case UpstreamMessage.ChangeLinkSettings change:
+            case UpstreamMessage.ChangeMasterLinkSettings change:
                 OnChange(change);
                 break;
             case UpstreamMessage.RetryConnectNow again when again.Generation == _generation:
-                Step(UpstreamInput.ReconnectNow.Instance);
+                Step(UpstreamLinkInput.ReconnectNow.Instance);
                 break;
             case UpstreamMessage.EndReconnectBackoff end when end.Generation == _generation:
-                Step(UpstreamInput.CancelReconnectBackoff.Instance);
+                Step(UpstreamLinkInput.CancelReconnectBackoff.Instance);
                 break;
             case UpstreamMessage.StopFollowingMaster:
                 Leave();
                 break;
             case UpstreamMessage.ResyncPosition position when position.Generation == _generation:
-                Step(new UpstreamInput.ReplicationPositionReported(position.Id, position.Offset) { Member = position.Member });
+                Step(new UpstreamLinkInput.ReplicationPositionReported(position.Id, position.Offset) { Member = position.Member });
                 break;
             case UpstreamMessage.MasterConnectResult ended:
                 OnConnectEnded(ended);
                 break;
             case UpstreamMessage.MasterConnectionClosed closed when closed.Connection == _connection:
-                Step(new UpstreamInput.DisconnectedFromMaster("Connection with master lost."));
+                Step(new UpstreamLinkInput.DisconnectedFromMaster("Connection with master lost."));
                 break;
             case UpstreamMessage.SnapshotInstalled adopted:
                 OnAdopted(adopted);
                 break;
             case UpstreamMessage.DropMasterConnection giveUp when giveUp.Generation == _generation:
-                Step(new UpstreamInput.DisconnectedFromMaster(giveUp.Reason));
+                Step(new UpstreamLinkInput.DisconnectedFromMaster(giveUp.Reason));
                 break;
             case UpstreamMessage.MasterLinkTimerTick:
                 OnTick();
@@ -90,7 +90,7 @@ internal sealed class UpstreamClient(
     }
 
     /// <summary>Closes the connection and reconnects to the same master, because the connection's state is unknown after an unexpected exception.</summary>
-    public void StartOver() => Step(new UpstreamInput.DisconnectedFromMaster("The link to the master is closed after an internal error"));
+    public void StartOver() => Step(new UpstreamLinkInput.DisconnectedFromMaster("The link to the master is closed after an internal error"));
 
     /// <summary>Called when the actor of the link to the master has stopped.</summary>
     public void Close()
@@ -104,7 +104,7 @@ internal sealed class UpstreamClient(
     {
         if (_link is not null)
         {
-            Step(UpstreamInput.StopReplicating.Instance);
+            Step(UpstreamLinkInput.StopReplicating.Instance);
         }
 
         _link = null;
@@ -116,10 +116,10 @@ internal sealed class UpstreamClient(
         Leave();
         _generation = follow.Generation;
         _link = new UpstreamLink(follow.Settings);
-        Step(UpstreamInput.StartReplicating.Instance);
+        Step(UpstreamLinkInput.StartReplicating.Instance);
     }
 
-    private void OnChange(UpstreamMessage.ChangeLinkSettings change)
+    private void OnChange(UpstreamMessage.ChangeMasterLinkSettings change)
     {
         if (change.Generation != _generation || _link is null)
         {
@@ -141,13 +141,13 @@ internal sealed class UpstreamClient(
 
         if (ended.Socket is null)
         {
-            Step(new UpstreamInput.DisconnectedFromMaster($"Error condition on socket for SYNC: {ended.Problem}"));
+            Step(new UpstreamLinkInput.DisconnectedFromMaster($"Error condition on socket for SYNC: {ended.Problem}"));
             return;
         }
 
         _connection = new MasterConnection(ended.Socket, traffic, actor.Mailbox, _machine);
         _commands = new MasterCommandBatch(master, _generation, _connection);
-        Step(UpstreamInput.ConnectedToMaster.Instance);
+        Step(UpstreamLinkInput.ConnectedToMaster.Instance);
         _isReceiving = _connection is not null;
         _connection?.StartReceiving();
     }
@@ -171,10 +171,10 @@ internal sealed class UpstreamClient(
         }
 
         _keyspaceHasBuffer = false;
-        Step(new UpstreamInput.OffsetApplied(commands.Offset));
+        Step(new UpstreamLinkInput.OffsetApplied(commands.Offset));
         if (commands.AckRequestedAt >= 0)
         {
-            Step(new UpstreamInput.AckRequested(commands.AckRequestedAt));
+            Step(new UpstreamLinkInput.AckRequested(commands.AckRequestedAt));
         }
 
         if (_connection is { } connection)
@@ -192,7 +192,7 @@ internal sealed class UpstreamClient(
             return;
         }
 
-        Step(UpstreamInput.SnapshotLoadCompleted.Instance);
+        Step(UpstreamLinkInput.SnapshotLoadCompleted.Instance);
 
         // Process the buffered bytes only if no receive is in progress, because the socket's thread owns the buffer during a receive.
         if (_connection is { } connection && !_isReceiving)
@@ -204,7 +204,7 @@ internal sealed class UpstreamClient(
     private void OnTick()
     {
         _timerAt = long.MaxValue;
-        Step(UpstreamInput.UpstreamTimerTick.Instance);
+        Step(UpstreamLinkInput.UpstreamTimerTick.Instance);
     }
 
     /// <summary>
@@ -260,7 +260,7 @@ internal sealed class UpstreamClient(
     {
         if (connection.ParseCommands() is { } problem)
         {
-            Step(new UpstreamInput.DisconnectedFromMaster($"the master's stream cannot be read: {problem}"));
+            Step(new UpstreamLinkInput.DisconnectedFromMaster($"the master's stream cannot be read: {problem}"));
             return false;
         }
 
@@ -274,7 +274,7 @@ internal sealed class UpstreamClient(
         return true;
     }
 
-    private void Step(UpstreamInput input)
+    private void Step(UpstreamLinkInput input)
     {
         if (_link is null)
         {
@@ -293,14 +293,14 @@ internal sealed class UpstreamClient(
     /// Takes the reusable list that collects the actions requested by the replication link's state machine. An action may trigger a nested state machine step,
     /// which then gets a separate list.
     /// </summary>
-    private List<UpstreamEffect> TakeOutbox()
+    private List<UpstreamLinkEffect> TakeOutbox()
     {
         var outbox = _spareOutbox ?? [];
         _spareOutbox = null;
         return outbox;
     }
 
-    private void Perform(List<UpstreamEffect> outbox)
+    private void Perform(List<UpstreamLinkEffect> outbox)
     {
         foreach (var effect in outbox)
         {
@@ -319,54 +319,54 @@ internal sealed class UpstreamClient(
         ShowView(hasChanged);
     }
 
-    private void Perform(UpstreamEffect effect)
+    private void Perform(UpstreamLinkEffect effect)
     {
         switch (effect)
         {
-            case UpstreamEffect.RequestReplicationPosition:
+            case UpstreamLinkEffect.RequestReplicationPosition:
                 _keyspace.Post(new MasterLinkKeyspaceWork.ResyncPositionRequest(master, _generation));
                 break;
-            case UpstreamEffect.ConnectToMaster connect:
+            case UpstreamLinkEffect.ConnectToMaster connect:
                 Connect(connect.Host, connect.Port);
                 break;
-            case UpstreamEffect.DisconnectFromMaster:
+            case UpstreamLinkEffect.DisconnectFromMaster:
                 Disconnect();
                 break;
-            case UpstreamEffect.SendBytesToMaster send:
+            case UpstreamLinkEffect.SendBytesToMaster send:
                 _output.Write(send.Bytes.Span);
                 _connection?.Send(_output);
                 _output.Clear();
                 break;
-            case UpstreamEffect.BeginSnapshotLoad begin:
+            case UpstreamLinkEffect.BeginSnapshotLoad begin:
                 _load = master.BeginLoad(begin);
                 break;
-            case UpstreamEffect.LoadSnapshotBytes load:
+            case UpstreamLinkEffect.LoadSnapshotBytes load:
                 Check(_load?.Feed(load.Bytes.Span));
                 break;
-            case UpstreamEffect.FinishSnapshotLoad:
+            case UpstreamLinkEffect.FinishSnapshotLoad:
                 EndLoad();
                 break;
-            case UpstreamEffect.AbandonSnapshotLoad:
+            case UpstreamLinkEffect.AbandonSnapshotLoad:
                 _load?.Dispose();
                 _load = null;
                 break;
-            case UpstreamEffect.ResumePartialResync continued:
+            case UpstreamLinkEffect.ResumePartialResync continued:
                 _keyspace.Post(new MasterLinkKeyspaceWork.PartialResyncAccepted(master, _generation, continued.Id));
                 break;
-            case UpstreamEffect.HandoverAnswered answered:
+            case UpstreamLinkEffect.FailoverTargetReplied answered:
                 _keyspace.Post(new MasterLinkKeyspaceWork.HandoverAnswerWork(master, _generation, answered.Accepted));
                 break;
-            case UpstreamEffect.LinkUp:
+            case UpstreamLinkEffect.LinkUp:
                 _keyspace.Post(new MasterLinkKeyspaceWork.MasterLinkStateChanged(master, _generation, isUp: true));
                 break;
-            case UpstreamEffect.LinkDown down:
+            case UpstreamLinkEffect.LinkDown down:
                 actor.Log.Warning("{0}", down.Reason);
                 _keyspace.Post(new MasterLinkKeyspaceWork.MasterLinkStateChanged(master, _generation, isUp: false));
                 break;
-            case UpstreamEffect.LogUpstreamMessage { IsWarning: true } warning:
+            case UpstreamLinkEffect.LogUpstreamMessage { IsWarning: true } warning:
                 actor.Log.Warning("{0}", warning.Text);
                 break;
-            case UpstreamEffect.LogUpstreamMessage announce:
+            case UpstreamLinkEffect.LogUpstreamMessage announce:
                 actor.Log.Info("{0}", announce.Text);
                 break;
         }
@@ -414,7 +414,7 @@ internal sealed class UpstreamClient(
             return false;
         }
 
-        Step(new UpstreamInput.SnapshotLoadFailed(problem, _load is { HasUnsupportedType: true }));
+        Step(new UpstreamLinkInput.SnapshotLoadFailed(problem, _load is { HasUnsupportedType: true }));
         return true;
     }
 

@@ -18,7 +18,7 @@ internal abstract record UpstreamMessage
     internal sealed record StartFollowingMaster(int Generation, UpstreamSettings Settings) : UpstreamMessage;
 
     /// <summary>Passes updated settings to a replica's link to its master.</summary>
-    internal sealed record ChangeLinkSettings(int Generation, UpstreamSettings Settings) : UpstreamMessage;
+    internal sealed record ChangeMasterLinkSettings(int Generation, UpstreamSettings Settings) : UpstreamMessage;
 
     /// <summary>Makes the link to the master retry now, because a setting that made it fail may have changed.</summary>
     internal sealed record RetryConnectNow(int Generation) : UpstreamMessage;

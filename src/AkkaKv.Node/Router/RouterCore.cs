@@ -43,7 +43,8 @@ internal sealed class RouterCore
     /// <param name="log">The router's log.</param>
     /// <param name="status">Provides the cluster's status for operators.</param>
     public RouterCore(
-        RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, MachineServices machine, IMailbox self, ILog log, IStatusSource? status)
+        RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, MachineServices machine, IMailbox self, ILog log,
+        IClusterStatusSource? status)
     {
         (_settings, _tls, HasShards, _self, _log) = (settings, tls, hasShards, self, log);
         _context = new RouterContext(machine, self, settings.TlsLinks ? tls : null, log);
@@ -170,7 +171,7 @@ internal sealed class RouterCore
     public void OnHostsCompared(MasterAddressComparisonResult compared) => Hear(compared.AreSame ? compared.Known : compared.Heard);
 
     /// <summary>Handles a sentinel's notice that a master is about to give up its role.</summary>
-    public void OnMasterLeaves(HandoverNotice leaves)
+    public void OnMasterLeaves(UpcomingHandoverAnnouncement leaves)
     {
         if (HasShards || leaves.MasterName == _settings.MasterName)
         {

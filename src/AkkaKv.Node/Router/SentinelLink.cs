@@ -11,8 +11,8 @@ namespace AkkaKv.Node.Router;
 /// <param name="tls">The certificates for the connection to the sentinel; null without TLS.</param>
 /// <param name="network">The network on which the connections to the sentinel are opened.</param>
 /// <param name="self">
-/// The actor that owns this link to a sentinel. It receives the sentinel's answers and the <see cref="SentinelReached"/> and <see cref="SentinelLost"/>
-/// messages.
+/// The actor that owns this link to a sentinel. It receives the sentinel's answers and the <see cref="SentinelConnectionEstablished"/> and
+/// <see cref="SentinelLost"/> messages.
 /// </param>
 /// <param name="log">The log of the link to the sentinel.</param>
 internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsContext? tls, INetwork network, IMailbox self, ILog log)
@@ -76,13 +76,13 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
             }
             _subscription = subscription = new SentinelSubscription(result.Socket, masterName, self);
         }
-        self.Post(new SentinelReached());
+        self.Post(new SentinelConnectionEstablished());
         subscription.Begin();
     }
 }
 
 /// <summary>To a sentinel link's actor: the connection is established.</summary>
-internal sealed record SentinelReached;
+internal sealed record SentinelConnectionEstablished;
 
 /// <summary>Tells the actor of a router's link to a sentinel that the connection has ended or could not be established.</summary>
 internal sealed record SentinelLost(string Reason, bool WasConnected);

@@ -18,7 +18,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="traffic">Counts the bytes of the monitor's connections.</param>
 internal sealed class MasterMonitorConnections(IMailbox monitor, INetwork network, TlsContext? tls, TrafficCounters traffic)
 {
-    private readonly Dictionary<int, InstanceConnection> _links = [];
+    private readonly Dictionary<int, MonitoredNodeConnection> _links = [];
     private readonly HashSet<int> _connecting = [];
     private readonly ActorConnector _connects = new(network);
 
@@ -68,7 +68,7 @@ internal sealed class MasterMonitorConnections(IMailbox monitor, INetwork networ
 
         var opened = new LinkOpened(link) { LocalHost = socket.LocalEndPoint.Address.ToString() };
         SentinelInput[] inputs = IPAddress.TryParse(host, out _) ? [opened] : [new HostNameResolved(host, socket.RemoteEndPoint.Address.ToString()), opened];
-        var connection = new InstanceConnection(socket, traffic, link, monitor);
+        var connection = new MonitoredNodeConnection(socket, traffic, link, monitor);
         _links.Add(link, connection);
         connection.StartReceiving();
         return inputs;

@@ -42,14 +42,14 @@ internal sealed class MasterMonitorDriver(
     }
 
     /// <summary>Executes a client's command. The reply is queued behind the command's effects, so a vote is durable before it is reported.</summary>
-    public void OnCommand(ExecuteCommand command)
+    public void OnCommand(ExecuteSentinelCommand command)
     {
         var output = new OutputBuffer();
         var reply = new ReplyWriter(output) { RespVersion = command.RespVersion };
         PerMasterSentinelCommands.Execute(monitor, clock.SentinelMs(), command.Request, reply, _outbox);
         var isChange = _outbox.Any(effect => effect is PersistMasterState);
         TakeOver();
-        var isVote = SentinelSubcommand.Find(command.Request[1]) is { Target: SentinelCommandTarget.MasterByAddress };
+        var isVote = SentinelSubcommand.Find(command.Request[1]) is { Target: SentinelSubcommandHandlerKind.MasterByAddress };
         PerformOrKeep(new QueuedCommandReply(new MonitorCommandReply(command.Ticket, monitor.Name, output.ToArray()), isChange, isVote));
         output.Clear();
         Perform();

@@ -62,7 +62,7 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
     }
 
     /// <summary>Handles a notice that a data node is alive, but too busy to answer PING.</summary>
-    public void OnBusy(KeyspaceBusyNotice node)
+    public void OnBusy(BusyNodeHeartbeat node)
     {
         var address = new HostPort(node.Host, node.Port);
         masters.TellAbout(address, master: null, new NodeBusyReported(address, node.RunId, node.ForMs));
@@ -92,9 +92,9 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
     }
 
     /// <summary>Tells the cluster's nodes that a running master is about to hand its role over to a replica.</summary>
-    public void OnHandover(AnnounceHandover handover) => ownNode.Post(new HandoverNotice(handover.MasterName));
+    public void OnHandover(AnnounceHandover handover) => ownNode.Post(new UpcomingHandoverAnnouncement(handover.MasterName));
 
-    private static NodeStatus Translate(DataNodeStatus status) => new(
+    private static DataNodeReplicationStatus Translate(DataNodeStatus status) => new(
         new HostPort(status.Host, status.Port),
         status.RunId,
         status.IsMaster ? InstanceRole.Master : InstanceRole.Replica,

@@ -25,7 +25,7 @@ internal sealed class SentinelClients(
     private long _lastTicket;
 
     /// <summary>The status of the cluster, for operators.</summary>
-    public IStatusSource? Status { get; init; }
+    public IClusterStatusSource? Status { get; init; }
 
     /// <summary>The number of connected clients.</summary>
     public int Count => _clients.Count;
@@ -192,7 +192,7 @@ internal sealed class SentinelClients(
         var reply = client.Session.Reply;
         switch (request[0].ToLowerInvariant())
         {
-            case "info" when request.Count == 2 && request.Is(1, IStatusSource.Section) && Status is { } status:
+            case "info" when request.Count == 2 && request.Is(1, IClusterStatusSource.Section) && Status is { } status:
                 reply.Bulk(status.Describe(isRedacted: false));
                 break;
             case "info":
@@ -262,7 +262,7 @@ internal sealed class SentinelClients(
         {
             var monitor = masters.Find(name)!;
             ticket.Asked[monitor] = name;
-            monitor.Post(new ExecuteCommand(number, request, client.Session.Reply.RespVersion));
+            monitor.Post(new ExecuteSentinelCommand(number, request, client.Session.Reply.RespVersion));
         }
     }
 

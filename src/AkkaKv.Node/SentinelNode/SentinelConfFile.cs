@@ -72,7 +72,7 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
         foreach (var declared in SentinelConfiguration.WatchedAtStart(settings, state))
         {
             var known = state.Find(declared.Name);
-            Add(lines, known?.RunTimeSettings ?? new SentinelLogins(settings).AtMaster(declared.Name).ApplyTo(declared), known);
+            Add(lines, known?.RunTimeSettings ?? new OutboundPasswordSelector(settings).AtMaster(declared.Name).ApplyTo(declared), known);
         }
         foreach (var (option, of) in lines)
         {
@@ -86,7 +86,7 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
     /// <summary>
     /// Adds the sentinel.conf lines for one monitored master. Options without a value are listed too, so that their old lines are removed from the file.
     /// </summary>
-    private static void Add(Dictionary<string, List<RedisConfLine>> lines, MasterSettings master, MasterState? known)
+    private static void Add(Dictionary<string, List<RedisConfLine>> lines, MasterSettings master, PersistedMasterState? known)
     {
         var address = known?.Address ?? master.Address;
         Line("monitor", $"{address.Host} {address.Port} {master.Quorum}");

@@ -50,7 +50,7 @@ internal static class SentinelConfiguration
     }
 
     /// <summary>A master's initial state from the configuration, used until the sentinel has saved its own; null if none is configured.</summary>
-    public static MasterState? Known(SentinelSettings settings, string masterName)
+    public static PersistedMasterState? Known(SentinelSettings settings, string masterName)
     {
         if (settings.Masters.FirstOrDefault(declared => declared.Name == masterName) is not { } master || (!master.Known.IsAny && settings.CurrentEpoch == 0))
         {
@@ -58,7 +58,7 @@ internal static class SentinelConfiguration
         }
 
         var known = master.Known;
-        return new MasterState(
+        return new PersistedMasterState(
             masterName,
             new HostPort(master.Host, master.Port),
             known.ConfigEpoch,

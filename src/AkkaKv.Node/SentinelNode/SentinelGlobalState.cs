@@ -41,14 +41,14 @@ internal sealed class SentinelGlobalState(
     public void Unwatch(string masterName) => masters.Unwatch(masterName);
 
     /// <inheritdoc/>
-    public void Reset(string masterName) => masters.Find(masterName)?.Post(new ResetRequested());
+    public void Reset(string masterName) => masters.Find(masterName)?.Post(new SentinelResetRequested());
 
     /// <inheritdoc/>
     public void ChangeTimings(SentinelTimings timings)
     {
         profile.Timings = timings;
         scripts.Change(timings);
-        masters.TellAll(new TimingsChanged(timings));
+        masters.TellAll(new SentinelTimingsChanged(timings));
     }
 
     /// <inheritdoc/>

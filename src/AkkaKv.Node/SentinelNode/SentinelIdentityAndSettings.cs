@@ -19,7 +19,7 @@ internal sealed class SentinelIdentityAndSettings
         MyId = state.MyId;
         Voters = SentinelConfiguration.Voters(settings);
         MasterDefaults = SentinelConfiguration.Master(Settings.MasterDefaults);
-        Logins = new SentinelLogins(settings);
+        Logins = new OutboundPasswordSelector(settings);
         Options = SentinelConfiguration.Options(Settings, state, settings.HasShards, Logins.PeerOption);
         Timings = new SentinelTimings { DefaultDownAfterMs = MasterDefaults.DownAfterMs, DefaultFailoverTimeoutMs = MasterDefaults.FailoverTimeoutMs };
         ClusterId = settings.Cluster.Enabled ? ClusterIds.Pending : "";
@@ -44,7 +44,7 @@ internal sealed class SentinelIdentityAndSettings
     public MasterSettings MasterDefaults { get; }
 
     /// <summary>The credentials for the sentinel's outgoing connections.</summary>
-    public SentinelLogins Logins { get; }
+    public OutboundPasswordSelector Logins { get; }
 
     /// <summary>The options that SENTINEL CONFIG SET changes.</summary>
     public SentinelOptions Options { get; set; }

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>
 /// Sent by the monitor of a master to have the sentinel save the monitor's state. Answered with <see cref="StatePersisted"/> once the state is on disk.
 /// </summary>
-internal sealed record PersistMonitorState(MasterState State, long Ticket);
+internal sealed record PersistMonitorState(PersistedMasterState State, long Ticket);
 
 /// <summary>Tells a sentinel's master monitor that the state it submitted with the given ticket number, and all earlier states, are safely on disk.</summary>
 internal sealed record StatePersisted(long Ticket);
@@ -19,7 +19,7 @@ internal sealed record StatePersisted(long Ticket);
 internal sealed record StateNotPersisted(string Problem);
 
 /// <summary>A client's SENTINEL command, passed to the monitor of the master that it concerns. Answered with <see cref="MonitorCommandReply"/>.</summary>
-internal sealed record ExecuteCommand(long Ticket, SentinelArguments Request, int RespVersion);
+internal sealed record ExecuteSentinelCommand(long Ticket, SentinelArguments Request, int RespVersion);
 
 /// <summary>The encoded reply to a client's SENTINEL command, produced by the monitor of the master that the command concerns.</summary>
 internal sealed record MonitorCommandReply(long Ticket, string MasterName, byte[] Reply);

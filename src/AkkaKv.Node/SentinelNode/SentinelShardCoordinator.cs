@@ -104,8 +104,8 @@ internal sealed class SentinelShardCoordinator
     /// <summary>
     /// Answers a data node's request for permission to shut down. Returns null if the configuration lists the shards, or if this sentinel cannot decide.
     /// </summary>
-    public LeavePermissionResponse? Hear(LeavePermissionRequest asked) =>
-        _assignments?.Hear(asked, Slots.View, Now) is { } verdict ? new LeavePermissionResponse(verdict) : null;
+    public ShutdownPermissionResponse? Hear(ShutdownPermissionRequest asked) =>
+        _assignments?.Hear(asked, Slots.View, Now) is { } verdict ? new ShutdownPermissionResponse(verdict) : null;
 
     private void ScheduleStep() => _turns.SetDeadline(nameof(SentinelShardCoordinator), Slots.NextDeadline, Now, () => Step(null));
 }

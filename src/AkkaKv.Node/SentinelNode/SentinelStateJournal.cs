@@ -26,7 +26,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
     public static SentinelStateJournal Open(NodeSettings settings, MachineServices machine, ILog log)
     {
         var file = new SentinelStateFile(machine.Disk, settings.StateDirectory);
-        var state = new SentinelLogins(settings).Refresh(SentinelConfiguration.Identify(settings, file.Read(), machine.Random), log);
+        var state = new OutboundPasswordSelector(settings).Refresh(SentinelConfiguration.Identify(settings, file.Read(), machine.Random), log);
         var confFile = settings is { ConfigFile: { Length: > 0 } path, Membership: null }
             ? new SentinelConfFile(machine.Disk, settings, path, machine.Workers, log)
             : null;

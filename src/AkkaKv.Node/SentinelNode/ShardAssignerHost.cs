@@ -76,7 +76,7 @@ internal sealed class ShardAssignerHost(
     }
 
     /// <summary>Decides whether a data node that is shutting down may leave its shard; null if this sentinel cannot decide.</summary>
-    public NodeStopDecision? Hear(LeavePermissionRequest asked, ClusterView view, long now) =>
+    public NodeStopDecision? Hear(ShutdownPermissionRequest asked, ClusterView view, long now) =>
         Assigner.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
 
     /// <summary>Describes, for an operator, the spare nodes that wait for a shard and the shards that lack nodes.</summary>

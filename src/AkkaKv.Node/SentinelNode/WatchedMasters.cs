@@ -72,7 +72,7 @@ internal sealed class WatchedMasters(
             AuthUser = defaults.AuthUser,
             ConfiguredPasswordMark = defaults.ConfiguredPasswordMark,
         });
-        var remembered = new MasterState(complete.Name, complete.Address, 0, 0, "", 0, [], [], complete);
+        var remembered = new PersistedMasterState(complete.Name, complete.Address, 0, 0, "", 0, [], [], complete);
         journal.Change(journal.State.With(remembered));
         WatchDeclared(complete);
     }

@@ -74,7 +74,7 @@ public sealed class ChunkedRdbSnapshotWriter(StoreSnapshot snapshot, RdbPreamble
         var start = clock.Nanoseconds;
         var nothing = 0;
         while (!snapshot.Continue(
-            StepsPerClockCheck, ref nothing, static (ref int _, int _, KeyValueEntry _) => { }, static (ref int _, int _, in SnapshotPart _) => { }))
+            StepsPerClockCheck, ref nothing, static (ref int _, int _, KeyValueEntry _) => { }, static (ref int _, int _, in LargeValueSnapshotPart _) => { }))
         {
             if (clock.Since(start) >= SliceTime)
             {

@@ -95,7 +95,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
             for (var entries = store[index].Contents.Entries; entries.MoveNext();)
             {
                 var entry = new KeyValueEntry(entries.Current);
-                var feature = DialectCapabilities.FeatureOf(entry);
+                var feature = ReceiverFormatCapabilities.FeatureOf(entry);
                 if (!dialect.Holds(feature))
                 {
                     return $"database {index}: {new IncompatibleKey(entry.Key.ToArray(), feature).Reason}";

@@ -55,7 +55,7 @@ public sealed class SnapshotCommandDump(
                 StepsPerClockCheck,
                 ref dump,
                 static (ref SnapshotCommandDump it, int database, KeyValueEntry entry) => it.Write(database, entry),
-                static (ref SnapshotCommandDump it, int database, in SnapshotPart part) => it.Write(database, part));
+                static (ref SnapshotCommandDump it, int database, in LargeValueSnapshotPart part) => it.Write(database, part));
         }
 
         _commands.FlushStrings();
@@ -94,7 +94,7 @@ public sealed class SnapshotCommandDump(
         _commands.Attributes.AddKey(entry, ValueTypeRegistry.Of(entry.Type).IsExpanded(entry), CountsUses);
     }
 
-    private void Write(int database, in SnapshotPart part)
+    private void Write(int database, in LargeValueSnapshotPart part)
     {
         if (part.Kind == SnapshotPartKind.Start)
         {

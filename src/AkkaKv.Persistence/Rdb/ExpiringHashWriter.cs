@@ -15,7 +15,7 @@ internal static class ExpiringHashWriter
     public static void WriteForValkey(KeyValueEntry entry, IRdbValueOutput output) => Write(entry, output, withExpiries: true);
 
     /// <summary>Writes a part of a large hash in Valkey 9's format, <see cref="ValkeyType"/>.</summary>
-    public static void WriteForValkey(in SnapshotPart part, IRdbValueOutput output)
+    public static void WriteForValkey(in LargeValueSnapshotPart part, IRdbValueOutput output)
     {
         if (part.Kind == SnapshotPartKind.Start)
         {

@@ -75,7 +75,7 @@ public interface IRdbValueSink
     void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count);
 
     /// <summary>Receives the metadata of the stream being read, after all of its listpack nodes.</summary>
-    void OnStreamState(in RdbStreamState state);
+    void OnStreamState(in RdbStreamMetadata state);
 
     /// <summary>Receives a consumer group of the stream being read.</summary>
     /// <param name="name">The consumer group's name.</param>
@@ -137,5 +137,5 @@ public readonly record struct RdbStreamId(ulong Ms, ulong Sequence) : IComparabl
 /// <param name="FirstId">The id of the stream's first entry; zero if there is none.</param>
 /// <param name="MaxDeletedId">The largest id that was deleted from the stream.</param>
 /// <param name="EntriesAdded">How many entries were ever added to the stream.</param>
-public readonly record struct RdbStreamState(
+public readonly record struct RdbStreamMetadata(
     ulong Length, RdbStreamId LastId, RdbStreamId? FirstId, RdbStreamId? MaxDeletedId, ulong? EntriesAdded);

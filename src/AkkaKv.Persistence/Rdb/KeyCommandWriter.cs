@@ -11,7 +11,7 @@ namespace AkkaKv.Persistence.Rdb;
 /// several commands and is complete after the last one.
 /// </summary>
 /// <param name="output">The buffer that receives the commands.</param>
-public sealed class KeyCommandWriter(OutputBuffer output) : IValueRewriteOutput
+public sealed class KeyCommandWriter(OutputBuffer output) : IRecreateValueCommandSink
 {
     /// <summary>
     /// The maximum argument count and size in bytes of one command that adds elements to a collection. Further elements go into the next command.
@@ -48,9 +48,9 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IValueRewriteOutput
     /// </summary>
     internal CopiedKeyMetadataBatch Attributes { get; } = new();
 
-    ICommandWriter IValueRewriteOutput.Commands => _commands;
+    ICommandWriter IRecreateValueCommandSink.Commands => _commands;
 
-    ICommandWriter IValueRewriteOutput.AfterBatch => _afterBatch;
+    ICommandWriter IRecreateValueCommandSink.AfterBatch => _afterBatch;
 
     /// <summary>Selects the target database for the commands that follow.</summary>
     public void Select(int database)
@@ -131,7 +131,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IValueRewriteOutput
     }
 
     /// <summary>Writes one part of a large value for the target server.</summary>
-    public void Write(in SnapshotPart part)
+    public void Write(in LargeValueSnapshotPart part)
     {
         switch (part.Kind)
         {
@@ -163,7 +163,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IValueRewriteOutput
         }
     }
 
-    void IValueRewriteOutput.Restore(KeyValueEntry entry)
+    void IRecreateValueCommandSink.Restore(KeyValueEntry entry)
     {
         BeginPayload();
         _rdb!.Byte(RdbValueWriter.TypeOf(entry));
@@ -171,18 +171,18 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IValueRewriteOutput
         Restore(entry.Key, entry.ExpireAtMs);
     }
 
-    void IValueRewriteOutput.BeginBatches(ReadOnlySpan<byte> command) => _batchCommand = command.ToArray();
+    void IRecreateValueCommandSink.BeginBatches(ReadOnlySpan<byte> command) => _batchCommand = command.ToArray();
 
-    void IValueRewriteOutput.AddToBatch(ReadOnlySpan<byte> element) => EndElement(element);
+    void IRecreateValueCommandSink.AddToBatch(ReadOnlySpan<byte> element) => EndElement(element);
 
-    void IValueRewriteOutput.AddToBatch(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
+    void IRecreateValueCommandSink.AddToBatch(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
     {
         RequestWriter.WriteArgument(_elements, first);
         _argumentCount++;
         EndElement(second);
     }
 
-    void IValueRewriteOutput.ConsumerSeen(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs) =>
+    void IRecreateValueCommandSink.ConsumerSeen(ReadOnlySpan<byte> key, ReadOnlySpan<byte> group, ReadOnlySpan<byte> consumer, long seenAtMs) =>
         Attributes.AddConsumer(key, group, consumer, seenAtMs);
 
     private void Begin(int argumentCount) => _commands.Begin(argumentCount);

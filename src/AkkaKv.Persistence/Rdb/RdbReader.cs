@@ -305,7 +305,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private bool TrySkipSuggestions(scoped ReadOnlySpan<byte> key, ref RdbCursor cursor)
     {
         var ahead = cursor;
-        if (sink.Indexes is not { } indexes || !ahead.TryNumber(out var id) || ModuleId.NameOf(id) != SavedIndexes.SuggestionsType)
+        if (sink.Indexes is not { } indexes || !ahead.TryNumber(out var id) || RdbModuleTypeId.NameOf(id) != SavedIndexes.SuggestionsType)
         {
             return false;
         }
@@ -351,8 +351,8 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             return false;
         }
 
-        _moduleType = ModuleId.NameOf(id);
-        if (sink.Indexes is { } indexes && indexes.TryBeginModule(_moduleType, ModuleId.VersionOf(id), out var fields))
+        _moduleType = RdbModuleTypeId.NameOf(id);
+        if (sink.Indexes is { } indexes && indexes.TryBeginModule(_moduleType, RdbModuleTypeId.VersionOf(id), out var fields))
         {
             _module.Kept = fields;
         }

@@ -9,7 +9,7 @@ namespace AkkaKv.Persistence.Rdb;
 internal sealed class RdbStreamValueLoader
 {
     private readonly Dictionary<StreamId, (long DeliveredAtMs, long Deliveries)> _pending = [];
-    private ValueLocation _location;
+    private StoredValueHandle _location;
     private StreamGroup _group;
     private StreamConsumer _consumer;
     private bool _hasGroup;
@@ -17,7 +17,7 @@ internal sealed class RdbStreamValueLoader
     private StreamEditor Editor => new(_location);
 
     /// <summary>Begins to load a stream into a new, empty value.</summary>
-    public void Begin(ValueLocation location)
+    public void Begin(StoredValueHandle location)
     {
         _location = location;
         _hasGroup = false;
@@ -33,7 +33,7 @@ internal sealed class RdbStreamValueLoader
         }
     }
 
-    public void SetState(in RdbStreamState state)
+    public void SetState(in RdbStreamMetadata state)
     {
         var view = Editor.View;
         var last = Id(state.LastId);

@@ -154,7 +154,7 @@ internal sealed class RdbValueReader(IRdbValueSink sink, RdbLimits limits)
             return false;
         }
 
-        var (name, version) = (ModuleId.NameOf(id), ModuleId.VersionOf(id));
+        var (name, version) = (RdbModuleTypeId.NameOf(id), RdbModuleTypeId.VersionOf(id));
         if (sink is not IModuleValueSink modules || modules.FindModule(name) is not { } type)
         {
             throw new RdbRefusedException($"{Describe(key, name)}, which cannot be loaded") { IsUnsupported = true };

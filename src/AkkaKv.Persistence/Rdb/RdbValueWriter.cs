@@ -21,13 +21,13 @@ internal sealed class RdbValueWriter(RdbOutput output, long plainLength = Encodi
     public static byte TypeOf(KeyValueEntry entry) => ValueTypeRegistry.Of(entry.Type).RdbTypeOf(entry);
 
     /// <summary>Returns the RDB value type of a large value that is written in several parts, given its first part.</summary>
-    public static byte TypeOf(in SnapshotPart start) => ValueTypeRegistry.PartsOf(start.Key.Type).RdbTypeOfParts(start);
+    public static byte TypeOf(in LargeValueSnapshotPart start) => ValueTypeRegistry.PartsOf(start.Key.Type).RdbTypeOfParts(start);
 
     /// <summary>Writes the value of an entry, which may come from a snapshot.</summary>
     public void Write(KeyValueEntry entry) => ValueTypeRegistry.Of(entry.Type).Save(entry, this);
 
     /// <summary>Writes a part of a large value; parts come in their order.</summary>
-    public void Write(in SnapshotPart part) => ValueTypeRegistry.PartsOf(part.Key.Type).SavePart(part, this);
+    public void Write(in LargeValueSnapshotPart part) => ValueTypeRegistry.PartsOf(part.Key.Type).SavePart(part, this);
 
     void IRdbValueOutput.Bytes(ReadOnlySpan<byte> bytes) => output.Bytes(bytes);
 

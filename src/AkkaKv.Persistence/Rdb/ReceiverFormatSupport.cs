@@ -130,7 +130,7 @@ public sealed record IncompatibleKey(byte[] Key, PostRedis70ValueFeature Feature
 }
 
 /// <summary>Says which features (<see cref="PostRedis70ValueFeature"/>) are supported by each kind of server (<see cref="ReceiverFormatSupport"/>).</summary>
-public static class DialectCapabilities
+public static class ReceiverFormatCapabilities
 {
     /// <summary>The number of bytes that identify a DUMP payload's type: the type byte, and for a module type its 64-bit id.</summary>
     public const int PayloadHeadLength = 10;
@@ -176,7 +176,7 @@ public static class DialectCapabilities
     /// </summary>
     public static PostRedis70ValueFeature FeatureOfPayload(ReadOnlySpan<byte> head) =>
         head is [RdbValueType.Module, _, .. { Length: sizeof(ulong) } id]
-            && ValueTypeRegistry.FindModule(ModuleId.NameOf(BinaryPrimitives.ReadUInt64BigEndian(id)))?.Type == DataType.VectorSet
+            && ValueTypeRegistry.FindModule(RdbModuleTypeId.NameOf(BinaryPrimitives.ReadUInt64BigEndian(id)))?.Type == DataType.VectorSet
             ? PostRedis70ValueFeature.VectorSet
             : FeatureOf(head[0]);
 

@@ -77,7 +77,7 @@ public sealed class StoreRdbWriter
                 1,
                 ref dump,
                 static (ref StoreRdbWriter it, int database, KeyValueEntry entry) => it.Write(database, entry),
-                static (ref StoreRdbWriter it, int database, in SnapshotPart part) => it.WritePart(database, part)))
+                static (ref StoreRdbWriter it, int database, in LargeValueSnapshotPart part) => it.WritePart(database, part)))
             {
                 _writer.End();
                 IsFinished = true;
@@ -115,7 +115,7 @@ public sealed class StoreRdbWriter
         }
     }
 
-    private void WritePart(int database, in SnapshotPart part)
+    private void WritePart(int database, in LargeValueSnapshotPart part)
     {
         if (part.Kind == SnapshotPartKind.Start)
         {
@@ -146,7 +146,7 @@ public sealed class StoreRdbWriter
             }
         }
 
-        var feature = key.Type == DataType.VectorSet ? PostRedis70ValueFeature.VectorSet : DialectCapabilities.FeatureOf(type);
+        var feature = key.Type == DataType.VectorSet ? PostRedis70ValueFeature.VectorSet : ReceiverFormatCapabilities.FeatureOf(type);
         if (feature != PostRedis70ValueFeature.None && !HasWritten(feature))
         {
             _newerKeys.Add(new IncompatibleKey(key.Key.ToArray(), feature));

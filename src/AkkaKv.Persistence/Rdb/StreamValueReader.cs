@@ -16,7 +16,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private readonly RdbStringReader _second = new(limits);
 
     private byte[] _producer = [];
-    private StreamReadPhase _unit;
+    private RdbStreamValueSection _unit;
     private bool _hasCounters;
     private bool _hasActiveTime;
     private bool _hasNacked;
@@ -33,7 +33,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private RdbStreamId? _lastEntry;
 
     /// <summary>The section of a Redis stream value that is read next from the RDB.</summary>
-    private enum StreamReadPhase
+    private enum RdbStreamValueSection
     {
         Node,
         State,
@@ -52,7 +52,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     }
 
     /// <summary>True when the whole stream has been read.</summary>
-    public bool IsComplete => _unit == StreamReadPhase.Nothing;
+    public bool IsComplete => _unit == RdbStreamValueSection.Nothing;
 
     public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
@@ -65,7 +65,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         _hasActiveTime = type >= RdbValueType.StreamListpacks3;
         _hasProducers = type >= RdbValueType.StreamListpacks4;
         _hasNacked = type >= RdbValueType.StreamListpacks5;
-        _unit = _nodes > 0 ? StreamReadPhase.Node : StreamReadPhase.State;
+        _unit = _nodes > 0 ? RdbStreamValueSection.Node : RdbStreamValueSection.State;
         _lastNode = _lastEntry = null;
         sink.BeginStream(key, facts);
         return true;
@@ -73,15 +73,15 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
     public bool TryContinue(ref RdbCursor cursor) => _unit switch
     {
-        StreamReadPhase.Node => TryNode(ref cursor),
-        StreamReadPhase.State => TryState(ref cursor),
-        StreamReadPhase.Group => TryGroup(ref cursor),
-        StreamReadPhase.Pending => TryPending(ref cursor),
-        StreamReadPhase.ConsumerCount => TryConsumerCount(ref cursor),
-        StreamReadPhase.Consumer => TryConsumer(ref cursor),
-        StreamReadPhase.ConsumerPending => TryConsumerPending(ref cursor),
-        StreamReadPhase.NackedCount => TryNackedCount(ref cursor),
-        StreamReadPhase.Nacked => TryNacked(ref cursor),
+        RdbStreamValueSection.Node => TryNode(ref cursor),
+        RdbStreamValueSection.State => TryState(ref cursor),
+        RdbStreamValueSection.Group => TryGroup(ref cursor),
+        RdbStreamValueSection.Pending => TryPending(ref cursor),
+        RdbStreamValueSection.ConsumerCount => TryConsumerCount(ref cursor),
+        RdbStreamValueSection.Consumer => TryConsumer(ref cursor),
+        RdbStreamValueSection.ConsumerPending => TryConsumerPending(ref cursor),
+        RdbStreamValueSection.NackedCount => TryNackedCount(ref cursor),
+        RdbStreamValueSection.Nacked => TryNacked(ref cursor),
         _ => TryProducers(ref cursor),
     };
 
@@ -118,7 +118,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         _lastNode = master;
         if (--_nodes == 0)
         {
-            _unit = StreamReadPhase.State;
+            _unit = RdbStreamValueSection.State;
         }
 
         return true;
@@ -131,7 +131,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
             return false;
         }
 
-        var state = new RdbStreamState(length, last, null, null, null);
+        var state = new RdbStreamMetadata(length, last, null, null, null);
         if (_hasCounters)
         {
             if (!TryId(ref cursor, out var first) || !TryId(ref cursor, out var deleted) || !cursor.TryNumber(out var added))
@@ -139,7 +139,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
                 return false;
             }
 
-            state = new RdbStreamState(length, last, first, deleted, added);
+            state = new RdbStreamMetadata(length, last, first, deleted, added);
         }
 
         if (!cursor.TryNumber(out var groups))
@@ -168,7 +168,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
         _groups--;
         _pending = pending;
-        _unit = pending > 0 ? StreamReadPhase.Pending : StreamReadPhase.ConsumerCount;
+        _unit = pending > 0 ? RdbStreamValueSection.Pending : RdbStreamValueSection.ConsumerCount;
         sink.OnStreamGroup(name, last, _hasCounters ? (long)read : null);
         return true;
     }
@@ -183,7 +183,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         sink.OnStreamPending(Id(id), deliveredAtMs, deliveries);
         if (--_pending == 0)
         {
-            _unit = StreamReadPhase.ConsumerCount;
+            _unit = RdbStreamValueSection.ConsumerCount;
         }
 
         return true;
@@ -216,7 +216,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
         _consumers--;
         _consumerPending = pending;
-        _unit = StreamReadPhase.ConsumerPending;
+        _unit = RdbStreamValueSection.ConsumerPending;
         sink.OnStreamConsumer(name, seenAtMs, _hasActiveTime ? activeAtMs : null);
         if (pending == 0)
         {
@@ -246,11 +246,11 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         if (_consumers > 0)
         {
-            _unit = StreamReadPhase.Consumer;
+            _unit = RdbStreamValueSection.Consumer;
         }
         else if (_hasNacked)
         {
-            _unit = StreamReadPhase.NackedCount;
+            _unit = RdbStreamValueSection.NackedCount;
         }
         else
         {
@@ -258,7 +258,8 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         }
     }
 
-    private void NextGroup() => _unit = _groups > 0 ? StreamReadPhase.Group : _hasProducers ? StreamReadPhase.ProducerCount : StreamReadPhase.Nothing;
+    private void NextGroup() =>
+        _unit = _groups > 0 ? RdbStreamValueSection.Group : _hasProducers ? RdbStreamValueSection.ProducerCount : RdbStreamValueSection.Nothing;
 
     private bool TryNackedCount(ref RdbCursor cursor)
     {
@@ -288,7 +289,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         if (_nacked > 0)
         {
-            _unit = StreamReadPhase.Nacked;
+            _unit = RdbStreamValueSection.Nacked;
         }
         else
         {
@@ -301,7 +302,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         switch (_unit)
         {
-            case StreamReadPhase.ProducerCount:
+            case RdbStreamValueSection.ProducerCount:
                 if (!cursor.TryNumber(out var durationSeconds) || !cursor.TryNumber(out var maxSize) || !cursor.TryNumber(out _producers))
                 {
                     return false;
@@ -310,7 +311,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
                 sink.OnStreamIdempotencyLimits(durationSeconds, maxSize);
                 NextProducer();
                 return true;
-            case StreamReadPhase.Producer:
+            case RdbStreamValueSection.Producer:
                 if (!_first.TryRead(ref cursor, out var producer) || !cursor.TryNumber(out _sent))
                 {
                     return false;
@@ -320,7 +321,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
                 _producers--;
                 NextSent();
                 return true;
-            case StreamReadPhase.Sent:
+            case RdbStreamValueSection.Sent:
                 if (!_first.TryRead(ref cursor, out var name) || !TryId(ref cursor, out var entryId))
                 {
                     return false;
@@ -338,18 +339,18 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
                 sink.OnStreamIdempotencyCounters(added, duplicates);
                 _producer = [];
-                _unit = StreamReadPhase.Nothing;
+                _unit = RdbStreamValueSection.Nothing;
                 return true;
         }
     }
 
-    private void NextProducer() => _unit = _producers > 0 ? StreamReadPhase.Producer : StreamReadPhase.ProducerTotals;
+    private void NextProducer() => _unit = _producers > 0 ? RdbStreamValueSection.Producer : RdbStreamValueSection.ProducerTotals;
 
     private void NextSent()
     {
         if (_sent > 0)
         {
-            _unit = StreamReadPhase.Sent;
+            _unit = RdbStreamValueSection.Sent;
         }
         else
         {

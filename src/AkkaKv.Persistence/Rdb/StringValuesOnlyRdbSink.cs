@@ -83,7 +83,7 @@ public abstract class StringValuesOnlyRdbSink : IRdbSink
     public void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count) => throw new UnreachableException();
 
     /// <inheritdoc/>
-    public void OnStreamState(in RdbStreamState state) => throw new UnreachableException();
+    public void OnStreamState(in RdbStreamMetadata state) => throw new UnreachableException();
 
     /// <inheritdoc/>
     public void OnStreamGroup(ReadOnlySpan<byte> name, RdbStreamId lastId, long? entriesRead) => throw new UnreachableException();

@@ -32,7 +32,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     private long _count;
     private bool _isCreated;
     private bool _isSkipped;
-    private ValueLocation _location;
+    private StoredValueHandle _location;
 
     /// <summary>The database that keys are loaded into.</summary>
     protected Database Database { get; set; } = database;
@@ -294,7 +294,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     }
 
     /// <inheritdoc/>
-    public void OnStreamState(in RdbStreamState state)
+    public void OnStreamState(in RdbStreamMetadata state)
     {
         if (!_isSkipped)
         {

@@ -35,7 +35,7 @@ internal sealed class RoutedClient : RouterEndpoint
         Lanes = new ClientShardRoutes(this);
         Limits = new ClientLimits(this);
         Notices = new ClientFailoverNotifier(this);
-        Replies = new ReplyHandler(this);
+        Replies = new OrderedClientReplyWriter(this);
         Forwarder = new ClientRequestForwarder(this);
         Turn = new IndexChangeQueueEntry(this);
     }
@@ -62,7 +62,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public ClientFailoverNotifier Notices { get; }
 
-    public ReplyHandler Replies { get; }
+    public OrderedClientReplyWriter Replies { get; }
 
     public ClientRequestForwarder Forwarder { get; }
 

@@ -42,7 +42,7 @@ internal sealed class ClientRequestForwarder
     public ClientRequestForwarder(RoutedClient client)
     {
         (_client, _loop) = (client, client.Loop);
-        Transactions = new ClientTransactions(client);
+        Transactions = new ClientTransactionState(client);
         Scripts = new ClientScriptLoader(client);
         Sync = new ClientStateSync(client);
         FanOut = new ShardRequestFanOut(client);
@@ -50,7 +50,7 @@ internal sealed class ClientRequestForwarder
         _sender = new RequestSender(client);
     }
 
-    public ClientTransactions Transactions { get; }
+    public ClientTransactionState Transactions { get; }
 
     public ClientScriptLoader Scripts { get; }
 
@@ -361,7 +361,7 @@ internal sealed class ClientRequestForwarder
             return Transactions.LaneOf(transaction);
         }
 
-        var slot = request is { Command.Action: RouterAction.Caching, Next: { } next } ? ClientTransactions.FindNextSlot(next) : request.Slot;
+        var slot = request is { Command.Action: RouterAction.Caching, Next: { } next } ? ClientTransactionState.FindNextSlot(next) : request.Slot;
         if (slot >= 0)
         {
             return Lanes.Of(_loop.Shards.OwnerOf(slot));

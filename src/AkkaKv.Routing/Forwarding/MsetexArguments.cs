@@ -22,6 +22,6 @@ internal static class MsetexArguments
 
     /// <summary>Whether an MSETEX may be split over shards. Not with NX or XX, which decide for all keys at once, and not if it is malformed.</summary>
     public static bool MaySplit(in RequestArguments request) =>
-        End(request) <= request.Count && StringOptions.TryParseMultiSet(request, End(request), mixesTimes: false, out var options)
-        && !options.Has(StringOptionFlags.IfAbsent | StringOptionFlags.IfPresent);
+        End(request) <= request.Count && SetAndGetExOptions.TryParseMultiSet(request, End(request), mixesTimes: false, out var options)
+        && !options.Has(SetAndGetExFlags.IfAbsent | SetAndGetExFlags.IfPresent);
 }

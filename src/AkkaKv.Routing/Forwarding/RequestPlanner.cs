@@ -10,7 +10,7 @@ namespace AkkaKv.Routing.Forwarding;
 /// Makes the router's decisions about a request that depend on the client's earlier requests: which transaction it belongs to, whether its reply is suppressed,
 /// and whether the router refuses it. Each request is planned once, in the order sent.
 /// </summary>
-internal sealed class RequestPlanner(RoutedClient client, ClientTransactions transactions)
+internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState transactions)
 {
     private readonly ClientReplyModeFilter _filter = new();
     private bool _hasCaching;

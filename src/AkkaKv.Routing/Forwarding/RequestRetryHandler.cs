@@ -27,7 +27,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
     private readonly Dictionary<ClientShardRoute, ShardRetryHistory> _lanes = [];
     private readonly HashSet<RoutedTransaction> _unfinished = [];
 
-    private ReplyHandler Replies => client.Replies;
+    private OrderedClientReplyWriter Replies => client.Replies;
 
     /// <summary>Whether executing the request may change something.</summary>
     public static bool MayWrite(RoutedRequest request) => request.Transaction is { } transaction

@@ -10,7 +10,7 @@ internal sealed class RequestSender(RoutedClient client)
 {
     private DedicatedConnection? _tunnel;
 
-    private ClientTransactions Transactions => client.Forwarder.Transactions;
+    private ClientTransactionState Transactions => client.Forwarder.Transactions;
 
     public bool MustDrain(RoutedRequest request, ClientShardRoute lane) => lane.MustDrain(request, MayShare(request));
 
@@ -54,7 +54,7 @@ internal sealed class RequestSender(RoutedClient client)
         // Before resending a transaction's queued commands to a master, wait for the outstanding replies, because they show whether the transaction has already
         // failed.
         if (request.Transaction is not null && client.Lanes.InFlight > 0
-            && (!ClientTransactions.Continues(request, own) || request is { IsQueued: false, Transaction.IsBrokenElsewhere: true }))
+            && (!ClientTransactionState.Continues(request, own) || request is { IsQueued: false, Transaction.IsBrokenElsewhere: true }))
         {
             return false;
         }
@@ -109,7 +109,7 @@ internal sealed class RequestSender(RoutedClient client)
             own.Output.Write(request.Bytes.Span);
         }
 
-        ClientTransactions.OnSent(request, own);
+        ClientTransactionState.OnSent(request, own);
         lane.OnSent(own, request);
         return true;
     }
@@ -142,7 +142,7 @@ internal sealed class RequestSender(RoutedClient client)
             return;
         }
 
-        var opensTransaction = request.Transaction is not null && !ClientTransactions.Continues(request, own);
+        var opensTransaction = request.Transaction is not null && !ClientTransactionState.Continues(request, own);
         if (request.Transaction is { } transaction)
         {
             transaction.HasCaching |= request.HasCaching;

@@ -18,7 +18,7 @@ internal static class StatusInfoResponder
     public static bool Is(RoutedClient client, RoutedRequest request) =>
         request is { Command.Name: "info", Transaction: null }
             && client is { Loop.Common.Status: not null, Forwarder.Transactions.Open: null, State.IsSubscribed: false }
-        && client.Loop.Requests.Parse(request) is { Count: 2 } arguments && Ascii.EqualsIgnoreCase(arguments[1], IStatusSource.Section);
+        && client.Loop.Requests.Parse(request) is { Count: 2 } arguments && Ascii.EqualsIgnoreCase(arguments[1], IClusterStatusSource.Section);
 
     public static bool HasWaitedForMaster(RoutedClient client) =>
         client.Loop.NowMs - client.ConnectedAtMs >= AdmissionMs || client.Forwarder.HasWaitedTooLong(client.ConnectedAtMs);

@@ -5,12 +5,12 @@ using AkkaKv.Routing.Requests;
 namespace AkkaKv.Routing.Searching;
 
 /// <summary>
-/// A client's entry in the router's <see cref="DefinitionChangeQueue"/>. One entry per client is enough, because a client's requests that change search index
-/// definitions run one at a time.
+/// A client's entry in the router's <see cref="IndexDefinitionChangeQueue"/>. One entry per client is enough, because a client's requests that change search
+/// index definitions run one at a time.
 /// </summary>
 internal sealed class IndexChangeQueueEntry(RoutedClient client)
 {
-    private LinkedListNode<DefinitionChangeQueue.QueuedDefinitionChange>? _node;
+    private LinkedListNode<IndexDefinitionChangeQueue.QueuedIndexDefinitionChange>? _node;
     private RoutedRequest? _request;
     private int _generation;
     private long _joinedAtMs;
@@ -20,7 +20,7 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
 
     private RouterLoop Loop => client.Loop;
 
-    private DefinitionChangeQueue Line => Loop.Common.Changes;
+    private IndexDefinitionChangeQueue Line => Loop.Common.Changes;
 
     /// <summary>
     /// Returns whether the request may run now. Requests that change search index definitions run one at a time: while other clients are queued ahead, the
@@ -37,7 +37,7 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
         LeaveIfDone();
         if (_node is null)
         {
-            (_node, _request, _generation, _joinedAtMs) = (Line.Join(new DefinitionChangeQueue.QueuedDefinitionChange(client, isFlush)), request,
+            (_node, _request, _generation, _joinedAtMs) = (Line.Join(new IndexDefinitionChangeQueue.QueuedIndexDefinitionChange(client, isFlush)), request,
                 request.Generation, Loop.NowMs);
         }
 

@@ -17,9 +17,9 @@ namespace AkkaKv.Routing.Searching;
 /// and the router does so itself after a failover.
 /// </para>
 /// <para>
-/// A router makes one change at a time; see <see cref="DefinitionChangeQueue"/>. If two routers create different indexes with the same name at once, the first
-/// shard decides which one wins. The change is complete when every slot's owner has applied it; a shard that gets its first slots later receives the index
-/// definitions with them.
+/// A router makes one change at a time; see <see cref="IndexDefinitionChangeQueue"/>. If two routers create different indexes with the same name at once, the
+/// first shard decides which one wins. The change is complete when every slot's owner has applied it; a shard that gets its first slots later receives the
+/// index definitions with them.
 /// </para>
 /// </remarks>
 internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest request) : MultiRoundRequest(client, request)

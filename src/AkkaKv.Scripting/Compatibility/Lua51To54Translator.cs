@@ -8,7 +8,7 @@ namespace AkkaKv.Scripting.Compatibility;
 /// of <c>..</c> go through a function that formats numbers as 5.1 does. Invalid 5.1 is refused with 5.1's messages. Line numbers are preserved for error
 /// messages.
 /// </summary>
-/// <remarks>This class handles statements and functions; <see cref="ExpressionTranslator"/> handles expressions.</remarks>
+/// <remarks>This class handles statements and functions; <see cref="LuaExpressionTranslator"/> handles expressions.</remarks>
 internal sealed class Lua51To54Translator
 {
     /// <summary>The name, in translated code, of the function that creates the table <c>arg</c>.</summary>
@@ -26,14 +26,14 @@ internal sealed class Lua51To54Translator
     private readonly List<(int Start, int End, LuaLocalVariable? Callee)> _returnedCalls = [];
     private readonly LuaSourceEdits _edits = new();
     private readonly TokenStream _tokens;
-    private readonly ExpressionTranslator _expressions;
+    private readonly LuaExpressionTranslator _expressions;
     private bool _mayTakeLong;
 
     private Lua51To54Translator(ReadOnlyMemory<byte> source)
     {
         _tokens = new TokenStream(source, _edits);
         ReadOnlySpan<byte> text = source.Span;
-        _expressions = new ExpressionTranslator(_tokens, _edits, line => Body(isMethod: false, line))
+        _expressions = new LuaExpressionTranslator(_tokens, _edits, line => Body(isMethod: false, line))
         {
             HasLengths = text.IndexOf("__len"u8) >= 0,
             HasComparisons = text.IndexOf("__lt"u8) >= 0 || text.IndexOf("__le"u8) >= 0 || text.IndexOf("__eq"u8) >= 0,
@@ -62,8 +62,8 @@ internal sealed class Lua51To54Translator
         mayTakeLong = translator._mayTakeLong || Encoding.Latin1.GetString(source.Span).AsSpan().ContainsAny(Repeating);
         return translator._edits.Apply(
             source.Span,
-            $"local {ExpressionTranslator.OperandFunction},{ArgumentTable},{Select},{Step},{ExpressionTranslator.LengthFunction},"
-                + $"{ExpressionTranslator.CompareFunction}=... return function(...) ", "\nend");
+            $"local {LuaExpressionTranslator.OperandFunction},{ArgumentTable},{Select},{Step},{LuaExpressionTranslator.LengthFunction},"
+                + $"{LuaExpressionTranslator.CompareFunction}=... return function(...) ", "\nend");
     }
 
     /// <summary>Finds a chunk's references to global variables.</summary>
@@ -290,7 +290,7 @@ internal sealed class Lua51To54Translator
 
     private void ExpressionStatement()
     {
-        ExpressionTranslator.ParsedLuaPrefixExpression primary = _expressions.PrimaryExpression();
+        LuaExpressionTranslator.ParsedLuaPrefixExpression primary = _expressions.PrimaryExpression();
         if (primary.IsCall)
         {
             return;
@@ -338,7 +338,7 @@ internal sealed class Lua51To54Translator
     private void ReturnValues()
     {
         int start = _tokens.Current.Start;
-        ExpressionTranslator.ParsedExpressionInfo first = _expressions.Subexpression(0);
+        LuaExpressionTranslator.ParsedExpressionInfo first = _expressions.Subexpression(0);
         if (_tokens.Skip(','))
         {
             _expressions.ExpressionList();

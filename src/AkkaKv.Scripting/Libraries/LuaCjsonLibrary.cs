@@ -68,7 +68,7 @@ internal static unsafe class LuaCjsonLibrary
         }
 
         // The JSON text stays on the Lua stack while it is decoded, so Lua will not move or free it.
-        ReadOnlySpan<byte> text = Type(state, 1) == LuaType.String ? ToBytes(state, 1) : new LibraryArguments(state, "decode").Bytes(1);
+        ReadOnlySpan<byte> text = Type(state, 1) == LuaType.String ? ToBytes(state, 1) : new LuaFunctionArguments(state, "decode").Bytes(1);
         new JsonDecoder(state, runtime.Json, text, runtime.Scratch).Push();
         return 1;
     }
@@ -196,7 +196,7 @@ internal static unsafe class LuaCjsonLibrary
             return otherwise;
         }
 
-        long value = new LibraryArguments(state, function).Integer(index);
+        long value = new LuaFunctionArguments(state, function).Integer(index);
         return value >= min && value <= max
             ? (int)value
             : throw LuaErrorException.Argument(index, function, $"expected integer between {min} and {max}");

@@ -56,21 +56,21 @@ internal static unsafe class LuaMessagePackLibrary
     private static int UnpackOne(nint state) => LuaHostCallbacks.GuardLibrary(state, &UnpackOneBody);
 
     private static int UnpackOneBody(LuaRuntime runtime, nint state) =>
-        PushValues(state, "unpack_one", 1, new LibraryArguments(state, "unpack_one").Integer(2, 0));
+        PushValues(state, "unpack_one", 1, new LuaFunctionArguments(state, "unpack_one").Integer(2, 0));
 
     [UnmanagedCallersOnly(CallConvs = [typeof(CallConvCdecl)])]
     private static int UnpackLimit(nint state) => LuaHostCallbacks.GuardLibrary(state, &UnpackLimitBody);
 
     private static int UnpackLimitBody(LuaRuntime runtime, nint state)
     {
-        var arguments = new LibraryArguments(state, "unpack_limit");
+        var arguments = new LuaFunctionArguments(state, "unpack_limit");
         long limit = arguments.Integer(2);
         return PushValues(state, "unpack_limit", limit, arguments.Integer(3, 0));
     }
 
     private static int PushValues(nint state, string function, long limit, long offset)
     {
-        byte[] input = new LibraryArguments(state, function).Bytes(1);
+        byte[] input = new LuaFunctionArguments(state, function).Bytes(1);
         if (offset < 0 || limit < 0)
         {
             throw new LuaErrorException($"Invalid request to unpack with offset of {offset} and limit of {input.Length}.");

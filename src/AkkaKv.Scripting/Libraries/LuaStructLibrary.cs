@@ -24,7 +24,7 @@ internal static unsafe class LuaStructLibrary
 
     private static int PackBody(LuaRuntime runtime, nint state)
     {
-        var arguments = new LibraryArguments(state, "pack");
+        var arguments = new LuaFunctionArguments(state, "pack");
         var format = new StructFormatParser(arguments.Bytes(1), "pack");
         ByteBuilder output = runtime.Scratch;
         output.Clear();
@@ -110,7 +110,7 @@ internal static unsafe class LuaStructLibrary
 
     private static int UnpackBody(LuaRuntime runtime, nint state)
     {
-        var arguments = new LibraryArguments(state, "unpack");
+        var arguments = new LuaFunctionArguments(state, "unpack");
         var format = new StructFormatParser(arguments.Bytes(1), "unpack");
         byte[] data = arguments.Bytes(2);
         long position = arguments.Integer(3, 1) - 1;
@@ -178,7 +178,7 @@ internal static unsafe class LuaStructLibrary
         return count + 1;
     }
 
-    private static void CheckRoom(LibraryArguments arguments, byte[] data, long position, int size)
+    private static void CheckRoom(LuaFunctionArguments arguments, byte[] data, long position, int size)
     {
         if (size < 0 || size > data.Length || position > data.Length - size)
         {
@@ -216,7 +216,7 @@ internal static unsafe class LuaStructLibrary
 
     private static int SizeBody(LuaRuntime runtime, nint state)
     {
-        var arguments = new LibraryArguments(state, "size");
+        var arguments = new LuaFunctionArguments(state, "size");
         var format = new StructFormatParser(arguments.Bytes(1), "size");
         long position = 0;
         while (format.Next())

@@ -27,10 +27,10 @@ internal static unsafe partial class LuaNative
     public const int CollectorCountBytes = 4;
     public const int CollectorGenerational = 10;
 
-    private const string Library = LuaLibrary.Name;
+    private const string Library = NativeLuaLoader.Name;
 
     /// <summary>The address of lua_error, which raises the value on top of the stack. It can serve as a C function or a hook.</summary>
-    public static readonly nint RaiseFunction = NativeLibrary.GetExport(LuaLibrary.Handle, "lua_error");
+    public static readonly nint RaiseFunction = NativeLibrary.GetExport(NativeLuaLoader.Handle, "lua_error");
 
     [LibraryImport(Library, EntryPoint = "lua_newstate")]
     public static partial nint NewState(
@@ -242,7 +242,7 @@ internal static unsafe partial class LuaNative
     /// <summary>Opens one of Lua's own libraries as a global table.</summary>
     public static void OpenLibrary(nint state, ReadOnlySpan<byte> name, string opener)
     {
-        nint open = NativeLibrary.GetExport(LuaLibrary.Handle, opener);
+        nint open = NativeLibrary.GetExport(NativeLuaLoader.Handle, opener);
         fixed (byte* first = name)
         {
             Require(state, first, open, 1);

@@ -193,7 +193,8 @@ internal static unsafe class LuaHostCallbacks
                 case LuaType.Number:
                     // Redis formats a number argument of a command with 17 significant digits, whereas Lua would use 14.
                     double number = ToNumber(state, i);
-                    request.Add(digits[..(runtime.Host.ShortestDoubles ? ShortestDouble.FormatArgument(number, digits) : FormatNumber(number, digits))]);
+                    request.Add(
+                        digits[..(runtime.Host.ShortestDoubles ? ShortestDoubleFormatter.FormatArgument(number, digits) : FormatNumber(number, digits))]);
                     break;
                 default:
                     return false;

@@ -39,7 +39,7 @@ public sealed class LuaRuntime : IDisposable
     public unsafe LuaRuntime(IScriptHost host, string version, int versionNumber)
     {
         _host = host;
-        if (LuaLibrary.Problem is { } problem)
+        if (NativeLuaLoader.Problem is { } problem)
         {
             throw new InvalidOperationException(problem);
         }

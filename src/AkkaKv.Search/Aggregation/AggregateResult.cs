@@ -43,7 +43,7 @@ internal sealed class AggregateResult(AggregationPipeline pipeline, RowSorter ro
             reply.Integer(reported);
         }
 
-        var meter = new QueryWorkMeter();
+        var meter = new QueryYieldCounter();
         var row = new ExpressionValue[_width];
         for (int position = start; position < end; position++)
         {
@@ -88,7 +88,7 @@ internal sealed class AggregateResult(AggregationPipeline pipeline, RowSorter ro
     }
 
     /// <summary>Writes a result value to the reply. For a list, writes only the array header.</summary>
-    private static void WriteValue(ReplyWriter reply, in ExpressionValue value, QueryWorkMeter meter)
+    private static void WriteValue(ReplyWriter reply, in ExpressionValue value, QueryYieldCounter meter)
     {
         meter.Add(ValueUnits);
         switch (value.Kind)

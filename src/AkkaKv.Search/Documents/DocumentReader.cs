@@ -16,7 +16,7 @@ namespace AkkaKv.Search.Documents;
 /// <param name="definition">The definition of the queried index.</param>
 /// <param name="nowMs">The query's time in Unix milliseconds; expired keys and hash fields are left out.</param>
 /// <param name="meter">The meter that is charged for each read; null if the caller counts the work.</param>
-internal sealed class DocumentReader(Database database, IndexDefinition definition, long nowMs, QueryWorkMeter? meter = null)
+internal sealed class DocumentReader(Database database, IndexDefinition definition, long nowMs, QueryYieldCounter? meter = null)
 {
     /// <summary>
     /// The maximum bytes read from one document. A document is read without yielding, so that its fields are consistent, and this limit bounds that time.

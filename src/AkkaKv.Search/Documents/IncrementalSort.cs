@@ -11,9 +11,9 @@ internal static class IncrementalSort
     /// <param name="items">The list to sort in place.</param>
     /// <param name="compare">The comparison. When it compares long values, it adds their bytes to <paramref name="meter"/>.</param>
     /// <param name="meter">Counts the work done and decides when the sort yields; if null, a new meter is used.</param>
-    public static IEnumerable<WorkYieldPoint> Sort<T>(List<T> items, Comparison<T> compare, QueryWorkMeter? meter = null)
+    public static IEnumerable<WorkYieldPoint> Sort<T>(List<T> items, Comparison<T> compare, QueryYieldCounter? meter = null)
     {
-        meter ??= new QueryWorkMeter();
+        meter ??= new QueryYieldCounter();
         var firstRun = new List<T>();
         for (long width = 1; width < items.Count; width *= 2)
         {

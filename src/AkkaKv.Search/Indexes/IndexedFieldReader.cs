@@ -20,7 +20,7 @@ internal abstract class IndexedFieldReader(IndexDefinition definition)
     protected float DefaultScore { get; } = (float)definition.DefaultScore;
 
     public static IndexedFieldReader Of(IndexDefinition definition) =>
-        definition.On == DocumentType.Json ? new JsonKeyReader(definition) : new HashKeyReader(definition);
+        definition.On == DocumentType.Json ? new JsonIndexedFieldReader(definition) : new HashIndexedFieldReader(definition);
 
     /// <summary>
     /// Reads a document's indexed fields into <see cref="Checker"/>, which must have been reset. Returns the first field whose value cannot be indexed, or null

@@ -105,7 +105,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
         int count = _order.Read(new TermBinarySearchKey(from), blocks);
         for (int i = 0; i < count; i++)
         {
-            terms[i] = InternedNameTable<int>.IdOf(new EntryBlock((byte*)blocks[i]));
+            terms[i] = InternedNameTable<int>.IdOf(new KeyValueMemoryBlock((byte*)blocks[i]));
         }
 
         return count;
@@ -117,6 +117,6 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
     {
         private readonly ReadOnlySpan<byte> _name = name;
 
-        public int CompareTo(nint block) => _name.SequenceCompareTo(new EntryBlock((byte*)block).Key);
+        public int CompareTo(nint block) => _name.SequenceCompareTo(new KeyValueMemoryBlock((byte*)block).Key);
     }
 }

@@ -33,11 +33,11 @@ internal sealed record CandidateDocuments(long Count, IEnumerable<int> Documents
     /// <param name="terms">The ids of the search terms. A term's id stays valid as long as at least one document that contains the term is unchanged.</param>
     /// <param name="count">The sum of the terms' document counts.</param>
     /// <param name="meter">The meter that counts the query's work.</param>
-    public static CandidateDocuments OfTerms(TermIndex index, IReadOnlyList<int> terms, long count, QueryWorkMeter meter) =>
+    public static CandidateDocuments OfTerms(TermIndex index, IReadOnlyList<int> terms, long count, QueryYieldCounter meter) =>
         new(count, ReadPostings(index.Postings, terms, BatchLengthFor(count), meter));
 
     /// <summary>The candidate documents with a value from <paramref name="min"/> to <paramref name="max"/>, inclusive.</summary>
-    public static CandidateDocuments OfRange(OrderedTree<NumericIndexEntry> tree, double min, double max, QueryWorkMeter meter)
+    public static CandidateDocuments OfRange(OrderedTree<NumericIndexEntry> tree, double min, double max, QueryYieldCounter meter)
     {
         meter.Add(2 * SeekUnits);
         long count = tree.Rank(new NumericIndexEntry(max, int.MaxValue)) - tree.Rank(new NumericIndexEntry(min, 0));
@@ -69,7 +69,7 @@ internal sealed record CandidateDocuments(long Count, IEnumerable<int> Documents
         }
     }
 
-    private static IEnumerable<int> ReadPostings(OrderedTree<ulong> postings, IReadOnlyList<int> terms, int batchLength, QueryWorkMeter meter)
+    private static IEnumerable<int> ReadPostings(OrderedTree<ulong> postings, IReadOnlyList<int> terms, int batchLength, QueryYieldCounter meter)
     {
         ulong[] batch = new ulong[batchLength];
         foreach (int term in terms)

@@ -72,7 +72,7 @@ public sealed class IndexScoringStatistics
     }
 
     /// <summary>Replaces the local index's scoring statistics with their sums over all shards. Does nothing if no shard statistics are given.</summary>
-    internal IEnumerable<WorkYieldPoint> Read(IReadOnlyList<ReadOnlyMemory<byte>> shards, QueryWorkMeter meter)
+    internal IEnumerable<WorkYieldPoint> Read(IReadOnlyList<ReadOnlyMemory<byte>> shards, QueryYieldCounter meter)
     {
         if (shards.Count > 0)
         {

@@ -30,7 +30,7 @@ internal sealed class MatchContext
 
     public RelevanceScoreCalculator Scoring { get; }
 
-    public QueryWorkMeter Meter { get; } = new();
+    public QueryYieldCounter Meter { get; } = new();
 
     public int Document { get; private set; }
 

@@ -53,7 +53,7 @@ public sealed class QueryMatcher : IDisposable
     /// <summary>The names of the query's vector distances, in the same order as the values in <see cref="ScoredDocumentMatch.Distances"/>.</summary>
     public IReadOnlyList<string> DistanceNames => _distanceNames;
 
-    private QueryWorkMeter Meter => _context.Meter;
+    private QueryYieldCounter Meter => _context.Meter;
 
     /// <summary>
     /// The names of the result fields that hold a query's vector distances. The KNN clause's field comes first, if there is one, followed by the fields that

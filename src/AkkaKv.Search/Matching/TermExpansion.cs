@@ -21,8 +21,8 @@ internal sealed class TermExpansion
         _pattern = pattern;
         int fixedLength = pattern.Kind switch
         {
-            PatternKind.Prefix => pattern.Text.Length,
-            PatternKind.Wildcard => pattern.Text.AsSpan().IndexOfAny("*?\\"u8) is >= 0 and int first ? first : pattern.Text.Length,
+            TermPatternKind.Prefix => pattern.Text.Length,
+            TermPatternKind.Wildcard => pattern.Text.AsSpan().IndexOfAny("*?\\"u8) is >= 0 and int first ? first : pattern.Text.Length,
             _ => 0,
         };
         _prefix = IndexTermEncoding.Of(kind, field, pattern.Text.AsSpan(0, fixedLength));
@@ -33,13 +33,13 @@ internal sealed class TermExpansion
     /// <summary>The cost of matching a term against the pattern with <see cref="Selects"/>, in the work units that decide when a query yields.</summary>
     public int UnitsOf(ReadOnlySpan<byte> name) => _pattern.Kind switch
     {
-        PatternKind.Fuzzy => 2 + (Math.Min(name.Length, _pattern.Text.Length) / 2),
-        PatternKind.Wildcard => 2 + (name.Length * _pattern.Text.Length / 64),
+        TermPatternKind.Fuzzy => 2 + (Math.Min(name.Length, _pattern.Text.Length) / 2),
+        TermPatternKind.Wildcard => 2 + (name.Length * _pattern.Text.Length / 64),
         _ => 2 + (name.Length / 128),
     };
 
     /// <summary>Calls <paramref name="visit"/> with each term that might match the pattern and whether it does, until the callback returns false.</summary>
-    public IEnumerable<WorkYieldPoint> Run(TermIndex terms, QueryWorkMeter meter, Func<int, bool, bool> visit)
+    public IEnumerable<WorkYieldPoint> Run(TermIndex terms, QueryYieldCounter meter, Func<int, bool, bool> visit)
     {
         for (byte[]? from = _prefix; from is not null;)
         {
@@ -55,7 +55,7 @@ internal sealed class TermExpansion
     /// Visits a batch of index terms. Returns the text of the term to continue from, or null at the end. A term id would not do, because ids may change while
     /// the query yields.
     /// </summary>
-    private byte[]? VisitSome(TermIndex terms, byte[] from, QueryWorkMeter meter, Func<int, bool, bool> visit, out bool endsStep)
+    private byte[]? VisitSome(TermIndex terms, byte[] from, QueryYieldCounter meter, Func<int, bool, bool> visit, out bool endsStep)
     {
         Span<int> batch = stackalloc int[BatchLength];
         int count = terms.ReadTerms(from, batch);

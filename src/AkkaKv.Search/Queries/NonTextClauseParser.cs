@@ -9,7 +9,7 @@ namespace AkkaKv.Search.Queries;
 internal static class NonTextClauseParser
 {
     /// <summary>Reads <c>ismissing(@field)</c>.</summary>
-    public static QueryNode ReadMissing(QueryReader reader)
+    public static QueryNode ReadMissing(QueryParserCursor reader)
     {
         reader.Take();
         reader.Expect('(');
@@ -17,11 +17,11 @@ internal static class NonTextClauseParser
         reader.Expect(')');
         return reader.FieldOf<FieldDefinition>(name, "") is { IndexesMissing: true } field
             ? new MissingFieldQueryNode(field)
-            : throw QueryReader.Error("'ismissing' requires defining the field with 'INDEXMISSING'", name);
+            : throw QueryParserCursor.Error("'ismissing' requires defining the field with 'INDEXMISSING'", name);
     }
 
     /// <summary>Parses the tags of a query's tag clause, which follow <c>@field:{</c>.</summary>
-    public static QueryNode ReadTags(QueryReader reader, in QueryToken name)
+    public static QueryNode ReadTags(QueryParserCursor reader, in QueryToken name)
     {
         TagField? field = reader.FieldOf<TagField>(name, "TAG");
         List<TermPattern> patterns = [];
@@ -35,10 +35,10 @@ internal static class NonTextClauseParser
                 continue;
             }
 
-            byte[] tag = TagSplitter.Normalize(first.Pattern == PatternKind.Wildcard ? text : QueryLexer.Unescape(text), field, buffer).ToArray();
+            byte[] tag = TagSplitter.Normalize(first.Pattern == TermPatternKind.Wildcard ? text : QueryLexer.Unescape(text), field, buffer).ToArray();
             if (first.Kind != TokenKind.Pattern)
             {
-                patterns.Add(tag.Length > 0 || field.IndexesEmpty ? new TermPattern(PatternKind.Exact, tag) : throw TermPatterns.EmptyIsNotIndexed());
+                patterns.Add(tag.Length > 0 || field.IndexesEmpty ? new TermPattern(TermPatternKind.Exact, tag) : throw TermPatterns.EmptyIsNotIndexed());
             }
             else if (TermPatterns.Of(first, tag) is { } pattern)
             {
@@ -52,7 +52,7 @@ internal static class NonTextClauseParser
     }
 
     /// <summary>Parses a numeric comparison in a search query: the operator and the number that follow <c>@field</c>.</summary>
-    public static QueryNode ReadComparison(QueryReader reader, in QueryToken name)
+    public static QueryNode ReadComparison(QueryParserCursor reader, in QueryToken name)
     {
         ReadOnlySpan<byte> comparison = reader.Take().Text.Span;
         double value = reader.TakeNumber(out _);
@@ -67,7 +67,7 @@ internal static class NonTextClauseParser
     }
 
     /// <summary>Parses the part of a query clause after <c>@field:[</c>: a single number, the two bounds of a numeric range, or a geographic circle.</summary>
-    public static QueryNode ReadRange(QueryReader reader, in QueryToken name)
+    public static QueryNode ReadRange(QueryParserCursor reader, in QueryToken name)
     {
         (double Value, bool IsExclusive) first = ReadBound(reader);
         if (!reader.IsDialect1 && !first.IsExclusive && reader.Accept(']'))
@@ -107,7 +107,7 @@ internal static class NonTextClauseParser
     }
 
     // Reads consecutive words of a query as one tag, joined by single spaces regardless of how the query separates them.
-    private static ReadOnlySpan<byte> ReadTagWords(QueryReader reader)
+    private static ReadOnlySpan<byte> ReadTagWords(QueryParserCursor reader)
     {
         ReadOnlySpan<byte> first = reader.ValueOf(reader.TakeValue());
         if (!reader.IsAtValue)
@@ -125,13 +125,13 @@ internal static class NonTextClauseParser
         return words.ToArray();
     }
 
-    private static (double Value, bool IsExclusive) ReadBound(QueryReader reader)
+    private static (double Value, bool IsExclusive) ReadBound(QueryParserCursor reader)
     {
         bool hasParenthesis = reader.Accept('(');
         return (reader.TakeNumber(out bool isExclusive), hasParenthesis || isExclusive);
     }
 
-    private static QueryNode Range(QueryReader reader, in QueryToken name, (double Value, bool IsExclusive) min, (double Value, bool IsExclusive) max) =>
+    private static QueryNode Range(QueryParserCursor reader, in QueryToken name, (double Value, bool IsExclusive) min, (double Value, bool IsExclusive) max) =>
         reader.FieldOf<NumericField>(name, "NUMERIC") is { IsNotIndexed: false } field
             ? new NumericRangeQueryNode(field, min.Value, min.IsExclusive, max.Value, max.IsExclusive)
             : new MatchNothingQueryNode();

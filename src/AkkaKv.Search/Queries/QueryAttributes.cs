@@ -13,7 +13,7 @@ internal readonly record struct QueryAttribute(string Name, byte[] Value)
     public string Key => Name.ToLowerInvariant();
 
     /// <summary>Reads the value of the attribute that <paramref name="name"/> names.</summary>
-    public static QueryAttribute Read(QueryReader reader, in QueryToken name) =>
+    public static QueryAttribute Read(QueryParserCursor reader, in QueryToken name) =>
         new(SearchErrors.Show(name.Text.Span), reader.ValueOf(reader.TakeValue()).ToArray());
 }
 
@@ -21,7 +21,7 @@ internal readonly record struct QueryAttribute(string Name, byte[] Value)
 internal static class QueryAttributes
 {
     /// <summary>Parses a query clause's attribute list, such as <c>=>{$weight: 2}</c>, starting at the <c>=></c>.</summary>
-    public static List<QueryAttribute> Read(QueryReader reader)
+    public static List<QueryAttribute> Read(QueryParserCursor reader)
     {
         reader.Take();
         reader.Expect('{');
@@ -43,7 +43,7 @@ internal static class QueryAttributes
     }
 
     /// <summary>Parses an attribute list such as <c>=>{$weight: 2}</c>, and applies it to the search query clause that precedes it.</summary>
-    public static QueryNode? Apply(QueryReader reader, QueryNode? node, VectorClauseParser vectors)
+    public static QueryNode? Apply(QueryParserCursor reader, QueryNode? node, VectorClauseParser vectors)
     {
         foreach (QueryAttribute attribute in Read(reader))
         {
@@ -68,7 +68,7 @@ internal static class QueryAttributes
     public static SearchException Unknown(QueryAttribute attribute) => new($"Invalid attribute {attribute.Name}");
 
     // Applies $slop and $inorder to a search query clause. They affect only a clause of several words. A slop of -1 means the whole query's slop.
-    private static QueryNode WithPositions(QueryReader reader, QueryNode node, int? slop, bool? isInOrder) =>
+    private static QueryNode WithPositions(QueryParserCursor reader, QueryNode node, int? slop, bool? isInOrder) =>
         node is AndQueryNode words && !reader.Index.NoOffsets
             ? words with { Slop = slop >= 0 ? slop : words.Slop, IsInOrder = (isInOrder ?? words.IsInOrder) || reader.Options.IsInOrder }
             : node;

@@ -88,7 +88,7 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
         {
             bool isParameter = At(start + 2) == '$';
             QueryToken wildcard = Take(TokenKind.Pattern, start, start + (isParameter ? 3 : 2), quotedEnd - 1, quotedEnd);
-            return wildcard with { Pattern = PatternKind.Wildcard, NamesParameter = isParameter };
+            return wildcard with { Pattern = TermPatternKind.Wildcard, NamesParameter = isParameter };
         }
 
         return ReadTerm(start) ?? (Signs.Contains(text[start]) ? Take(TokenKind.Sign, start, start, start + 1, start + 1) : null);
@@ -109,7 +109,7 @@ internal struct QueryLexer(byte[] text, bool isDialect1)
         {
             Kind = TokenKind.Pattern,
             Offset = start,
-            Pattern = !starBefore ? PatternKind.Prefix : starAfter ? PatternKind.Infix : PatternKind.Suffix,
+            Pattern = !starBefore ? TermPatternKind.Prefix : starAfter ? TermPatternKind.Infix : TermPatternKind.Suffix,
         };
     }
 

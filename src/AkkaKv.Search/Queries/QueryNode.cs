@@ -61,4 +61,4 @@ public sealed record VectorRangeQueryNode(VectorField Field, double Radius, byte
 public sealed record MissingFieldQueryNode(FieldDefinition Field) : QueryNode;
 
 /// <summary>INKEYS: the document has one of these keys.</summary>
-public sealed record KeysQueryNode(IReadOnlyList<byte[]> Keys) : QueryNode;
+public sealed record InKeysQueryNode(IReadOnlyList<byte[]> Keys) : QueryNode;

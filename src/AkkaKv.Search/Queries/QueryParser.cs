@@ -9,13 +9,13 @@ namespace AkkaKv.Search.Queries;
 /// </remarks>
 public sealed class QueryParser
 {
-    private readonly QueryReader _reader;
+    private readonly QueryParserCursor _reader;
     private readonly QueryPrecedence _ranks;
     private readonly TextClauseParser _text;
     private readonly VectorClauseParser _vectors;
     private int _depth;
 
-    private QueryParser(QueryReader reader)
+    private QueryParser(QueryParserCursor reader)
     {
         _reader = reader;
         _ranks = reader.IsDialect1 ? QueryPrecedence.Dialect1 : QueryPrecedence.Dialect2;
@@ -25,7 +25,7 @@ public sealed class QueryParser
 
     /// <summary>Parses <paramref name="text"/>, or throws a <see cref="SearchException"/>.</summary>
     public static Query Parse(ReadOnlySpan<byte> text, IndexDefinition index, QueryOptions options) =>
-        new QueryParser(new QueryReader(text, index, options)).ReadQuery();
+        new QueryParser(new QueryParserCursor(text, index, options)).ReadQuery();
 
     private Query ReadQuery()
     {

@@ -36,7 +36,7 @@ internal enum TokenKind
 internal readonly record struct QueryToken(TokenKind Kind, int Offset, ReadOnlyMemory<byte> Text)
 {
     /// <summary>For a pattern token, which kind of pattern it is, such as a prefix or a wildcard.</summary>
-    public PatternKind Pattern { get; init; }
+    public TermPatternKind Pattern { get; init; }
 
     /// <summary>Whether the token's text is the name of a query parameter, as in <c>$name</c> or in a pattern such as <c>$name*</c>.</summary>
     public bool NamesParameter { get; init; }

@@ -1,7 +1,7 @@
 namespace AkkaKv.Search.Queries;
 
 /// <summary>How a <see cref="TermPattern"/> is matched against indexed terms: exactly, by prefix, and so on.</summary>
-public enum PatternKind
+public enum TermPatternKind
 {
     /// <summary>The pattern matches only an indexed term that equals it exactly.</summary>
     Exact,
@@ -28,4 +28,4 @@ public enum PatternKind
 /// The pattern's text as terms are indexed: without escapes, and in lower case unless the field is case-sensitive. A wildcard keeps its escapes.
 /// </param>
 /// <param name="EditsMax">The Levenshtein distance of a fuzzy pattern.</param>
-public sealed record TermPattern(PatternKind Kind, byte[] Text, int EditsMax = 0);
+public sealed record TermPattern(TermPatternKind Kind, byte[] Text, int EditsMax = 0);

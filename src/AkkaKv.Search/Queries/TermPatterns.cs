@@ -9,9 +9,9 @@ internal static class TermPatterns
     /// </summary>
     public static TermPattern? Of(in QueryToken token, byte[] term) => token.Pattern switch
     {
-        PatternKind.Wildcard when term.Length > QueryLimits.WildcardLengthMax =>
-            throw QueryReader.Error($"Wildcard is longer than {QueryLimits.WildcardLengthMax} bytes", token),
-        not PatternKind.Wildcard when term.Length == 0 => null,
+        TermPatternKind.Wildcard when term.Length > QueryLimits.WildcardLengthMax =>
+            throw QueryParserCursor.Error($"Wildcard is longer than {QueryLimits.WildcardLengthMax} bytes", token),
+        not TermPatternKind.Wildcard when term.Length == 0 => null,
         _ => new TermPattern(token.Pattern, term),
     };
 

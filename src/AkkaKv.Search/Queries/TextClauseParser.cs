@@ -7,14 +7,14 @@ namespace AkkaKv.Search.Queries;
 /// <summary>Reads the parts of a query that search text fields: words, phrases and patterns.</summary>
 internal sealed class TextClauseParser
 {
-    private readonly QueryReader _reader;
+    private readonly QueryParserCursor _reader;
     private readonly StopWords? _stopWords;
     private readonly List<TextField> _fields;
     private readonly UInt128 _searched;
     private readonly UInt128 _withEmpty;
     private int _wordBytes;
 
-    public TextClauseParser(QueryReader reader)
+    public TextClauseParser(QueryParserCursor reader)
     {
         _reader = reader;
         if (!reader.IsDialect1 && reader.Options.InFields?.Except(reader.Index.Fields.Select(field => field.Name)).FirstOrDefault() is { } unknown)
@@ -59,7 +59,7 @@ internal sealed class TextClauseParser
         if (token.Kind == TokenKind.Pattern)
         {
             _reader.Take();
-            return TermPatterns.Of(token, WordOf(token, keepsEscapes: token.Pattern == PatternKind.Wildcard)) is { } pattern
+            return TermPatterns.Of(token, WordOf(token, keepsEscapes: token.Pattern == TermPatternKind.Wildcard)) is { } pattern
                 ? Node(fields, pattern)
                 : new MatchNothingQueryNode();
         }
@@ -124,7 +124,7 @@ internal sealed class TextClauseParser
     {
         if (!IsStopWord(word))
         {
-            words.Add(Node(fields, new TermPattern(PatternKind.Exact, word)));
+            words.Add(Node(fields, new TermPattern(TermPatternKind.Exact, word)));
         }
     }
 
@@ -147,13 +147,13 @@ internal sealed class TextClauseParser
             _reader.Expect('%');
         }
 
-        return Node(fields, new TermPattern(PatternKind.Fuzzy, word, edits));
+        return Node(fields, new TermPattern(TermPatternKind.Fuzzy, word, edits));
     }
 
     private QueryNode? Word(UInt128? fields, in QueryToken token)
     {
         byte[] word = WordOf(token);
-        var pattern = new TermPattern(PatternKind.Exact, word);
+        var pattern = new TermPattern(TermPatternKind.Exact, word);
         if (word.Length == 0)
         {
             return fields is null || (fields & _withEmpty) != 0 ? Node((fields ?? _searched) & _withEmpty, pattern) : throw TermPatterns.EmptyIsNotIndexed();

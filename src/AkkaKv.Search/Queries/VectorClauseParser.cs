@@ -7,7 +7,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Queries;
 
 /// <summary>Reads KNN and VECTOR_RANGE clauses, and refuses the options that Redis refuses for them.</summary>
-internal sealed class VectorClauseParser(QueryReader reader)
+internal sealed class VectorClauseParser(QueryParserCursor reader)
 {
     private const string DistanceAttribute = "yield_distance_as";
     private const string InvalidOption = "Invalid option";

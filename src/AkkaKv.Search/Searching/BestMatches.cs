@@ -41,7 +41,7 @@ internal sealed class BestMatches(int capacity, ResultOrder order, SharedQueryMe
     /// Moves the best search matches to <paramref name="target"/>, leaving out the first <paramref name="skipped"/>. Popping the stack then yields the matches
     /// in result order.
     /// </summary>
-    public IEnumerable<WorkYieldPoint> MoveTo(Stack<SearchCandidate> target, int skipped, QueryWorkMeter meter)
+    public IEnumerable<WorkYieldPoint> MoveTo(Stack<SearchCandidate> target, int skipped, QueryYieldCounter meter)
     {
         while (_heap.Count > skipped && _heap.TryDequeue(out (ScoredDocumentMatch Match, uint Version) found, out ResultRow? row))
         {

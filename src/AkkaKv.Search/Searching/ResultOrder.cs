@@ -6,7 +6,7 @@ namespace AkkaKv.Search.Searching;
 /// The sort order of search results. With SORTBY they are sorted by that field, and documents without it come last in either direction. Otherwise they are
 /// sorted by descending score, then by KNN distance. Remaining ties are broken by key name.
 /// </summary>
-internal sealed class ResultOrder(SearchPlan plan, QueryWorkMeter meter)
+internal sealed class ResultOrder(SearchPlan plan, QueryYieldCounter meter)
 {
     private readonly bool _isByValue = plan.SortBy is not null;
     private readonly int _direction = plan.IsDescending ? -1 : 1;

@@ -26,7 +26,7 @@ internal sealed class ResultPageSearch
 
     private const int StepMicroseconds = 100;
 
-    private readonly QueryWorkMeter _meter = new();
+    private readonly QueryYieldCounter _meter = new();
     private readonly SearchPlan _plan;
     private readonly SearchIndex _index;
     private readonly QueryExecutionContext _scope;

@@ -11,7 +11,7 @@ namespace AkkaKv.Search.Searching;
 internal sealed class SearchFilters(IndexDefinition definition)
 {
     private readonly List<QueryNode> _conditions = [];
-    private KeysQueryNode? _keys;
+    private InKeysQueryNode? _keys;
 
     // A problem in a FILTER or GEOFILTER option that is an error only in query dialect 2 and later. It is kept until parsing ends, because the DIALECT option
     // may come last.
@@ -55,7 +55,7 @@ internal sealed class SearchFilters(IndexDefinition definition)
             keys[i] = bytes <= SearchLimits.KeyBytesMax ? key.ToArray() : throw new SearchException($"INKEYS is limited to {SearchLimits.KeyBytesMax} bytes");
         }
 
-        _keys = new KeysQueryNode(keys);
+        _keys = new InKeysQueryNode(keys);
     }
 
     public Query AddTo(Query query, int dialect)

@@ -13,7 +13,7 @@ internal static class SearchPartialResults
 
     public static IEnumerable<WorkYieldPoint> Write(IBufferWriter<byte> part, long total, List<ResultRow> rows)
     {
-        var meter = new QueryWorkMeter();
+        var meter = new QueryYieldCounter();
         part.WriteCount(Layout);
         part.WriteCount((int)total);
         part.WriteCount(rows.Count);
@@ -37,7 +37,7 @@ internal static class SearchPartialResults
 
     public static IEnumerable<WorkYieldPoint> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, SearchPlan plan, QueryExecutionContext scope)
     {
-        var meter = new QueryWorkMeter();
+        var meter = new QueryYieldCounter();
         var order = new ResultOrder(plan, meter);
         List<ResultRow> rows = [];
         long total = 0;

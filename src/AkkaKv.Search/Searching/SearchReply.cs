@@ -11,7 +11,7 @@ internal static class SearchReply
 
     public static IEnumerable<WorkYieldPoint> Write(ReplyWriter reply, SearchPlan plan, long total, List<ResultRow> rows)
     {
-        var meter = new QueryWorkMeter();
+        var meter = new QueryYieldCounter();
         bool hasMaps = reply.RespVersion >= 3;
         int itemsOfRow = 1 + (plan.WithScores ? 1 : 0) + (plan.WithSortKeys ? 1 : 0) + (plan.WithContent ? 1 : 0);
         if (hasMaps)

@@ -9,7 +9,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Searching;
 
 /// <summary>Loads the sort values and the returned fields of the documents that match an FT.SEARCH.</summary>
-internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index, long nowMs, QueryWorkMeter meter)
+internal sealed class SearchResultFieldLoader(SearchPlan plan, SearchIndex index, long nowMs, QueryYieldCounter meter)
 {
     private readonly DocumentReader _reader = new(index.Database, plan.Definition, nowMs, meter) { PrintsAllMatches = plan.PrintsAllMatches };
     private readonly byte[]? _scoreField = plan.Definition.ScoreField is { } name ? Encoding.Latin1.GetBytes(name) : null;

@@ -8,11 +8,11 @@ internal static class TermMatcher
     /// <summary>Whether <paramref name="pattern"/> selects <paramref name="term"/>.</summary>
     public static bool Matches(TermPattern pattern, ReadOnlySpan<byte> term) => pattern.Kind switch
     {
-        PatternKind.Exact => term.SequenceEqual(pattern.Text),
-        PatternKind.Prefix => term.StartsWith(pattern.Text),
-        PatternKind.Suffix => term.EndsWith(pattern.Text),
-        PatternKind.Infix => term.IndexOf(pattern.Text) >= 0,
-        PatternKind.Wildcard => MatchesWildcard(pattern.Text, term),
+        TermPatternKind.Exact => term.SequenceEqual(pattern.Text),
+        TermPatternKind.Prefix => term.StartsWith(pattern.Text),
+        TermPatternKind.Suffix => term.EndsWith(pattern.Text),
+        TermPatternKind.Infix => term.IndexOf(pattern.Text) >= 0,
+        TermPatternKind.Wildcard => MatchesWildcard(pattern.Text, term),
         _ => !term.IsEmpty && IsWithinEdits(pattern.Text, term, pattern.EditsMax),
     };
 

@@ -20,7 +20,7 @@ internal sealed unsafe class VectorIndex
 
     // The vectors waiting to be inserted into the HNSW graph. While a graph node waits, its id is its position in this table.
     private readonly GraphNodeTable _backlog;
-    private GraphMaintenance? _maintenance;
+    private IncrementalHnswGraphEditor? _maintenance;
 
     // A linked list of graph nodes whose documents were removed. Each node's owner field holds the complement of the next node's address.
     private GraphNode* _removed;
@@ -71,7 +71,7 @@ internal sealed unsafe class VectorIndex
 
     private bool HasGraph => Field.Algorithm == VectorAlgorithm.Hnsw;
 
-    private GraphEditor Editor => new(Graph, _heap);
+    private HnswGraphEditor Editor => new(Graph, _heap);
 
     private int LinkingDocument => _maintenance is { IsBusy: true } ? DocumentOf(_maintenance.Node) : -1;
 
@@ -100,7 +100,7 @@ internal sealed unsafe class VectorIndex
     {
         ArgumentOutOfRangeException.ThrowIfNegative(document);
         ArgumentOutOfRangeException.ThrowIfNotEqual(vector.Length, Field.VectorBytes);
-        var node = Editor.Allocate(HasGraph ? GraphEditor.LevelOf(Mix(document)) : 0);
+        var node = Editor.Allocate(HasGraph ? HnswGraphEditor.LevelOf(Mix(document)) : 0);
         VectorFormatConverter.Store(Field, vector, Graph->VectorOf(node));
         var old = _byDocument[document];
         if (old != null && Graph->VectorOf(old).SequenceEqual(Graph->VectorOf(node)))
@@ -165,7 +165,7 @@ internal sealed unsafe class VectorIndex
             return false;
         }
 
-        _maintenance ??= new GraphMaintenance(Graph, Editor, Copies, Field.EfConstruction);
+        _maintenance ??= new IncrementalHnswGraphEditor(Graph, Editor, Copies, Field.EfConstruction);
         var budget = ComparisonsPerStep;
         while (budget > 0)
         {
@@ -237,7 +237,7 @@ internal sealed unsafe class VectorIndex
     /// Starts the next removal from or insertion into the HNSW graph. Removals go first, so that the graph never has more nodes than the field's peak number of
     /// vectors.
     /// </summary>
-    private bool TryBeginNext(GraphMaintenance maintenance)
+    private bool TryBeginNext(IncrementalHnswGraphEditor maintenance)
     {
         if (_removed != null)
         {

@@ -19,7 +19,7 @@ internal sealed class ElectionCampaign(MasterMonitorState monitor, VoterState vo
         _votesForOthers.Clear();
         // Announce the candidacy before this sentinel votes for itself. The vote must first be written to disk, and another sentinel could become a candidate
         // in that time.
-        monitor.Outbox.Add(new BroadcastToSentinels(new CandidacyNotice(monitor.Settings.Name, monitor.Identity.Id)));
+        monitor.Outbox.Add(new BroadcastToSentinels(new ElectionCandidacyAnnouncement(monitor.Settings.Name, monitor.Identity.Id)));
         var epoch = votes.OpenEpoch();
         Ask(epoch);
         return epoch;

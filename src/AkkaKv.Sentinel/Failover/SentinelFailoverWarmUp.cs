@@ -23,7 +23,7 @@ public sealed class SentinelFailoverWarmUp
     private SentinelFailoverWarmUp()
     {
         var settings = new MasterSettings { Name = Name, Address = At(FirstMasterPort), Quorum = 2, DownAfterMs = 1_000 };
-        var state = new MasterState(Name, settings.Address, 0, 0, "", 0, [At(2), At(3)], [], null);
+        var state = new PersistedMasterState(Name, settings.Address, 0, 0, "", 0, [At(2), At(3)], [], null);
         foreach (var id in Ids)
         {
             _monitors.Add(new MasterMonitor(

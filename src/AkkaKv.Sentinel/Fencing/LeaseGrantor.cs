@@ -28,7 +28,7 @@ internal sealed class LeaseGrantor
     private string _lastHolder = "";
     private (bool IsDead, long Until)? _replacement;
 
-    public LeaseGrantor(MasterMonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, MasterState? restored)
+    public LeaseGrantor(MasterMonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, PersistedMasterState? restored)
     {
         (_monitor, _votes, _failover, _schedule) = (monitor, votes, failover, schedule);
         _witness = new ProcessExitDetector(monitor);

@@ -69,7 +69,7 @@ public sealed record SentinelHello(
 /// The sender is about to become a candidate, and is persisting its own vote. The notice is not binding; it only keeps others from becoming candidates
 /// meanwhile, which would split the vote.
 /// </summary>
-public sealed record CandidacyNotice(string MasterName, string SenderId) : PeerMessage(MasterName, SenderId);
+public sealed record ElectionCandidacyAnnouncement(string MasterName, string SenderId) : PeerMessage(MasterName, SenderId);
 
 /// <summary>The sender has removed a dead replica on SENTINEL FORGET. Receivers that also see it down remove it too.</summary>
 public sealed record ReplicaForgotten(string MasterName, string SenderId, HostPort Address) : PeerMessage(MasterName, SenderId);

@@ -40,7 +40,7 @@ public enum SentCommandPurpose
 public sealed record SendCommand(int Link, SentCommandPurpose Tag, IReadOnlyList<string> Arguments) : SentinelEffect;
 
 /// <summary>Persist this state. No later effect may be performed before it is durable, because a forgotten vote can be cast twice.</summary>
-public sealed record PersistMasterState(MasterState State) : SentinelEffect;
+public sealed record PersistMasterState(PersistedMasterState State) : SentinelEffect;
 
 /// <summary>Send a message to one peer sentinel, identified by its id.</summary>
 public sealed record SendToPeerSentinel(string PeerId, PeerMessage Message) : SentinelEffect;

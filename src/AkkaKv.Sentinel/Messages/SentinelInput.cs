@@ -96,7 +96,7 @@ public sealed record MasterAssignmentReported(HostPort Address, bool IsElsewhere
 public sealed record PeerFound(string Id, HostPort Address) : SentinelInput;
 
 /// <summary>A data node has pushed its status.</summary>
-public sealed record NodeStatusArrived(NodeStatus Status) : SentinelInput;
+public sealed record NodeStatusArrived(DataNodeReplicationStatus Status) : SentinelInput;
 
 /// <summary>
 /// A busy notice: a data node reports from another thread that it is alive, while its keyspace is occupied by a long command, a large value or loading.
@@ -119,7 +119,7 @@ public sealed record LeaseMessageArrived(LeaseMessage Message) : SentinelInput;
 public sealed record FailoverRequested(bool IsCoordinated = false) : SentinelInput;
 
 /// <summary>The name of the monitored master matched the pattern of a SENTINEL RESET command.</summary>
-public sealed record ResetRequested : SentinelInput;
+public sealed record SentinelResetRequested : SentinelInput;
 
 /// <summary>An operator has requested the cluster status, so the sentinel sends INFO to the monitored servers, unless it has just done so.</summary>
 public sealed record InfoRefreshRequested : SentinelInput;
@@ -128,7 +128,7 @@ public sealed record InfoRefreshRequested : SentinelInput;
 public sealed record SettingsChanged(MasterSettings Settings, string Option, string Value) : SentinelInput;
 
 /// <summary>SENTINEL DEBUG changed the timings.</summary>
-public sealed record TimingsChanged(SentinelTimings Timings) : SentinelInput;
+public sealed record SentinelTimingsChanged(SentinelTimings Timings) : SentinelInput;
 
 /// <summary>SENTINEL CONFIG SET changed the address that this sentinel announces.</summary>
 public sealed record SentinelIdentityChanged(SentinelIdentity Identity) : SentinelInput;

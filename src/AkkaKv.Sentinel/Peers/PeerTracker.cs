@@ -139,7 +139,7 @@ internal sealed class PeerTracker(
     }
 
     /// <summary>Handles another sentinel's notice that it is about to stand for election as failover leader.</summary>
-    public void OnNotice(CandidacyNotice notice)
+    public void OnNotice(ElectionCandidacyAnnouncement notice)
     {
         if (monitor.FindPeer(notice.SenderId) is not { } peer)
         {

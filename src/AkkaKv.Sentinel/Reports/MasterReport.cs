@@ -44,7 +44,7 @@ public sealed record MasterReport(
     {
         var state = monitor.State;
         var master = state.Master;
-        var (_, problems) = QuorumCheck.Of(state);
+        var (_, problems) = SentinelQuorumCheck.Of(state);
         return new MasterReport(
             state.Settings.Name,
             monitor.Failover.IsRunning ? "failover" : master.IsObjectivelyDown ? "odown" : master.IsDown ? "sdown" : "ok",

@@ -86,7 +86,7 @@ public static class PerMasterSentinelCommands
 
     private static void CheckQuorum(MasterMonitorState state, ReplyWriter reply)
     {
-        var (usable, problems) = QuorumCheck.Of(state);
+        var (usable, problems) = SentinelQuorumCheck.Of(state);
         if (problems.Count == 0)
         {
             reply.SimpleString(Bytes($"OK {usable} usable Sentinels. Quorum and failover authorization can be reached"));

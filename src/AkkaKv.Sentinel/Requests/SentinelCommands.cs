@@ -30,14 +30,14 @@ public static class SentinelCommands
         }
         switch (row.Target)
         {
-            case SentinelCommandTarget.Master when directory.Masters.Any(master => master.Name == request[2]):
+            case SentinelSubcommandHandlerKind.Master when directory.Masters.Any(master => master.Name == request[2]):
                 return row.Name == "set" && !ScriptSettingValidator.Allow(directory, request, reply) ? null : new SentinelSubcommandRoute(row, [request[2]]);
-            case SentinelCommandTarget.Master:
+            case SentinelSubcommandHandlerKind.Master:
                 reply.Error(NoSuchMaster);
                 return null;
-            case SentinelCommandTarget.MasterByAddress:
+            case SentinelSubcommandHandlerKind.MasterByAddress:
                 return RouteByAddress(directory, row, request, reply);
-            case SentinelCommandTarget.EveryMaster:
+            case SentinelSubcommandHandlerKind.EveryMaster:
                 return new SentinelSubcommandRoute(row, [.. directory.Masters.Select(master => master.Name).Where(name => IsAsked(row, request, name))]);
             default:
                 Execute(directory, row, request, reply);
@@ -203,7 +203,7 @@ public static class SentinelCommands
 
     private static void Reset(ISentinelCommandHost directory, string pattern, ReplyWriter reply)
     {
-        var names = directory.Masters.Select(master => master.Name).Where(name => NamePattern.Matches(pattern, name)).ToList();
+        var names = directory.Masters.Select(master => master.Name).Where(name => GlobNamePattern.Matches(pattern, name)).ToList();
         foreach (var name in names)
         {
             directory.Reset(name);

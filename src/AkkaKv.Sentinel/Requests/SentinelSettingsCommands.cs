@@ -55,7 +55,8 @@ internal static class SentinelSettingsCommands
 
     private static void Get(ISentinelCommandHost directory, string[] patterns, ReplyWriter reply)
     {
-        var matching = directory.Options.List().Where(option => patterns.Any(pattern => NamePattern.Matches(pattern.ToLowerInvariant(), option.Name))).ToList();
+        var matching = directory.Options.List()
+            .Where(option => patterns.Any(pattern => GlobNamePattern.Matches(pattern.ToLowerInvariant(), option.Name))).ToList();
         reply.Map(matching.Count);
         foreach (var (name, value) in matching)
         {

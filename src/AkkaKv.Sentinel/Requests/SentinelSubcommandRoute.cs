@@ -10,7 +10,7 @@ public sealed record SentinelSubcommandRoute(SentinelSubcommand Subcommand, IRea
     /// <summary>
     /// Whether the replies of the per-master monitors are combined into one array. The caller writes that array's header, using <see cref="ArrayLength"/>.
     /// </summary>
-    public bool IsJoined => Subcommand.Target == SentinelCommandTarget.EveryMaster;
+    public bool IsJoined => Subcommand.Target == SentinelSubcommandHandlerKind.EveryMaster;
 
     /// <summary>The length of the reply array that combines the results for all monitored masters. SENTINEL INFO-CACHE has two elements per master.</summary>
     public int ArrayLength => Subcommand.Name == "info-cache" ? 2 * MasterNames.Count : MasterNames.Count;

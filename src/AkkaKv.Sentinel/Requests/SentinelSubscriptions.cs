@@ -66,7 +66,7 @@ internal sealed class SentinelSubscriptions(ReplyWriter reply)
         }
         foreach (var pattern in _patterns)
         {
-            if (!NamePattern.Matches(pattern, channel))
+            if (!GlobNamePattern.Matches(pattern, channel))
             {
                 continue;
             }

@@ -20,7 +20,7 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
 
     public void OnInfo(WatchedInstance instance, string text)
     {
-        var report = InfoReport.Parse(text);
+        var report = MonitoredNodeInfo.Parse(text);
         if (!instance.Link.Identify(report.ClusterId))
         {
             return;
@@ -31,13 +31,13 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
         Apply(instance, report, instance.Link.InfoAnswerAskedAt ?? monitor.Now);
     }
 
-    public void OnStatus(NodeStatus status)
+    public void OnStatus(DataNodeReplicationStatus status)
     {
         if (status.Address == monitor.Master.Address || (status.RunId.Length > 0 && status.RunId == monitor.Master.RunId))
         {
             monitor.Master.StatusAt = monitor.Now;
             TakeNodeTimeout(Math.Min(status.NodeTimeoutMs, int.MaxValue));
-            Apply(monitor.Master, InfoReport.From(status), monitor.Now);
+            Apply(monitor.Master, MonitoredNodeInfo.From(status), monitor.Now);
             return;
         }
         if ((status.Role == InstanceRole.Replica && status.MasterAddress == monitor.Master.Address) || IsOfForgottenShard(status) || IsFormerMaster(status)
@@ -52,7 +52,7 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
         }
 
         replica.StatusAt = monitor.Now;
-        Apply(replica, InfoReport.From(status), monitor.Now);
+        Apply(replica, MonitoredNodeInfo.From(status), monitor.Now);
     }
 
     /// <summary>
@@ -71,7 +71,7 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
     /// Whether a sentinel that has lost its state should treat a node as part of the watched shard. The sentinel knows only the configured master, which may be
     /// gone, so it checks whether the node lists that master as a quorum member, whatever the node now replicates from.
     /// </summary>
-    private bool IsOfForgottenShard(NodeStatus status) =>
+    private bool IsOfForgottenShard(DataNodeReplicationStatus status) =>
         monitor is { ConfigEpoch: 0, MasterEpoch.Number: 0 } && status.Quorum is { Epoch: > 0 } && SharesQuorumWithMaster(status);
 
     /// <summary>
@@ -79,18 +79,19 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
     /// former master until it is reconfigured. It counts as part of the shard if its quorum includes the current master, or if it replicates from a watched
     /// node.
     /// </summary>
-    private bool HasMissedFailover(NodeStatus status) => status is { Role: InstanceRole.Replica, MasterLinkUp: false, MasterAddress: { } followed }
+    private bool HasMissedFailover(DataNodeReplicationStatus status) =>
+        status is { Role: InstanceRole.Replica, MasterLinkUp: false, MasterAddress: { } followed }
         && (SharesQuorumWithMaster(status) || (!monitor.Master.IsDown && monitor.FindReplica(followed) is not null));
 
     /// <summary>
     /// Whether the node is a quorum member that was the master when the sentinels lost their state. Such a node replicates from no other node, so it cannot be
     /// discovered through a master's list of replicas.
     /// </summary>
-    private bool IsFormerMaster(NodeStatus status) =>
+    private bool IsFormerMaster(DataNodeReplicationStatus status) =>
         status is { Role: InstanceRole.Master, Quorum: { } report } && SharesQuorumWithMaster(status)
             && monitor.Master.Quorum?.Members.Contains(report.Name) == true;
 
-    private bool SharesQuorumWithMaster(NodeStatus status) =>
+    private bool SharesQuorumWithMaster(DataNodeReplicationStatus status) =>
         status.Quorum is { } report && report.Members.Contains(report.Name) && report.Members.Contains(monitor.Master.Address.ToString());
 
     /// <summary>
@@ -138,7 +139,7 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
         }
     }
 
-    private void Apply(WatchedInstance instance, InfoReport report, long askedAt)
+    private void Apply(WatchedInstance instance, MonitoredNodeInfo report, long askedAt)
     {
         ApplyRunId(instance, report.RunId);
         instance.RefreshedAt = monitor.Now;
@@ -197,7 +198,7 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
         monitor.Event(SentinelEventSeverity.Notice, "+reboot", instance.Details);
     }
 
-    private void ApplyTo(WatchedReplica replica, InfoReport report)
+    private void ApplyTo(WatchedReplica replica, MonitoredNodeInfo report)
     {
         replica.MasterLinkDownMs = report.MasterLinkDownMs;
         replica.Priority = report.Priority ?? replica.Priority;
@@ -224,6 +225,6 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
         }
     }
 
-    private static HostPort? MasterOf(InfoReport report) =>
+    private static HostPort? MasterOf(MonitoredNodeInfo report) =>
         report.MasterHost is { Length: > 0 } host ? new HostPort(host, report.MasterPort) : null;
 }

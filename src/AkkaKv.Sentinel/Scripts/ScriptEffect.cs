@@ -13,4 +13,4 @@ public sealed record StartScript(ScriptJob Job) : ScriptEffect;
 public sealed record KillScript(ScriptJob Job) : ScriptEffect;
 
 /// <summary>Asks the host to log and publish an event about a sentinel's notification or reconfiguration script.</summary>
-public sealed record ScriptEvent(SentinelEventSeverity Level, string Channel, string Message) : ScriptEffect;
+public sealed record PublishScriptEvent(SentinelEventSeverity Level, string Channel, string Message) : ScriptEffect;

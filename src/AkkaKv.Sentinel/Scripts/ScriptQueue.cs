@@ -53,7 +53,7 @@ public sealed class ScriptQueue
     {
         foreach (var job in _jobs.Where(job => job.IsRunning && now - job.StartAt > Timings.ScriptMaxRuntimeMs))
         {
-            outbox.Add(new ScriptEvent(SentinelEventSeverity.Warning, "-script-timeout", $"{job.Path} {job.ProcessId}"));
+            outbox.Add(new PublishScriptEvent(SentinelEventSeverity.Warning, "-script-timeout", $"{job.Path} {job.ProcessId}"));
             outbox.Add(new KillScript(job));
             // Restart the script's timeout, so that if its process survives the kill, it is killed again after another timeout.
             job.StartAt = now;
@@ -88,7 +88,7 @@ public sealed class ScriptQueue
         }
 
         job.ProcessId = processId;
-        outbox.Add(new ScriptEvent(SentinelEventSeverity.Debug, "+script-child", $"{processId}"));
+        outbox.Add(new PublishScriptEvent(SentinelEventSeverity.Debug, "+script-child", $"{processId}"));
     }
 
     /// <summary>A script could not be started. It is not retried, because it would fail again.</summary>
@@ -99,7 +99,7 @@ public sealed class ScriptQueue
             return;
         }
 
-        outbox.Add(new ScriptEvent(SentinelEventSeverity.Warning, "-script-error", $"{job.Path} {NotStartedCode} 0"));
+        outbox.Add(new PublishScriptEvent(SentinelEventSeverity.Warning, "-script-error", $"{job.Path} {NotStartedCode} 0"));
         _jobs.Remove(job);
         Advance(now, outbox);
     }
@@ -117,7 +117,7 @@ public sealed class ScriptQueue
             return;
         }
 
-        outbox.Add(new ScriptEvent(SentinelEventSeverity.Debug, "-script-child", $"{job.ProcessId} {exitCode} {signal}"));
+        outbox.Add(new PublishScriptEvent(SentinelEventSeverity.Debug, "-script-child", $"{job.ProcessId} {exitCode} {signal}"));
         if ((exitCode == 1 || signal != 0) && job.Tries < TriesMax)
         {
             job.IsRunning = false;
@@ -128,7 +128,7 @@ public sealed class ScriptQueue
         {
             if (exitCode != 0 || signal != 0)
             {
-                outbox.Add(new ScriptEvent(SentinelEventSeverity.Warning, "-script-error", $"{job.Path} {signal} {exitCode}"));
+                outbox.Add(new PublishScriptEvent(SentinelEventSeverity.Warning, "-script-error", $"{job.Path} {signal} {exitCode}"));
             }
 
             _jobs.Remove(job);

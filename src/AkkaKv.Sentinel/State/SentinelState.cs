@@ -4,7 +4,7 @@ namespace AkkaKv.Sentinel;
 /// <param name="MyId">The sentinel's id, 40 hexadecimal digits.</param>
 /// <param name="Masters">The persisted state of each watched master.</param>
 /// <param name="Removed">Configured masters that SENTINEL REMOVE has removed. They stay removed after a restart.</param>
-public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Masters, IReadOnlyList<string> Removed)
+public sealed record SentinelState(string MyId, IReadOnlyList<PersistedMasterState> Masters, IReadOnlyList<string> Removed)
 {
     /// <summary>The sentinel's options as last changed by SENTINEL CONFIG SET; null if the options from its configuration apply.</summary>
     public SentinelOptions? Options { get; init; }
@@ -25,7 +25,7 @@ public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Maste
     public static SentinelState New(string myId) => new(myId, [], []);
 
     /// <summary>Returns a copy of the sentinel's state in which the given master's entry is added or replaced.</summary>
-    public SentinelState With(MasterState master)
+    public SentinelState With(PersistedMasterState master)
     {
         var masters = Masters.Where(known => known.Name != master.Name).Append(master).OrderBy(known => known.Name, StringComparer.Ordinal);
         return this with { Masters = [.. masters], Removed = [.. Removed.Where(name => name != master.Name)] };
@@ -39,5 +39,5 @@ public sealed record SentinelState(string MyId, IReadOnlyList<MasterState> Maste
     };
 
     /// <summary>Returns the saved state of the master with this name; null if there is none.</summary>
-    public MasterState? Find(string masterName) => Masters.FirstOrDefault(known => known.Name == masterName);
+    public PersistedMasterState? Find(string masterName) => Masters.FirstOrDefault(known => known.Name == masterName);
 }

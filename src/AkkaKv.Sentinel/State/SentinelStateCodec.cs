@@ -91,7 +91,7 @@ public static class SentinelStateCodec
         }
     }
 
-    private static void WriteMaster(Utf8JsonWriter json, MasterState master)
+    private static void WriteMaster(Utf8JsonWriter json, PersistedMasterState master)
     {
         json.WriteStartObject();
         json.WriteString("name", master.Name);
@@ -147,7 +147,7 @@ public static class SentinelStateCodec
         json.WriteEndObject();
     }
 
-    private static MasterState ReadMaster(JsonElement master) => new(
+    private static PersistedMasterState ReadMaster(JsonElement master) => new(
         Text(master, "name"),
         ReadAddress(master.GetProperty("address")),
         master.GetProperty("config-epoch").GetInt64(),

@@ -30,6 +30,6 @@ internal sealed class ArchiveStoreOption
             throw new BackupException(BackupFailureKind.Usage, "An archive is a directory or s3://bucket/prefix. Only the latter has an --endpoint");
         }
 
-        return new DirectoryStore(run.Loop, Path.GetFullPath(archive));
+        return new DirectoryArchiveStore(run.Loop, Path.GetFullPath(archive));
     }
 }

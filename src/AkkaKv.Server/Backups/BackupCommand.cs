@@ -97,7 +97,7 @@ internal sealed class BackupCommand
     private IArchiveStore OpenExisting(BackupJobContext run)
     {
         var store = OpenStore(run);
-        return store is DirectoryStore && !Directory.Exists(store.Location)
+        return store is DirectoryArchiveStore && !Directory.Exists(store.Location)
             ? throw new BackupException(BackupFailureKind.Usage, $"There is no directory {store.Location}")
             : store;
     }

@@ -15,9 +15,9 @@ internal static class CommandTree
     {
         var root = new RootCommand(
             "AkkaKv, a Redis-compatible, highly available key-value cluster. Without a command it starts a whole topology on this machine.");
-        root.Add(LocalCommand.Create(root));
+        root.Add(LocalClusterCommand.Create(root));
         root.Add(NodeCommand.Create());
-        root.Add(CheckCommand.Create());
+        root.Add(ConfigurationCheckCommand.Create());
         root.Add(ClusterCommand.Create());
         root.Add(StatusCommand.Create());
         root.Add(PingCommand.Create());

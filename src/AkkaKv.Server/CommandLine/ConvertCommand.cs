@@ -55,7 +55,7 @@ internal static class ConvertCommand
                 return ExitCodes.WrongConfiguration;
             }
 
-            var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance,
+            var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemBackgroundWorkRunner.Instance,
                 parsed.GetValue(databases))
             { DropsIndexes = parsed.GetValue(withoutIndexes) };
             string? problem = conversion.Convert(

@@ -93,8 +93,8 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
                     $"{address}: {reply.Text}{(NeedsLogin(reply) && login.Length == 0 ? " Give the password by --password-file or REDISCLI_AUTH." : "")}");
             }
 
-            var value = new ParsedInfoReply(reply.Text)[IStatusSource.Section];
-            if (value != IStatusSource.Pending)
+            var value = new ParsedInfoReply(reply.Text)[IClusterStatusSource.Section];
+            if (value != IClusterStatusSource.Pending)
             {
                 return value.Length > 0
                     ? value
@@ -104,6 +104,6 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
             await Task.Delay(PollInterval, cancel).ConfigureAwait(false);
         }
 
-        Task<RespValue> AskAsync() => client.CallAsync(cancel, "INFO", IStatusSource.Section);
+        Task<RespValue> AskAsync() => client.CallAsync(cancel, "INFO", IClusterStatusSource.Section);
     }
 }

@@ -79,7 +79,7 @@ internal sealed class StatusCommand
         var json = await new StatusClient(tls, login).FetchAsync(parsed.GetValue(_address)!).ConfigureAwait(false);
         var status = StatusJson.TryRead(json) ?? throw new AdminException("The answer is not the status of an AkkaKv process. Check the address");
         var width = Console.IsOutputRedirected || Console.WindowWidth < WidthMin ? DefaultWidth : Console.WindowWidth;
-        Console.WriteLine(parsed.GetValue(_json) ? json : new StatusText(status, parsed.GetValue(_all), width).Write());
+        Console.WriteLine(parsed.GetValue(_json) ? json : new ClusterStatusFormatter(status, parsed.GetValue(_all), width).Write());
         return (int)status.Health;
     }
 }

@@ -82,7 +82,7 @@ internal sealed class ChildProcess : IDisposable
     public static ChildProcess Start(PlannedProcess plan, string file, LocalClusterOptions options, string logFile, Action<string>? echo)
     {
         bool isOneOfMany = options.Slowdown > 1 && plan.Role is LocalProcessRole.Master or LocalProcessRole.Replica;
-        ProcessStartInfo info = OwnExecutable.StartInfo([.. Arguments(file, options), EndWithInputOption]);
+        ProcessStartInfo info = SelfLaunchCommandBuilder.StartInfo([.. Arguments(file, options), EndWithInputOption]);
         info.RedirectStandardInput = info.RedirectStandardOutput = info.RedirectStandardError = true;
         // Do not pass AKKAKV_ variables on, since they are meant for a single node. --set applies a setting to all.
         foreach (string variable in info.Environment.Keys.Where(name => name.StartsWith("AKKAKV_", StringComparison.Ordinal)).ToArray())

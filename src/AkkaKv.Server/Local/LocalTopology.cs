@@ -235,7 +235,7 @@ internal sealed class LocalTopology(LocalClusterOptions options, LocalConsole sc
             }
         }
         screen.Warn($"{child.Plan.Name} ({child.Plan.Address}, pid {child.Id}) {child.Ending}. To start it again:");
-        screen.Say("  " + OwnExecutable.ShellLine(ChildProcess.Arguments(ConfigurationFile(child.Plan, directory), options)));
+        screen.Say("  " + SelfLaunchCommandBuilder.ShellLine(ChildProcess.Arguments(ConfigurationFile(child.Plan, directory), options)));
     }
 
     /// <summary>Stops the sentinels and the router first, so that they do not react to the masters' end, and then the data nodes.</summary>

@@ -47,7 +47,7 @@ internal static class ThroughputComparisonBenchmark
             contenders.ForEach(contender => contender.Dispose());
         }
 
-        new RateTables(contenders, cases, options).Print();
+        new ThroughputMarkdownTables(contenders, cases, options).Print();
         if (leftOut.Count > 0)
         {
             Console.WriteLine($"\nLeft out: {string.Join("; ", leftOut)}.");
@@ -139,7 +139,8 @@ internal static class ThroughputComparisonBenchmark
             }
         }
 
-        Console.Error.WriteLine($"{test.Name} -P {pipeline}: {string.Join(", ", all.Select(series => $"{series.Server.Name} {RateTables.Figures(series)}"))}");
+        Console.Error.WriteLine(
+            $"{test.Name} -P {pipeline}: {string.Join(", ", all.Select(series => $"{series.Server.Name} {ThroughputMarkdownTables.Figures(series)}"))}");
         foreach (var (server, samples) in all)
         {
             if ((server.CompilerTime - compiledBefore[server]).TotalSeconds / samples.Sum(sample => sample.Seconds) is > CompilingShareMax and var share)

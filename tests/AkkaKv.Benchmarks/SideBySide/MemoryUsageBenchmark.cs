@@ -47,7 +47,7 @@ internal static class MemoryUsageBenchmark
         {
             foreach (var count in options.Connections)
             {
-                Show($"{count:N0} idle connections", OnEach(starts, server => IdleConnections.Measure(server, count)));
+                Show($"{count:N0} idle connections", OnEach(starts, server => IdleConnectionMemoryBenchmark.Measure(server, count)));
             }
         }
 

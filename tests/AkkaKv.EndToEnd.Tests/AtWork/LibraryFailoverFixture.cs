@@ -26,7 +26,7 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
     private readonly Dictionary<(string Library, string Way), TestProcess> _programs = [];
     private readonly Dictionary<(string Library, string Way), string> _failures = [];
     private readonly List<TestProcess> _restarted = [];
-    private readonly Dictionary<string, StackExchangeJobRunner> _stackExchange = [];
+    private readonly Dictionary<string, StackExchangeJobQueueClient> _stackExchange = [];
     private LocalCluster _cluster = null!;
 
     /// <summary>The replies that showed a restricted ACL user being allowed to read a forbidden key. The list must stay empty.</summary>
@@ -54,8 +54,8 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
             _programs[(library.Name, "sentinel")] = library.Start("sentinel", _cluster.SentinelPorts);
         }
 
-        _stackExchange["router"] = await StackExchangeJobRunner.StartAsync("router", [_cluster.RouterPort]);
-        _stackExchange["sentinel"] = await StackExchangeJobRunner.StartAsync("sentinel", _cluster.SentinelPorts);
+        _stackExchange["router"] = await StackExchangeJobQueueClient.StartAsync("router", [_cluster.RouterPort]);
+        _stackExchange["sentinel"] = await StackExchangeJobQueueClient.StartAsync("sentinel", _cluster.SentinelPorts);
         using var end = new CancellationTokenSource();
         Task peeping = PeepAsync(end.Token);
         await AskAllAsync(0, "crash");
@@ -90,7 +90,7 @@ public sealed class LibraryFailoverFixture : IAsyncLifetime
     /// <inheritdoc/>
     public async Task DisposeAsync()
     {
-        foreach (StackExchangeJobRunner one in _stackExchange.Values)
+        foreach (StackExchangeJobQueueClient one in _stackExchange.Values)
         {
             await one.DisposeAsync();
         }

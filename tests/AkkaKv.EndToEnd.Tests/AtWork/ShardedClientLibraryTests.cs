@@ -50,7 +50,7 @@ public sealed class ShardedClientLibraryTests(ITestOutputHelper output) : IAsync
         Dictionary<string, TestProcess> programs = Present(ClientLibrary.All.Where(library => !Unfit.Contains(library.Name)))
             .ToDictionary(library => library.Name, library => library.Start(way, ports));
         _processes.AddRange(programs.Values);
-        await using StackExchangeJobRunner stackExchange = await StackExchangeJobRunner.StartAsync(way, ports);
+        await using StackExchangeJobQueueClient stackExchange = await StackExchangeJobQueueClient.StartAsync(way, ports);
         int round = 0;
         await GoThroughChangesAsync(async change =>
         {

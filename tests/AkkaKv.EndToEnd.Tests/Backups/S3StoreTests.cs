@@ -24,7 +24,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
         using S3Server server = await S3Server.StartAsync();
         using S3Store store = server.OpenStore(Url);
         using var directory = new TestDirectory();
-        await CheckContractAsync(new DirectoryStore(_loop, directory.FullName));
+        await CheckContractAsync(new DirectoryArchiveStore(_loop, directory.FullName));
         await CheckContractAsync(store);
 
         await AssertFailsAsync(server.OpenStore(Url, secretKey: "wrong-secret"), BackupFailureKind.Denied, "Check the AWS credentials");

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>What redis_exporter and RedisInsight ask a server, and the fields of INFO that they show.</summary>
-public abstract class DashboardTests(ISharedServer server)
+public abstract class DashboardTests(ISingleEndpointFixture server)
 {
     /// <summary>
     /// The INFO fields that redis_exporter turns into metrics for a server without cluster mode, modules or sentinel. Left out are those that AkkaKv cannot

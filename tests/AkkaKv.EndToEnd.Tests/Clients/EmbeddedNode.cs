@@ -3,7 +3,7 @@ using AkkaKv.Hosting;
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>One data node inside of this process, as an application's tests start it.</summary>
-public sealed class EmbeddedNode : IAsyncLifetime, ISharedServer
+public sealed class EmbeddedNode : IAsyncLifetime, ISingleEndpointFixture
 {
     private AkkaKvServer? _server;
 

@@ -8,7 +8,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// Replays the handshakes of client libraries, each as one batch on one connection. Each reply must have the form that the library expects, and an error must
 /// keep the connection open.
 /// </summary>
-public abstract class HandshakeTests(ISharedServer server)
+public abstract class HandshakeTests(ISingleEndpointFixture server)
 {
     [Theory]
     [InlineData(2, RespKind.Array)]

@@ -10,7 +10,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// Tests that three client libraries can run every JSON, Bloom filter, cuckoo filter and sketch command, in RESP2 and RESP3. A library's test fails if it
 /// leaves out any of these commands.
 /// </summary>
-public abstract class ModuleClientTests(ISharedServer server)
+public abstract class ModuleClientTests(ISingleEndpointFixture server)
 {
     private static readonly string[] Families = ["json.", "bf.", "cf.", "cms.", "topk.", "tdigest."];
 

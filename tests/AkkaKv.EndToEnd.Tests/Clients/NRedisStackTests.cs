@@ -11,7 +11,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// Tests the core Redis commands that the NRedisStack client adds, and the error that it gets for a missing module. <see cref="ModuleClientTests"/> covers the
 /// built-in modules.
 /// </summary>
-public abstract class NRedisStackTests(ISharedServer server)
+public abstract class NRedisStackTests(ISingleEndpointFixture server)
 {
     [Fact]
     public async Task Blocking_commands_work()

@@ -4,7 +4,7 @@ using AkkaKv.EndToEnd.Tests.Shards;
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>Tests the modes of the real redis-cli that analyse a whole server (such as --bigkeys and --hotkeys) or run scripts.</summary>
-public abstract class RedisCliModesTests(ISharedServer server)
+public abstract class RedisCliModesTests(ISingleEndpointFixture server)
 {
     [RequiresProgram("redis-cli")]
     public async Task Bigkeys_and_memkeys_find_the_largest_value_of_each_type()

@@ -4,9 +4,9 @@ using AkkaKv.EndToEnd.Tests.Shards;
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>The real redis-cli, in each of its modes.</summary>
-public abstract class RedisCliTests(ISharedServer server)
+public abstract class RedisCliTests(ISingleEndpointFixture server)
 {
-    private readonly ISharedServer _server = server;
+    private readonly ISingleEndpointFixture _server = server;
 
     [RequiresProgram("redis-cli")]
     public async Task Commands_as_arguments()

@@ -9,7 +9,7 @@ namespace AkkaKv.EndToEnd.Tests.Clients;
 /// Tests search through real client libraries and frameworks, used as applications use them. Each test drops its indexes afterwards and expects the same
 /// answers from every kind of server.
 /// </summary>
-public abstract class SearchClientTests(ISharedServer server)
+public abstract class SearchClientTests(ISingleEndpointFixture server)
 {
     [Theory]
     [InlineData(RedisProtocol.Resp2)]

@@ -3,7 +3,7 @@ using AkkaKv.EndToEnd.Tests.Harness;
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>A data node that several tests share, one after another. Each test either empties it or uses only its own keys.</summary>
-public sealed class SharedDataNodeFixture : IAsyncLifetime, ISharedServer
+public sealed class SharedDataNodeFixture : IAsyncLifetime, ISingleEndpointFixture
 {
     /// <summary>The name of the xunit collection that shares the data node.</summary>
     public const string Collection = "clients of a data node";

@@ -6,7 +6,7 @@ using StackExchange.Redis;
 namespace AkkaKv.EndToEnd.Tests.Clients;
 
 /// <summary>The basic features of StackExchange.Redis, against a data node and against the router of several shards.</summary>
-public abstract class StackExchangeRedisTests(ISharedServer server) : IAsyncLifetime
+public abstract class StackExchangeRedisTests(ISingleEndpointFixture server) : IAsyncLifetime
 {
     private ConnectionMultiplexer? _connection;
 

@@ -30,7 +30,7 @@ public sealed class ClusterMembershipTests : IDisposable
     public void A_node_waits_until_it_is_put_into_a_cluster()
     {
         NodeSettings settings = Load(out _)!;
-        Assert.Equal(new PendingClusterMembership(Path.Combine(_directory.FullName, "nodes.conf"), 17000), settings.AwaitedCluster);
+        Assert.Equal(new PendingManualClusterMembership(Path.Combine(_directory.FullName, "nodes.conf"), 17000), settings.AwaitedCluster);
         Assert.True(settings is { HasShards: true, Cluster.Enabled: false, Membership: null } && !settings.Get(Setting.AppendOnly));
 
         File.WriteAllText(Path.Combine(_directory.FullName, "dump.rdb"), "somebody's data");

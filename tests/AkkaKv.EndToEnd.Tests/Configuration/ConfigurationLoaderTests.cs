@@ -117,10 +117,10 @@ public sealed class ConfigurationLoaderTests : IDisposable
         string file = Write("node.conf", "akkakv.gateway.backlog = 11, akkakv.gateway.max-clients = 12");
         string[] sets = [$"akkakv.data-dir={_directory.FullName}"];
         string state = Valid(Load([file], sets: sets)).StateDirectory;
-        new RewrittenSettings(SystemDisk.Instance, state).Write(
+        new ConfigRewriteFile(SystemDisk.Instance, state).Write(
         [
-            new("akkakv.gateway.backlog", "111", RewrittenSettings.FingerprintOf("11")),
-            new("akkakv.gateway.max-clients", "112", RewrittenSettings.FingerprintOf("12")),
+            new("akkakv.gateway.backlog", "111", ConfigRewriteFile.FingerprintOf("11")),
+            new("akkakv.gateway.max-clients", "112", ConfigRewriteFile.FingerprintOf("12")),
         ]);
         Assert.Equal((111, 112), (Valid(Load([file], sets: sets)).Get(Setting.TcpBacklog), Valid(Load([file], sets: sets)).Get(Setting.MaxClients)));
 
@@ -304,7 +304,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
             }
             """);
         NodeSettings settings = Valid(Load([file]));
-        DeclaredSentinelState known = Assert.Single(settings.Sentinel.Masters).Known;
+        ConfigFileSentinelState known = Assert.Single(settings.Sentinel.Masters).Known;
         Assert.True(settings.FindsVoters);
         Assert.Equal((id, 7, 6, 7), (settings.Sentinel.Id, settings.Sentinel.CurrentEpoch, known.ConfigEpoch, known.LeaderEpoch));
         Assert.Equal([(second, new HostPort("10.0.0.22", 26379)), (third, new HostPort("::1", 26380))], known.Sentinels);

@@ -24,7 +24,7 @@ public sealed class ContainerSettingsTests : IDisposable
     public void A_zone_saved_by_an_earlier_release_applies_until_one_is_configured()
     {
         var state = Directory.CreateDirectory(Load("AKKAKV_ZONE", "").Settings!.StateDirectory).FullName;
-        new RewrittenSettings(SystemDisk.Instance, state).Write([new("akkakv.parameters.availability-zone", "north", "")]);
+        new ConfigRewriteFile(SystemDisk.Instance, state).Write([new("akkakv.parameters.availability-zone", "north", "")]);
         Assert.Equal("north", Load("AKKAKV_ZONE", "").Settings!.Zone);
         Assert.Equal("south", Load("AKKAKV_ZONE", "south").Settings!.Zone);
     }

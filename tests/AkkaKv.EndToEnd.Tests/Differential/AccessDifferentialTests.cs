@@ -20,7 +20,7 @@ public sealed class AccessDifferentialTests
         .Select(row => row.FullName)
         .ToHashSet(StringComparer.OrdinalIgnoreCase);
 
-    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+    public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]

@@ -17,7 +17,7 @@ public sealed partial class BlockingDifferentialTests
     private const int Clients = 6;
     private const string EndMarker = "~end of run~";
 
-    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+    public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]

@@ -12,7 +12,7 @@ public sealed partial class ClockIdDifferentialTests
 {
     private const int CommandsPerSeed = 1000;
 
-    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+    public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]

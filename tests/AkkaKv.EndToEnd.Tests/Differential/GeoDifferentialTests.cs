@@ -7,10 +7,10 @@ public sealed class GeoDifferentialTests
 {
     private const int CommandsPerSeed = 2500;
 
-    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+    public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_scores_are_those_of_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, GeoCommandGenerators.All, ["GET"], ["ZRANGE", "0", "-1", "WITHSCORES"]);
+        DifferentialTestHelpers.Run(seed, respVersion, CommandsPerSeed, GeoCommandGenerators.All, ["GET"], ["ZRANGE", "0", "-1", "WITHSCORES"]);
 }

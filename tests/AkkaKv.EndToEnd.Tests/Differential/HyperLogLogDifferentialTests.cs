@@ -7,10 +7,10 @@ public sealed class HyperLogLogDifferentialTests
 {
     private const int CommandsPerSeed = 2500;
 
-    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+    public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_bytes_are_those_of_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, HyperLogLogCommandGenerators.All, ["GET"]);
+        DifferentialTestHelpers.Run(seed, respVersion, CommandsPerSeed, HyperLogLogCommandGenerators.All, ["GET"]);
 }

@@ -7,10 +7,10 @@ public sealed class ListDifferentialTests
 {
     private const int CommandsPerSeed = 2500;
 
-    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+    public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_elements_are_those_of_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, ListCommandGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["LLEN"]);
+        DifferentialTestHelpers.Run(seed, respVersion, CommandsPerSeed, ListCommandGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["LLEN"]);
 }

@@ -11,7 +11,7 @@ public sealed class OddArgumentDifferentialTests
     [InlineData(1, 2)]
     [InlineData(2, 3)]
     public void Odd_arguments_are_answered_as_by_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(
+        DifferentialTestHelpers.Run(
             seed, respVersion, CommandsPerSeed, MalformedCommandGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["ZRANGE", "0", "-1", "WITHSCORES"],
             ["XRANGE", "-", "+"]);
 }

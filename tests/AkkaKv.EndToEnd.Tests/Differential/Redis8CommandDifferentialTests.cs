@@ -15,7 +15,7 @@ public sealed class Redis8CommandDifferentialTests
     /// </summary>
     private static readonly string[] Others = ["SCAN", "OBJECT", "MULTI", "EXEC", "DISCARD"];
 
-    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+    public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 
     [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [MemberData(nameof(Seeds))]
@@ -72,7 +72,7 @@ public sealed class Redis8CommandDifferentialTests
         using ReferenceRedisServer redis = new(peer);
         using Redis8CommandDifferentialRunner run = new(redis, respVersion, letters);
         string? Difference(IEnumerable<CommandOrTransaction> steps) => run.Difference([.. steps.SelectMany(step => step.Requests)]);
-        for (int round = 0; round < DifferentialTest.RoundsOr(RoundsDefault); round++)
+        for (int round = 0; round < DifferentialTestHelpers.RoundsOr(RoundsDefault); round++)
         {
             List<CommandOrTransaction> steps =
                 [.. Draw(peer, (seed * 1000) + round, commands).Where(IsComparable).Select(request => new CommandOrTransaction([request]))];

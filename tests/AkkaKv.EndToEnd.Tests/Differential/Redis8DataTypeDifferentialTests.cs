@@ -30,7 +30,7 @@ public sealed class Redis8DataTypeDifferentialTests
     private static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] ValkeyOptions = [.. GeoCommandGenerators.Valkey, .. SortedSetCommandGenerators.Valkey,
         .. BitmapCommandGenerators.Valkey];
 
-    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+    public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 
     public static TheoryData<string, int, int> GroupsAndSeeds
     {
@@ -52,12 +52,12 @@ public sealed class Redis8DataTypeDifferentialTests
     [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [MemberData(nameof(GroupsAndSeeds))]
     public void Replies_and_data_are_those_of_redis_8(string group, int seed, int respVersion) =>
-        DifferentialTest.Run(ReferenceServer.Redis88, seed, respVersion, CommandsPerSeed, Commands[group], Readers);
+        DifferentialTestHelpers.Run(ReferenceServer.Redis88, seed, respVersion, CommandsPerSeed, Commands[group], Readers);
 
     [RequiresProgramTheory(ReferenceServer.ValkeyServer)]
     [MemberData(nameof(Seeds))]
     public void Valkey_only_options_work_as_in_valkey(int seed, int respVersion) =>
-        DifferentialTest.Run(
+        DifferentialTestHelpers.Run(
             ReferenceServer.Valkey, seed, respVersion, CommandsPerSeed,
             [.. ValkeyOptions, pool => [pool.Word("SET"), pool.Key(), pool.Value()], pool => [pool.Word("DEL"), pool.Key()]], Readers);
 
@@ -93,7 +93,7 @@ public sealed class Redis8DataTypeDifferentialTests
         Random random = new(1);
         string[] numbers =
         [
-            .. Enumerable.Range(0, 1000 * DifferentialTest.RoundsOr(5))
+            .. Enumerable.Range(0, 1000 * DifferentialTestHelpers.RoundsOr(5))
                 .Select(i => (i % 4) switch
                 {
                     0 => BitConverter.Int64BitsToDouble(random.NextInt64()),

@@ -24,7 +24,7 @@ public sealed class Redis8StreamDifferentialTests
     /// </summary>
     private static readonly string[] NotCopied = ["radix-tree-keys", "radix-tree-nodes", "active-time", "iids-added", "iids-duplicates"];
 
-    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+    public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 
     [RequiresProgramTheory(ReferenceServer.Redis88Server)]
     [MemberData(nameof(Seeds))]
@@ -36,7 +36,7 @@ public sealed class Redis8StreamDifferentialTests
         using RawConnection theirs = redis.Connect(), theirReplica = redisReplica.Connect(), control = redis.Connect();
         theirs.Ask("HELLO", $"{respVersion}");
         theirReplica.Ask("HELLO", $"{respVersion}");
-        for (int round = 0; round < DifferentialTest.RoundsOr(2); round++)
+        for (int round = 0; round < DifferentialTestHelpers.RoundsOr(2); round++)
         {
             using TestNode ours = Node(respVersion), replicaOfOurs = Node(respVersion), replicaOfTheirs = Node(respVersion), restored = Node(respVersion);
             theirs.Ask("FLUSHALL");

@@ -57,13 +57,13 @@ public sealed class ScriptDifferentialTests
     [InlineData(2, 3)]
     [InlineData(3, 2)]
     public void Random_scripts_do_what_they_do_in_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(
+        DifferentialTestHelpers.Run(
             seed, respVersion, RandomScriptsPerSeed, ScriptCommandGenerators.All, ["GET"], ["LRANGE", "0", "-1"], ["HGETALL"],
             ["ZRANGE", "0", "-1", "WITHSCORES"]);
 
     [RequiresProgram(ReferenceServer.Redis88Server)]
     public void Random_scripts_and_transactions_do_what_they_do_in_redis_8() =>
-        DifferentialTest.Run(
+        DifferentialTestHelpers.Run(
             ReferenceServer.Redis88, seed: 4, respVersion: 3, RandomScriptsPerSeed / 4, ScriptCommandGenerators.All, ["GET"],
             ["LRANGE", "0", "-1"], ["HGETALL"]);
 
@@ -145,7 +145,7 @@ public sealed class ScriptDifferentialTests
     ];
 
     /// <summary>The payload that AkkaKv's FUNCTION DUMP returns for two Lua libraries, one of which is long enough to be compressed.</summary>
-    private static string Payload => Encoding.Latin1.GetString(FunctionPayload.Create([
+    private static string Payload => Encoding.Latin1.GetString(FunctionDumpPayload.Create([
         Encoding.Latin1.GetBytes(Sample),
         "#!lua name=tiny\nredis.register_function('tiny', function() end)"u8.ToArray(),
     ]).Span);

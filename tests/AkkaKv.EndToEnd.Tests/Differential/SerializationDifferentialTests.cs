@@ -10,7 +10,7 @@ public sealed class SerializationDifferentialTests
     private const int CommandsPerSeed = 800;
     private const int ValuesPerSeed = 60;
 
-    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+    public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
@@ -23,7 +23,7 @@ public sealed class SerializationDifferentialTests
             payloads = [.. RandomValues(new Random(seed), 12).SelectMany(value => Dump(connection, value))];
         }
 
-        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, DumpRestoreCommandGenerators.All(payloads), ["TYPE"]);
+        DifferentialTestHelpers.Run(seed, respVersion, CommandsPerSeed, DumpRestoreCommandGenerators.All(payloads), ["TYPE"]);
     }
 
     [RequiresProgramTheory("redis-server")]

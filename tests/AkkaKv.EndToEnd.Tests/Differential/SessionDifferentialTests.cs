@@ -77,8 +77,8 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
     private void Compare(int port, SessionComparisonOptions options)
     {
         using ReferenceRedisServer redis = new();
-        (int first, int count) = (DifferentialTest.Setting("DIFFERENTIAL_FIRST_SESSION", 1),
-            DifferentialTest.Setting("DIFFERENTIAL_SESSIONS", SessionsDefault));
+        (int first, int count) = (DifferentialTestHelpers.Setting("DIFFERENTIAL_FIRST_SESSION", 1),
+            DifferentialTestHelpers.Setting("DIFFERENTIAL_SESSIONS", SessionsDefault));
         Dictionary<string, string> failures = [];
         (int sessions, int requests) = (0, 0);
         for (int seed = first; seed < first + count && failures.Count < FailuresShownMax; seed++)

@@ -7,10 +7,10 @@ public sealed class SortDifferentialTests
 {
     private const int CommandsPerSeed = 2000;
 
-    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+    public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_stored_lists_are_those_of_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(seed, respVersion, CommandsPerSeed, SortCommandGenerators.All, ["GET"], ["LRANGE", "0", "-1"]);
+        DifferentialTestHelpers.Run(seed, respVersion, CommandsPerSeed, SortCommandGenerators.All, ["GET"], ["LRANGE", "0", "-1"]);
 }

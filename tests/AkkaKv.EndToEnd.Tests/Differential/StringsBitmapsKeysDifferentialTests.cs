@@ -7,11 +7,11 @@ public sealed class StringsBitmapsKeysDifferentialTests
 {
     private const int CommandsPerSeed = 2500;
 
-    public static TheoryData<int, int> Seeds => DifferentialTest.Seeds;
+    public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 
     [RequiresProgramTheory("redis-server")]
     [MemberData(nameof(Seeds))]
     public void Replies_propagation_and_data_are_those_of_redis_server(int seed, int respVersion) =>
-        DifferentialTest.Run(
+        DifferentialTestHelpers.Run(
             seed, respVersion, CommandsPerSeed, [.. StringCommandGenerators.All, .. BitmapCommandGenerators.All, .. KeyCommandGenerators.All], ["GET"]);
 }

@@ -37,7 +37,7 @@ public sealed class SentinelOutlookTests
         var outlook = await Eventually.ResultAsync("an answer by Hyperion", async () => await AskAsync(SentinelOutlook.Version) as SentinelOutlook);
 
         Assert.Contains(outlook.Masters, master => master is { Name: "other", Nodes: [{ IsMaster: true }] });
-        Assert.Contains("\"other\"", Assert.IsType<SentinelView>(await AskAsync(0)).Json, StringComparison.Ordinal);
-        Assert.IsType<SentinelView>(await AskAsync(SentinelOutlook.Version + 1));
+        Assert.Contains("\"other\"", Assert.IsType<SentinelViewResponse>(await AskAsync(0)).Json, StringComparison.Ordinal);
+        Assert.IsType<SentinelViewResponse>(await AskAsync(SentinelOutlook.Version + 1));
     }
 }

@@ -76,8 +76,8 @@ public sealed class StatusCommandTests
             string.Join('\n', shards.Select(shard => $"mend {shard.Name}")));
         var status = new ClusterStatus(HealthLevel.Down, "It is down.", "", "", 0, [problem], shards[0], [], shards, [], [], [], [], [], null);
 
-        var lines = new StatusText(status, showsAll: false, width: 120).Write().Split('\n');
-        var all = new StatusText(status, showsAll: true, width: 120).Write();
+        var lines = new ClusterStatusFormatter(status, showsAll: false, width: 120).Write().Split('\n');
+        var all = new ClusterStatusFormatter(status, showsAll: true, width: 120).Write();
 
         Assert.InRange(lines.Length, 20, 40);
         Assert.All(lines, line => Assert.InRange(line.Length, 0, 120));

@@ -17,7 +17,7 @@ public sealed class RedisDataExchangeTests
     /// <summary>
     /// The seed for the random data. Some seeds other than the default trigger the Redis and Valkey bugs that docs/redis-8.md lists under "As their replica".
     /// </summary>
-    private static int Seed => DifferentialTest.Setting("PEER_DATA_SEED", 1);
+    private static int Seed => DifferentialTestHelpers.Setting("PEER_DATA_SEED", 1);
 
     [RequiresProgramTheory(ReferenceServer.Redis88Server, ReferenceServer.ValkeyServer)]
     [InlineData(ReferenceServer.Redis88Server)]
@@ -52,7 +52,7 @@ public sealed class RedisDataExchangeTests
         using var theirs = new TestDirectory();
         using var peer = new ReferenceRedisServer(
             ReferenceServer.Of(server), "--dir", theirs.FullName, "--appendonly", "yes", "--aof-use-rdb-preamble", preamble);
-        var load = new RandomLoad(peer.Peer, Seed);
+        var load = new RandomCommandWorkload(peer.Peer, Seed);
         await load.RoundAsync(peer.Port);
         await RewriteAsync(peer.Port);
         await load.RoundAsync(peer.Port);
@@ -83,7 +83,7 @@ public sealed class RedisDataExchangeTests
     {
         var peer = ReferenceServer.Of(server);
         await using var ours = await InProcessNode.StartAsync(AppendOnly);
-        var load = new RandomLoad(peer, Seed);
+        var load = new RandomCommandWorkload(peer, Seed);
         await load.RoundAsync(ours.Port);
 
         // Valkey can load AkkaKv's incremental AOF files, but not a base file with expiring hash fields.
@@ -99,7 +99,7 @@ public sealed class RedisDataExchangeTests
 
         var folder = Path.Combine(ours.Folder, $"127.0.0.1-{ours.Port}");
         var rdb = Path.Combine(folder, "dump.rdb");
-        var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, ServerDataSetReader.Databases);
+        var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemBackgroundWorkRunner.Instance, ServerDataSetReader.Databases);
         await AssertLoadsAsync("yes", target => CopyAof(folder, target));
         await AssertLoadsAsync("yes", target => Assert.Null(conversion.Convert(rdb, Path.Combine(target, AofDirectory), dialect, "appendonly.aof")));
         await AssertLoadsAsync("no", target => Assert.Null(conversion.Convert(rdb, Path.Combine(target, "dump.rdb"), dialect, appendFileName: null)));
@@ -121,7 +121,7 @@ public sealed class RedisDataExchangeTests
     /// <summary>Sends one round of random writes before the replica attaches, one while it attaches, and one afterwards.</summary>
     private static async Task ReplicateUnderLoadAsync(ReferenceServer peer, int master, int replica)
     {
-        var load = new RandomLoad(peer, Seed);
+        var load = new RandomCommandWorkload(peer, Seed);
         await load.RoundAsync(master);
         await Task.WhenAll(RespConnection.OnceAsync(replica, "REPLICAOF", "127.0.0.1", $"{master}"), load.RoundAsync(master));
         await Eventually.TrueAsync("the link", async () => await RespConnection.InfoAsync(replica, "replication", "master_link_status") == "up");

@@ -115,7 +115,7 @@ public sealed class ReplicaFormatCompatibilityTests
         Assert.Equal(1, (await RespConnection.OnceAsync(redis.Port, "VCARD", "v")).Integer);
 
         string? Convert(ReceiverFormatSupport dialect) =>
-            new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, databaseCount: 16).Convert(
+            new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemBackgroundWorkRunner.Instance, databaseCount: 16).Convert(
             Path.Combine(master.Folder, $"127.0.0.1-{master.Port}", "dump.rdb"), Path.Combine(master.Folder, "converted.rdb"), dialect, appendFileName: null);
     }
 

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.EndToEnd.Tests.Shards;
 
 /// <summary>A cluster of three masters with one replica each, which the client tests share one after another.</summary>
-public sealed class ShardedClusterFixture : IAsyncLifetime, ISharedServer
+public sealed class ShardedClusterFixture : IAsyncLifetime, ISingleEndpointFixture
 {
     /// <summary>The name of the xunit collection that shares the sharded cluster.</summary>
     public const string Collection = "clients of shards";
@@ -18,7 +18,7 @@ public sealed class ShardedClusterFixture : IAsyncLifetime, ISharedServer
     public LocalCluster Cluster => _cluster ?? throw new InvalidOperationException("not started");
 
     /// <inheritdoc/>
-    int ISharedServer.Port => Cluster.RouterPort;
+    int ISingleEndpointFixture.Port => Cluster.RouterPort;
 
     /// <summary>The first data node of each shard.</summary>
     public IEnumerable<int> SeedPorts => Enumerable.Range(0, Count).Select(shard => Cluster.BasePort + 1 + (shard * LocalCluster.ShardOffset));

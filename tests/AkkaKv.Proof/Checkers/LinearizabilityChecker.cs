@@ -36,7 +36,7 @@ public static class LinearizabilityChecker
             if (stretch.Any(operation => operation.Outcome == OperationOutcome.Acknowledged))
             {
                 stretches++;
-                switch (LinearizationSearch.Search(stretch, i == 0 ? RegisterState.Absent : RegisterState.Unseen, stepsMax))
+                switch (LinearizationSearch.Search(stretch, i == 0 ? RegisterModelKeyState.Absent : RegisterModelKeyState.Unseen, stepsMax))
                 {
                     case LinearizationSearchOutcome.Impossible:
                         violations.Add(new ConsistencyViolation("linearizability", key,

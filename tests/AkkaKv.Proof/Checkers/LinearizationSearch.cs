@@ -27,7 +27,7 @@ public sealed class LinearizationSearch
     private readonly RecordedClientOperation[] _operations;
     private readonly UInt128[] _marks;
     private readonly bool[] _isDone;
-    private readonly HashSet<(UInt128 Done, RegisterState State)> _visited = [];
+    private readonly HashSet<(UInt128 Done, RegisterModelKeyState State)> _visited = [];
     private int _mandatoryLeft;
     private int _first;
 
@@ -49,10 +49,10 @@ public sealed class LinearizationSearch
     /// <param name="operations">Acknowledged operations and those of unknown outcome.</param>
     /// <param name="initial">The key's state before the first operation.</param>
     /// <param name="stepsMax">How many operations are tried before the search is given up.</param>
-    public static LinearizationSearchOutcome Search(IEnumerable<RecordedClientOperation> operations, RegisterState initial, int stepsMax) =>
+    public static LinearizationSearchOutcome Search(IEnumerable<RecordedClientOperation> operations, RegisterModelKeyState initial, int stepsMax) =>
         new LinearizationSearch(operations).Run(initial, stepsMax);
 
-    private LinearizationSearchOutcome Run(RegisterState state, int stepsMax)
+    private LinearizationSearchOutcome Run(RegisterModelKeyState state, int stepsMax)
     {
         if (_mandatoryLeft == 0)
         {
@@ -149,11 +149,11 @@ public sealed class LinearizationSearch
     /// <summary>
     /// One level of the depth-first search for a linearization: the operation that was just placed, and the operations that may be placed next.
     /// </summary>
-    private sealed class LinearizationSearchNode(List<int> candidates, RegisterState state, int chosen)
+    private sealed class LinearizationSearchNode(List<int> candidates, RegisterModelKeyState state, int chosen)
     {
         public List<int> Candidates { get; } = candidates;
 
-        public RegisterState State { get; } = state;
+        public RegisterModelKeyState State { get; } = state;
 
         public int Chosen { get; } = chosen;
 

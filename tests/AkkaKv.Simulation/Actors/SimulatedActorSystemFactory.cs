@@ -15,7 +15,8 @@ namespace AkkaKv.Simulation.Actors;
 /// <param name="threads">Runs the actor systems' mailboxes and timers.</param>
 /// <param name="uid">Generates the uid of each cluster actor system.</param>
 /// <param name="log">Receives the actor systems' log events.</param>
-internal sealed class SimulatedActorSystemFactory(SimulatedCluster cluster, ActorThreads threads, Func<long> uid, Action<LogEvent> log) : IActorSystemFactory
+internal sealed class SimulatedActorSystemFactory(SimulatedCluster cluster, SimulatedActorThreads threads, Func<long> uid, Action<LogEvent> log)
+    : IActorSystemFactory
 {
     private const long TerminationLookUs = 1_000;
 

@@ -21,11 +21,11 @@ public sealed class SimulatedDispatcherConfigurator : MessageDispatcherConfigura
     {
         private const int MessagesPerRun = 4;
 
-        private readonly ActorThreads _threads;
+        private readonly SimulatedActorThreads _threads;
         private readonly bool _isInline;
         private readonly bool _isKeyspace;
 
-        public SimulatedDispatcher(MessageDispatcherConfigurator configurator, ActorThreads threads, bool isInline, bool isKeyspace)
+        public SimulatedDispatcher(MessageDispatcherConfigurator configurator, SimulatedActorThreads threads, bool isInline, bool isKeyspace)
             : base(configurator)
         {
             (_threads, _isInline, _isKeyspace) = (threads, isInline, isKeyspace);

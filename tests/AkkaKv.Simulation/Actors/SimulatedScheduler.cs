@@ -13,7 +13,7 @@ public sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : Sch
     /// the thread that creates the actor system.
     /// </summary>
     [ThreadStatic]
-    private static ActorThreads? _ofNewSystem;
+    private static SimulatedActorThreads? _ofNewSystem;
 
     private bool _isStopped;
 
@@ -21,14 +21,14 @@ public sealed class SimulatedScheduler(Config config, ILoggingAdapter log) : Sch
 
     public override TimeSpan HighResMonotonicClock => MonotonicClock;
 
-    internal ActorThreads Threads { get; } = _ofNewSystem ?? throw new InvalidOperationException("The actor system was not created by CreateSystem.");
+    internal SimulatedActorThreads Threads { get; } = _ofNewSystem ?? throw new InvalidOperationException("The actor system was not created by CreateSystem.");
 
     protected override DateTimeOffset TimeNow => Threads.Clock.UtcNow;
 
     /// <summary>Stops the timers. The scheduler is not <see cref="IDisposable"/>, because Akka would dispose it on a thread of the pool.</summary>
     internal void Stop() => _isStopped = true;
 
-    internal static ExtendedActorSystem CreateSystem(string name, Config config, ActorThreads threads)
+    internal static ExtendedActorSystem CreateSystem(string name, Config config, SimulatedActorThreads threads)
     {
         _ofNewSystem = threads;
         try

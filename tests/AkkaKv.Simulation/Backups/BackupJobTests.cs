@@ -19,7 +19,7 @@ public sealed class BackupJobTests(ITestOutputHelper output) : BackupTestBase(ou
     {
         Start(SingleServer);
 
-        var report = Run((loop, stop) => BackupJob.CreateAsync(loop, AccessTo(World), new DirectoryStore(loop, ArchivePath), new(), _progress, stop));
+        var report = Run((loop, stop) => BackupJob.CreateAsync(loop, AccessTo(World), new DirectoryArchiveStore(loop, ArchivePath), new(), _progress, stop));
 
         Assert.Equal((ReadLastPointMs(), 1, 1, true), (report.TimeMs, report.Shards, report.Users, report.IsOrdered));
     }
@@ -68,7 +68,7 @@ public sealed class BackupJobTests(ITestOutputHelper output) : BackupTestBase(ou
     }
 
     private SimulatedBackupToolProcess<bool> Follow(ArchiveOptions options) =>
-        Tool.Start((loop, stop) => BackupJob.FollowAsync(loop, AccessTo(World), new DirectoryStore(loop, ArchivePath), new(), options, _progress, stop));
+        Tool.Start((loop, stop) => BackupJob.FollowAsync(loop, AccessTo(World), new DirectoryArchiveStore(loop, ArchivePath), new(), options, _progress, stop));
 
     private void AwaitStoredPoint()
     {
@@ -78,7 +78,7 @@ public sealed class BackupJobTests(ITestOutputHelper output) : BackupTestBase(ou
 
     private long ReadLastPointMs() => Run(async (loop, stop) =>
     {
-        var reader = await ArchiveReader.OpenAsync(loop, new DirectoryStore(loop, ArchivePath), stop);
+        var reader = await ArchiveReader.OpenAsync(loop, new DirectoryArchiveStore(loop, ArchivePath), stop);
         return (await reader.FindPointsAsync(Tool.UnixMs, stop)).Before!.TimeMs;
     });
 }

@@ -9,7 +9,7 @@ internal sealed class ContractCheckingArchiveWriter : IArchiveWriter
 {
     public JobEventLoop? Loop { get; set; }
 
-    public List<RecordedChain> Chains { get; } = [];
+    public List<RecordedBackupChain> Chains { get; } = [];
 
     public List<RestorePoint> Points { get; } = [];
 
@@ -22,11 +22,12 @@ internal sealed class ContractCheckingArchiveWriter : IArchiveWriter
 
     public IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset)
     {
-        Chains.Add(new RecordedChain(this, new BackupChain($"{Chains.Count}", shard, offset, 0, new StreamPosition(replicationId, offset, 0), null, [])));
+        Chains.Add(new RecordedBackupChain(
+            this, new BackupChain($"{Chains.Count}", shard, offset, 0, new ReplicationStreamPosition(replicationId, offset, 0), null, [])));
         return Chains[^1];
     }
 
-    public void AppendLog(string chainId, ReadOnlySpan<byte> commands, StreamPosition end, IReadOnlyList<FlushOrSwapEvent> events)
+    public void AppendLog(string chainId, ReadOnlySpan<byte> commands, ReplicationStreamPosition end, IReadOnlyList<FlushOrSwapEvent> events)
     {
         var chain = FindOpen(chainId);
         Assert.False(IsFull);
@@ -68,9 +69,9 @@ internal sealed class ContractCheckingArchiveWriter : IArchiveWriter
 
     public bool HasLogged(string text) => Chains.Exists(chain => chain.Log.ToString().Contains(text, StringComparison.Ordinal));
 
-    private RecordedChain FindOpen(string chainId) => Chains.Single(chain => chain.ChainId == chainId && chain.IsOpen);
+    private RecordedBackupChain FindOpen(string chainId) => Chains.Single(chain => chain.ChainId == chainId && chain.IsOpen);
 
-    public sealed class RecordedChain(ContractCheckingArchiveWriter archive, BackupChain facts) : IBaseSnapshotWriter
+    public sealed class RecordedBackupChain(ContractCheckingArchiveWriter archive, BackupChain facts) : IBaseSnapshotWriter
     {
         public BackupChain Facts { get; set; } = facts;
 

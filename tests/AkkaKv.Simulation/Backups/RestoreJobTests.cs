@@ -24,7 +24,8 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(o
         var progress = new JobProgress();
         var follower = Tool.Start((loop, stop) =>
             BackupJob.FollowAsync(
-                loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new ArchiveOptions { IsContinuous = true }, progress, stop));
+                loop, AccessTo(World), new DirectoryArchiveStore(loop, Archive), new RecorderOptions(), new ArchiveOptions { IsContinuous = true },
+                progress, stop));
         Await("the first point", () => progress.CompleteUntilMs is not null);
         Do(World, "FLUSHDB", "SADD a 1", "SADD b 2", "SUNIONSTORE tmp a b", "RENAME tmp user:1", "MSET user:2 old other old");
         var expected = DataOf(World);
@@ -34,7 +35,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(o
         Stop(follower);
         var atMs = Run(async (loop, stop) =>
         {
-            var reader = await ArchiveReader.OpenAsync(loop, new DirectoryStore(loop, Archive), stop);
+            var reader = await ArchiveReader.OpenAsync(loop, new DirectoryArchiveStore(loop, Archive), stop);
             var newest = (await reader.FindPointsAsync(long.MaxValue, stop)).Before!;
             return (await reader.FindChainAsync(newest.Shards[0].ChainId, stop)).Events[^1].TimeMs;
         });
@@ -103,7 +104,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(o
         Call(Node(1), ["MSET", .. Enumerable.Range(0, 40_000).Select(number => $"{number}")]);
         var (followed, restored) = (new JobProgress(), new JobProgress());
         Tool.Start((loop, stop) => BackupJob.FollowAsync(
-            loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new ArchiveOptions(), followed, stop));
+            loop, AccessTo(World), new DirectoryArchiveStore(loop, Archive), new RecorderOptions(), new ArchiveOptions(), followed, stop));
         AwaitPoint();
         var interrupted = StartRestore(World, new() { Replaces = true }, restored);
         while (restored.Phase != "restoring" && !interrupted.HasEnded)
@@ -225,10 +226,11 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(o
         Assert.All(lines, line => Assert.False(Call(EntryOf(cluster), line.Split(' ')).IsError));
 
     private void Create() =>
-        Run((loop, stop) => BackupJob.CreateAsync(loop, AccessTo(World), new DirectoryStore(loop, Archive), new RecorderOptions(), new JobProgress(), stop));
+        Run((loop, stop) => BackupJob.CreateAsync(
+            loop, AccessTo(World), new DirectoryArchiveStore(loop, Archive), new RecorderOptions(), new JobProgress(), stop));
 
     private SimulatedBackupToolProcess<RestoreReport> StartRestore(ClusterSimulation target, RestoreOptions options, JobProgress progress) =>
-        Tool.Start((loop, stop) => RestoreJob.FromArchiveAsync(loop, new DirectoryStore(loop, Archive), AccessTo(target), options, progress, stop));
+        Tool.Start((loop, stop) => RestoreJob.FromArchiveAsync(loop, new DirectoryArchiveStore(loop, Archive), AccessTo(target), options, progress, stop));
 
     private RestoreReport Restore(ClusterSimulation target, RestoreOptions options) => AwaitEnd(StartRestore(target, options, new JobProgress()));
 

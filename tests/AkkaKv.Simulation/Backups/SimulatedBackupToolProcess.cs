@@ -19,16 +19,16 @@ internal abstract class SimulatedBackupToolProcess : ILog
     {
         (_host, _name, Address, Life) = (host, name, address, new ProcessLifetime(host.World.Queue));
         var clock = new SimulatedClock(Life, host.Hardware);
-        var workers = new SimulatedWorkers(Life, host.Hardware, clock, host.Random.Fork());
+        var workers = new SimulatedBackgroundWorkRunner(Life, host.Hardware, clock, host.Random.Fork());
         _network = new BackupToolNetwork(host.World, address, Life, workers);
         var machine = new MachineServices
         {
             Clock = clock,
             Disk = host.Disk.Mount(),
             Network = _network,
-            Process = new SimulatedProcessFacts(Kill),
+            Process = new ConstantProcessInfo(Kill),
             Random = new SeededRandomSource(host.Random.Fork()),
-            Workers = new ThreadCheckingWorkers(workers, host.World),
+            Workers = new ThreadCheckingWorkRunner(workers, host.World),
         };
         Loop = new JobEventLoop(machine, this);
         host.World.Trace.Note(name, "starts");

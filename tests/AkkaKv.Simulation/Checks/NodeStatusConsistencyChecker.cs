@@ -62,7 +62,7 @@ internal sealed class NodeStatusConsistencyChecker(ClusterSimulation world, Simu
             Expect(info, field, nodes.Where(listed => listed.Flags.Contains(flag)).Sum(listed => listed.Slots.Sum(range => range.Count)), "CLUSTER NODES");
         }
 
-        Expect(info, "total_system_memory", SimulatedProcessFacts.MachineMemoryBytes, "its machine");
+        Expect(info, "total_system_memory", ConstantProcessInfo.MachineMemoryBytes, "its machine");
         foreach (var listed in shards.Items.SelectMany(shard => SlotMoveMonitor.Field(shard, "nodes").Items))
         {
             CheckOffset(info, SlotMoveMonitor.Field(listed, "ip").Text, SlotMoveMonitor.Field(listed, "replication-offset").Integer);

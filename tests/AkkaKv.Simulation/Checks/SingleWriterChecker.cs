@@ -43,7 +43,7 @@ internal sealed class SingleWriterChecker
 
     private void OnInfo(SimulatedHost host, DataNodeInfoReply info)
     {
-        if (!info.IsMaster || info["write_lease"] != "held" || !SentinelChecker.RemembersThePast(_world))
+        if (!info.IsMaster || info["write_lease"] != "held" || !SentinelProtocolChecker.RemembersThePast(_world))
         {
             return;
         }

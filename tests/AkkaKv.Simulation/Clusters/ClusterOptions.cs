@@ -99,7 +99,7 @@ internal sealed record ClusterOptions
     /// <summary>Whether the links between masters and replicas have their own bandwidth limit.</summary>
     public bool HasCongestedReplication { get; init; }
 
-    /// <inheritdoc cref="Failures.BulkPublisher"/>
+    /// <inheritdoc cref="Failures.LargeMessagePublisher"/>
     public bool HasBulkPublisher { get; init; }
 
     /// <inheritdoc cref="Moves.LargeValueWriterClient"/>
@@ -127,7 +127,7 @@ internal sealed record ClusterOptions
         Eviction.ToString(),
         .. EvictsByModification ? (string[])["lrm"] : [],
         HasPassword ? "password" : "no-password",
-        .. HasRestore && Operators.BackupRestore.Fits(this) ? (string[])["restore"] : [],
+        .. HasRestore && Operators.BackupAndRestoreProcedure.Fits(this) ? (string[])["restore"] : [],
         .. HasExporter ? (string[])["exporter"] : [],
         .. HasCarelessRollback ? (string[])["careless-rollback"] : [],
         .. DataTuning.Contains($"{ReplyTimeoutPath}=1s") ? (string[])["short-reply-timeout"] : [],

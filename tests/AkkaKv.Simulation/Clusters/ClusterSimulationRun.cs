@@ -38,11 +38,11 @@ internal sealed class ClusterSimulationRun
         _lasting = PermanentFaultCheck.Draw(world.Options, _calmScene.Random);
         _harmless = NeedlessFailoverCheck.Draw(world.Options, _calmScene.Random);
         _tool = BackupToolRun.Draw(seed, world, _faults.Budget);
-        SentinelChecker.Watch(world);
-        FormerMasterChecker.Watch(world);
+        SentinelProtocolChecker.Watch(world);
+        OverlappingLeaseChecker.Watch(world);
         NodeShutdownChecker.Watch(world);
         SentinelFileChecker.Watch(world);
-        MemberStateChecker.Watch(world, _faults.Budget);
+        QuorumMemberStateChecker.Watch(world, _faults.Budget);
         SingleWriterChecker.Watch(world);
         PublishBacklogChecker.Watch(world);
         MoveMemoryChecker.Watch(world);
@@ -108,7 +108,7 @@ internal sealed class ClusterSimulationRun
         _world.Start();
         Expect(_convergence.Await(StartMaxMs), "start");
         _world.Workload.Start();
-        BackupRestore.WatchStaleRecords(_world);
+        BackupAndRestoreProcedure.WatchStaleRecords(_world);
         HandoverChecker.Watch(_world);
         MovedKeyMetadataChecker.Start(_world);
         NewShardAclChecker.Start(_world);
@@ -172,7 +172,7 @@ internal sealed class ClusterSimulationRun
 
     private void PlayRound(bool restores)
     {
-        var backup = restores && BackupRestore.Fits(_world.Options) ? BackupRestore.TakeBackup(_world) : null;
+        var backup = restores && BackupAndRestoreProcedure.Fits(_world.Options) ? BackupAndRestoreProcedure.TakeBackup(_world) : null;
         new ZoneSpreadCheck(_world).Disturb();
         _faults.Begin();
         _tool?.BeginFaults();

@@ -20,9 +20,9 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
     private readonly ClusterSimulation _world;
     private readonly SimulatedHost _host;
     private readonly MachineServices _machine;
-    private readonly SimulatedWorkers _workers;
+    private readonly SimulatedBackgroundWorkRunner _workers;
     private readonly ProcessNetwork _network;
-    private readonly ActorThreads _threads;
+    private readonly SimulatedActorThreads _threads;
     private readonly SimulatedActorSystemFactory _systems;
 
     public SimulatedNodeProcess(ClusterSimulation world, SimulatedHost host)
@@ -31,9 +31,9 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
         var random = world.Random.Fork();
         Life = new ProcessLifetime(world.Queue);
         var clock = new SimulatedClock(Life, host.Hardware);
-        _workers = new SimulatedWorkers(Life, host.Hardware, clock, random.Fork());
+        _workers = new SimulatedBackgroundWorkRunner(Life, host.Hardware, clock, random.Fork());
         _network = new ProcessNetwork(world.Fabric, host.Address, Life, _workers);
-        _threads = new ActorThreads(Life, clock, random.Fork());
+        _threads = new SimulatedActorThreads(Life, clock, random.Fork());
         _systems = new SimulatedActorSystemFactory(world.Membership, _threads, () => random.Between(1, int.MaxValue), OnActorLog);
         _machine = new MachineServices
         {
@@ -41,7 +41,7 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
             Clock = clock,
             Disk = host.Disk.Mount(),
             Network = _network,
-            Process = new SimulatedProcessFacts(Kill),
+            Process = new ConstantProcessInfo(Kill),
             Random = new SeededRandomSource(random.Fork()),
             Workers = _workers,
         };
@@ -57,7 +57,7 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
     /// <summary>Whether the process has loaded its data and opened its ports.</summary>
     public bool IsServing { get; private set; }
 
-    public ActorThreads Threads => _threads;
+    public SimulatedActorThreads Threads => _threads;
 
     /// <summary>Whether the process has received SIGTERM.</summary>
     public bool WasSignalled { get; private set; }
@@ -186,7 +186,7 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
         }
 
         _world.OnLog(_host, text);
-        if (defect is not (null or InjectedDefect))
+        if (defect is not (null or InjectedDefectException))
         {
             _world.Fail("defect", $"{_host.Name}: {text}: {defect}");
         }

@@ -40,7 +40,7 @@ internal sealed class SimulationTrace(EventQueue queue, TraceLevel level)
     }
 
     /// <summary>Adds a line to the trace. The text is not built when tracing is off.</summary>
-    public void Note(string who, [InterpolatedStringHandlerArgument("")] ref TraceText text)
+    public void Note(string who, [InterpolatedStringHandlerArgument("")] ref TraceInterpolatedStringHandler text)
     {
         if (IsOn)
         {
@@ -51,11 +51,11 @@ internal sealed class SimulationTrace(EventQueue queue, TraceLevel level)
 
 /// <summary>An interpolated string that is put together only when the trace is on.</summary>
 [InterpolatedStringHandler]
-internal ref struct TraceText
+internal ref struct TraceInterpolatedStringHandler
 {
     private DefaultInterpolatedStringHandler _text;
 
-    public TraceText(int literalLength, int formattedCount, SimulationTrace trace, out bool isWanted)
+    public TraceInterpolatedStringHandler(int literalLength, int formattedCount, SimulationTrace trace, out bool isWanted)
     {
         isWanted = trace.IsOn;
         if (isWanted)

@@ -50,7 +50,7 @@ internal sealed class FaultSchedule
         .. ProcessFaults.All, .. ProcessSlowdownFaults.All, .. CorrelatedFaults.All, .. DiskFaults.All, .. FileFaults.All, .. DiskFaultSequence.All,
         .. BacklogOverflowFault.All,
         .. NetworkFaults.All,
-        .. ReshardingOperatorActions.All, .. NodeOperatorActions.All, .. WrongClusterDirectoryFault.All, .. BulkPublisher.All,
+        .. ReshardingOperatorActions.All, .. NodeOperatorActions.All, .. WrongClusterDirectoryFault.All, .. LargeMessagePublisher.All,
     ];
 
     public DataLossBudget Budget { get; }

@@ -13,7 +13,7 @@ internal static class FileFaults
         new("flip-bit", FlipBit) { Fits = options => options.HasQuorum },
         new("zero-end", ZeroEnd) { Fits = options => options is { HasQuorum: true, AppendFsync: not null } },
         new("older-copy", GoBackToCopy) { Fits = options => options.HasQuorum },
-        new("restore-one-node", BackupRestore.RestoreOneNode) { Fits = BackupRestore.Fits },
+        new("restore-one-node", BackupAndRestoreProcedure.RestoreOneNode) { Fits = BackupAndRestoreProcedure.Fits },
     ];
 
     /// <summary>Whether a path is one of a node's live RDB or append-only files, as opposed to an old copy that the node has set aside.</summary>

@@ -13,7 +13,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
     private readonly List<SimulatedListener> _listeners = [];
     private uint _eventQuestions;
 
-    /// <summary>Chooses the sockets that throw an <see cref="InjectedDefect"/>.</summary>
+    /// <summary>Chooses the sockets that throw an <see cref="InjectedDefectException"/>.</summary>
     public Func<SimulatedTcpEndpoint, bool> IsDefective { get; set; } = _ => false;
 
     /// <summary>

@@ -47,7 +47,7 @@ internal sealed class MoveMemoryChecker(ClusterSimulation world)
     /// </summary>
     private void CheckBuffer(ObservedSlotMove move)
     {
-        var memoryBytes = world.Options.MaxMemoryBytes > 0 ? world.Options.MaxMemoryBytes : SimulatedProcessFacts.MachineMemoryBytes;
+        var memoryBytes = world.Options.MaxMemoryBytes > 0 ? world.Options.MaxMemoryBytes : ConstantProcessInfo.MachineMemoryBytes;
         var bytesMax = Math.Clamp(memoryBytes / 4, 64L << 20, 2L << 30);
         if (move.BytesLeft > bytesMax + ToleranceBytes)
         {

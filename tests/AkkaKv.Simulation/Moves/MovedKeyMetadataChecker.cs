@@ -66,7 +66,7 @@ internal sealed class MovedKeyMetadataChecker
         }
     }
 
-    private void Compare(ObservedSlotMove move, StateBeforeMove before, KeyObservation after)
+    private void Compare(ObservedSlotMove move, StateBeforeMove before, KeyEncodingAndIdleTime after)
     {
         // Skip the comparison if the slot move's target has restarted or failed over, which shows as a new replication id.
         if (after.Idle is not { IsError: false, IsNull: false } || !after.Info.IsMaster || after.Info["master_replid"] != before.TargetHistory)
@@ -82,7 +82,7 @@ internal sealed class MovedKeyMetadataChecker
         }
     }
 
-    private void Look(SimulatedHost node, string key, Action<KeyObservation> seen)
+    private void Look(SimulatedHost node, string key, Action<KeyEncodingAndIdleTime> seen)
     {
         var link = _world.Cli.Connect(node, SimulatedClusterTopology.DataPort);
         link.Send([["OBJECT", "ENCODING", key], ["OBJECT", "IDLETIME", key], ["INFO", "replication"]], TimeoutMs, (replies, _) =>
@@ -90,12 +90,12 @@ internal sealed class MovedKeyMetadataChecker
             link.Close();
             if (replies is [{ } encoding, { } idle, { IsError: false } info])
             {
-                seen(new KeyObservation(encoding, encoding.IsError ? encoding : idle, new DataNodeInfoReply(info.Text, _world.Queue.NowMs)));
+                seen(new KeyEncodingAndIdleTime(encoding, encoding.IsError ? encoding : idle, new DataNodeInfoReply(info.Text, _world.Queue.NowMs)));
             }
         });
     }
 
-    private sealed record KeyObservation(RespValue Encoding, RespValue Idle, DataNodeInfoReply Info);
+    private sealed record KeyEncodingAndIdleTime(RespValue Encoding, RespValue Idle, DataNodeInfoReply Info);
 
-    private sealed record StateBeforeMove(string Key, KeyObservation AtSource, SimulatedHost Target, string TargetHistory);
+    private sealed record StateBeforeMove(string Key, KeyEncodingAndIdleTime AtSource, SimulatedHost Target, string TargetHistory);
 }

@@ -64,7 +64,7 @@ internal sealed class FinalKeyVerification(WorkloadContext context, SimulationRa
         AwaitSteadySize(previous: -1, steady => CountKeys(steady, attempt + 1));
     }));
 
-    private void ReadBack(Queue<(ICheckedKeys Keys, WorkloadRequest Read)> reads)
+    private void ReadBack(Queue<(IVerifiableWorkloadKeys Keys, WorkloadRequest Read)> reads)
     {
         if (reads.Count == 0)
         {

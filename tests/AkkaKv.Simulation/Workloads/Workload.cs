@@ -58,7 +58,7 @@ internal sealed class Workload(
 
         foreach (var kind in options.ModuleKinds)
         {
-            var client = new SequentialClient(_context, _reference, random.Fork(), kind.ToString().ToLowerInvariant(),
+            var client = new KeyGroupWorkloadClient(_context, _reference, random.Fork(), kind.ToString().ToLowerInvariant(),
                 ModuleWritePatterns.Of(kind))
             { GroupLengthMax = 80 };
             client.Wrote += () => _moduleWrites[kind]++;
@@ -108,23 +108,23 @@ internal sealed class Workload(
         switch (kind)
         {
             case WorkloadKind.LargeValues:
-                new SequentialClient(_context, _reference, chance, "large-values",
-                    CoreWritePatterns.LargeValue)
+                new KeyGroupWorkloadClient(_context, _reference, chance, "large-values",
+                    SequentialClientWritePatterns.LargeValue)
                 { GroupLengthMax = 10, ReadShare = 0.2 }.Start(3000);
                 break;
             case WorkloadKind.LargeCollections:
-                new SequentialClient(_context, _reference, chance, "large-collections",
-                    CoreWritePatterns.LargeCollections)
+                new KeyGroupWorkloadClient(_context, _reference, chance, "large-collections",
+                    SequentialClientWritePatterns.LargeCollections)
                 { GroupLengthMax = 12, ReadShare = 0.1 }.Start(1800);
                 break;
             case WorkloadKind.HugeStream:
-                new SequentialClient(_context, _reference, chance, "huge-stream",
-                    CoreWritePatterns.HugeStream)
+                new KeyGroupWorkloadClient(_context, _reference, chance, "huge-stream",
+                    SequentialClientWritePatterns.HugeStream)
                 { GroupLengthMax = 1, GroupsMax = 1 }.Start(1000);
                 break;
             case WorkloadKind.Cache:
-                var entry = CoreWritePatterns.CacheEntry((int)(options.CacheBytes * CachePauseMs / 60_000));
-                new SequentialClient(_context, _reference, chance, "cache", entry) { GroupLengthMax = 2, ReadShare = 0.3, RevisitShare = 0.2 }.Start(
+                var entry = SequentialClientWritePatterns.CacheEntry((int)(options.CacheBytes * CachePauseMs / 60_000));
+                new KeyGroupWorkloadClient(_context, _reference, chance, "cache", entry) { GroupLengthMax = 2, ReadShare = 0.3, RevisitShare = 0.2 }.Start(
                     CachePauseMs);
                 break;
             case WorkloadKind.ColdKeys or WorkloadKind.KeyspaceEvents:
@@ -167,7 +167,7 @@ internal sealed class Workload(
 
                 for (var index = 0; index < 2; index++)
                 {
-                    new SequentialClient(_context, _reference, chance, kind.ToString().ToLowerInvariant(), ShapesOf(kind))
+                    new KeyGroupWorkloadClient(_context, _reference, chance, kind.ToString().ToLowerInvariant(), ShapesOf(kind))
                         .Start((long)(2 * pauseMs * (1 + options.PipelineShare)));
                 }
 
@@ -179,12 +179,13 @@ internal sealed class Workload(
     {
         _searched.AddRange([new(_context, chance, isJson: false), new(_context, chance, isJson: true)]);
         _searched.ForEach(documents => documents.Start());
-        new IndexDeployer(_context, chance).Start();
+        new SearchIndexLifecycleWorkload(_context, chance).Start();
     }
 
     private void StartColdKeys(SimulationRandom chance, bool hasSubscriber)
     {
-        var writer = new SequentialClient(_context, _reference, chance, "cold", CoreWritePatterns.Cold) { GroupLengthMax = 1, RevisitShare = 0 };
+        var writer = new KeyGroupWorkloadClient(_context, _reference, chance, "cold",
+            SequentialClientWritePatterns.Cold) { GroupLengthMax = 1, RevisitShare = 0 };
         writer.Writing += write => _coldKeys.Add(write.Commands[0][1]);
         writer.Start(400);
         if (!hasSubscriber)
@@ -199,18 +200,19 @@ internal sealed class Workload(
 
     private KeyGroupWritePattern[] ShapesOf(WorkloadKind kind) => kind switch
     {
-        WorkloadKind.Strings when options.HasNewerCommands => [Redis8CommandWritePatterns.Counter, Redis8CommandWritePatterns.Texts, CoreWritePatterns.Text],
+        WorkloadKind.Strings when options.HasNewerCommands =>
+            [Redis8CommandWritePatterns.Counter, Redis8CommandWritePatterns.Texts, SequentialClientWritePatterns.Text],
         WorkloadKind.Hashes when options.HasNewerCommands => [Redis8CommandWritePatterns.Hash],
         WorkloadKind.Streams when options.HasNewerCommands => [Redis8CommandWritePatterns.Stream],
-        WorkloadKind.Strings => [CoreWritePatterns.Counter, CoreWritePatterns.Text],
-        WorkloadKind.Hashes => [CoreWritePatterns.Hash],
-        WorkloadKind.Lists => [CoreWritePatterns.Lists],
-        WorkloadKind.Sets => [CoreWritePatterns.Sets],
-        WorkloadKind.SortedSets => [CoreWritePatterns.SortedSet],
-        WorkloadKind.Streams => [CoreWritePatterns.Stream],
-        WorkloadKind.Transactions => [CoreWritePatterns.Transactions],
-        WorkloadKind.Scripts => [CoreWritePatterns.Scripts],
-        WorkloadKind.UndeclaredKeys => [CoreWritePatterns.UndeclaredKey],
+        WorkloadKind.Strings => [SequentialClientWritePatterns.Counter, SequentialClientWritePatterns.Text],
+        WorkloadKind.Hashes => [SequentialClientWritePatterns.Hash],
+        WorkloadKind.Lists => [SequentialClientWritePatterns.Lists],
+        WorkloadKind.Sets => [SequentialClientWritePatterns.Sets],
+        WorkloadKind.SortedSets => [SequentialClientWritePatterns.SortedSet],
+        WorkloadKind.Streams => [SequentialClientWritePatterns.Stream],
+        WorkloadKind.Transactions => [SequentialClientWritePatterns.Transactions],
+        WorkloadKind.Scripts => [SequentialClientWritePatterns.Scripts],
+        WorkloadKind.UndeclaredKeys => [SequentialClientWritePatterns.UndeclaredKey],
         _ => throw new ArgumentOutOfRangeException(nameof(kind)),
     };
 }

@@ -30,7 +30,7 @@ internal sealed class WorkloadContext(
     public SimulationTrace Trace { get; } = trace;
 
     /// <summary>All sets of keys that are verified at the end of the simulation.</summary>
-    public List<ICheckedKeys> Checked { get; } = [];
+    public List<IVerifiableWorkloadKeys> Checked { get; } = [];
 
     public bool IsStopped { get; set; }
 

@@ -8,9 +8,9 @@ namespace AkkaKv.Tests.Certificates;
 public sealed class CertificateReloadTests : IDisposable
 {
     private readonly TestCertificateAuthority _authority = new();
-    private readonly WatchedCertificates _process;
+    private readonly CertificateReloaderFixture _process;
 
-    public CertificateReloadTests() => _process = new WatchedCertificates(_authority);
+    public CertificateReloadTests() => _process = new CertificateReloaderFixture(_authority);
 
     public void Dispose()
     {
@@ -92,7 +92,7 @@ public sealed class CertificateReloadTests : IDisposable
     [Fact]
     public void Files_that_CONFIG_SET_names_are_watched_and_an_earlier_read_does_not_undo_it()
     {
-        using var process = new WatchedCertificates(_authority, startsWithoutTls: true);
+        using var process = new CertificateReloaderFixture(_authority, startsWithoutTls: true);
         var before = process.Tls.Settings;
         process.Tls.Change(process.Files);
         Assert.False(process.Tls.Reload(before, new TlsFiles(File.ReadAllText, Directory.GetFiles), DateTimeOffset.UtcNow));

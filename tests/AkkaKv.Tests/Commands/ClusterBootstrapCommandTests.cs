@@ -56,7 +56,7 @@ public sealed class ClusterBootstrapCommandTests : IDisposable
     [Fact]
     public void Nodes_exchange_their_lists_of_known_nodes()
     {
-        var other = new BootstrapNode(new ShardNode("10.0.0.2", 7001), 17001, 5, [new SlotRange(0, 16383)], "");
+        var other = new NodeBootstrapState(new ShardNode("10.0.0.2", 7001), 17001, 5, [new SlotRange(0, 16383)], "");
         Assert.Contains("10.0.0.1 7001 17001", _node.Ask("CLUSTER", "GATHER", other.ToString()));
         Assert.Contains("10.0.0.2:7001@0 master - 0 0 1 connected 0-16383", _node.Line("CLUSTER NODES"));
         Assert.Equal("OK", _node.Line($"CLUSTER REPLICATE {other.Node.Id}"));

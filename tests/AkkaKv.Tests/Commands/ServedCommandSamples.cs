@@ -68,6 +68,6 @@ internal sealed record CommandSample(string Row, string Request, ReplyShape Shap
 /// </summary>
 internal static class ServedCommandSamples
 {
-    public static readonly CommandSample[] All = [.. ValueCommandSamples.All, .. StreamCommandSamples.All, .. ModuleCommandSamples.All,
+    public static readonly CommandSample[] All = [.. BasicTypeCommandSamples.All, .. StreamCommandSamples.All, .. ModuleCommandSamples.All,
         .. ServerCommandSamples.All, .. ClusterCommandSamples.All];
 }

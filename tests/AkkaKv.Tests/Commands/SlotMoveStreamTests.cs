@@ -200,7 +200,7 @@ public sealed class SlotMoveStreamTests : IDisposable
 
         SlotMoveStream stream = Follow(new SlotRange(0, Everywhere));
         var dump = new SnapshotCommandDump(
-            _source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs, SystemClock.Instance, SystemWorkers.Instance);
+            _source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs, SystemClock.Instance, SystemBackgroundWorkRunner.Instance);
         for (int i = 0; i < 800; i++)
         {
             _source.Line(Command(random, keys));
@@ -263,7 +263,7 @@ public sealed class SlotMoveStreamTests : IDisposable
     private void Copy(Func<ReadOnlySpan<byte>, bool> isWanted)
     {
         var dump = new SnapshotCommandDump(
-            _source.Store.TryBeginSnapshot(inParts: true)!, isWanted, _source.NowMs, SystemClock.Instance, SystemWorkers.Instance);
+            _source.Store.TryBeginSnapshot(inParts: true)!, isWanted, _source.NowMs, SystemClock.Instance, SystemBackgroundWorkRunner.Instance);
         while (!dump.IsComplete)
         {
             Send(dump.WritePiece());

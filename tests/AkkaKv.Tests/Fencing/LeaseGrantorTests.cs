@@ -275,7 +275,7 @@ public class LeaseGrantorTests
     private static SentinelHello Hello(string sender, HostPort master, long configEpoch) => new(
         "mymaster", sender, new HostPort("127.0.0.1", 26_379), configEpoch, master, configEpoch, false, "", 0, FailoverPhase.None, 0);
 
-    private static MasterState Remembered() => new("mymaster", MonitorTestDriver.Master, 0, 0, "", 0, [], [], null);
+    private static PersistedMasterState Remembered() => new("mymaster", MonitorTestDriver.Master, 0, 0, "", 0, [], [], null);
 
     private static void Ask(MonitorTestDriver probe, string runId, HostPort address, bool isDirect = true) =>
         probe.Feed(new LeaseMessageArrived(new LeaseRequest("mymaster", runId, 1, 77, address, isDirect)));

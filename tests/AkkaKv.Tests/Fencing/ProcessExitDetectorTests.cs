@@ -15,7 +15,7 @@ public sealed class ProcessExitDetectorTests : IProcessLivenessBeacons
     private int _probes;
 
     public ProcessExitDetectorTests() => _probe = new MonitorTestDriver(
-        quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), new MasterState("mymaster", MonitorTestDriver.Master, 0, 0, "", 0, [], [], null),
+        quorum: 2, DeclaredVoters.Of("s1", "s2", "s3"), new PersistedMasterState("mymaster", MonitorTestDriver.Master, 0, 0, "", 0, [], [], null),
         beacons: this).Connect();
 
     string IProcessLivenessBeacons.Own => "";

@@ -19,7 +19,7 @@ public sealed class UnwritableStateLeaseTests : IMailbox
 
     public UnwritableStateLeaseTests()
     {
-        var monitor = new MonitorTestDriver(restored: new MasterState("mymaster", MonitorTestDriver.Master, 0, 0, "", 0, [], [], null)).Monitor;
+        var monitor = new MonitorTestDriver(restored: new PersistedMasterState("mymaster", MonitorTestDriver.Master, 0, 0, "", 0, [], [], null)).Monitor;
         var links = new MasterMonitorConnections(this, DispatchProxy.Create<INetwork, NoOpDispatchProxy>(), tls: null, new TrafficCounters());
         _driver = new MasterMonitorDriver(
             monitor, links, this, () => 0, DispatchProxy.Create<IActorWorkScheduler, NoOpDispatchProxy>(), new ManualClockAndWorkers());
@@ -28,7 +28,7 @@ public sealed class UnwritableStateLeaseTests : IMailbox
         Assert.Single(_grants);
         _grants.Clear();
 
-        _driver.Step(new ResetRequested());
+        _driver.Step(new SentinelResetRequested());
         _driver.OnNotPersisted(new StateNotPersisted("the disk is full"));
     }
 

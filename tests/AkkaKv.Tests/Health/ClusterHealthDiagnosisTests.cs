@@ -10,7 +10,7 @@ public sealed class ClusterHealthDiagnosisTests
 {
     private static readonly RouterReport Router = new("shard1", new HostPort("n0", 6379), 1, 0, 10, 0, 0);
 
-    private static readonly Dictionary<string, (string Verdict, Func<ClusterFactsBuilder, ClusterFactsBuilder> Damage)> Cases = new()
+    private static readonly Dictionary<string, (string Verdict, Func<ObservedClusterBuilder, ObservedClusterBuilder> Damage)> Cases = new()
     {
         ["nothing is wrong"] = ("Healthy", c => c),
         ["a replica is dead"] = ("Degraded node_down no_failover", c => c.Kill(1)),
@@ -93,7 +93,7 @@ public sealed class ClusterHealthDiagnosisTests
     [MemberData(nameof(Situations))]
     public void Each_situation_has_its_health_and_problems(string situation)
     {
-        var status = Cases[situation].Damage(new ClusterFactsBuilder()).Diagnose();
+        var status = Cases[situation].Damage(new ObservedClusterBuilder()).Diagnose();
 
         Assert.Equal(Cases[situation].Verdict, VerdictOf(StatusJson.TryRead(StatusJson.Write(status))!));
         Assert.DoesNotMatch(@"6379|shard1|\b[nsz]\d\b|asked", StatusJson.Write(status.Redact()));
@@ -118,7 +118,7 @@ public sealed class ClusterHealthDiagnosisTests
     [InlineData(2_000, 0)]
     public void An_older_or_newer_INFO_of_the_replica_causes_no_false_lag(long ownOffset, long lag)
     {
-        var cluster = new ClusterFactsBuilder().Info(0, "master_repl_offset:1000|slave0:ip=n1,port=6379,state=online,offset=990,lag=0")
+        var cluster = new ObservedClusterBuilder().Info(0, "master_repl_offset:1000|slave0:ip=n1,port=6379,state=online,offset=990,lag=0")
             .Info(1, $"slave_repl_offset:{ownOffset}");
 
         Assert.Equal(lag, cluster.Diagnose().Shards[0].Nodes[1].LagBytes);
@@ -126,28 +126,28 @@ public sealed class ClusterHealthDiagnosisTests
 
     [Fact]
     public void The_figures_of_a_dead_master_are_unknown() =>
-        Assert.Equal((7, null), (new ClusterFactsBuilder().Diagnose().Totals.Keys, new ClusterFactsBuilder().Kill(0).Diagnose().Totals.Keys));
+        Assert.Equal((7, null), (new ObservedClusterBuilder().Diagnose().Totals.Keys, new ObservedClusterBuilder().Kill(0).Diagnose().Totals.Keys));
 
     [Fact]
     public void Failed_elections_of_all_sentinels_are_one_entry() =>
-        Assert.Equal(3, Assert.Single(FailElections(new ClusterFactsBuilder()).Diagnose().Failovers).Count);
+        Assert.Equal(3, Assert.Single(FailElections(new ObservedClusterBuilder()).Diagnose().Failovers).Count);
 
     [Fact]
     public void The_suggested_command_for_data_loss_is_a_dry_run_on_a_live_sentinel() =>
         Assert.Equal("redis-cli -h s1 -p 26379 sentinel accept-data-loss shard1 dryrun",
-            LoseWrites(new ClusterFactsBuilder().KillSentinels(0)).Diagnose().Problems[0].Command);
+            LoseWrites(new ObservedClusterBuilder().KillSentinels(0)).Diagnose().Problems[0].Command);
 
     [Fact]
     public void The_command_for_full_memory_lowers_no_limit() =>
         Assert.Equal("redis-cli -h n0 -p 6379 config set maxmemory 1mb",
-            new ClusterFactsBuilder().Info(0, "maxmemory:1000").Info(1, "maxmemory:50000000").Diagnose().Problems[0].Command);
+            new ObservedClusterBuilder().Info(0, "maxmemory:1000").Info(1, "maxmemory:50000000").Diagnose().Problems[0].Command);
 
     [Theory]
     [InlineData(0, "replication.quorum.nodes")]
     [InlineData(3, "akkakv cluster plan")]
     public void The_advice_for_a_quorum_of_two_depends_on_whether_the_sentinels_assign_its_nodes(int nodesPerShard, string advice)
     {
-        var cluster = new ClusterFactsBuilder().Info(0, "quorum_standing:epoch=1,whole=1,name=n0:6379,members=n0:6379 n1:6379")
+        var cluster = new ObservedClusterBuilder().Info(0, "quorum_standing:epoch=1,whole=1,name=n0:6379,members=n0:6379 n1:6379")
             .Views(view => view with { NodesPerShard = nodesPerShard });
 
         Assert.Contains(advice, Assert.Single(cluster.Diagnose().Problems).Advice, StringComparison.Ordinal);
@@ -158,7 +158,7 @@ public sealed class ClusterHealthDiagnosisTests
     [InlineData(3, "All 3 shards serve")]
     public void The_summary_counts_the_shards(int shards, string start)
     {
-        var cluster = new ClusterFactsBuilder().Views(
+        var cluster = new ObservedClusterBuilder().Views(
             view => view with { Masters = [.. Enumerable.Range(1, shards).Select(i => view.Masters[0] with { Name = $"shard{i}" })] });
 
         Assert.StartsWith(start, cluster.Diagnose().Summary, StringComparison.Ordinal);
@@ -171,12 +171,12 @@ public sealed class ClusterHealthDiagnosisTests
 
     private static SentinelOutlook Downgrade(SentinelOutlook view) => SentinelOutlookJsonCodec.TryRead(SentinelViewWriter.Write(view))!;
 
-    private static ClusterFactsBuilder AddReplica(ClusterFactsBuilder cluster, string info) =>
+    private static ObservedClusterBuilder AddReplica(ObservedClusterBuilder cluster, string info) =>
         cluster.Shard(shard => shard with { Nodes = [.. shard.Nodes, new("n3:6379", false, "ok", 0) { Info = info, IsConnected = true }] });
 
-    private static ClusterFactsBuilder LoseWrites(ClusterFactsBuilder cluster) =>
+    private static ObservedClusterBuilder LoseWrites(ObservedClusterBuilder cluster) =>
         cluster.Info(0, "quorum_serving:0|quorum_nodes_present:1/3").Standing(1, "whole=0").Standing(2, "whole=0");
 
-    private static ClusterFactsBuilder FailElections(ClusterFactsBuilder cluster) =>
+    private static ObservedClusterBuilder FailElections(ObservedClusterBuilder cluster) =>
         cluster.Kill(0).Shard(shard => shard with { Failovers = [new FailoverOutlook(2, "n0:6379", null, false, "-failover-abort-not-elected", 0, [])] });
 }

@@ -20,7 +20,7 @@ public sealed unsafe class EntryLayoutTests
     public void An_entry_of_up_to_256_bytes_has_an_8_byte_header(int keyLength, int valueLength, bool expires, int cost)
     {
         using var heap = new NativeHeap();
-        Assert.Equal(cost, EntryBlock.Create(heap, Bytes.AsSpan(0, keyLength), valueLength, valueLength, expires).Cost);
+        Assert.Equal(cost, KeyValueMemoryBlock.Create(heap, Bytes.AsSpan(0, keyLength), valueLength, valueLength, expires).Cost);
     }
 
     [Theory]
@@ -79,7 +79,7 @@ public sealed unsafe class EntryLayoutTests
 
     private static void FillAndCheck(NativeHeap heap, ReadOnlySpan<byte> key, int valueLength, bool expires)
     {
-        var entry = EntryBlock.Create(heap, key, valueLength, valueLength, expires);
+        var entry = KeyValueMemoryBlock.Create(heap, key, valueLength, valueLength, expires);
         var capacity = (int)entry.ValueCapacity;
         Assert.True(entry.ValueLength == valueLength && capacity >= valueLength && !entry.HasExpiry);
         Assert.True(entry.IsOutlined

@@ -117,7 +117,7 @@ public sealed class LargeValueSnapshotTests
 
         static void Whole(ref int seen, int database, KeyValueEntry entry) => Assert.Fail("A large hash in one piece.");
 
-        static void Part(ref int seen, int database, in SnapshotPart part)
+        static void Part(ref int seen, int database, in LargeValueSnapshotPart part)
         {
             Assert.Equal("large"u8, part.Key.Key);
             Assert.Equal(20_000, part.Count);
@@ -389,7 +389,7 @@ public sealed class LargeValueSnapshotTests
             var self = this;
             if (!_snapshot.Continue(
                 steps, ref self, static (ref CollectedSnapshot it, int database, KeyValueEntry entry) => it.Whole(database, entry),
-                static (ref CollectedSnapshot it, int database, in SnapshotPart part) => it.Part(database, part)))
+                static (ref CollectedSnapshot it, int database, in LargeValueSnapshotPart part) => it.Part(database, part)))
             {
                 return false;
             }
@@ -466,7 +466,7 @@ public sealed class LargeValueSnapshotTests
             }
         }
 
-        private void Part(int database, in SnapshotPart part)
+        private void Part(int database, in LargeValueSnapshotPart part)
         {
             var key = Text(part.Key.Key);
             switch (part.Kind)

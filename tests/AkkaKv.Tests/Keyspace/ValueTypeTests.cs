@@ -196,7 +196,7 @@ public sealed class ValueTypeTests : IDisposable
             using var target = NodeOf("b", First, Begun);
             var connection = target.StartImport();
             using var snapshot = _node.Store.TryBeginSnapshot(inParts)!;
-            var dump = new SnapshotCommandDump(snapshot, _ => true, _node.NowMs, SystemClock.Instance, SystemWorkers.Instance);
+            var dump = new SnapshotCommandDump(snapshot, _ => true, _node.NowMs, SystemClock.Instance, SystemBackgroundWorkRunner.Instance);
             while (!dump.IsComplete)
             {
                 target.Send(connection, dump.WritePiece());

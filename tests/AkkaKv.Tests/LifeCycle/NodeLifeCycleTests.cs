@@ -8,7 +8,7 @@ namespace AkkaKv.Tests.LifeCycle;
 /// <summary>The order in which a node starts and stops.</summary>
 public sealed class NodeLifeCycleTests
 {
-    private readonly ManualWorkers _workers = new();
+    private readonly ManualBackgroundWorkRunner _workers = new();
     private readonly ScriptedNodeActors _parts = new();
     private readonly NodeLifeCycle _life;
 
@@ -19,10 +19,10 @@ public sealed class NodeLifeCycleTests
     {
         _life.Start();
         _parts.Answer("start");
-        Assert.Equal(NodeState.Loading, _life.State);
+        Assert.Equal(NodeLifeCycleState.Loading, _life.State);
         _parts.Answer("load");
         Assert.Equal(["start", "load", "warm up", "started"], _parts.Calls);
-        Assert.Equal(NodeState.Serving, _life.State);
+        Assert.Equal(NodeLifeCycleState.Serving, _life.State);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class NodeLifeCycleTests
         _parts.Answer("find successor", true);
         _parts.Answer("hand over");
         _workers.Advance(TimeSpan.FromMilliseconds(499));
-        Assert.Equal(NodeState.HandingOver, _life.State);
+        Assert.Equal(NodeLifeCycleState.HandingOver, _life.State);
         _workers.Advance(TimeSpan.FromMilliseconds(1));
         _parts.Answer("save");
         _parts.Answer("find successor", false);
@@ -52,7 +52,7 @@ public sealed class NodeLifeCycleTests
         _parts.Answer("save", "the disk is full");
         Assert.Equal("refused: the disk is full", _parts.Calls[^1]);
         _workers.Advance(TimeSpan.FromHours(1));
-        Assert.Equal(NodeState.Serving, _life.State);
+        Assert.Equal(NodeLifeCycleState.Serving, _life.State);
 
         _life.Stop();
         Assert.Equal("the disk is full", Finish("the disk is full").Unsaved);
@@ -66,7 +66,7 @@ public sealed class NodeLifeCycleTests
         _life.Stop();
         _parts.Answer("find successor", true);
         _workers.Advance(TimeSpan.FromSeconds(3));
-        Assert.Equal(NodeState.FinalSave, _life.State);
+        Assert.Equal(NodeLifeCycleState.FinalSave, _life.State);
         _parts.Answer("hand over");
         _workers.Advance(TimeSpan.FromSeconds(3));
         Assert.Equal(["find successor", "hand over", "final save"], _parts.Calls);
@@ -162,7 +162,7 @@ public sealed class NodeLifeCycleTests
         Serve();
         _life.Signal(isInterrupt: false);
         _life.Stop();
-        Assert.Equal(NodeState.Draining, _life.State);
+        Assert.Equal(NodeLifeCycleState.Draining, _life.State);
         _parts.Answer("drain");
         _parts.Answer("terminate");
         Assert.Equal(["drain", "terminate"], _parts.Calls);
@@ -189,7 +189,7 @@ public sealed class NodeLifeCycleTests
         _life.Signal(isInterrupt: false);
         _parts.Answer("leave", NodeStopDecision.Go);
         _parts.Answer("save", "the disk is full");
-        Assert.Equal(NodeState.Serving, _life.State);
+        Assert.Equal(NodeLifeCycleState.Serving, _life.State);
         Assert.DoesNotContain("drain", _parts.Calls);
     }
 
@@ -201,9 +201,9 @@ public sealed class NodeLifeCycleTests
         _life.Signal(isInterrupt: false);
         _parts.Answer("leave", NodeStopDecision.Go);
         _parts.Answer("save");
-        Assert.Equal(NodeState.Draining, _life.State);
+        Assert.Equal(NodeLifeCycleState.Draining, _life.State);
         _workers.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal(NodeState.FinalSave, _life.State);
+        Assert.Equal(NodeLifeCycleState.FinalSave, _life.State);
     }
 
     [Fact]
@@ -227,7 +227,7 @@ public sealed class NodeLifeCycleTests
         _parts.Answer("final save", unsaved);
         _life.OnActorsEnded();
         _parts.Answer("terminate");
-        Assert.Equal(NodeState.Stopped, _life.State);
+        Assert.Equal(NodeLifeCycleState.Stopped, _life.State);
         return Assert.IsType<NodeStopResult>(_parts.Outcome);
     }
 }

@@ -6,7 +6,7 @@ namespace AkkaKv.Tests.LifeCycle;
 /// <summary>Tests what a node does when its Akka cluster actor system terminates.</summary>
 public sealed class RejoinLoopTests
 {
-    private readonly ManualWorkers _workers = new();
+    private readonly ManualBackgroundWorkRunner _workers = new();
     private readonly ScriptedNodeActors _parts = new();
     private readonly RejoinLoop _rejoining;
 

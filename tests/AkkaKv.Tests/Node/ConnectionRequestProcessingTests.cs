@@ -36,7 +36,7 @@ public sealed class ConnectionRequestProcessingTests : IKeyspaceWorkRunner, IDis
         fence.Renew(term: 0, LeaseEndMs, LeaseEndMs, grants: 2, quorum: null, slotMap: 0);
         _turn = new KeyspaceWorkContext(_node.Engine, new ReplyDurabilityGate(_machine, quorum: null), fence, _machine.Machine);
         _context = new ClientConnectionServices(
-            _outside, new FakeNetworkAndMailbox(), new TrafficCounters(), new BusyScriptResponder(_machine), _machine, new ManualWorkers(),
+            _outside, new FakeNetworkAndMailbox(), new TrafficCounters(), new BusyScriptResponder(_machine), _machine, new ManualBackgroundWorkRunner(),
             new RequestBatchGroup(_outside, _outside));
     }
 

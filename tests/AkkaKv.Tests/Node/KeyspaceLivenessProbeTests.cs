@@ -18,7 +18,7 @@ public sealed class KeyspaceLivenessProbeTests : IMailbox, IDisposable
     public KeyspaceLivenessProbeTests()
     {
         _turn = new KeyspaceWorkContext(_node.Engine, new ReplyDurabilityGate(MachineServices.Real.Clock, quorum: null), fence: null, MachineServices.Real);
-        _probe = new KeyspaceQueueDelayMeter(this, new ManualWorkers());
+        _probe = new KeyspaceQueueDelayMeter(this, new ManualBackgroundWorkRunner());
         _turn.Begin();
         ((IKeyspaceWorkItem)_probe).Execute(_turn);
         _turn.End();

@@ -14,7 +14,7 @@ public sealed class RolePolicyTests
         var role = Starting();
         Assert.True(role.IsPending);
 
-        Assert.Equal(RoleDecision.ServeAsMaster, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false));
+        Assert.Equal(MasterNoticeReaction.ServeAsMaster, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false));
 
         Assert.False(role.IsPending);
     }
@@ -24,7 +24,7 @@ public sealed class RolePolicyTests
     {
         var role = Starting();
 
-        Assert.Equal(RoleDecision.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: false));
+        Assert.Equal(MasterNoticeReaction.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: false));
 
         Assert.False(role.IsPending);
     }
@@ -46,7 +46,7 @@ public sealed class RolePolicyTests
         var role = Starting();
         role.OnMasterNotice(Elsewhere with { ConfigEpoch = 2 }, isSelf: true, isReplica: false);
 
-        Assert.Equal(RoleDecision.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: false));
+        Assert.Equal(MasterNoticeReaction.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: false));
     }
 
     [Fact]
@@ -55,8 +55,8 @@ public sealed class RolePolicyTests
         var role = Starting();
         role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false);
 
-        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 2 }, isSelf: false, isReplica: false));
-        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false));
+        Assert.Equal(MasterNoticeReaction.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 2 }, isSelf: false, isReplica: false));
+        Assert.Equal(MasterNoticeReaction.Stay, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false));
     }
 
     [Fact]
@@ -65,8 +65,8 @@ public sealed class RolePolicyTests
         var role = new StaleMasterPolicy("mymaster", startsAsMaster: false, deadline: 1_000);
         Assert.False(role.IsPending);
 
-        Assert.Equal(RoleDecision.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: true));
-        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 4 }, isSelf: false, isReplica: true));
+        Assert.Equal(MasterNoticeReaction.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: true));
+        Assert.Equal(MasterNoticeReaction.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 4 }, isSelf: false, isReplica: true));
     }
 
     [Fact]
@@ -74,8 +74,8 @@ public sealed class RolePolicyTests
     {
         var role = new StaleMasterPolicy("mymaster", startsAsMaster: false, deadline: 1_000);
 
-        Assert.Equal(RoleDecision.TakeRole, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: true));
-        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false));
+        Assert.Equal(MasterNoticeReaction.TakeRole, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: true));
+        Assert.Equal(MasterNoticeReaction.Stay, role.OnMasterNotice(Elsewhere, isSelf: true, isReplica: false));
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class RolePolicyTests
         var role = new StaleMasterPolicy("mymaster", startsAsMaster: false, deadline: 1_000);
         role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: true);
 
-        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 4 }, isSelf: true, isReplica: true));
+        Assert.Equal(MasterNoticeReaction.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 4 }, isSelf: true, isReplica: true));
     }
 
     [Fact]
@@ -94,9 +94,9 @@ public sealed class RolePolicyTests
 
         role.Promoted(Elsewhere.Host, Elsewhere.Port);
 
-        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: false));
-        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 4 }, isSelf: true, isReplica: false));
-        Assert.Equal(RoleDecision.Follow, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 5 }, isSelf: false, isReplica: false));
+        Assert.Equal(MasterNoticeReaction.Stay, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: false));
+        Assert.Equal(MasterNoticeReaction.Stay, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 4 }, isSelf: true, isReplica: false));
+        Assert.Equal(MasterNoticeReaction.Follow, role.OnMasterNotice(Elsewhere with { ConfigEpoch = 5 }, isSelf: false, isReplica: false));
     }
 
     [Fact]
@@ -106,7 +106,7 @@ public sealed class RolePolicyTests
 
         role.Promoted("10.0.0.9", 6379);
 
-        Assert.Equal(RoleDecision.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: false));
+        Assert.Equal(MasterNoticeReaction.Follow, role.OnMasterNotice(Elsewhere, isSelf: false, isReplica: false));
     }
 
     [Fact]
@@ -114,7 +114,7 @@ public sealed class RolePolicyTests
     {
         var role = Starting();
 
-        Assert.Equal(RoleDecision.Stay, role.OnMasterNotice(Elsewhere with { MasterName = "other" }, isSelf: false, isReplica: false));
+        Assert.Equal(MasterNoticeReaction.Stay, role.OnMasterNotice(Elsewhere with { MasterName = "other" }, isSelf: false, isReplica: false));
 
         Assert.True(role.IsPending);
     }

@@ -146,7 +146,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
     {
         var socket = new MemorySocket();
         var connection = new ClientConnection(socket, new ClientConnectionServices(
-            _keyspace, new FakeKeyspaceMailbox(), new TrafficCounters(), _desk, _machine, new ManualWorkers(),
+            _keyspace, new FakeKeyspaceMailbox(), new TrafficCounters(), _desk, _machine, new ManualBackgroundWorkRunner(),
             new RequestBatchGroup(_machine.Machine.Network, _keyspace)));
         InTurn(() => connection.Begin(_turn));
         socket.Arrive(requests);

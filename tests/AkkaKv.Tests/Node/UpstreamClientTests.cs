@@ -25,7 +25,7 @@ public sealed class UpstreamClientTests : IDisposable
 
     public UpstreamClientTests()
     {
-        var machine = MachineServices.Real with { Network = _outside, Workers = new ManualWorkers() };
+        var machine = MachineServices.Real with { Network = _outside, Workers = new ManualBackgroundWorkRunner() };
         var settings = NodeSettings.Read(new Dictionary<string, SettingEntry>(), machine.Disk, out _);
         var context = new ReplicationContext(() => _node.Engine, _outside, machine, _outside.Log);
         _replication = new ReplicationController(

@@ -51,7 +51,7 @@ public sealed class BackgroundSaveTests
                 }
 
                 var dump = new ChunkedRdbSnapshotWriter(snapshot, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null), new RdbFormat(false, true),
-                    SystemClock.Instance, SystemWorkers.Instance);
+                    SystemClock.Instance, SystemBackgroundWorkRunner.Instance);
                 var file = new RdbFile(SystemDisk.Instance, "/dev/null/nowhere", "dump.rdb", ".new");
                 new BackgroundSave(MachineServices.Real, dump, file, Self.AsMailbox(), 0, (_, error) => Finished(error)).Start();
             }

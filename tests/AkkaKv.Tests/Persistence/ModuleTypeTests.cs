@@ -94,7 +94,7 @@ public sealed class ModuleTypeTests : IDisposable
 
         internal override void Digest(KeyValueEntry entry, ref ValueDigest digest) => throw new NotSupportedException();
 
-        internal override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output) => throw new NotSupportedException();
+        internal override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output) => throw new NotSupportedException();
 
         protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
         {

@@ -189,7 +189,7 @@ internal static class RandomStoreGenerator
 
     private static byte[] Bytes(string text) => Encoding.ASCII.GetBytes(text);
 
-    private sealed class RandomStreamEntryFields(Random random) : IStreamFields
+    private sealed class RandomStreamEntryFields(Random random) : IStreamEntryFieldSource
     {
         private readonly byte[][] _texts = [.. Enumerable.Range(0, random.Next(1, 4) * 2).Select(number => number == 0 ? Bytes("name") : Text(random))];
 

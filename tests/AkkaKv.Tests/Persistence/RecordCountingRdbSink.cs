@@ -54,7 +54,7 @@ internal sealed class RecordCountingRdbSink : IRdbSink
 
     public void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count) => Count++;
 
-    public void OnStreamState(in RdbStreamState state) => Count++;
+    public void OnStreamState(in RdbStreamMetadata state) => Count++;
 
     public void OnStreamGroup(ReadOnlySpan<byte> name, RdbStreamId lastId, long? entriesRead) => Count++;
 

@@ -119,7 +119,7 @@ internal sealed class RecordingRdbSink : IRdbSink
 
     public void OnStreamNode(RdbStreamId master, ReadOnlySpan<byte> listpack, int count) => Add('n', $"node {Id(master)} has {count}");
 
-    public void OnStreamState(in RdbStreamState state) => Add('s',
+    public void OnStreamState(in RdbStreamMetadata state) => Add('s',
         $"length {state.Length} last {Id(state.LastId)} first {Id(state.FirstId)} deleted {Id(state.MaxDeletedId)} added {state.EntriesAdded}");
 
     public void OnStreamGroup(ReadOnlySpan<byte> name, RdbStreamId lastId, long? entriesRead) =>

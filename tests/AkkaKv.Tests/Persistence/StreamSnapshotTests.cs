@@ -173,7 +173,7 @@ public sealed class StreamSnapshotTests
         }
     }
 
-    private readonly struct ConstantStreamField : IStreamFields
+    private readonly struct ConstantStreamField : IStreamEntryFieldSource
     {
         public int Count => 1;
 

@@ -58,9 +58,9 @@ public sealed class ReplyWriterTests
         string written = Write(2, w =>
         {
             w.Integer(7);
-            UnfinishedAggregateReply outer = w.BeginArray();
+            DeferredLengthReply outer = w.BeginArray();
             w.Bulk("a"u8);
-            UnfinishedAggregateReply inner = w.BeginArray();
+            DeferredLengthReply inner = w.BeginArray();
             w.Integer(5);
             w.EndArray(inner, 1);
             w.EndArray(outer, 2);

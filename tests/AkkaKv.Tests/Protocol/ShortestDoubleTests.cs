@@ -23,21 +23,21 @@ public sealed class ShortestDoubleTests
     [InlineData(double.NaN, "nan")]
     public void A_double_is_written_as_redis_8_writes_it(double value, string expected)
     {
-        Span<byte> text = stackalloc byte[ShortestDouble.MaxLength];
-        Assert.Equal(expected, Encoding.ASCII.GetString(text[..ShortestDouble.Format(value, text)]));
+        Span<byte> text = stackalloc byte[ShortestDoubleFormatter.MaxLength];
+        Assert.Equal(expected, Encoding.ASCII.GetString(text[..ShortestDoubleFormatter.Format(value, text)]));
     }
 
     [Fact]
     public void Doubles_of_every_exponent_read_back_as_themselves()
     {
         Random random = new(1);
-        Span<byte> text = stackalloc byte[ShortestDouble.MaxLength];
+        Span<byte> text = stackalloc byte[ShortestDoubleFormatter.MaxLength];
         for (long exponent = 0; exponent < 2047; exponent++)
         {
             foreach (long fraction in (long[])[0, 1, (1L << 52) - 1, random.NextInt64(1L << 52), random.NextInt64(1L << 52)])
             {
                 double value = -BitConverter.Int64BitsToDouble((exponent << 52) | fraction);
-                Assert.Equal(value, double.Parse(text[..ShortestDouble.Format(value, text)], CultureInfo.InvariantCulture));
+                Assert.Equal(value, double.Parse(text[..ShortestDoubleFormatter.Format(value, text)], CultureInfo.InvariantCulture));
             }
         }
     }
@@ -45,8 +45,8 @@ public sealed class ShortestDoubleTests
     [Fact]
     public void Formatting_takes_no_managed_memory()
     {
-        byte[] text = new byte[ShortestDouble.MaxLength];
-        ShortestDouble.Format(0.1, text);
-        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() => ShortestDouble.Format(Math.PI, text)));
+        byte[] text = new byte[ShortestDoubleFormatter.MaxLength];
+        ShortestDoubleFormatter.Format(0.1, text);
+        Assert.Equal(0, ManagedAllocationMeter.TakenBy(() => ShortestDoubleFormatter.Format(Math.PI, text)));
     }
 }

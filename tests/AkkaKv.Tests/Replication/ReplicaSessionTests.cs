@@ -9,7 +9,7 @@ public sealed class ReplicaSessionTests
     private static readonly string Mark = new('m', 40);
     private static readonly ReplicaSettings Settings = new(TimeoutMs: 5000, KeepAliveMs: 1000, LagSoftMax: 100, LagSoftMs: 3000);
 
-    private readonly List<ReplicaEffect> _outbox = [];
+    private readonly List<ReplicaSessionEffect> _outbox = [];
 
     [Fact]
     public void A_replica_that_may_continue_is_online_at_once()
@@ -17,24 +17,24 @@ public sealed class ReplicaSessionTests
         var session = NewSession(capa: ["eof", "psync2"]);
         Assert.Equal(
             [$"send +CONTINUE {Id}\r\n", "state online", "stream"],
-            Step(session, 0, new ReplicaInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9)));
+            Step(session, 0, new ReplicaSessionInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9)));
         Assert.Equal(7, session.AckedOffset);
     }
 
     [Fact]
     public void A_replica_that_cannot_learn_a_new_id_is_not_sent_one() =>
-        Assert.Equal("send +CONTINUE\r\n", Step(NewSession(), 0, new ReplicaInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9))[0]);
+        Assert.Equal("send +CONTINUE\r\n", Step(NewSession(), 0, new ReplicaSessionInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9))[0]);
 
     [Fact]
     public void A_full_synchronisation_with_end_mark_streams_only_after_the_replica_confirmed_it()
     {
         var session = NewSession(capa: ["eof", "psync2"]);
         Assert.Equal([$"send +FULLRESYNC {Id} 9\r\n", "state wait_bgsave"], Step(session, 0, Full(9)));
-        Assert.Equal([$"send $EOF:{Mark}\r\n", "state send_bulk", "snapshot"], Step(session, 1, new ReplicaInput.SnapshotReady(123, Mark)));
-        Assert.Equal([$"send {Mark}", "state online"], Step(session, 2, ReplicaInput.SnapshotSent.Instance));
-        Assert.Equal(["stream", "acked 9"], Step(session, 3, new ReplicaInput.ReplicaAckReceived(9)));
-        Assert.Equal(["acked 20"], Step(session, 4, new ReplicaInput.ReplicaAckReceived(20)));
-        Assert.Equal(["acked 20"], Step(session, 5, new ReplicaInput.ReplicaAckReceived(10)));
+        Assert.Equal([$"send $EOF:{Mark}\r\n", "state send_bulk", "snapshot"], Step(session, 1, new ReplicaSessionInput.SnapshotReady(123, Mark)));
+        Assert.Equal([$"send {Mark}", "state online"], Step(session, 2, ReplicaSessionInput.SnapshotSent.Instance));
+        Assert.Equal(["stream", "acked 9"], Step(session, 3, new ReplicaSessionInput.ReplicaAckReceived(9)));
+        Assert.Equal(["acked 20"], Step(session, 4, new ReplicaSessionInput.ReplicaAckReceived(20)));
+        Assert.Equal(["acked 20"], Step(session, 5, new ReplicaSessionInput.ReplicaAckReceived(10)));
     }
 
     [Fact]
@@ -42,8 +42,8 @@ public sealed class ReplicaSessionTests
     {
         var session = NewSession();
         Step(session, 0, Full(9));
-        Assert.Equal(["send $123\r\n", "state send_bulk", "snapshot"], Step(session, 1, new ReplicaInput.SnapshotReady(123, Mark)));
-        Assert.Equal(["state online", "stream"], Step(session, 2, ReplicaInput.SnapshotSent.Instance));
+        Assert.Equal(["send $123\r\n", "state send_bulk", "snapshot"], Step(session, 1, new ReplicaSessionInput.SnapshotReady(123, Mark)));
+        Assert.Equal(["state online", "stream"], Step(session, 2, ReplicaSessionInput.SnapshotSent.Instance));
     }
 
     [Fact]
@@ -52,10 +52,10 @@ public sealed class ReplicaSessionTests
         var session = NewSession(capa: ["eof"]);
         Assert.Null(session.Handshake.Apply("rdb-only"u8, "1"u8));
         Step(session, 0, Full(9));
-        Step(session, 1, new ReplicaInput.SnapshotReady(null, Mark));
+        Step(session, 1, new ReplicaSessionInput.SnapshotReady(null, Mark));
         Assert.Equal(
             [$"send {Mark}", "state closed", "close after sending: the RDB it asked for was delivered"],
-            Step(session, 2, ReplicaInput.SnapshotSent.Instance));
+            Step(session, 2, ReplicaSessionInput.SnapshotSent.Instance));
     }
 
     [Fact]
@@ -63,9 +63,9 @@ public sealed class ReplicaSessionTests
     {
         var session = NewSession(isOldForm: true);
         Assert.Equal(["state wait_bgsave"], Step(session, 0, Full(9)));
-        Step(session, 1, new ReplicaInput.SnapshotReady(5, Mark));
-        Step(session, 2, ReplicaInput.SnapshotSent.Instance);
-        Assert.Empty(Step(session, 100_000, new ReplicaInput.ReplicaSessionTick(0, false)));
+        Step(session, 1, new ReplicaSessionInput.SnapshotReady(5, Mark));
+        Step(session, 2, ReplicaSessionInput.SnapshotSent.Instance);
+        Assert.Empty(Step(session, 100_000, new ReplicaSessionInput.ReplicaSessionTick(0, false)));
     }
 
     [Fact]
@@ -73,31 +73,31 @@ public sealed class ReplicaSessionTests
     {
         var session = NewSession();
         Step(session, 0, Full(9));
-        Assert.Empty(Step(session, 999, new ReplicaInput.ReplicaSessionTick(0, false)));
-        Assert.Equal(["send \n"], Step(session, 1000, new ReplicaInput.ReplicaSessionTick(0, false)));
-        Assert.Empty(Step(session, 1999, new ReplicaInput.ReplicaSessionTick(0, false)));
-        Assert.Equal(["send \n"], Step(session, 2000, new ReplicaInput.ReplicaSessionTick(0, false)));
+        Assert.Empty(Step(session, 999, new ReplicaSessionInput.ReplicaSessionTick(0, false)));
+        Assert.Equal(["send \n"], Step(session, 1000, new ReplicaSessionInput.ReplicaSessionTick(0, false)));
+        Assert.Empty(Step(session, 1999, new ReplicaSessionInput.ReplicaSessionTick(0, false)));
+        Assert.Equal(["send \n"], Step(session, 2000, new ReplicaSessionInput.ReplicaSessionTick(0, false)));
     }
 
     [Fact]
     public void A_replica_that_waits_for_its_snapshot_to_begin_gets_newlines_before_the_answer()
     {
         var session = NewSession(capa: ["eof"]);
-        Assert.Equal(["state wait_bgsave"], Step(session, 0, ReplicaInput.WaitingForSnapshot.Instance));
-        Assert.Equal(["send \n"], Step(session, 1000, new ReplicaInput.ReplicaSessionTick(0, false)));
+        Assert.Equal(["state wait_bgsave"], Step(session, 0, ReplicaSessionInput.WaitingForSnapshot.Instance));
+        Assert.Equal(["send \n"], Step(session, 1000, new ReplicaSessionInput.ReplicaSessionTick(0, false)));
         Assert.Equal([$"send +FULLRESYNC {Id} 9\r\n", "state wait_bgsave"], Step(session, 1500, Full(9)));
-        Assert.Equal("snapshot", Step(session, 1500, new ReplicaInput.SnapshotReady(null, Mark))[^1]);
+        Assert.Equal("snapshot", Step(session, 1500, new ReplicaSessionInput.SnapshotReady(null, Mark))[^1]);
     }
 
     [Fact]
     public void Silence_closes_the_link_and_any_sign_of_life_prevents_it()
     {
         var session = NewSession();
-        Step(session, 0, new ReplicaInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9));
-        Step(session, 4000, ReplicaInput.KeepAliveReceived.Instance);
-        Assert.Empty(Step(session, 8999, new ReplicaInput.ReplicaSessionTick(0, false)));
-        Assert.Equal(["state closed", "close: timed out, streaming"], Step(session, 9000, new ReplicaInput.ReplicaSessionTick(0, false)));
-        Assert.Empty(Step(session, 9001, new ReplicaInput.ReplicaSessionTick(0, false)));
+        Step(session, 0, new ReplicaSessionInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9));
+        Step(session, 4000, ReplicaSessionInput.KeepAliveReceived.Instance);
+        Assert.Empty(Step(session, 8999, new ReplicaSessionInput.ReplicaSessionTick(0, false)));
+        Assert.Equal(["state closed", "close: timed out, streaming"], Step(session, 9000, new ReplicaSessionInput.ReplicaSessionTick(0, false)));
+        Assert.Empty(Step(session, 9001, new ReplicaSessionInput.ReplicaSessionTick(0, false)));
         Assert.Equal(long.MaxValue, session.NextDeadline);
     }
 
@@ -106,23 +106,24 @@ public sealed class ReplicaSessionTests
     {
         var session = NewSession();
         Step(session, 0, Full(9));
-        Step(session, 10_000, new ReplicaInput.SnapshotReady(123, Mark));
-        Step(session, 14_000, ReplicaInput.SnapshotProgressed.Instance);
-        Assert.Empty(Step(session, 18_999, new ReplicaInput.ReplicaSessionTick(0, false)));
-        Assert.Equal(["state closed", "close: timed out, full resynchronisation"], Step(session, 19_000, new ReplicaInput.ReplicaSessionTick(0, false)));
+        Step(session, 10_000, new ReplicaSessionInput.SnapshotReady(123, Mark));
+        Step(session, 14_000, ReplicaSessionInput.SnapshotProgressed.Instance);
+        Assert.Empty(Step(session, 18_999, new ReplicaSessionInput.ReplicaSessionTick(0, false)));
+        Assert.Equal(["state closed", "close: timed out, full resynchronisation"], Step(session, 19_000, new ReplicaSessionInput.ReplicaSessionTick(0, false)));
     }
 
     [Fact]
     public void A_replica_over_the_soft_limit_is_disconnected_only_if_it_stays_over_it()
     {
         var session = NewSession();
-        Step(session, 0, new ReplicaInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9));
-        Assert.Empty(Step(session, 1000, new ReplicaInput.ReplicaSessionTick(101, false)));
-        Assert.Empty(Step(session, 2000, new ReplicaInput.ReplicaSessionTick(100, false)));
-        Assert.Empty(Step(session, 3000, new ReplicaInput.ReplicaSessionTick(500, false)));
-        Step(session, 5000, new ReplicaInput.ReplicaAckReceived(8));
-        Assert.Empty(Step(session, 5999, new ReplicaInput.ReplicaSessionTick(500, false)));
-        Assert.Equal("close: it was behind by more than 100 bytes for 3000 ms", Step(session, 6000, new ReplicaInput.ReplicaSessionTick(500, false))[^1]);
+        Step(session, 0, new ReplicaSessionInput.PsyncDecided(PsyncDecision.Continue(7), Id, 9));
+        Assert.Empty(Step(session, 1000, new ReplicaSessionInput.ReplicaSessionTick(101, false)));
+        Assert.Empty(Step(session, 2000, new ReplicaSessionInput.ReplicaSessionTick(100, false)));
+        Assert.Empty(Step(session, 3000, new ReplicaSessionInput.ReplicaSessionTick(500, false)));
+        Step(session, 5000, new ReplicaSessionInput.ReplicaAckReceived(8));
+        Assert.Empty(Step(session, 5999, new ReplicaSessionInput.ReplicaSessionTick(500, false)));
+        Assert.Equal(
+            "close: it was behind by more than 100 bytes for 3000 ms", Step(session, 6000, new ReplicaSessionInput.ReplicaSessionTick(500, false))[^1]);
     }
 
     [Fact]
@@ -130,14 +131,15 @@ public sealed class ReplicaSessionTests
     {
         var session = NewSession();
         Step(session, 0, Full(9));
-        Assert.StartsWith("close: the part of the stream that it needs is no longer kept", Step(session, 1, new ReplicaInput.ReplicaSessionTick(1, true))[^1]);
+        Assert.StartsWith(
+            "close: the part of the stream that it needs is no longer kept", Step(session, 1, new ReplicaSessionInput.ReplicaSessionTick(1, true))[^1]);
     }
 
     [Fact]
     public void Out_of_order_inputs_from_the_host_throw()
     {
-        Assert.Throws<InvalidOperationException>(() => Step(NewSession(), 0, ReplicaInput.SnapshotSent.Instance));
-        Assert.Throws<InvalidOperationException>(() => Step(NewSession(), 0, new ReplicaInput.SnapshotReady(1, Mark)));
+        Assert.Throws<InvalidOperationException>(() => Step(NewSession(), 0, ReplicaSessionInput.SnapshotSent.Instance));
+        Assert.Throws<InvalidOperationException>(() => Step(NewSession(), 0, new ReplicaSessionInput.SnapshotReady(1, Mark)));
     }
 
     [Theory]
@@ -153,7 +155,7 @@ public sealed class ReplicaSessionTests
     public void REPLCONF_answers_as_redis_does(string option, string value, string? error) =>
         Assert.Equal(error, new ReplicaHandshake().Apply(Encoding.ASCII.GetBytes(option), Encoding.ASCII.GetBytes(value)));
 
-    private static ReplicaInput.PsyncDecided Full(long offset) => new(PsyncDecision.Full(FullSyncReason.OtherHistory), Id, offset);
+    private static ReplicaSessionInput.PsyncDecided Full(long offset) => new(PsyncDecision.Full(FullSyncReason.OtherHistory), Id, offset);
 
     private static ReplicaSession NewSession(bool isOldForm = false, params string[] capa)
     {
@@ -166,20 +168,20 @@ public sealed class ReplicaSessionTests
         return new ReplicaSession(handshake, isOldForm, Settings);
     }
 
-    private List<string> Step(ReplicaSession session, long now, ReplicaInput input)
+    private List<string> Step(ReplicaSession session, long now, ReplicaSessionInput input)
     {
         _outbox.Clear();
         session.Step(now, input, _outbox);
         return [.. _outbox.Select(Describe)];
     }
 
-    private static string Describe(ReplicaEffect effect) => effect switch
+    private static string Describe(ReplicaSessionEffect effect) => effect switch
     {
-        ReplicaEffect.SendBytesToReplica send => $"send {Encoding.ASCII.GetString(send.Bytes.Span)}",
-        ReplicaEffect.ReplicaStateChanged changed => $"state {changed.State.InfoName()}",
-        ReplicaEffect.ReplicaOffsetAcknowledged acknowledged => $"acked {acknowledged.Offset}",
-        ReplicaEffect.CloseReplicaLink close => $"close{(close.AfterSending ? " after sending" : "")}: {close.Reason}",
-        ReplicaEffect.SendSnapshot => "snapshot",
+        ReplicaSessionEffect.SendBytesToReplica send => $"send {Encoding.ASCII.GetString(send.Bytes.Span)}",
+        ReplicaSessionEffect.ReplicaStateChanged changed => $"state {changed.State.InfoName()}",
+        ReplicaSessionEffect.ReplicaOffsetAcknowledged acknowledged => $"acked {acknowledged.Offset}",
+        ReplicaSessionEffect.CloseReplicaLink close => $"close{(close.AfterSending ? " after sending" : "")}: {close.Reason}",
+        ReplicaSessionEffect.SendSnapshot => "snapshot",
         _ => "stream",
     };
 }

@@ -12,7 +12,7 @@ internal sealed class TestMasterLinkEnd(TestNode master, FakeReplicationConnecti
     private readonly RequestParser _parser = new();
     private readonly RequestBatch _batch = new();
     private readonly ReplicaHandshake _handshake = new();
-    private readonly List<ReplicaEffect> _outbox = [];
+    private readonly List<ReplicaSessionEffect> _outbox = [];
 
     private byte[] _received = [];
     private byte[] _snapshot = [];
@@ -44,7 +44,7 @@ internal sealed class TestMasterLinkEnd(TestNode master, FakeReplicationConnecti
 
         if (_session is not null && !IsClosed && (_cursor!.IsOverrun || now >= _session.NextDeadline))
         {
-            Step(now, new ReplicaInput.ReplicaSessionTick(master.History.Offset - _cursor.Offset, _cursor.IsOverrun));
+            Step(now, new ReplicaSessionInput.ReplicaSessionTick(master.History.Offset - _cursor.Offset, _cursor.IsOverrun));
         }
 
         return Stream() || received.Length > 0;
@@ -96,7 +96,7 @@ internal sealed class TestMasterLinkEnd(TestNode master, FakeReplicationConnecti
                 Reply(words[^1] == master.Password ? "+OK\r\n" : "-WRONGPASS invalid username-password pair or user is disabled.\r\n");
                 break;
             case ["REPLCONF", "ACK", var offset]:
-                Step(now, new ReplicaInput.ReplicaAckReceived(long.Parse(offset)));
+                Step(now, new ReplicaSessionInput.ReplicaAckReceived(long.Parse(offset)));
                 break;
             case ["REPLCONF", ..]:
                 for (var index = 1; index < words.Length; index += 2)
@@ -131,14 +131,14 @@ internal sealed class TestMasterLinkEnd(TestNode master, FakeReplicationConnecti
         _session = new ReplicaSession(_handshake, false, master.ReplicaSettings);
         _cursor = master.History.Buffer.OpenCursor(decision.IsContinue ? decision.Offset : master.History.Offset, master.ReplicaSettings.LagHardMax);
         master.Roster.Add(number, "127.0.0.1", _handshake.ListeningPort, now);
-        Step(now, new ReplicaInput.PsyncDecided(decision, master.History.Id, master.History.Offset));
+        Step(now, new ReplicaSessionInput.PsyncDecided(decision, master.History.Id, master.History.Offset));
         if (!decision.IsContinue)
         {
-            Step(now, new ReplicaInput.SnapshotReady(_snapshot.Length, EndMark));
+            Step(now, new ReplicaSessionInput.SnapshotReady(_snapshot.Length, EndMark));
         }
     }
 
-    private void Step(long now, ReplicaInput input)
+    private void Step(long now, ReplicaSessionInput input)
     {
         if (_session is null)
         {
@@ -153,27 +153,27 @@ internal sealed class TestMasterLinkEnd(TestNode master, FakeReplicationConnecti
         }
     }
 
-    private void Perform(long now, ReplicaEffect effect)
+    private void Perform(long now, ReplicaSessionEffect effect)
     {
         switch (effect)
         {
-            case ReplicaEffect.SendBytesToReplica send:
+            case ReplicaSessionEffect.SendBytesToReplica send:
                 link.SendToReplica(send.Bytes.Span);
                 break;
-            case ReplicaEffect.SendSnapshot:
+            case ReplicaSessionEffect.SendSnapshot:
                 link.SendToReplica(_snapshot);
-                Step(now, ReplicaInput.SnapshotSent.Instance);
+                Step(now, ReplicaSessionInput.SnapshotSent.Instance);
                 break;
-            case ReplicaEffect.StartStream:
+            case ReplicaSessionEffect.StartReplicationStream:
                 _streams = true;
                 break;
-            case ReplicaEffect.ReplicaStateChanged changed:
+            case ReplicaSessionEffect.ReplicaStateChanged changed:
                 master.Roster.Change(number, changed.State, now);
                 break;
-            case ReplicaEffect.ReplicaOffsetAcknowledged acknowledged:
+            case ReplicaSessionEffect.ReplicaOffsetAcknowledged acknowledged:
                 master.Roster.Acknowledge(number, acknowledged.Offset, now);
                 break;
-            case ReplicaEffect.CloseReplicaLink:
+            case ReplicaSessionEffect.CloseReplicaLink:
                 Close();
                 break;
         }

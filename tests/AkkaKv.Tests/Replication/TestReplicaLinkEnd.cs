@@ -10,7 +10,7 @@ internal sealed class TestReplicaLinkEnd
     private readonly TestNode _node;
     private readonly Func<FakeReplicationConnection?> _connect;
     private readonly UpstreamLink _core;
-    private readonly List<UpstreamEffect> _outbox = [];
+    private readonly List<UpstreamLinkEffect> _outbox = [];
     private readonly RequestParser _parser = new();
     private readonly RequestBatch _batch = new();
 
@@ -23,7 +23,7 @@ internal sealed class TestReplicaLinkEnd
     {
         (_node, _connect) = (node, connect);
         _core = new UpstreamLink(settings);
-        Step(now, UpstreamInput.StartReplicating.Instance);
+        Step(now, UpstreamLinkInput.StartReplicating.Instance);
     }
 
     public UpstreamState State => _core.State;
@@ -38,7 +38,7 @@ internal sealed class TestReplicaLinkEnd
         var isDue = now >= _core.NextDeadline;
         if (isDue)
         {
-            Step(now, UpstreamInput.UpstreamTimerTick.Instance);
+            Step(now, UpstreamLinkInput.UpstreamTimerTick.Instance);
         }
 
         if (_link is null)
@@ -56,14 +56,14 @@ internal sealed class TestReplicaLinkEnd
         {
             link.Close();
             _link = null;
-            Step(now, new UpstreamInput.DisconnectedFromMaster("the connection is lost"));
+            Step(now, new UpstreamLinkInput.DisconnectedFromMaster("the connection is lost"));
             return true;
         }
 
         return isDue || bytes.Length > 0;
     }
 
-    public void Stop(long now) => Step(now, UpstreamInput.StopReplicating.Instance);
+    public void Stop(long now) => Step(now, UpstreamLinkInput.StopReplicating.Instance);
 
     private void Receive(long now, ReadOnlyMemory<byte> bytes)
     {
@@ -83,7 +83,7 @@ internal sealed class TestReplicaLinkEnd
 
     private int ReceiveSome(long now, ReadOnlyMemory<byte> bytes)
     {
-        List<UpstreamEffect> outbox = [];
+        List<UpstreamLinkEffect> outbox = [];
         var used = _core.Receive(now, bytes, outbox);
         foreach (var effect in outbox)
         {
@@ -112,13 +112,13 @@ internal sealed class TestReplicaLinkEnd
             }
 
             _node.History.Buffer.Append(raw);
-            Step(now, asksForAck ? new UpstreamInput.AckRequested(_node.History.Offset) : new UpstreamInput.OffsetApplied(_node.History.Offset));
+            Step(now, asksForAck ? new UpstreamLinkInput.AckRequested(_node.History.Offset) : new UpstreamLinkInput.OffsetApplied(_node.History.Offset));
         }
 
         _stream = _stream[consumed..];
     }
 
-    private void Step(long now, UpstreamInput input)
+    private void Step(long now, UpstreamLinkInput input)
     {
         _outbox.Clear();
         _core.Step(now, input, _outbox);
@@ -128,53 +128,53 @@ internal sealed class TestReplicaLinkEnd
         }
     }
 
-    private void Perform(long now, UpstreamEffect effect)
+    private void Perform(long now, UpstreamLinkEffect effect)
     {
         switch (effect)
         {
-            case UpstreamEffect.RequestReplicationPosition:
-                Step(now, new UpstreamInput.ReplicationPositionReported(_node.History.Id, _node.History.Offset));
+            case UpstreamLinkEffect.RequestReplicationPosition:
+                Step(now, new UpstreamLinkInput.ReplicationPositionReported(_node.History.Id, _node.History.Offset));
                 break;
-            case UpstreamEffect.ConnectToMaster:
+            case UpstreamLinkEffect.ConnectToMaster:
                 _link = _connect();
-                Step(now, _link is null ? new UpstreamInput.DisconnectedFromMaster("connection refused") : UpstreamInput.ConnectedToMaster.Instance);
+                Step(now, _link is null ? new UpstreamLinkInput.DisconnectedFromMaster("connection refused") : UpstreamLinkInput.ConnectedToMaster.Instance);
                 break;
-            case UpstreamEffect.DisconnectFromMaster:
+            case UpstreamLinkEffect.DisconnectFromMaster:
                 _link?.Close();
                 _link = null;
                 break;
-            case UpstreamEffect.SendBytesToMaster send:
+            case UpstreamLinkEffect.SendBytesToMaster send:
                 _link?.SendToMaster(send.Bytes.Span);
                 break;
-            case UpstreamEffect.BeginSnapshotLoad begin:
+            case UpstreamLinkEffect.BeginSnapshotLoad begin:
                 _promised = (begin.Id, begin.Offset);
                 _load = [];
                 break;
-            case UpstreamEffect.LoadSnapshotBytes load:
+            case UpstreamLinkEffect.LoadSnapshotBytes load:
                 _load!.AddRange(load.Bytes.Span);
                 break;
-            case UpstreamEffect.AbandonSnapshotLoad:
+            case UpstreamLinkEffect.AbandonSnapshotLoad:
                 _load = null;
                 break;
-            case UpstreamEffect.FinishSnapshotLoad:
+            case UpstreamLinkEffect.FinishSnapshotLoad:
                 _node.Adopt(_load!.ToArray(), _promised.Id, _promised.Offset);
-                Step(now, UpstreamInput.SnapshotLoadCompleted.Instance);
+                Step(now, UpstreamLinkInput.SnapshotLoadCompleted.Instance);
                 break;
-            case UpstreamEffect.ResumePartialResync continued:
+            case UpstreamLinkEffect.ResumePartialResync continued:
                 if (_node.History.AdoptContinue(continued.Id))
                 {
                     _node.DropReplicas();
                 }
 
                 break;
-            case UpstreamEffect.LinkUp:
+            case UpstreamLinkEffect.LinkUp:
                 Reset();
                 break;
-            case UpstreamEffect.LinkDown down:
+            case UpstreamLinkEffect.LinkDown down:
                 Log.Add(down.Reason);
                 Reset();
                 break;
-            case UpstreamEffect.LogUpstreamMessage announce:
+            case UpstreamLinkEffect.LogUpstreamMessage announce:
                 Log.Add(announce.Text);
                 break;
         }

@@ -8,13 +8,13 @@ public sealed class UpstreamLinkTests
     private const string Id = "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa";
     private const string OtherId = "bbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbbb";
 
-    private readonly List<UpstreamEffect> _outbox = [];
+    private readonly List<UpstreamLinkEffect> _outbox = [];
 
     [Fact]
     public void The_handshake_introduces_the_replica_as_redis_does()
     {
         var link = Started(new UpstreamSettings("h", 6379, 6380, AnnouncedAddress: "10.0.0.5", User: "repl", Password: "secret"));
-        Assert.Equal(["send PING"], Step(link, UpstreamInput.ConnectedToMaster.Instance));
+        Assert.Equal(["send PING"], Step(link, UpstreamLinkInput.ConnectedToMaster.Instance));
         Assert.Equal(
             ["send AUTH repl secret", "send REPLCONF listening-port 6380", "send REPLCONF ip-address 10.0.0.5", "send REPLCONF version 9.0.0",
                 "send REPLCONF capa eof capa psync2 capa stream-state capa module-types capa search-indexes"],
@@ -28,12 +28,12 @@ public sealed class UpstreamLinkTests
     public void A_snapshot_with_an_unsupported_type_is_reported_once_and_not_asked_for_again_for_minutes()
     {
         var link = Transferring("$100\r\n");
-        var failed = new UpstreamInput.SnapshotLoadFailed("an array", IsUnsupported: true);
+        var failed = new UpstreamLinkInput.SnapshotLoadFailed("an array", IsUnsupported: true);
         Assert.Contains(Step(link, failed), line => line.Contains("(an array)", StringComparison.Ordinal));
-        Assert.Empty(Step(link, new UpstreamInput.ReplicationPositionReported(ReplicationId.None, 0)));
-        Assert.Empty(Step(link, UpstreamInput.UpstreamTimerTick.Instance, now: 120_000));
-        Assert.Contains("connect", Step(link, UpstreamInput.CancelReconnectBackoff.Instance, now: 120_001));
-        Step(link, UpstreamInput.ConnectedToMaster.Instance);
+        Assert.Empty(Step(link, new UpstreamLinkInput.ReplicationPositionReported(ReplicationId.None, 0)));
+        Assert.Empty(Step(link, UpstreamLinkInput.UpstreamTimerTick.Instance, now: 120_000));
+        Assert.Contains("connect", Step(link, UpstreamLinkInput.CancelReconnectBackoff.Instance, now: 120_001));
+        Step(link, UpstreamLinkInput.ConnectedToMaster.Instance);
         Receive(link, $"+PONG\r\n+OK\r\n+OK\r\n+OK\r\n+FULLRESYNC {Id} 420\r\n$100\r\n");
         var again = Step(link, failed);
         Assert.Contains("abandon", again);
@@ -62,9 +62,9 @@ public sealed class UpstreamLinkTests
         link.FsyncedOffset = 400;
         Assert.Contains("send REPLCONF ACK 420 FACK 400", Receive(link, "+CONTINUE\r\n"));
         link.FsyncedOffset = 430;
-        Assert.Equal(["send REPLCONF ACK 430 FACK 430"], Step(link, new UpstreamInput.AckRequested(430)));
+        Assert.Equal(["send REPLCONF ACK 430 FACK 430"], Step(link, new UpstreamLinkInput.AckRequested(430)));
         link.FsyncedOffset = null;
-        Assert.Equal(["send REPLCONF ACK 440"], Step(link, new UpstreamInput.AckRequested(440)));
+        Assert.Equal(["send REPLCONF ACK 440"], Step(link, new UpstreamLinkInput.AckRequested(440)));
     }
 
     [Fact]
@@ -92,7 +92,8 @@ public sealed class UpstreamLinkTests
         Assert.Equal(["load de", "end"], Receive(link, "de*1\r\n", used: 2));
         Assert.Equal(0, link.Receive(0, "*1\r\n"u8.ToArray(), _outbox));
         Assert.Equal(
-            ["say MASTER <-> REPLICA sync: Finished with success", "up", "send REPLCONF ACK 420"], Step(link, UpstreamInput.SnapshotLoadCompleted.Instance));
+            ["say MASTER <-> REPLICA sync: Finished with success", "up", "send REPLCONF ACK 420"],
+            Step(link, UpstreamLinkInput.SnapshotLoadCompleted.Instance));
     }
 
     [Fact]
@@ -162,14 +163,14 @@ public sealed class UpstreamLinkTests
     public void A_snapshot_that_cannot_be_loaded_is_asked_for_again()
     {
         var link = Transferring("$5\r\n");
-        Assert.Equal(["abandon", "disconnect", "say RDB: bad", "ask position"], Step(link, new UpstreamInput.SnapshotLoadFailed("RDB: bad")));
+        Assert.Equal(["abandon", "disconnect", "say RDB: bad", "ask position"], Step(link, new UpstreamLinkInput.SnapshotLoadFailed("RDB: bad")));
     }
 
     [Fact]
     public void An_overlong_reply_line_is_refused()
     {
         var link = Started(new UpstreamSettings("h", 1, 2));
-        Step(link, UpstreamInput.ConnectedToMaster.Instance);
+        Step(link, UpstreamLinkInput.ConnectedToMaster.Instance);
         Assert.Contains("say the master's answer is too long", Receive(link, new string('x', 5000)));
     }
 
@@ -183,8 +184,8 @@ public sealed class UpstreamLinkTests
     {
         var link = Transferring("$5\r\n");
         Assert.Equal(1000, link.NextDeadline);
-        Assert.Empty(Step(link, UpstreamInput.UpstreamTimerTick.Instance, 999));
-        Assert.Equal(["send \n"], Step(link, UpstreamInput.UpstreamTimerTick.Instance, 1000));
+        Assert.Empty(Step(link, UpstreamLinkInput.UpstreamTimerTick.Instance, 999));
+        Assert.Equal(["send \n"], Step(link, UpstreamLinkInput.UpstreamTimerTick.Instance, 1000));
     }
 
     [Fact]
@@ -192,8 +193,8 @@ public sealed class UpstreamLinkTests
     {
         var (link, _) = UntilSync(new(ReplicationId.Parse(Id), 420));
         Receive(link, "+CONTINUE\r\n");
-        Assert.DoesNotContain("disconnect", Step(link, UpstreamInput.UpstreamTimerTick.Instance, 59_999));
-        Assert.Contains("disconnect", Step(link, UpstreamInput.UpstreamTimerTick.Instance, 60_000));
+        Assert.DoesNotContain("disconnect", Step(link, UpstreamLinkInput.UpstreamTimerTick.Instance, 59_999));
+        Assert.Contains("disconnect", Step(link, UpstreamLinkInput.UpstreamTimerTick.Instance, 60_000));
     }
 
     [Fact]
@@ -201,9 +202,10 @@ public sealed class UpstreamLinkTests
     {
         var (link, _) = UntilSync(new(ReplicationId.Parse(Id), 420));
         Receive(link, "+CONTINUE\r\n");
-        Assert.Equal(["disconnect", "down The link to the master is closed: this node stops following it"], Step(link, UpstreamInput.StopReplicating.Instance));
+        Assert.Equal(
+            ["disconnect", "down The link to the master is closed: this node stops following it"], Step(link, UpstreamLinkInput.StopReplicating.Instance));
         Assert.Equal((UpstreamState.Stopped, long.MaxValue), (link.State, link.NextDeadline));
-        Assert.Equal(["ask position"], Step(link, UpstreamInput.StartReplicating.Instance));
+        Assert.Equal(["ask position"], Step(link, UpstreamLinkInput.StartReplicating.Instance));
     }
 
     [Theory]
@@ -226,7 +228,8 @@ public sealed class UpstreamLinkTests
                 Assert.InRange(link.Receive(0, bytes, _outbox), 0, bytes.Length);
                 if (link.State == UpstreamState.Loading)
                 {
-                    link.Step(0, random.Next(2) == 0 ? UpstreamInput.SnapshotLoadCompleted.Instance : new UpstreamInput.SnapshotLoadFailed("no"), _outbox);
+                    link.Step(
+                        0, random.Next(2) == 0 ? UpstreamLinkInput.SnapshotLoadCompleted.Instance : new UpstreamLinkInput.SnapshotLoadFailed("no"), _outbox);
                 }
             }
         }
@@ -241,25 +244,25 @@ public sealed class UpstreamLinkTests
             var piece = Encoding.ASCII.GetBytes(bytes.Substring(at, Math.Min(at == 0 ? first : size, bytes.Length - at)));
             _outbox.Clear();
             at += link.Receive(0, piece, _outbox);
-            loaded += string.Concat(_outbox.OfType<UpstreamEffect.LoadSnapshotBytes>().Select(load => Encoding.ASCII.GetString(load.Bytes.Span)));
+            loaded += string.Concat(_outbox.OfType<UpstreamLinkEffect.LoadSnapshotBytes>().Select(load => Encoding.ASCII.GetString(load.Bytes.Span)));
         }
 
         left = bytes[at..];
         return loaded;
     }
 
-    private UpstreamLink Started(UpstreamSettings settings, UpstreamInput.ReplicationPositionReported? position = null)
+    private UpstreamLink Started(UpstreamSettings settings, UpstreamLinkInput.ReplicationPositionReported? position = null)
     {
         var link = new UpstreamLink(settings);
-        Assert.Equal(["ask position"], Step(link, UpstreamInput.StartReplicating.Instance));
-        Assert.Contains("connect", Step(link, position ?? new UpstreamInput.ReplicationPositionReported(ReplicationId.None, 0)));
+        Assert.Equal(["ask position"], Step(link, UpstreamLinkInput.StartReplicating.Instance));
+        Assert.Contains("connect", Step(link, position ?? new UpstreamLinkInput.ReplicationPositionReported(ReplicationId.None, 0)));
         return link;
     }
 
     private UpstreamLink ConnectedLink()
     {
         var link = Started(new UpstreamSettings("h", 1, 2));
-        Step(link, UpstreamInput.ConnectedToMaster.Instance);
+        Step(link, UpstreamLinkInput.ConnectedToMaster.Instance);
         return link;
     }
 
@@ -270,15 +273,15 @@ public sealed class UpstreamLinkTests
         List<long> pauses = [];
         for (var (now, failures) = (0L, 0); failures < 7; failures++)
         {
-            Step(link, UpstreamInput.ConnectedToMaster.Instance, now);
+            Step(link, UpstreamLinkInput.ConnectedToMaster.Instance, now);
             Receive(link, "+PONG\r\n");
             Receive(link, "+OK\r\n+OK\r\n+OK\r\n");
             Receive(link, $"+FULLRESYNC {Id} 420\r\n$10\r\nREDIS");
-            Step(link, new UpstreamInput.DisconnectedFromMaster("cut"), now);
-            Step(link, new UpstreamInput.ReplicationPositionReported(ReplicationId.None, 0), now);
+            Step(link, new UpstreamLinkInput.DisconnectedFromMaster("cut"), now);
+            Step(link, new UpstreamLinkInput.ReplicationPositionReported(ReplicationId.None, 0), now);
             pauses.Add(link.NextDeadline - now);
             now = link.NextDeadline;
-            Assert.Equal("connect", Step(link, UpstreamInput.UpstreamTimerTick.Instance, now)[^1]);
+            Assert.Equal("connect", Step(link, UpstreamLinkInput.UpstreamTimerTick.Instance, now)[^1]);
         }
 
         Assert.Equal([75, 1_500, 3_000, 6_000, 12_000, 15_000, 15_000], pauses);
@@ -288,14 +291,14 @@ public sealed class UpstreamLinkTests
     public void Changed_credentials_are_tried_without_waiting_for_the_pause_after_a_refusal()
     {
         var link = Started(new UpstreamSettings("h", 1, 2, Password: "old"));
-        Step(link, UpstreamInput.ConnectedToMaster.Instance);
+        Step(link, UpstreamLinkInput.ConnectedToMaster.Instance);
         Assert.Contains("send AUTH old", Receive(link, "-NOAUTH Authentication required.\r\n"));
         Assert.Contains("ask position", Receive(link, "-WRONGPASS invalid username-password pair or user is disabled.\r\n"));
-        Step(link, new UpstreamInput.ReplicationPositionReported(ReplicationId.None, 0));
+        Step(link, new UpstreamLinkInput.ReplicationPositionReported(ReplicationId.None, 0));
         Assert.Equal(50, link.NextDeadline);
         link.Settings = link.Settings with { Password = "new" };
-        Assert.Equal("connect", Step(link, UpstreamInput.ReconnectNow.Instance)[^1]);
-        Step(link, UpstreamInput.ConnectedToMaster.Instance);
+        Assert.Equal("connect", Step(link, UpstreamLinkInput.ReconnectNow.Instance)[^1]);
+        Step(link, UpstreamLinkInput.ConnectedToMaster.Instance);
         Assert.Contains("send AUTH new", Receive(link, "-NOAUTH Authentication required.\r\n"));
     }
 
@@ -305,27 +308,27 @@ public sealed class UpstreamLinkTests
         var link = ConnectedLink();
         Assert.Equal(
             ["disconnect", "say Reconnecting to the master, because the settings have changed", "ask position"],
-            Step(link, UpstreamInput.ReconnectNow.Instance));
-        Assert.Equal("connect", Step(link, new UpstreamInput.ReplicationPositionReported(ReplicationId.None, 0))[^1]);
+            Step(link, UpstreamLinkInput.ReconnectNow.Instance));
+        Assert.Equal("connect", Step(link, new UpstreamLinkInput.ReplicationPositionReported(ReplicationId.None, 0))[^1]);
     }
 
     [Fact]
     public void Changed_credentials_disturb_neither_a_stream_nor_a_snapshot()
     {
-        Assert.Empty(Step(Transferring("$5\r\n"), UpstreamInput.ReconnectNow.Instance));
+        Assert.Empty(Step(Transferring("$5\r\n"), UpstreamLinkInput.ReconnectNow.Instance));
         var (link, _) = UntilSync(new(ReplicationId.Parse(Id), 420));
         Receive(link, "+CONTINUE\r\n");
-        Assert.Empty(Step(link, UpstreamInput.ReconnectNow.Instance));
+        Assert.Empty(Step(link, UpstreamLinkInput.ReconnectNow.Instance));
     }
 
     [Fact]
     public void A_target_of_a_failover_is_asked_to_take_over_until_it_has_answered_once()
     {
-        var position = new UpstreamInput.ReplicationPositionReported(ReplicationId.Parse(Id), 420);
+        var position = new UpstreamLinkInput.ReplicationPositionReported(ReplicationId.Parse(Id), 420);
         var (link, last) = UntilSync(position, TakeoverRequest.Lossless);
         Assert.Equal($"send PSYNC {Id} 421 FAILOVER", last);
         Assert.Equal("failover accepted True", Receive(link, $"+CONTINUE {OtherId}\r\n")[0]);
-        Step(link, new UpstreamInput.DisconnectedFromMaster("cut"));
+        Step(link, new UpstreamLinkInput.DisconnectedFromMaster("cut"));
         Assert.Equal($"send PSYNC {Id} 421", AgainUntilSync(link, position));
 
         (link, _) = UntilSync(position, TakeoverRequest.Lossless);
@@ -337,26 +340,26 @@ public sealed class UpstreamLinkTests
     [Fact]
     public void A_target_that_took_over_when_its_answer_was_lost_is_followed()
     {
-        var position = new UpstreamInput.ReplicationPositionReported(ReplicationId.Parse(Id), 420);
+        var position = new UpstreamLinkInput.ReplicationPositionReported(ReplicationId.Parse(Id), 420);
         var (link, _) = UntilSync(position, TakeoverRequest.Lossless);
-        Step(link, new UpstreamInput.DisconnectedFromMaster("cut"));
+        Step(link, new UpstreamLinkInput.DisconnectedFromMaster("cut"));
         Assert.Equal($"send PSYNC {Id} 421 FAILOVER", AgainUntilSync(link, position));
         Assert.Equal("failover accepted True", Receive(link, "-ERR PSYNC FAILOVER can't be sent to a master.\r\n")[0]);
         Assert.Equal($"send PSYNC {Id} 421", AgainUntilSync(link, position));
     }
 
-    private string AgainUntilSync(UpstreamLink link, UpstreamInput.ReplicationPositionReported position)
+    private string AgainUntilSync(UpstreamLink link, UpstreamLinkInput.ReplicationPositionReported position)
     {
         Step(link, position, now: 5_000);
-        Step(link, UpstreamInput.ConnectedToMaster.Instance, now: 5_000);
+        Step(link, UpstreamLinkInput.ConnectedToMaster.Instance, now: 5_000);
         Receive(link, "+PONG\r\n");
         return Receive(link, "+OK\r\n+OK\r\n+OK\r\n")[^1];
     }
 
-    private (UpstreamLink Link, string Last) UntilSync(UpstreamInput.ReplicationPositionReported position, TakeoverRequest takeover = TakeoverRequest.None)
+    private (UpstreamLink Link, string Last) UntilSync(UpstreamLinkInput.ReplicationPositionReported position, TakeoverRequest takeover = TakeoverRequest.None)
     {
         var link = Started(new UpstreamSettings("h", 1, 2, Takeover: takeover), position);
-        Step(link, UpstreamInput.ConnectedToMaster.Instance);
+        Step(link, UpstreamLinkInput.ConnectedToMaster.Instance);
         Receive(link, "+PONG\r\n");
         var last = Receive(link, "+OK\r\n+OK\r\n+OK\r\n")[^1];
         return (link, last);
@@ -370,7 +373,7 @@ public sealed class UpstreamLinkTests
         return link;
     }
 
-    private List<string> Step(UpstreamLink link, UpstreamInput input, long now = 0)
+    private List<string> Step(UpstreamLink link, UpstreamLinkInput input, long now = 0)
     {
         _outbox.Clear();
         link.Step(now, input, _outbox);
@@ -394,21 +397,21 @@ public sealed class UpstreamLinkTests
 
     private List<string> Describe() => [.. _outbox.SelectMany(Describe)];
 
-    private static IEnumerable<string> Describe(UpstreamEffect effect) => effect switch
+    private static IEnumerable<string> Describe(UpstreamLinkEffect effect) => effect switch
     {
-        UpstreamEffect.SendBytesToMaster send => Requests(Encoding.ASCII.GetString(send.Bytes.Span)),
-        UpstreamEffect.LogUpstreamMessage announce => [$"say {announce.Text}"],
-        UpstreamEffect.ConnectToMaster => ["connect"],
-        UpstreamEffect.DisconnectFromMaster => ["disconnect"],
-        UpstreamEffect.RequestReplicationPosition => ["ask position"],
-        UpstreamEffect.BeginSnapshotLoad begin => [$"begin {begin.Id} {begin.Offset}"],
-        UpstreamEffect.LoadSnapshotBytes load => [$"load {Encoding.ASCII.GetString(load.Bytes.Span)}"],
-        UpstreamEffect.FinishSnapshotLoad => ["end"],
-        UpstreamEffect.AbandonSnapshotLoad => ["abandon"],
-        UpstreamEffect.ResumePartialResync continued => [$"continue {continued.Id}"],
-        UpstreamEffect.HandoverAnswered answered => [$"failover accepted {answered.Accepted}"],
-        UpstreamEffect.LinkUp => ["up"],
-        UpstreamEffect.LinkDown down => [$"down {down.Reason}"],
+        UpstreamLinkEffect.SendBytesToMaster send => Requests(Encoding.ASCII.GetString(send.Bytes.Span)),
+        UpstreamLinkEffect.LogUpstreamMessage announce => [$"say {announce.Text}"],
+        UpstreamLinkEffect.ConnectToMaster => ["connect"],
+        UpstreamLinkEffect.DisconnectFromMaster => ["disconnect"],
+        UpstreamLinkEffect.RequestReplicationPosition => ["ask position"],
+        UpstreamLinkEffect.BeginSnapshotLoad begin => [$"begin {begin.Id} {begin.Offset}"],
+        UpstreamLinkEffect.LoadSnapshotBytes load => [$"load {Encoding.ASCII.GetString(load.Bytes.Span)}"],
+        UpstreamLinkEffect.FinishSnapshotLoad => ["end"],
+        UpstreamLinkEffect.AbandonSnapshotLoad => ["abandon"],
+        UpstreamLinkEffect.ResumePartialResync continued => [$"continue {continued.Id}"],
+        UpstreamLinkEffect.FailoverTargetReplied answered => [$"failover accepted {answered.Accepted}"],
+        UpstreamLinkEffect.LinkUp => ["up"],
+        UpstreamLinkEffect.LinkDown down => [$"down {down.Reason}"],
         _ => throw new ArgumentOutOfRangeException(nameof(effect)),
     };
 

@@ -7,11 +7,11 @@ using AkkaKv.Tests.Router.Harness;
 namespace AkkaKv.Tests.Router;
 
 /// <summary>Tests which clients may read the cluster status from a router, and how the state of the masters affects the router's readiness.</summary>
-public sealed class RouterStatusTests() : RouterTestBase(shards: 1), IStatusSource
+public sealed class RouterStatusTests() : RouterTestBase(shards: 1), IClusterStatusSource
 {
     private const string Ask = "INFO akkakv_status";
 
-    string IStatusSource.Describe(bool isRedacted) => isRedacted ? "redacted" : "whole";
+    string IClusterStatusSource.Describe(bool isRedacted) => isRedacted ? "redacted" : "whole";
 
     [Fact]
     public void The_status_requires_the_INFO_permission()

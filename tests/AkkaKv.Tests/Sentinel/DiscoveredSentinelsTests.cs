@@ -24,7 +24,7 @@ public class DiscoveredSentinelsTests
         Assert.Equal("OK 3 usable Sentinels. Quorum and failover authorization can be reached", Quorum(world));
         world.Pass(5_000);
         Assert.Equal("NOQUORUM 1 usable Sentinels. Not enough available Sentinels to reach the majority and authorize a failover", Quorum(world));
-        world.Feed(new ResetRequested());
+        world.Feed(new SentinelResetRequested());
         Assert.Equal("OK 1 usable Sentinels. Quorum and failover authorization can be reached", Quorum(world));
     }
 

@@ -131,7 +131,7 @@ public class FailureDetectionTests
     public void The_node_timeout_of_a_master_is_its_down_after_until_another_is_set()
     {
         var probe = new MonitorTestDriver().Connect();
-        var status = new NodeStatus(MonitorTestDriver.Master, "aaaa", InstanceRole.Master, null, false, 0, 0, 100);
+        var status = new DataNodeReplicationStatus(MonitorTestDriver.Master, "aaaa", InstanceRole.Master, null, false, 0, 0, 100);
         Assert.Equal(1000, After(status));
         Assert.Equal(1000, After(status with { Address = new HostPort("127.0.0.1", 7002), RunId = "bbbb", NodeTimeoutMs = 3000 }));
         Assert.Equal(5000, After(status with { NodeTimeoutMs = 5000 }));
@@ -139,7 +139,7 @@ public class FailureDetectionTests
         Assert.Equal(700, After(status with { NodeTimeoutMs = 5000 }));
         Assert.Equal(int.MaxValue, After(status with { NodeTimeoutMs = long.MaxValue }));
 
-        long After(NodeStatus told) => probe.Feed(new NodeStatusArrived(told)).Monitor.Settings.DownAfterMs;
+        long After(DataNodeReplicationStatus told) => probe.Feed(new NodeStatusArrived(told)).Monitor.Settings.DownAfterMs;
     }
 
     [Theory]
@@ -148,11 +148,13 @@ public class FailureDetectionTests
     public void A_master_that_keeps_reporting_as_a_replica_is_down_soon_unless_the_declaration_may_be_wrong(long configEpoch, bool isDown)
     {
         var probe =
-            new MonitorTestDriver(restored: new MasterState("mymaster", MonitorTestDriver.Master, configEpoch, configEpoch, "", 0, [], [], null)).Connect();
+            new MonitorTestDriver(restored: new PersistedMasterState("mymaster", MonitorTestDriver.Master, configEpoch, configEpoch, "", 0, [], [], null))
+                .Connect();
         var elsewhere = new HostPort("127.0.0.1", 7002);
         for (var passedMs = 0; passedMs < 4_000; passedMs += 500)
         {
-            probe.Feed(new NodeStatusArrived(new NodeStatus(MonitorTestDriver.Master, "aaaa", InstanceRole.Replica, elsewhere, false, 0, 0, 100)));
+            probe.Feed(
+                new NodeStatusArrived(new DataNodeReplicationStatus(MonitorTestDriver.Master, "aaaa", InstanceRole.Replica, elsewhere, false, 0, 0, 100)));
             probe.Pass(500).Pong();
         }
 
@@ -287,7 +289,7 @@ public class FailureDetectionTests
     public void A_node_that_reports_its_state_needs_no_polling()
     {
         var probe = new MonitorTestDriver().Connect();
-        probe.Feed(new NodeStatusArrived(new NodeStatus(
+        probe.Feed(new NodeStatusArrived(new DataNodeReplicationStatus(
             new HostPort("127.0.0.1", 7002), new string('b', 40), InstanceRole.Replica, MonitorTestDriver.Master, true, 0, 5, 100)));
         Assert.Contains("+slave slave 127.0.0.1:7002 127.0.0.1 7002 @ mymaster 127.0.0.1 7001", probe.Events);
     }

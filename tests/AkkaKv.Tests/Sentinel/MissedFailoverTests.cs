@@ -44,7 +44,9 @@ public sealed class MissedFailoverTests
     [Fact]
     public void A_replica_of_an_unrelated_master_is_left_alone() => Assert.False(IsMet(Follower(Stranger, isLinkUp: false)));
 
-    private static NodeStatus Follower(HostPort master, bool isLinkUp) => new(Unknown, "cccc", InstanceRole.Replica, master, isLinkUp, 0, 0, 100);
+    private static DataNodeReplicationStatus Follower(HostPort master, bool isLinkUp) =>
+        new(Unknown, "cccc", InstanceRole.Replica, master, isLinkUp, 0, 0, 100);
 
-    private bool IsMet(NodeStatus status) => _probe.Feed(new NodeStatusArrived(status)).Effects.OfType<OpenLink>().Any(open => open.Address == status.Address);
+    private bool IsMet(DataNodeReplicationStatus status) =>
+        _probe.Feed(new NodeStatusArrived(status)).Effects.OfType<OpenLink>().Any(open => open.Address == status.Address);
 }

@@ -20,7 +20,7 @@ public class ScriptQueueTests
         Assert.True(job.IsRunning);
         _queue.Ended(5, job.Number, exitCode: 0, signal: 0, _effects);
         Assert.Empty(_queue.Jobs);
-        Assert.DoesNotContain(_effects, effect => effect is ScriptEvent { Level: SentinelEventSeverity.Warning });
+        Assert.DoesNotContain(_effects, effect => effect is PublishScriptEvent { Level: SentinelEventSeverity.Warning });
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public class ScriptQueueTests
         }
         _queue.Ended(now, StartedJobs.Last().Number, exitCode: 1, signal: 0, _effects);
         Assert.Empty(_queue.Jobs);
-        Assert.Contains(new ScriptEvent(SentinelEventSeverity.Warning, "-script-error", "/n.sh 0 1"), _effects);
+        Assert.Contains(new PublishScriptEvent(SentinelEventSeverity.Warning, "-script-error", "/n.sh 0 1"), _effects);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public class ScriptQueueTests
         _queue.Schedule(0, ["/n.sh"], _effects);
         _queue.Ended(1, StartedJobs.Single().Number, exitCode: 2, signal: 0, _effects);
         Assert.Empty(_queue.Jobs);
-        Assert.Contains(new ScriptEvent(SentinelEventSeverity.Warning, "-script-error", "/n.sh 0 2"), _effects);
+        Assert.Contains(new PublishScriptEvent(SentinelEventSeverity.Warning, "-script-error", "/n.sh 0 2"), _effects);
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public class ScriptQueueTests
         _queue.Advance(60_000, _effects);
         Assert.DoesNotContain(_effects, effect => effect is KillScript);
         _queue.Advance(_queue.NextDeadline, _effects);
-        Assert.Contains(new ScriptEvent(SentinelEventSeverity.Warning, "-script-timeout", "/n.sh 77"), _effects);
+        Assert.Contains(new PublishScriptEvent(SentinelEventSeverity.Warning, "-script-timeout", "/n.sh 77"), _effects);
         Assert.Contains(new KillScript(job), _effects);
         _queue.Ended(60_002, job.Number, exitCode: 0, signal: 9, _effects);
         Assert.Equal(60_002 + 30_000, _queue.NextDeadline);
@@ -100,7 +100,7 @@ public class ScriptQueueTests
         _queue.Schedule(0, ["/n.sh"], _effects);
         _queue.Failed(0, StartedJobs.Single().Number, _effects);
         Assert.Empty(_queue.Jobs);
-        Assert.Contains(new ScriptEvent(SentinelEventSeverity.Warning, "-script-error", "/n.sh 99 0"), _effects);
+        Assert.Contains(new PublishScriptEvent(SentinelEventSeverity.Warning, "-script-error", "/n.sh 99 0"), _effects);
     }
 
     [Theory]
@@ -120,6 +120,6 @@ public class ScriptQueueTests
         var exit = ScriptExitStatus.Of(255);
         _queue.Ended(1, StartedJobs.Single().Number, exit.Code, exit.Signal, _effects);
         Assert.Empty(_queue.Jobs);
-        Assert.Contains(_effects, effect => effect is ScriptEvent { Channel: "-script-error", Message: "/n.sh 0 255" });
+        Assert.Contains(_effects, effect => effect is PublishScriptEvent { Channel: "-script-error", Message: "/n.sh 0 255" });
     }
 }

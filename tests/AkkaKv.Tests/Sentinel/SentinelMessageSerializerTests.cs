@@ -26,7 +26,7 @@ public sealed class SentinelMessageSerializerTests : IDisposable
         {
             MasterEpoch = new MasterEpoch(12, "db-1.local:6379", IsEstablished: true),
         },
-        new CandidacyNotice("mymaster", "s1"),
+        new ElectionCandidacyAnnouncement("mymaster", "s1"),
         new ReplicaForgotten("mymaster", "s1", new HostPort("::1", 7002)),
         new VoteRequest("mymaster", "s1", long.MaxValue, 3),
         new VoteRequest("mymaster", "s1", 4, 3) { SparesLease = true },

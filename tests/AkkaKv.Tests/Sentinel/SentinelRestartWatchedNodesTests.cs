@@ -32,6 +32,6 @@ public class SentinelRestartWatchedNodesTests
     private static IEnumerable<HostPort> Watched(MonitorTestDriver probe) =>
         probe.Effects.OfType<OpenLink>().Select(link => link.Address).OrderBy(address => address.Port);
 
-    private static MasterState Remembered(HostPort master, params HostPort[] replicas) =>
+    private static PersistedMasterState Remembered(HostPort master, params HostPort[] replicas) =>
         new("mymaster", master, ConfigEpoch: 0, CurrentEpoch: 0, "", 0, replicas, [], null);
 }

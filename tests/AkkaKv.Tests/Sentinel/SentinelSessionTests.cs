@@ -120,7 +120,7 @@ public class SentinelSessionTests
     [InlineData("*a*b", "xaxxbc", false)]
     [InlineData("", "", true)]
     public void A_pattern_matches_as_in_redis(string pattern, string text, bool expected) =>
-        Assert.Equal(expected, NamePattern.Matches(pattern, text));
+        Assert.Equal(expected, GlobNamePattern.Matches(pattern, text));
 
     private SentinelSession Session(string password = "", string users = "") =>
         new(7, "127.0.0.1:5", "127.0.0.1:26379", 0,

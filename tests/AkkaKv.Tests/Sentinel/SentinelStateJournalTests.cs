@@ -18,7 +18,8 @@ public sealed class SentinelStateJournalTests : IDisposable
     public SentinelStateJournalTests()
     {
         _file = new SentinelStateFile(SystemDisk.Instance, _directory.FullName);
-        _journal = new SentinelStateJournal(_file, confFile: null, SentinelState.New(new string('a', 40)), SystemWorkers.Instance, NoLogger.Instance.AsLog());
+        _journal = new SentinelStateJournal(
+            _file, confFile: null, SentinelState.New(new string('a', 40)), SystemBackgroundWorkRunner.Instance, NoLogger.Instance.AsLog());
     }
 
     public void Dispose() => _directory.Delete(recursive: true);
@@ -65,6 +66,6 @@ public sealed class SentinelStateJournalTests : IDisposable
     }
 
     private void Watch(string name) => _journal.Change(
-        _journal.State.With(new MasterState(name, new HostPort("127.0.0.1", 7001), 0, 0, "", 0, [], [], null)),
+        _journal.State.With(new PersistedMasterState(name, new HostPort("127.0.0.1", 7001), 0, 0, "", 0, [], [], null)),
         () => _durable.Add(name));
 }

@@ -8,7 +8,7 @@ namespace AkkaKv.Tests.Sentinel;
 public class SentinelStateTests
 {
     private static readonly SentinelState Full = SentinelState.New(new string('a', 40))
-        .With(new MasterState(
+        .With(new PersistedMasterState(
             "my \"master\"", new HostPort("::1", 7002), 3, 5, new string('b', 40), 5,
             [new HostPort("127.0.0.1", 7001), new HostPort("db-3.local", 7003)],
             [new KnownSentinel(new string('c', 40), new HostPort("127.0.0.1", 26002))],
@@ -23,7 +23,7 @@ public class SentinelStateTests
                 MasterRebootDownAfterMs = 5,
                 CommandNames = RenamedCommandNames.Usual.With("CONFIG", "x1").With("INFO", "x2"),
             }))
-        .With(new MasterState("other", new HostPort("127.0.0.1", 1), 0, 0, "", 0, [], [], null))
+        .With(new PersistedMasterState("other", new HostPort("127.0.0.1", 1), 0, 0, "", 0, [], [], null))
         .Without("gone");
 
     [Theory]

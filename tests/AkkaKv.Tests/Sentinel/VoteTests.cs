@@ -8,7 +8,7 @@ public class VoteTests
 {
     private static readonly DeclaredVoters Three = DeclaredVoters.Of("s1", "s2", "s3");
 
-    private static readonly MasterState Remembered =
+    private static readonly PersistedMasterState Remembered =
         new("mymaster", MonitorTestDriver.Master, 0, 4, "s2", 4, [], [], null);
 
     [Fact]
@@ -154,7 +154,7 @@ public class VoteTests
             probe.Feed(new PeerMessageArrived(Hello(peer) with { MasterDown = true, CurrentEpoch = 4 }));
         }
 
-        probe.Feed(new PeerMessageArrived(new CandidacyNotice("mymaster", "s2")));
+        probe.Feed(new PeerMessageArrived(new ElectionCandidacyAnnouncement("mymaster", "s2")));
         probe.Feed(new LinkLost(probe.LastLink, LinkFailure.Reset));
         probe.Feed(new LinkLost(probe.LastLink, LinkFailure.Refused)).Pass(200);
         Assert.Contains("+odown master mymaster 127.0.0.1 7001 #quorum 3/2", probe.Events);

@@ -94,7 +94,7 @@ public sealed class ClusterBootstrapTests
     {
         var founded = new BootstrappedCluster("secret", 2, [new BootstrappedSentinelNode(new ShardNode("10.0.0.1", 6379), 16379)],
             [new BootstrappedShard("shard1", [new SlotRange(0, 16383)], [new ShardNode("10.0.0.1", 6379)])]);
-        var master = new BootstrapNode(new ShardNode("10.0.0.1", 6379), 16379, 7, [new SlotRange(0, 16383)], "", "shard1");
+        var master = new NodeBootstrapState(new ShardNode("10.0.0.1", 6379), 16379, 7, [new SlotRange(0, 16383)], "", "shard1");
         var node = NodeAt(2);
         node.Join(founded, _now);
         node.MergeGossip(master.ToString(), null, _now);
@@ -132,8 +132,8 @@ public sealed class ClusterBootstrapTests
     public void Invalid_node_descriptions_cause_only_an_error()
     {
         var random = new Random(5);
-        var line = new BootstrapNode(new ShardNode("10.0.0.1", 6379), 16379, 7, [new SlotRange(0, 5), new SlotRange(8, 8)], "abc", "shard1").ToString();
-        Assert.Equal(line, BootstrapNode.Parse(line).ToString());
+        var line = new NodeBootstrapState(new ShardNode("10.0.0.1", 6379), 16379, 7, [new SlotRange(0, 5), new SlotRange(8, 8)], "abc", "shard1").ToString();
+        Assert.Equal(line, NodeBootstrapState.Parse(line).ToString());
         for (var count = 0; count < 20_000; count++)
         {
             var text = line.ToCharArray();
@@ -144,8 +144,8 @@ public sealed class ClusterBootstrapTests
 
             try
             {
-                var read = BootstrapNode.Parse(new string(text)).ToString();
-                Assert.Equal(read, BootstrapNode.Parse(read).ToString());
+                var read = NodeBootstrapState.Parse(new string(text)).ToString();
+                Assert.Equal(read, NodeBootstrapState.Parse(read).ToString());
             }
             catch (FormatException)
             {

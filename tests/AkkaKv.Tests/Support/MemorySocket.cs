@@ -31,7 +31,7 @@ internal sealed class MemorySocket : ConnectedSocket
 
     internal override bool HasInput => !_io.IsDrained;
 
-    internal override IBackgroundWorkRunner Workers { get; } = new ManualWorkers();
+    internal override IBackgroundWorkRunner Workers { get; } = new ManualBackgroundWorkRunner();
 
     /// <summary>Delivers bytes from the peer to a connection that is waiting to receive.</summary>
     public void Arrive(string text)

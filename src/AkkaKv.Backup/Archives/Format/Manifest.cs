@@ -14,8 +14,8 @@ namespace AkkaKv.Backup.Archives.Format;
 /// <param name="EndedChains">The backup chains whose logs have ended, in the order in which they ended.</param>
 internal sealed record Manifest(
     long Sequence, int Run, string Writer, string ClusterId, ManifestPagedList<RestorePoint> Points, ManifestPagedList<RestorableTimeRange> Periods,
-    StoredChain[] Chains,
-    ManifestPagedList<StoredChain> EndedChains)
+    ManifestChainEntry[] Chains,
+    ManifestPagedList<ManifestChainEntry> EndedChains)
 {
     public static Manifest Empty { get; } = new(0, 0, "", "", new([], []), new([], []), [], new([], []));
 
@@ -53,8 +53,8 @@ internal sealed record RestorableTimeRange(long FromMs, long ToMs, int Shards)
 }
 
 /// <summary>A <see cref="BackupChain"/> with its files, and the times of the first and last restore point that refer to it.</summary>
-internal sealed record StoredChain(
-    string Id, string Shard, long BaseOffset, ArchiveFileEntry Base, StreamPosition End, ManifestPagedList<LogSegment> Log,
+internal sealed record ManifestChainEntry(
+    string Id, string Shard, long BaseOffset, ArchiveFileEntry Base, ReplicationStreamPosition End, ManifestPagedList<LogSegment> Log,
     ManifestPagedList<FlushOrSwapEvent> Events,
     string? Replaces = null, long? FirstPointMs = null, long? LastPointMs = null)
 {

@@ -4,7 +4,7 @@ namespace AkkaKv.Backup.Archives.Format;
 /// Describes one kind of list in a backup manifest, whose older items are stored in separate files (pages): the number of items per page, the items' search
 /// keys, and how items are validated when read.
 /// </summary>
-internal sealed record ManifestPagedListType<T>(int PageItems, Func<T, (long Min, long Max)> Keys, Func<T, bool> IsValidItem)
+internal sealed record ManifestListPagingRules<T>(int PageItems, Func<T, (long Min, long Max)> Keys, Func<T, bool> IsValidItem)
 {
     private const int LevelMax = 16;
 
@@ -19,20 +19,20 @@ internal static class ManifestListTypes
     /// <summary>The largest valid offset or size, chosen so that their sums cannot overflow.</summary>
     private const long OffsetMax = 1L << 60;
 
-    public static ManifestPagedListType<RestorePoint> Points { get; } = new(
+    public static ManifestListPagingRules<RestorePoint> Points { get; } = new(
         256, point => (point.TimeMs, point.TimeMs), point => IsTime(point.TimeMs) && point.Shards.All(shard => IsOffset(shard.Offset)));
 
-    public static ManifestPagedListType<RestorableTimeRange> Periods { get; } = new(
+    public static ManifestListPagingRules<RestorableTimeRange> Periods { get; } = new(
         64, period => (period.FromMs, period.ToMs), period => IsTime(period.FromMs) && IsTime(period.ToMs));
 
-    public static ManifestPagedListType<LogSegment> Segments { get; } = new(
+    public static ManifestListPagingRules<LogSegment> Segments { get; } = new(
         32, segment => (segment.Offset, segment.End() - 1),
         segment => IsOffset(segment.Offset) && segment.File.Bytes > 0 && IsValid(segment.File, LogSegment.BytesMax));
 
-    public static ManifestPagedListType<FlushOrSwapEvent> Events { get; } = new(
+    public static ManifestListPagingRules<FlushOrSwapEvent> Events { get; } = new(
         64, item => (item.Offset, item.Offset), item => IsTime(item.TimeMs) && item.Databases.All(database => database >= 0));
 
-    public static ManifestPagedListType<StoredChain> Chains { get; } = new(
+    public static ManifestListPagingRules<ManifestChainEntry> Chains { get; } = new(
         16, chain => (ArchivePathNames.KeyOf(chain.Id), ArchivePathNames.KeyOf(chain.Id)), IsValid);
 
     public static bool IsValid(Manifest manifest) =>
@@ -42,7 +42,7 @@ internal static class ManifestListTypes
 
     public static bool IsValid(ArchiveFileEntry file, long bytesMax) => ArchivePathNames.IsFile(file.Name) && file.Bytes >= 0 && file.Bytes <= bytesMax;
 
-    private static bool IsValid(StoredChain chain) =>
+    private static bool IsValid(ManifestChainEntry chain) =>
         ArchivePathNames.IsChainId(chain.Id) && IsValid(chain.Base, OffsetMax) && IsOffset(chain.BaseOffset) && IsOffset(chain.End.Offset)
             && chain.BaseOffset <= chain.End.Offset
         && Segments.IsValid(chain.Log) && Events.IsValid(chain.Events);

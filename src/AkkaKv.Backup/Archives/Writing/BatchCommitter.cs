@@ -43,7 +43,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Ma
         }
     }
 
-    public async Task StoreAsync(ArchiveBatch batch)
+    public async Task StoreAsync(PendingArchiveAdditions batch)
     {
         if (batch.IsEmpty && (!options.IsContinuous || _spareSequence == _manifest.Sequence))
         {

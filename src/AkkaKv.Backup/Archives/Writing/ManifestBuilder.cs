@@ -27,7 +27,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pa
         return unused;
     }
 
-    public async Task<Manifest> AddAsync(Manifest manifest, ArchiveBatch batch)
+    public async Task<Manifest> AddAsync(Manifest manifest, PendingArchiveAdditions batch)
     {
         var chains = await Task.WhenAll(manifest.Chains.Concat(batch.NewChains).Select(chain => ChangeAsync(chain, batch.ChangeOf(chain.Id))));
         var byEnd = chains.ToLookup(chain => batch.ChangeOf(chain.Id).HasEnded);
@@ -87,7 +87,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pa
         _unused.Folders.AddRange(dropped.Folders);
         return manifest;
 
-        bool DropChain(StoredChain chain)
+        bool DropChain(ManifestChainEntry chain)
         {
             if (chain.LastPointMs >= oldestMs)
             {
@@ -102,7 +102,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pa
     private static bool HaveSameState(RestorePoint a, RestorePoint b) =>
         a.IsOrdered == b.IsOrdered && a.Shards.SequenceEqual(b.Shards) && a.Users.SequenceEqual(b.Users);
 
-    private async Task<StoredChain> ChangeAsync(StoredChain chain, BackupChainUpdate change)
+    private async Task<ManifestChainEntry> ChangeAsync(ManifestChainEntry chain, BackupChainUpdate change)
     {
         var folder = ArchivePathNames.FolderOf(chain.Id);
         chain = chain with
@@ -129,7 +129,7 @@ internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pa
         };
     }
 
-    private async Task<ManifestPagedList<LogSegment>> ExtendLogAsync(string folder, StoredChain chain, List<PooledBytes> buffers)
+    private async Task<ManifestPagedList<LogSegment>> ExtendLogAsync(string folder, ManifestChainEntry chain, List<PooledBytes> buffers)
     {
         var (segments, offset) = (chain.Log.Items.ToList(), chain.End.Offset);
         if (_smallSegments.Remove(chain.Id, out var small) && buffers[0].Length < SmallSegmentBytes)

@@ -36,7 +36,7 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
     /// Builds a backup manifest's list from its existing page files and the newer items, and moves the items that do not fit in the manifest into new page
     /// files.
     /// </summary>
-    public async Task<ManifestPagedList<T>> BuildAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPageLink[] pages, T[] items)
+    public async Task<ManifestPagedList<T>> BuildAsync<T>(string folder, ManifestListPagingRules<T> kind, ManifestPageLink[] pages, T[] items)
     {
         var paged = Math.Max(0, items.Length - KeptItems) / kind.PageItems * kind.PageItems;
         foreach (var link in await ConcurrentStoreCalls.MapAsync(
@@ -53,7 +53,7 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
     }
 
     /// <summary>Moves all items of a finished list out of the backup manifest into page files, so that the manifest keeps only one reference to them.</summary>
-    public async Task<ManifestPagedList<T>> CloseAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list) =>
+    public async Task<ManifestPagedList<T>> CloseAsync<T>(string folder, ManifestListPagingRules<T> kind, ManifestPagedList<T> list) =>
         list.Pages.Length + list.Items.Length <= KeptItems ? list : new ManifestPagedList<T>([await WritePageAsync(folder, kind, list)], []);
 
     /// <summary>
@@ -61,7 +61,7 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
     /// file whose items' sort keys are all below <paramref name="unreadBelow"/> is dropped without being read.
     /// </summary>
     public async Task<ManifestPagedList<T>> DropAsync<T>(
-        string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> list, Func<T, bool> drops, long unreadBelow, UnusedArchiveFiles unused)
+        string folder, ManifestListPagingRules<T> kind, ManifestPagedList<T> list, Func<T, bool> drops, long unreadBelow, UnusedArchiveFiles unused)
     {
         foreach (var (i, link) in list.Pages.Index())
         {
@@ -87,7 +87,7 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
         return list.Pages.Length == 0 && items.Length == list.Items.Length ? list : new ManifestPagedList<T>([], items);
     }
 
-    private async Task<ManifestPageLink> WritePageAsync<T>(string folder, ManifestPagedListType<T> kind, ManifestPagedList<T> page)
+    private async Task<ManifestPageLink> WritePageAsync<T>(string folder, ManifestListPagingRules<T> kind, ManifestPagedList<T> page)
     {
         var keys = page.Pages.Select(link => (link.Min, link.Max)).Concat(page.Items.Select(kind.Keys)).ToList();
         var file = await WriteFileAsync(folder, ".json", await files.Loop.OffloadAsync(() => ManifestJson.Write(page)));

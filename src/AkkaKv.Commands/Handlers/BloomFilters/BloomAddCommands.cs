@@ -55,7 +55,7 @@ internal static class BloomAddCommands
 
         RequestArguments args = context.Args;
         long itemsBefore = filter.View.Items;
-        UnfinishedAggregateReply replies = context.Reply.BeginArray();
+        DeferredLengthReply replies = context.Reply.BeginArray();
         int end = first;
         while (end < args.Count && AddItem(context, filter, args[end]) is FilterInsertResult.Added or FilterInsertResult.Present)
         {

@@ -10,7 +10,7 @@ namespace AkkaKv.Commands.Handlers.Cluster;
 
 /// <summary>
 /// Implements CLUSTERSCAN. A request is routed by its cursor as if the cursor were a key, so this node serves the hash slot that the cursor names.
-/// <see cref="ClusterCursor"/> explains why no key is missed.
+/// <see cref="ClusterScanCursor"/> explains why no key is missed.
 /// </summary>
 internal static class ClusterScanCommand
 {
@@ -37,12 +37,12 @@ internal static class ClusterScanCommand
             return;
         }
 
-        ClusterCursor? next;
+        ClusterScanCursor? next;
         if (context.Args[1].SequenceEqual("0"u8))
         {
-            next = new ClusterCursor(search.OnlySlot ?? 0);
+            next = new ClusterScanCursor(search.OnlySlot ?? 0);
         }
-        else if (!ClusterCursor.TryParse(context.Args[1], out ClusterCursor cursor))
+        else if (!ClusterScanCursor.TryParse(context.Args[1], out ClusterScanCursor cursor))
         {
             context.Reply.Error("ERR Invalid cursor"u8);
             return;
@@ -54,7 +54,7 @@ internal static class ClusterScanCommand
         }
         else
         {
-            cursor = cursor.Resume(map, ClusterCursor.TableOf(cluster.ShardName, context.Store.HashSeed));
+            cursor = cursor.Resume(map, ClusterScanCursor.TableOf(cluster.ShardName, context.Store.HashSeed));
             ulong position = search.Continue(context.Database, cursor);
             next = position != 0 ? cursor with { Position = position } : search.OnlySlot is null ? cursor.AfterPass(map) : null;
         }
@@ -151,7 +151,7 @@ internal static class ClusterScanCommand
         private long _seen;
 
         /// <summary>Scans more keys for CLUSTERSCAN. Returns the next hash table cursor, or 0 when the scan of the table is complete.</summary>
-        public ulong Continue(Database database, ClusterCursor cursor)
+        public ulong Continue(Database database, ClusterScanCursor cursor)
         {
             if (OnlySlot is { } slot && database.CountOfGroup(slot) == 0)
             {

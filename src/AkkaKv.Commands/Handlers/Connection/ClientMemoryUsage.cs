@@ -10,6 +10,7 @@ internal static class ClientMemoryUsage
     public static long Of(ClientSession session)
     {
         ConnectionBufferSizes buffers = session.Host.Buffers;
-        return SessionMemory.SessionBytes + buffers.Received + buffers.ReceiveFree + buffers.Unsent + session.Output.Capacity + SessionMemory.OfState(session);
+        return SessionMemoryEstimator.SessionBytes + buffers.Received + buffers.ReceiveFree + buffers.Unsent + session.Output.Capacity
+            + SessionMemoryEstimator.OfState(session);
     }
 }

@@ -26,7 +26,7 @@ internal static class CuckooChunkCommands
         }
 
         CuckooView filter = entry.ReadCuckoo();
-        CuckooHeader header = filter.Header;
+        CuckooScanDumpHeader header = filter.Header;
         if (header.Items == 0 || position > filter.DataBytes)
         {
             context.Reply.Array(2);
@@ -35,7 +35,7 @@ internal static class CuckooChunkCommands
         }
         else if (position == 0)
         {
-            ProbabilisticFilterHelpers.ReplyHeader(context, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooHeader>(in header)));
+            ProbabilisticFilterHelpers.ReplyHeader(context, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooScanDumpHeader>(in header)));
         }
         else
         {
@@ -63,12 +63,12 @@ internal static class CuckooChunkCommands
             return false;
         }
 
-        if (context.Args[3].Length != CuckooHeader.Length)
+        if (context.Args[3].Length != CuckooScanDumpHeader.Length)
         {
             return ProbabilisticFilterHelpers.Refuse(context, "Invalid header"u8);
         }
 
-        var header = MemoryMarshal.Read<CuckooHeader>(context.Args[3]);
+        var header = MemoryMarshal.Read<CuckooScanDumpHeader>(context.Args[3]);
         long bytes = header.Measure();
         if (bytes < 0)
         {

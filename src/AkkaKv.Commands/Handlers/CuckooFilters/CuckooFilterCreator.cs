@@ -38,7 +38,7 @@ internal static class CuckooFilterCreator
             context.Reply.Error("Capacity must be in the range [2 * BUCKETSIZE, 1073741824]"u8);
         }
         else if (ProbabilisticFilterHelpers.IsKeyFree(context, DataType.Cuckoo)
-            && TryCreate(context, CuckooHeader.For(capacity, bucketSize, iterationsMax, expansion), out _))
+            && TryCreate(context, CuckooScanDumpHeader.For(capacity, bucketSize, iterationsMax, expansion), out _))
         {
             context.Reply.Ok();
         }
@@ -58,11 +58,12 @@ internal static class CuckooFilterCreator
         filter = default;
         return IsCapacity(items, bucketSize)
             ? TryCreate(
-                context, CuckooHeader.For(items, bucketSize, settings.Get(Setting.CuckooIterationsMax), settings.Get(Setting.CuckooExpansion)), out filter)
+                context,
+                CuckooScanDumpHeader.For(items, bucketSize, settings.Get(Setting.CuckooIterationsMax), settings.Get(Setting.CuckooExpansion)), out filter)
             : ProbabilisticFilterHelpers.Refuse(context, "Could not create filter: cf-initial-size must be at least twice cf-bucket-size"u8);
     }
 
-    private static bool TryCreate(CommandContext context, CuckooHeader header, out CuckooEditor filter)
+    private static bool TryCreate(CommandContext context, CuckooScanDumpHeader header, out CuckooEditor filter)
     {
         filter = default;
         long bytes = header.Measure();
@@ -77,7 +78,7 @@ internal static class CuckooFilterCreator
         }
 
         filter = context.Database.CreateCuckoo(context.Args[1], header);
-        ProbabilisticFilterHelpers.Created(context, "CF.LOADCHUNK"u8, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooHeader>(in header)));
+        ProbabilisticFilterHelpers.Created(context, "CF.LOADCHUNK"u8, MemoryMarshal.AsBytes(new ReadOnlySpan<CuckooScanDumpHeader>(in header)));
         return true;
     }
 

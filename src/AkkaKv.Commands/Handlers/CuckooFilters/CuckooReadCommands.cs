@@ -35,7 +35,7 @@ internal static class CuckooReadCommands
         }
 
         CuckooView filter = entry.ReadCuckoo();
-        CuckooHeader header = filter.Header;
+        CuckooScanDumpHeader header = filter.Header;
         ReplyWriter reply = context.Reply;
         reply.Map(8);
         ReplyFigure(reply, "Size"u8, RedisFilterBytes + (RedisLayerBytes * filter.LayerCount) + filter.DataBytes);
@@ -55,7 +55,7 @@ internal static class CuckooReadCommands
             return;
         }
 
-        CuckooHeader header = entry.ReadCuckoo().Header;
+        CuckooScanDumpHeader header = entry.ReadCuckoo().Header;
         context.Reply.Bulk(string.Create(
             CultureInfo.InvariantCulture,
             $"bktsize:{header.BucketSize} buckets:{header.Buckets} items:{header.Items} deletes:{header.Deletions} "

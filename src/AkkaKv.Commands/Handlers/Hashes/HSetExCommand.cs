@@ -67,7 +67,7 @@ internal static class HSetExCommand
             return false;
         }
 
-        for (int i = options.First; i < options.End && options.OfFields != HashSetExistenceCondition.Any; i += 2)
+        for (int i = options.First; i < options.End && options.OfFields != HsetexExistenceCondition.Any; i += 2)
         {
             if (!Holds(options.OfFields, entry.Exists && context.ReadHash(entry).Contains(context.Args[i])))
             {
@@ -78,8 +78,8 @@ internal static class HSetExCommand
         return true;
     }
 
-    private static bool Holds(HashSetExistenceCondition wanted, bool exists) =>
-        wanted != (exists ? HashSetExistenceCondition.Absent : HashSetExistenceCondition.Present);
+    private static bool Holds(HsetexExistenceCondition wanted, bool exists) =>
+        wanted != (exists ? HsetexExistenceCondition.Absent : HsetexExistenceCondition.Present);
 
     /// <summary>
     /// Removes the fields of an HSETEX whose expiry time is already in the past. Keyspace notifications report the fields as set and then removed, but only the

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Hashes;
 
 /// <summary>HSETEX's condition on the existence of the key or the fields.</summary>
-internal enum HashSetExistenceCondition
+internal enum HsetexExistenceCondition
 {
     /// <summary>HSETEX has no existence condition.</summary>
     Any,
@@ -40,10 +40,10 @@ internal struct HashFieldCommandOptions
     public bool Persists { get; private set; }
 
     /// <summary>The condition on the key's existence, from Valkey's NX or XX.</summary>
-    public HashSetExistenceCondition OfKey { get; private set; }
+    public HsetexExistenceCondition OfKey { get; private set; }
 
     /// <summary>HSETEX's FNX or FXX condition: none or all of the named fields must exist.</summary>
-    public HashSetExistenceCondition OfFields { get; private set; }
+    public HsetexExistenceCondition OfFields { get; private set; }
 
     /// <summary>The error for an unknown option. Redis quotes it up to its first zero byte.</summary>
     public static string Unknown(ReadOnlySpan<byte> word)
@@ -106,15 +106,15 @@ internal struct HashFieldCommandOptions
     {
         if (forSet && (context.IsWord(i, "FNX"u8) || context.IsWord(i, "FXX"u8)))
         {
-            bool isFirst = OfFields == HashSetExistenceCondition.Any;
-            OfFields = context.IsWord(i, "FNX"u8) ? HashSetExistenceCondition.Absent : HashSetExistenceCondition.Present;
+            bool isFirst = OfFields == HsetexExistenceCondition.Any;
+            OfFields = context.IsWord(i, "FNX"u8) ? HsetexExistenceCondition.Absent : HsetexExistenceCondition.Present;
             return isFirst || Refuse(context, "ERR Only one of FXX or FNX arguments can be specified");
         }
 
         if (forSet && (context.IsWord(i, "NX"u8) || context.IsWord(i, "XX"u8)))
         {
-            bool isFirst = OfKey == HashSetExistenceCondition.Any;
-            OfKey = context.IsWord(i, "NX"u8) ? HashSetExistenceCondition.Absent : HashSetExistenceCondition.Present;
+            bool isFirst = OfKey == HsetexExistenceCondition.Any;
+            OfKey = context.IsWord(i, "NX"u8) ? HsetexExistenceCondition.Absent : HsetexExistenceCondition.Present;
             return isFirst || Refuse(context, "ERR Only one of XX or NX arguments can be specified");
         }
 

@@ -8,25 +8,25 @@ internal static class InfoCommand
 {
     private static readonly (string Name, bool IsDefault, Action<CommandContext, InfoText> Write)[] Sections =
     [
-        ("server", true, ServerInfo.WriteServer),
-        ("tls", true, ListenerInfo.WriteCertificates),
-        ("clients", true, ServerInfo.WriteClients),
-        ("memory", true, MemoryInfo.Write),
-        ("persistence", true, ServerInfo.WritePersistence),
-        ("stats", true, StatisticsInfo.WriteStatistics),
-        ("replication", true, ReplicationInfo.Write),
-        ("cpu", true, ServerInfo.WriteProcessor),
-        ("modules", true, ServerInfo.WriteModules),
-        ("commandstats", false, StatisticsInfo.WriteCommands),
-        ("errorstats", true, StatisticsInfo.WriteErrors),
-        ("latencystats", false, StatisticsInfo.WriteLatencies),
-        ("cluster", true, ServerInfo.WriteCluster),
-        ("keyspace", true, ServerInfo.WriteKeyspace),
+        ("server", true, ServerInfoSections.WriteServer),
+        ("tls", true, PortAndTlsInfoFields.WriteCertificates),
+        ("clients", true, ServerInfoSections.WriteClients),
+        ("memory", true, MemoryInfoSection.Write),
+        ("persistence", true, ServerInfoSections.WritePersistence),
+        ("stats", true, StatisticsInfoSections.WriteStatistics),
+        ("replication", true, ReplicationInfoSection.Write),
+        ("cpu", true, ServerInfoSections.WriteProcessor),
+        ("modules", true, ServerInfoSections.WriteModules),
+        ("commandstats", false, StatisticsInfoSections.WriteCommands),
+        ("errorstats", true, StatisticsInfoSections.WriteErrors),
+        ("latencystats", false, StatisticsInfoSections.WriteLatencies),
+        ("cluster", true, ServerInfoSections.WriteCluster),
+        ("keyspace", true, ServerInfoSections.WriteKeyspace),
     ];
 
     public static void Run(CommandContext context)
     {
-        if (context.Args.Count == 2 && Ascii.EqualsIgnoreCase(context.Args[1], IStatusSource.Section) && context.Engine.Status is { } status)
+        if (context.Args.Count == 2 && Ascii.EqualsIgnoreCase(context.Args[1], IClusterStatusSource.Section) && context.Engine.Status is { } status)
         {
             context.Reply.Verbatim(Encoding.UTF8.GetBytes(status.Describe(isRedacted: false)), "txt"u8);
             return;

@@ -230,7 +230,7 @@ internal static class JsonInspectionCommands
     private static int IndexOf(JsonValue array, JsonValue wanted, long start, long stop)
     {
         int count = array.Count;
-        long first = ArrayCommands.Clamp(start, count);
+        long first = JsonArrayCommands.Clamp(start, count);
         long end = stop == 0 ? count : stop < 0 ? count + stop : stop;
         foreach (JsonChild element in array)
         {

@@ -128,7 +128,7 @@ internal static class DumpAndRestoreCommands
     private static void Propagate(CommandContext context, KeyValueEntry entry, RestoreOptions options)
     {
         bool isRelative = entry.ExpireAtMs != Database.NoExpiry && !options.IsAbsolute;
-        if (DialectCapabilities.FeatureOf(entry) == PostRedis70ValueFeature.FieldExpiry)
+        if (ReceiverFormatCapabilities.FeatureOf(entry) == PostRedis70ValueFeature.FieldExpiry)
         {
             PropagateRestore(context, entry, DumpPayload.CreateHashWithoutExpiries(entry).Span, isRelative);
             PropagateFieldExpiries(context, entry);

@@ -23,7 +23,7 @@ internal static class KeyListingCommands
     /// <summary>KEYS pattern.</summary>
     public static void Keys(CommandContext context)
     {
-        UnfinishedAggregateReply array = context.Reply.BeginArray();
+        DeferredLengthReply array = context.Reply.BeginArray();
         KeyCollector collector = new()
         {
             Reply = context.Reply,

@@ -110,7 +110,7 @@ internal static class MigrateCommand
         for (int i = 0; i < keys.Count; i++)
         {
             KeyValueEntry entry = context.Database.Find(keys[i].Name);
-            if (entry.Exists && DialectCapabilities.FeatureOf(entry) == PostRedis70ValueFeature.FieldExpiry)
+            if (entry.Exists && ReceiverFormatCapabilities.FeatureOf(entry) == PostRedis70ValueFeature.FieldExpiry)
             {
                 WriteRestore(context, request, entry, DumpPayload.CreateHashForValkey(entry).Span, output);
                 replies.Add(preliminaries + i);

@@ -140,7 +140,7 @@ internal static class LposCommand
     {
         private readonly ReplyWriter _reply;
         private readonly long _wanted;
-        private readonly UnfinishedAggregateReply _array;
+        private readonly DeferredLengthReply _array;
         private long _skipped;
         private long _found;
 

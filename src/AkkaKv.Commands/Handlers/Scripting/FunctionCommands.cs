@@ -70,7 +70,7 @@ internal static class FunctionCommands
     }
 
     public static void Dump(CommandContext context) =>
-        context.Reply.Bulk(FunctionPayload.Create(context.Engine.Definitions.GetFunctionLibraries()).Span);
+        context.Reply.Bulk(FunctionDumpPayload.Create(context.Engine.Definitions.GetFunctionLibraries()).Span);
 
     /// <summary>FUNCTION RESTORE payload [FLUSH | APPEND | REPLACE]. It is atomic: if one library cannot be loaded, none is.</summary>
     public static void Restore(CommandContext context)
@@ -96,7 +96,7 @@ internal static class FunctionCommands
         }
 
         var sources = new List<byte[]>();
-        if (!FunctionPayload.TryRead(context.Args[2], sources))
+        if (!FunctionDumpPayload.TryRead(context.Args[2], sources))
         {
             context.Reply.Error("ERR given type is not a function"u8);
             return;
@@ -110,12 +110,12 @@ internal static class FunctionCommands
         }
 
         // Redis and Valkey refuse each other's FUNCTION DUMP payloads because of the version number, but both accept AkkaKv's payloads.
-        if (!FunctionPayload.HasOwnVersion(context.Args[2]))
+        if (!FunctionDumpPayload.HasOwnVersion(context.Args[2]))
         {
             context.PropagateInstead(context.Args.Count);
             for (int i = 0; i < context.Args.Count; i++)
             {
-                context.PropagateArgument(i == 2 ? FunctionPayload.Create(sources).Span : context.Args[i]);
+                context.PropagateArgument(i == 2 ? FunctionDumpPayload.Create(sources).Span : context.Args[i]);
             }
         }
 

@@ -44,7 +44,7 @@ internal static class SetAlgebraCommands
         }
 
         sets.SortBySize(from: 0, descending: false);
-        UnfinishedAggregateReply reply = context.Reply.BeginArray();
+        DeferredLengthReply reply = context.Reply.BeginArray();
         long count = 0;
         foreach (CollectionElement member in sets.Set(0))
         {

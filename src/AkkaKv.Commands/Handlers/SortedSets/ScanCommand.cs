@@ -53,11 +53,11 @@ internal static class ScanCommand
 
     private static void WriteShortest(ref CollectionScanState scan, CollectionElement member, double score)
     {
-        Span<byte> scratch = stackalloc byte[ShortestDouble.MaxLength];
+        Span<byte> scratch = stackalloc byte[ShortestDoubleFormatter.MaxLength];
         if (scan.Matches(member.AsBytes(scratch)))
         {
             scan.Reply.Bulk(member);
-            scan.Reply.Bulk(scratch[..ShortestDouble.Format(score, scratch)]);
+            scan.Reply.Bulk(scratch[..ShortestDoubleFormatter.Format(score, scratch)]);
             scan.Wrote(2);
         }
     }

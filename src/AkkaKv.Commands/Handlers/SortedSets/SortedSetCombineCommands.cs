@@ -38,7 +38,7 @@ internal static class SortedSetCombineCommands
         request.SortByCount(context.Database);
         long count = 0;
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
-        AggregateSourceEnumerator walk = request.Sources[0].GetMembers(context.Database);
+        SetOperationInputEnumerator walk = request.Sources[0].GetMembers(context.Database);
         while ((request.Limit == 0 || count < request.Limit) && walk.MoveNext())
         {
             if (TryIntersect(context.Database, request, walk.Member.AsBytes(scratch), walk.Score, out _))
@@ -84,7 +84,7 @@ internal static class SortedSetCombineCommands
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         foreach (SortedSetOperationInput source in request.Sources)
         {
-            AggregateSourceEnumerator walk = source.GetMembers(database);
+            SetOperationInputEnumerator walk = source.GetMembers(database);
             while (walk.MoveNext())
             {
                 ReadOnlySpan<byte> member = walk.Member.AsBytes(scratch);
@@ -109,7 +109,7 @@ internal static class SortedSetCombineCommands
     {
         request.SortByCount(database);
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
-        AggregateSourceEnumerator walk = request.Sources[0].GetMembers(database);
+        SetOperationInputEnumerator walk = request.Sources[0].GetMembers(database);
         while (walk.MoveNext())
         {
             ReadOnlySpan<byte> member = walk.Member.AsBytes(scratch);
@@ -123,7 +123,7 @@ internal static class SortedSetCombineCommands
     private static void Subtract(Database database, SortedSetCombineArguments request, SortedSetEditor result)
     {
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
-        AggregateSourceEnumerator walk = request.Sources[0].GetMembers(database);
+        SetOperationInputEnumerator walk = request.Sources[0].GetMembers(database);
         while (walk.MoveNext())
         {
             ReadOnlySpan<byte> member = walk.Member.AsBytes(scratch);

@@ -30,17 +30,17 @@ internal readonly record struct SortedSetOperationInput(KeyValueEntry Entry, dou
     }
 
     /// <summary>Enumerates the members of this input set with their scores, before WEIGHTS is applied.</summary>
-    public AggregateSourceEnumerator GetMembers(Database database) => new(database, Entry);
+    public SetOperationInputEnumerator GetMembers(Database database) => new(database, Entry);
 }
 
 /// <summary>Enumerates the members of one input set of ZUNION, ZINTER or ZDIFF; see <see cref="SortedSetOperationInput"/>.</summary>
-internal ref struct AggregateSourceEnumerator
+internal ref struct SetOperationInputEnumerator
 {
     private readonly bool _isSet;
     private SetEnumerator _members;
     private SortedSetEnumerator _elements;
 
-    public AggregateSourceEnumerator(Database database, KeyValueEntry entry)
+    public SetOperationInputEnumerator(Database database, KeyValueEntry entry)
     {
         _isSet = entry.Exists && entry.Type == DataType.Set;
         if (_isSet)

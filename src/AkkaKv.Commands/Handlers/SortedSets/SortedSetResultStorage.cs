@@ -100,8 +100,8 @@ internal static class SortedSetResultStorage
 
     private static void PropagateMember(CommandContext context, double score, CollectionElement member)
     {
-        Span<byte> scratch = stackalloc byte[ShortestDouble.MaxLength];
-        context.PropagateArgument(scratch[..ShortestDouble.Format(score, scratch)]);
+        Span<byte> scratch = stackalloc byte[ShortestDoubleFormatter.MaxLength];
+        context.PropagateArgument(scratch[..ShortestDoubleFormatter.Format(score, scratch)]);
         context.PropagateArgument(member.AsBytes(scratch));
     }
 }

@@ -47,7 +47,7 @@ internal static class ClaimCommands
         StreamConsumer consumer = OpenEarly(context, stream, group);
         context.PropagateNothing();
         StreamView view = stream.View;
-        UnfinishedAggregateReply array = context.Reply.BeginArray();
+        DeferredLengthReply array = context.Reply.BeginArray();
         int written = 0;
         for (int i = 5; i < options.FirstOption; i++)
         {

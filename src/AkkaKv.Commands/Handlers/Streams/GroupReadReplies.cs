@@ -35,7 +35,7 @@ internal static class GroupReadReplies
         StreamConsumer consumer, long count)
     {
         StreamView view = stream.View;
-        UnfinishedAggregateReply array = context.Reply.BeginArray();
+        DeferredLengthReply array = context.Reply.BeginArray();
         long written = request.Claims ? ReplyIdle(context, key, stream, group, consumer, request.MinIdleMs, count) : 0;
         long claimed = written;
         bool hasMore = group.LastId.TryNext(out StreamId start);
@@ -82,7 +82,7 @@ internal static class GroupReadReplies
         CommandContext context, ReadOnlySpan<byte> key, in StreamEditor stream, StreamGroup group, StreamConsumer consumer, StreamId start, long count)
     {
         StreamView view = stream.View;
-        UnfinishedAggregateReply array = context.Reply.BeginArray();
+        DeferredLengthReply array = context.Reply.BeginArray();
         long written = 0;
         for (PendingEntry pending = consumer.SeekPending(start); pending.Exists && (count == 0 || written < count); pending = pending.Next)
         {

@@ -4,7 +4,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.Streams;
 
 /// <summary>The alternating fields and values of a request, from a given argument to the end.</summary>
-internal readonly struct StreamFieldArguments(RequestArguments arguments, int first) : IStreamFields
+internal readonly struct StreamFieldArguments(RequestArguments arguments, int first) : IStreamEntryFieldSource
 {
     /// <inheritdoc/>
     public int Count => (arguments.Count - first) / 2;

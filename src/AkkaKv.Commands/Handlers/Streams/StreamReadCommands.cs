@@ -57,7 +57,7 @@ internal static class StreamReadCommands
     /// <summary>Replies with each stream's entries after its start id. If no stream has any, writes nothing and returns false.</summary>
     internal static bool TryReply(CommandContext context, StreamReadRequest request, ReadOnlySpan<StreamId> ids)
     {
-        UnfinishedAggregateReply streams = default;
+        DeferredLengthReply streams = default;
         int written = 0;
         for (int i = 0; i < request.KeyCount; i++)
         {

@@ -33,7 +33,7 @@ internal static class StreamReplies
     /// <summary>Writes an array of at most <paramref name="count"/> entries from a stream range; a count of 0 means all.</summary>
     public static void StreamRange(this ReplyWriter reply, StreamRange range, long count)
     {
-        UnfinishedAggregateReply array = reply.BeginArray();
+        DeferredLengthReply array = reply.BeginArray();
         long written = 0;
         while ((count == 0 || written < count) && range.MoveNext())
         {

@@ -44,7 +44,7 @@ internal static class XPendingCommand
 
         reply.Id(group.SeekPending(StreamId.Min).Id);
         reply.Id(group.LastPending.Id);
-        UnfinishedAggregateReply array = reply.BeginArray();
+        DeferredLengthReply array = reply.BeginArray();
         int written = 0;
         foreach (StreamConsumer consumer in group.ConsumersByName())
         {
@@ -103,7 +103,7 @@ internal static class XPendingCommand
             entry = group.SeekPending(start);
         }
 
-        UnfinishedAggregateReply array = context.Reply.BeginArray();
+        DeferredLengthReply array = context.Reply.BeginArray();
         long written = 0;
         for (; written < count && entry.Exists && entry.Id <= end; entry = entry.Next)
         {

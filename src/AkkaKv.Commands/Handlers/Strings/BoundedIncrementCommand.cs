@@ -161,7 +161,7 @@ internal static class BoundedIncrementCommand
             return;
         }
 
-        bool persists = request.Expiry.Has(StringOptionFlags.Persist);
+        bool persists = request.Expiry.Has(SetAndGetExFlags.Persist);
         KeyValueEntry entry = context.StoreString(key, text, setsExpiry || persists ? expireAtMs : present);
         if (request.IsFloat)
         {

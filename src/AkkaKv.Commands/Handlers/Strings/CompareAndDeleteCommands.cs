@@ -47,7 +47,7 @@ internal static class CompareAndDeleteCommands
         }
 
         KeyValueEntry entry = context.LookupRead(key);
-        StringOptionFlags condition = StringComparisonCondition.Of(context.Args[2]);
+        SetAndGetExFlags condition = StringComparisonCondition.Of(context.Args[2]);
         if (!entry.Exists)
         {
             context.Reply.Integer(0);
@@ -56,7 +56,7 @@ internal static class CompareAndDeleteCommands
         {
             context.Reply.Error("ERR Key should be of string type if conditions are specified"u8);
         }
-        else if (condition == StringOptionFlags.None)
+        else if (condition == SetAndGetExFlags.None)
         {
             context.Reply.Error("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE"u8);
         }

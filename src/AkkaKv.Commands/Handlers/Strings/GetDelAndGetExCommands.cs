@@ -12,7 +12,7 @@ internal static class GetDelAndGetExCommands
     public static void GetAndDelete(CommandContext context)
     {
         ReadOnlySpan<byte> key = context.Args[1];
-        if (ReadCommands.TryReplyValue(context) && context.Database.Remove(key))
+        if (StringReadCommands.TryReplyValue(context) && context.Database.Remove(key))
         {
             context.SignalModified(key);
             context.NotifyKeyspaceEvent(KeyspaceEvents.Generic, "del"u8, key);
@@ -23,7 +23,7 @@ internal static class GetDelAndGetExCommands
     /// <summary>GETEX key [EX | PX | EXAT | PXAT time | PERSIST]: answers the value and changes the expiry.</summary>
     public static void GetAndExpire(CommandContext context)
     {
-        if (!StringOptions.TryParseGetEx(context.Args, out StringOptions options))
+        if (!SetAndGetExOptions.TryParseGetEx(context.Args, out SetAndGetExOptions options))
         {
             context.Reply.Error(CommonErrorReplies.Syntax);
             return;
@@ -46,7 +46,7 @@ internal static class GetDelAndGetExCommands
             return;
         }
 
-        ReadCommands.Reply(context, entry);
+        StringReadCommands.Reply(context, entry);
         if (options.HasExpiry && options.ExpiryIsAbsolute && ExpiryChange.IsAlreadyPast(context, expireAtMs))
         {
             ExpiryChange.Delete(context, key);
@@ -56,7 +56,7 @@ internal static class GetDelAndGetExCommands
             ExpiryChange.Set(context, key, expireAtMs);
             context.PropagateInstead("PEXPIREAT"u8, key, expireAtMs);
         }
-        else if (options.Has(StringOptionFlags.Persist) && entry.ExpireAtMs != Database.NoExpiry)
+        else if (options.Has(SetAndGetExFlags.Persist) && entry.ExpireAtMs != Database.NoExpiry)
         {
             ExpiryChange.Persist(context, key);
             context.PropagateInstead("PERSIST"u8, key);

@@ -33,7 +33,7 @@ internal struct IncrementRequest
     public bool KeepsOldExpiry { get; private set; }
 
     /// <summary>INCREX's expiry option: an expiry time, PERSIST, or none.</summary>
-    public StringOptions Expiry { get; private set; }
+    public SetAndGetExOptions Expiry { get; private set; }
 
     /// <summary>Parses INCREX's options. On failure, writes the error and returns false.</summary>
     public static bool TryRead(CommandContext context, out IncrementRequest request)
@@ -63,13 +63,13 @@ internal struct IncrementRequest
         {
             Saturates = true;
         }
-        else if (!KeepsOldExpiry && !Expiry.Has(StringOptionFlags.Persist) && context.IsWord(i, "ENX"u8))
+        else if (!KeepsOldExpiry && !Expiry.Has(SetAndGetExFlags.Persist) && context.IsWord(i, "ENX"u8))
         {
             KeepsOldExpiry = true;
         }
-        else if (!KeepsOldExpiry && Expiry.Flags == StringOptionFlags.None && context.IsWord(i, "PERSIST"u8))
+        else if (!KeepsOldExpiry && Expiry.Flags == SetAndGetExFlags.None && context.IsWord(i, "PERSIST"u8))
         {
-            Expiry = new StringOptions(StringOptionFlags.Persist, 0);
+            Expiry = new SetAndGetExOptions(SetAndGetExFlags.Persist, 0);
         }
         else
         {
@@ -96,9 +96,9 @@ internal struct IncrementRequest
         {
             UpperArgument = i + 1;
         }
-        else if (Expiry.Flags == StringOptionFlags.None && StringOptions.TimeOf(context.Args[i]) is not StringOptionFlags.None and StringOptionFlags time)
+        else if (Expiry.Flags == SetAndGetExFlags.None && SetAndGetExOptions.TimeOf(context.Args[i]) is not SetAndGetExFlags.None and SetAndGetExFlags time)
         {
-            Expiry = new StringOptions(time, i + 1);
+            Expiry = new SetAndGetExOptions(time, i + 1);
         }
         else
         {

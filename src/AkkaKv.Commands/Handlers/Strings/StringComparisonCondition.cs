@@ -11,13 +11,13 @@ internal static class StringComparisonCondition
     /// <summary>The length of a digest: the 64 bits of XXH3 in hexadecimal.</summary>
     public const int DigestLength = 16;
 
-    /// <summary>Parses IFEQ, IFNE, IFDEQ or IFDNE; <see cref="StringOptionFlags.None"/> for any other word.</summary>
-    public static StringOptionFlags Of(ReadOnlySpan<byte> word) =>
-        Ascii.EqualsIgnoreCase(word, "IFEQ"u8) ? StringOptionFlags.IfEqual
-        : Ascii.EqualsIgnoreCase(word, "IFNE"u8) ? StringOptionFlags.IfNotEqual
-        : Ascii.EqualsIgnoreCase(word, "IFDEQ"u8) ? StringOptionFlags.IfDigestEqual
-        : Ascii.EqualsIgnoreCase(word, "IFDNE"u8) ? StringOptionFlags.IfDigestNotEqual
-        : StringOptionFlags.None;
+    /// <summary>Parses IFEQ, IFNE, IFDEQ or IFDNE; <see cref="SetAndGetExFlags.None"/> for any other word.</summary>
+    public static SetAndGetExFlags Of(ReadOnlySpan<byte> word) =>
+        Ascii.EqualsIgnoreCase(word, "IFEQ"u8) ? SetAndGetExFlags.IfEqual
+        : Ascii.EqualsIgnoreCase(word, "IFNE"u8) ? SetAndGetExFlags.IfNotEqual
+        : Ascii.EqualsIgnoreCase(word, "IFDEQ"u8) ? SetAndGetExFlags.IfDigestEqual
+        : Ascii.EqualsIgnoreCase(word, "IFDNE"u8) ? SetAndGetExFlags.IfDigestNotEqual
+        : SetAndGetExFlags.None;
 
     /// <summary>Writes a value's hexadecimal digest into <paramref name="digest"/>, which has <see cref="DigestLength"/> bytes.</summary>
     public static void WriteDigest(ReadOnlySpan<byte> value, Span<byte> digest) =>
@@ -27,12 +27,12 @@ internal static class StringComparisonCondition
     /// Evaluates the IFEQ, IFNE, IFDEQ or IFDNE condition in <paramref name="flags"/> against a string value. If a digest argument has the wrong length, writes
     /// an error reply and returns false.
     /// </summary>
-    public static bool TryTest(CommandContext context, StringOptionFlags flags, ReadOnlySpan<byte> argument, ReadOnlySpan<byte> value, out bool holds)
+    public static bool TryTest(CommandContext context, SetAndGetExFlags flags, ReadOnlySpan<byte> argument, ReadOnlySpan<byte> value, out bool holds)
     {
         holds = false;
-        if ((flags & (StringOptionFlags.IfEqual | StringOptionFlags.IfNotEqual)) != 0)
+        if ((flags & (SetAndGetExFlags.IfEqual | SetAndGetExFlags.IfNotEqual)) != 0)
         {
-            holds = value.SequenceEqual(argument) == ((flags & StringOptionFlags.IfEqual) != 0);
+            holds = value.SequenceEqual(argument) == ((flags & SetAndGetExFlags.IfEqual) != 0);
             return true;
         }
 
@@ -44,7 +44,7 @@ internal static class StringComparisonCondition
 
         Span<byte> digest = stackalloc byte[DigestLength];
         WriteDigest(value, digest);
-        holds = Ascii.EqualsIgnoreCase(digest, argument) == ((flags & StringOptionFlags.IfDigestEqual) != 0);
+        holds = Ascii.EqualsIgnoreCase(digest, argument) == ((flags & SetAndGetExFlags.IfDigestEqual) != 0);
         return true;
     }
 }

@@ -22,7 +22,7 @@ internal static class StringSetCommands
             return;
         }
 
-        if (!StringOptions.TryParseSet(context.Args, out StringOptions options))
+        if (!SetAndGetExOptions.TryParseSet(context.Args, out SetAndGetExOptions options))
         {
             context.Reply.Error(CommonErrorReplies.Syntax);
             return;
@@ -31,7 +31,7 @@ internal static class StringSetCommands
         SetWith(context, options);
     }
 
-    private static void SetWith(CommandContext context, in StringOptions options)
+    private static void SetWith(CommandContext context, in SetAndGetExOptions options)
     {
         ReadOnlySpan<byte> key = context.Args[1];
         if (!TryReadExpiry(context, options, out long expireAtMs))
@@ -39,7 +39,7 @@ internal static class StringSetCommands
             return;
         }
 
-        bool returnsOld = options.Has(StringOptionFlags.ReturnOld);
+        bool returnsOld = options.Has(SetAndGetExFlags.ReturnOld);
         KeyValueEntry old = returnsOld ? context.LookupRead(key) : context.LookupWrite(key);
         if ((returnsOld && !context.IsStringOrMissing(old)) || !TryTest(context, options, old, out bool holds))
         {
@@ -47,10 +47,10 @@ internal static class StringSetCommands
         }
 
         bool existed = old.Exists;
-        expireAtMs = existed && options.Has(StringOptionFlags.KeepExpiry) ? old.ExpireAtMs : expireAtMs;
+        expireAtMs = existed && options.Has(SetAndGetExFlags.KeepExpiry) ? old.ExpireAtMs : expireAtMs;
         if (returnsOld && existed)
         {
-            ReadCommands.Reply(context, old);
+            StringReadCommands.Reply(context, old);
         }
         else if (returnsOld || !holds)
         {
@@ -70,16 +70,16 @@ internal static class StringSetCommands
     }
 
     /// <summary>Tests SET's conditions against the key's old value. Returns false after writing an error.</summary>
-    private static bool TryTest(CommandContext context, in StringOptions options, KeyValueEntry old, out bool holds)
+    private static bool TryTest(CommandContext context, in SetAndGetExOptions options, KeyValueEntry old, out bool holds)
     {
         holds = !options.Has(
-            old.Exists ? StringOptionFlags.IfAbsent : StringOptionFlags.IfPresent | StringOptionFlags.IfEqual | StringOptionFlags.IfDigestEqual);
+            old.Exists ? SetAndGetExFlags.IfAbsent : SetAndGetExFlags.IfPresent | SetAndGetExFlags.IfEqual | SetAndGetExFlags.IfDigestEqual);
         return !holds || !old.Exists || options.ComparedArgument == 0
             || (context.IsStringOrMissing(old)
                 && StringComparisonCondition.TryTest(context, options.Flags, context.Args[options.ComparedArgument], old.StringValue, out holds));
     }
 
-    private static void Store(CommandContext context, in StringOptions options, bool existed, long expireAtMs)
+    private static void Store(CommandContext context, in SetAndGetExOptions options, bool existed, long expireAtMs)
     {
         ReadOnlySpan<byte> key = context.Args[1];
         ReadOnlySpan<byte> value = context.Args[2];
@@ -99,9 +99,9 @@ internal static class StringSetCommands
         context.NotifyKeyspaceEvent(KeyspaceEvents.String, "set"u8, key);
         if (options.HasExpiry || options.ComparedArgument != 0)
         {
-            DeterministicPropagation.Set(context, key, value, expireAtMs, keepsExpiry: options.Has(StringOptionFlags.KeepExpiry));
+            DeterministicPropagation.Set(context, key, value, expireAtMs, keepsExpiry: options.Has(SetAndGetExFlags.KeepExpiry));
         }
-        else if (options.Has(StringOptionFlags.ReturnOld))
+        else if (options.Has(SetAndGetExFlags.ReturnOld))
         {
             DeterministicPropagation.WithoutWord(context, "GET"u8, first: 3);
         }
@@ -136,7 +136,7 @@ internal static class StringSetCommands
     /// <summary>GETSET key value: the old value, null if there was none.</summary>
     public static void GetAndSet(CommandContext context)
     {
-        if (!ReadCommands.TryReplyValue(context))
+        if (!StringReadCommands.TryReplyValue(context))
         {
             return;
         }
@@ -150,7 +150,7 @@ internal static class StringSetCommands
     /// <summary>
     /// Parses the time in the expiry option of SET or GETEX; without that option the key never expires. On failure, writes the error and returns false.
     /// </summary>
-    internal static bool TryReadExpiry(CommandContext context, in StringOptions options, out long expireAtMs)
+    internal static bool TryReadExpiry(CommandContext context, in SetAndGetExOptions options, out long expireAtMs)
     {
         expireAtMs = Database.NoExpiry;
         return !options.HasExpiry

@@ -28,10 +28,10 @@ internal sealed class IncrementalSimilaritySearch
     private readonly float[] _query;
     private readonly byte[]? _filter;
     private readonly VectorSearchLimits _limits;
-    private readonly SimilarityOptions _options;
+    private readonly VectorSimilarityOptions _options;
 
     private IncrementalSimilaritySearch(
-        CommandContext context, VectorSetView set, ReadOnlySpan<float> query, VectorSearchLimits limits, in SimilarityOptions options)
+        CommandContext context, VectorSetView set, ReadOnlySpan<float> query, VectorSearchLimits limits, in VectorSimilarityOptions options)
     {
         (_engine, _database, _key, _identity) = (context.Engine, context.Database.Index, context.Args[1].ToArray(), set.GetIdentity());
         (_query, _limits, _options) = (query.ToArray(), limits, options);
@@ -44,7 +44,8 @@ internal sealed class IncrementalSimilaritySearch
             : throw new QueryRestartException();
 
     /// <summary>Starts an incremental VSIM search, which replies now or later. As in Redis, there is no time limit.</summary>
-    public static void Start(CommandContext context, VectorSetView set, ReadOnlySpan<float> query, VectorSearchLimits limits, in SimilarityOptions options)
+    public static void Start(
+        CommandContext context, VectorSetView set, ReadOnlySpan<float> query, VectorSearchLimits limits, in VectorSimilarityOptions options)
     {
         var search = new IncrementalSimilaritySearch(context, set, query, limits, options);
         context.Engine.Queries.Run(context, entry: null, timeoutMs: 0, (reply, _) => search.Answer(reply));
@@ -100,7 +101,7 @@ internal sealed class IncrementalSimilaritySearch
             return null;
         }
 
-        var program = new FilterProgram();
+        var program = new CompiledFilterExpression();
         program.Compile(_filter, out _);
         var filter = new FilterEvaluator(program);
         filter.Begin(Set.Count);

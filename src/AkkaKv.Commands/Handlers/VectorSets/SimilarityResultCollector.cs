@@ -9,7 +9,7 @@ internal readonly record struct SimilaritySearchMatch(byte[] Name, float Distanc
 /// <summary>
 /// The nearest elements that an incremental search has found, without duplicates. They are copies, because the set may change before the reply is written.
 /// </summary>
-internal sealed class SimilarityResultCollector(int countMax, SimilarityOptions options) : IMatchCollector
+internal sealed class SimilarityResultCollector(int countMax, VectorSimilarityOptions options) : IMatchCollector
 {
     // The search results so far, queued by the bitwise complement of their distance rank, so that the farthest is dequeued first. This queue and the set of
     // result names are preallocated, because a resize would make one step of the incremental search too slow.

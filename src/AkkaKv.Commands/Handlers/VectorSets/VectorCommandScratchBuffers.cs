@@ -14,7 +14,7 @@ internal sealed class VectorCommandScratchBuffers
     [field: ThreadStatic]
     public static VectorCommandScratchBuffers OfThread => field ??= new VectorCommandScratchBuffers();
 
-    public FilterProgram Filter { get; } = new();
+    public CompiledFilterExpression Filter { get; } = new();
 
     public FilterEvaluator Evaluator { get; }
 

@@ -5,9 +5,9 @@ namespace AkkaKv.Keyspace.Values.BloomFilters;
 /// <summary>Modifies a Bloom filter exactly as RedisBloom does. The editor is valid only as long as the key's store entry is.</summary>
 public readonly unsafe struct BloomEditor
 {
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
-    internal BloomEditor(ValueLocation location) => _location = location;
+    internal BloomEditor(StoredValueHandle location) => _location = location;
 
     /// <summary>A read-only view of the Bloom filter's current state.</summary>
     public BloomView View => new(_location.Block);

@@ -18,7 +18,7 @@ internal sealed class BloomTypeOperations() : FilterTypeOperations<BloomLayerBit
 
     public override void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields)
     {
-        var header = new BloomHeader
+        var header = new BloomScanDumpHeader
         {
             Items = fields.TakeNumber(),
             LayerCount = (uint)TakeAtMost(fields, BloomAndCuckooLimits.LayersMax),

@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Values.BloomFilters;
 public static class BloomValueAccessor
 {
     /// <summary>Bytes that <see cref="WriteNewHeader"/> writes.</summary>
-    public const int NewHeaderLength = BloomHeader.Length + BloomLayer.Length;
+    public const int NewHeaderLength = BloomScanDumpHeader.Length + BloomLayer.Length;
 
     /// <summary>Opens an entry's Bloom filter for reading. The entry may come from the database or a snapshot.</summary>
     public static BloomView ReadBloom(this KeyValueEntry entry) => new(entry.Block);
@@ -18,23 +18,23 @@ public static class BloomValueAccessor
     public static void WriteNewHeader(Span<byte> header, long capacity, double errorRate, int expansion, bool isScaling)
     {
         var options = BloomOptions.ExactSize | BloomOptions.WideHash | (isScaling ? BloomOptions.None : BloomOptions.NonScaling);
-        MemoryMarshal.Write(header, new BloomHeader { LayerCount = 1, Options = options, Expansion = (uint)expansion });
-        MemoryMarshal.Write(header[BloomHeader.Length..], BloomLayer.For(capacity, isScaling ? errorRate / 2 : errorRate, options));
+        MemoryMarshal.Write(header, new BloomScanDumpHeader { LayerCount = 1, Options = options, Expansion = (uint)expansion });
+        MemoryMarshal.Write(header[BloomScanDumpHeader.Length..], BloomLayer.For(capacity, isScaling ? errorRate / 2 : errorRate, options));
     }
 
     /// <summary>
     /// Returns the total size in bytes of the bit arrays that a Bloom filter header describes; -1 if the header is corrupt or exceeds a limit.
     /// </summary>
     public static long Measure(ReadOnlySpan<byte> header) =>
-        header.Length >= BloomHeader.Length && (header.Length - BloomHeader.Length) % BloomLayer.Length == 0
-            ? MemoryMarshal.Read<BloomHeader>(header).Measure(LayersOf(header))
+        header.Length >= BloomScanDumpHeader.Length && (header.Length - BloomScanDumpHeader.Length) % BloomLayer.Length == 0
+            ? MemoryMarshal.Read<BloomScanDumpHeader>(header).Measure(LayersOf(header))
             : -1;
 
     /// <summary>Adds a new key with an empty Bloom filter that the given header describes. The header must be one that <see cref="Measure"/> accepts.</summary>
     public static BloomEditor CreateBloom(this Database database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> header)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(Measure(header));
-        var start = MemoryMarshal.Read<BloomHeader>(header);
+        var start = MemoryMarshal.Read<BloomScanDumpHeader>(header);
         var heap = database.Contents.Heap;
         var root = new BloomFilterHeader { Items = start.Items, Options = start.Options, Expansion = start.Expansion };
         try
@@ -54,5 +54,5 @@ public static class BloomValueAccessor
         }
     }
 
-    private static ReadOnlySpan<BloomLayer> LayersOf(ReadOnlySpan<byte> header) => MemoryMarshal.Cast<byte, BloomLayer>(header[BloomHeader.Length..]);
+    private static ReadOnlySpan<BloomLayer> LayersOf(ReadOnlySpan<byte> header) => MemoryMarshal.Cast<byte, BloomLayer>(header[BloomScanDumpHeader.Length..]);
 }

@@ -18,7 +18,7 @@ public readonly unsafe struct BloomView
 {
     private readonly BloomFilterHeader* _root;
 
-    internal BloomView(EntryBlock entry) => _root = (BloomFilterHeader*)entry.ValueAddress;
+    internal BloomView(KeyValueMemoryBlock entry) => _root = (BloomFilterHeader*)entry.ValueAddress;
 
     /// <summary>Number of items added, excluding those that the filter reported as already present.</summary>
     public long Items => (long)_root->Items;
@@ -39,7 +39,7 @@ public readonly unsafe struct BloomView
     public int HashWidth => (_root->Options & BloomOptions.WideHash) != 0 ? 64 : 32;
 
     /// <summary>The length in bytes of the Bloom filter header that <see cref="WriteHeader"/> writes.</summary>
-    public int HeaderLength => BloomHeader.Length + (LayerCount * BloomLayer.Length);
+    public int HeaderLength => BloomScanDumpHeader.Length + (LayerCount * BloomLayer.Length);
 
     internal BloomOptions Options => _root->Options;
 
@@ -63,8 +63,8 @@ public readonly unsafe struct BloomView
     public void WriteHeader(Span<byte> header)
     {
         MemoryMarshal.Write(
-            header, new BloomHeader { Items = _root->Items, LayerCount = (uint)LayerCount, Options = _root->Options, Expansion = _root->Expansion });
-        var layers = MemoryMarshal.Cast<byte, BloomLayer>(header[BloomHeader.Length..]);
+            header, new BloomScanDumpHeader { Items = _root->Items, LayerCount = (uint)LayerCount, Options = _root->Options, Expansion = _root->Expansion });
+        var layers = MemoryMarshal.Cast<byte, BloomLayer>(header[BloomScanDumpHeader.Length..]);
         for (var index = 0; index < LayerCount; index++)
         {
             layers[index] = LayerAt(index);

@@ -11,7 +11,7 @@ public readonly ref struct CountMinEditor
     // How many counters a merge of count-min sketches sums at a time. Working in chunks avoids a temporary sketch and reads each source sketch sequentially.
     private const int MergeStride = 256;
 
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
     /// <summary>Opens an entry's count-min sketch for editing.</summary>
     public CountMinEditor(Database database, KeyValueEntry entry) => _location = database.LocationOf(entry);

@@ -11,9 +11,9 @@ public readonly unsafe struct CuckooEditor
     // A cuckoo filter tries to empty and free its newest sub-filter once the number of deletions exceeds this fraction of the number of remaining items.
     private const double CompactedFromShare = 0.1;
 
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
-    internal CuckooEditor(ValueLocation location) => _location = location;
+    internal CuckooEditor(StoredValueHandle location) => _location = location;
 
     /// <summary>A read-only view of the cuckoo filter's current state.</summary>
     public CuckooView View => new(_location.Block);
@@ -123,7 +123,7 @@ public readonly unsafe struct CuckooEditor
     /// Moves the fingerprints of one cuckoo filter layer to older layers, and returns true if that empties the layer. An older layer never has more buckets, so
     /// its bucket index can be derived from the index in this layer.
     /// </summary>
-    private static bool Drain(FilterLayer<CuckooBuckets>* layer, FilterLayer<CuckooBuckets>* oldest)
+    private static bool Drain(ProbabilisticFilterLayer<CuckooBuckets>* layer, ProbabilisticFilterLayer<CuckooBuckets>* oldest)
     {
         var isEmptied = true;
         var slots = layer->Bytes;
@@ -143,7 +143,7 @@ public readonly unsafe struct CuckooEditor
         return isEmptied;
     }
 
-    private static bool TryStoreBefore(FilterLayer<CuckooBuckets>* end, FilterLayer<CuckooBuckets>* oldest, CuckooItem item)
+    private static bool TryStoreBefore(ProbabilisticFilterLayer<CuckooBuckets>* end, ProbabilisticFilterLayer<CuckooBuckets>* oldest, CuckooItem item)
     {
         for (var layer = oldest; layer < end; layer++)
         {

@@ -17,7 +17,7 @@ internal sealed class CuckooTypeOperations() : FilterTypeOperations<CuckooBucket
     public override void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields)
     {
         var hasParameters = fields.Version >= VersionWithParameters;
-        var header = new CuckooHeader
+        var header = new CuckooScanDumpHeader
         {
             LayerCount = fields.TakeNumber(),
             Buckets = fields.TakeNumber(),

@@ -12,9 +12,10 @@ public static class CuckooValueAccessor
     public static CuckooEditor EditCuckoo(this Database database, KeyValueEntry entry) => new(database.LocationOf(entry));
 
     /// <summary>
-    /// Adds a new key with an empty cuckoo filter that the given header describes. The header must be one that <see cref="CuckooHeader.Measure"/> accepts.
+    /// Adds a new key with an empty cuckoo filter that the given header describes. The header must be one that <see cref="CuckooScanDumpHeader.Measure"/>
+    /// accepts.
     /// </summary>
-    public static CuckooEditor CreateCuckoo(this Database database, ReadOnlySpan<byte> key, CuckooHeader header)
+    public static CuckooEditor CreateCuckoo(this Database database, ReadOnlySpan<byte> key, CuckooScanDumpHeader header)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(header.Measure());
         var heap = database.Contents.Heap;

@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
 /// <summary>The fixed-size header of a cuckoo filter, which points to the filter's layers. It is stored in the same memory block as the filter's key.</summary>
 [StructLayout(LayoutKind.Sequential)]
-internal struct CuckooFilterHeader(CuckooHeader header)
+internal struct CuckooFilterHeader(CuckooScanDumpHeader header)
 {
     public FilterLayerChain<CuckooBuckets> Chain;
     public ulong Items = header.Items;
@@ -19,7 +19,7 @@ public readonly unsafe struct CuckooView
 {
     private readonly CuckooFilterHeader* _root;
 
-    internal CuckooView(EntryBlock entry) => _root = (CuckooFilterHeader*)entry.ValueAddress;
+    internal CuckooView(KeyValueMemoryBlock entry) => _root = (CuckooFilterHeader*)entry.ValueAddress;
 
     /// <summary>The number of layers (sub-filters) of the cuckoo filter.</summary>
     public int LayerCount => _root->Chain.Count;
@@ -28,7 +28,7 @@ public readonly unsafe struct CuckooView
     public long DataBytes => _root->Chain.DataBytes;
 
     /// <summary>The cuckoo filter's parameters and counters, without its buckets.</summary>
-    public CuckooHeader Header => new()
+    public CuckooScanDumpHeader Header => new()
     {
         Items = _root->Items,
         Buckets = _root->Chain.Layers->Shape.Count,

@@ -4,7 +4,7 @@ using AkkaKv.Keyspace.Memory;
 namespace AkkaKv.Keyspace.Values.Filters;
 
 /// <summary>One layer (sub-filter) of a Bloom or cuckoo filter: its array of bits or buckets, and its parameters.</summary>
-internal unsafe struct FilterLayer<TShape>
+internal unsafe struct ProbabilisticFilterLayer<TShape>
     where TShape : unmanaged
 {
     public byte* Data;
@@ -21,7 +21,7 @@ internal unsafe struct FilterLayer<TShape>
 internal unsafe struct FilterLayerChain<TShape>
     where TShape : unmanaged
 {
-    public FilterLayer<TShape>* Layers;
+    public ProbabilisticFilterLayer<TShape>* Layers;
 
     /// <summary>The total data size of the filter's layers, in bytes.</summary>
     public long DataBytes;
@@ -31,7 +31,7 @@ internal unsafe struct FilterLayerChain<TShape>
     public int Count;
     private byte _sizeClass;
 
-    public readonly FilterLayer<TShape>* Newest => Layers + Count - 1;
+    public readonly ProbabilisticFilterLayer<TShape>* Newest => Layers + Count - 1;
 
     /// <summary>Adds a zero-filled layer to the filter. The filter stays unchanged if memory runs out.</summary>
     public void Append(NativeHeap heap, int length, in TShape shape) => NativeMemory.Clear(AppendUndefined(heap, length, shape), (nuint)length);
@@ -84,27 +84,27 @@ internal unsafe struct FilterLayerChain<TShape>
     {
         MakeRoom(heap);
         var data = Take(heap, length, out var sizeClass);
-        Layers[Count++] = new FilterLayer<TShape> { Data = data, Length = length, SizeClass = sizeClass, Shape = shape };
+        Layers[Count++] = new ProbabilisticFilterLayer<TShape> { Data = data, Length = length, SizeClass = sizeClass, Shape = shape };
         DataBytes += length;
         return data;
     }
 
     private void MakeRoom(NativeHeap heap)
     {
-        long used = Count * sizeof(FilterLayer<TShape>);
-        if (Layers != null && used + sizeof(FilterLayer<TShape>) <= NativeHeap.CapacityOf((byte*)Layers, _sizeClass))
+        long used = Count * sizeof(ProbabilisticFilterLayer<TShape>);
+        if (Layers != null && used + sizeof(ProbabilisticFilterLayer<TShape>) <= NativeHeap.CapacityOf((byte*)Layers, _sizeClass))
         {
             return;
         }
 
-        var larger = Take(heap, Math.Max(2 * used, sizeof(FilterLayer<TShape>)), out var sizeClass);
+        var larger = Take(heap, Math.Max(2 * used, sizeof(ProbabilisticFilterLayer<TShape>)), out var sizeClass);
         if (Layers != null)
         {
             Buffer.MemoryCopy(Layers, larger, used, used);
             Release(heap, (byte*)Layers, _sizeClass);
         }
 
-        Layers = (FilterLayer<TShape>*)larger;
+        Layers = (ProbabilisticFilterLayer<TShape>*)larger;
         _sizeClass = sizeClass;
     }
 

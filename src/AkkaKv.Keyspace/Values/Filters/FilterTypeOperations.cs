@@ -19,14 +19,14 @@ internal abstract unsafe class FilterTypeOperations<TShape>(string moduleName, i
     /// <summary>The name of the command that loads a Bloom or cuckoo filter's header, or one chunk of its data.</summary>
     protected abstract ReadOnlySpan<byte> LoadCommand { get; }
 
-    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget)
+    public bool FreeSome(KeyValueMemoryBlock entry, NativeHeap heap, ref int budget)
     {
         budget -= ChainOf(entry)->Count;
         ChainOf(entry)->Free(heap);
         return true;
     }
 
-    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
+    public void Copy(KeyValueMemoryBlock entry, KeyValueMemoryBlock copy, NativeHeap heap, KeyHasher hasher)
     {
         var source = ChainOf(entry);
         var target = ChainOf(copy);
@@ -45,11 +45,11 @@ internal abstract unsafe class FilterTypeOperations<TShape>(string moduleName, i
         }
     }
 
-    public long CostOf(EntryBlock entry) => ChainOf(entry)->Cost;
+    public long CostOf(KeyValueMemoryBlock entry) => ChainOf(entry)->Cost;
 
-    public HashTableHeader* TableOf(EntryBlock entry) => null;
+    public HashTableHeader* TableOf(KeyValueMemoryBlock entry) => null;
 
-    public HashTableHeader* MovableElementsOf(EntryBlock entry) => null;
+    public HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
 
     internal sealed override void Digest(KeyValueEntry entry, ref ValueDigest digest)
     {
@@ -61,7 +61,7 @@ internal abstract unsafe class FilterTypeOperations<TShape>(string moduleName, i
         }
     }
 
-    internal sealed override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output)
+    internal sealed override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output)
     {
         var chain = ChainOf(entry.Block);
         if (chain->DataBytes <= MovedChunkBytes)
@@ -100,7 +100,7 @@ internal abstract unsafe class FilterTypeOperations<TShape>(string moduleName, i
     /// <summary>The header of a Bloom or cuckoo filter, as returned by the first SCANDUMP call.</summary>
     protected abstract byte[] HeaderOf(KeyValueEntry entry);
 
-    private static FilterLayerChain<TShape>* ChainOf(EntryBlock entry) => (FilterLayerChain<TShape>*)entry.ValueAddress;
+    private static FilterLayerChain<TShape>* ChainOf(KeyValueMemoryBlock entry) => (FilterLayerChain<TShape>*)entry.ValueAddress;
 
     private static void Begin(ICommandWriter commands, int argumentCount, ReadOnlySpan<byte> name, KeyValueEntry entry)
     {

@@ -28,7 +28,7 @@ internal unsafe struct ExpiringHashHeader
         var before = heap.UsedBytes;
         target->Expiries = default;
         LargeHashHeader.Copy(&source->Hash, &target->Hash, heap, hasher);
-        var fields = new ElementTable(&target->Hash.Fields, heap, hasher);
+        var fields = new CollectionElementHashTable(&target->Hash.Fields, heap, hasher);
         var expiries = new OrderStatisticTree(&target->Expiries, heap);
         for (var cursor = new OrderStatisticTree(&source->Expiries, heap).At(0); cursor.Exists; cursor.MoveNext())
         {

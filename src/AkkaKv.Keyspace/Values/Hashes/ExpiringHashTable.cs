@@ -17,28 +17,28 @@ internal readonly unsafe struct ExpiringHashTable(ExpiringHashHeader* root, Nati
     public long NextExpiryMs => root->Expiries.Count == 0 ? Database.NoExpiry : (long)Expiries.At(0).Score;
 
     /// <summary>The field that expires next; there must be one.</summary>
-    public EntryBlock NextExpiring => Expiries.At(0).Element;
+    public KeyValueMemoryBlock NextExpiring => Expiries.At(0).Element;
 
-    private ElementTable Fields => new(&root->Hash.Fields, heap, hasher);
+    private CollectionElementHashTable Fields => new(&root->Hash.Fields, heap, hasher);
 
     private OrderStatisticTree Expiries => new(&root->Expiries, heap!);
 
     /// <summary>Converts an ordinary large hash to the layout that supports field expiry.</summary>
-    public static void Begin(ValueLocation location)
+    public static void Begin(StoredValueHandle location)
     {
         var root = new ExpiringHashHeader { Hash = *(LargeHashHeader*)location.Address };
         location.Convert(ValueLayout.ExpiringStructured, new ReadOnlySpan<byte>(&root, sizeof(ExpiringHashHeader)));
     }
 
     /// <summary>Converts a large hash from the layout that supports field expiry back to the ordinary layout, once no field has an expiry.</summary>
-    public static void End(ValueLocation location)
+    public static void End(StoredValueHandle location)
     {
         var root = ((ExpiringHashHeader*)location.Address)->Hash;
         location.Convert(ValueLayout.Structured, new ReadOnlySpan<byte>(&root, sizeof(LargeHashHeader)));
     }
 
     /// <summary>Converts a hash with expiring fields from the compact encoding to the hash table encoding.</summary>
-    public static void Convert(ValueLocation location)
+    public static void Convert(StoredValueHandle location)
     {
         var heap = location.Heap;
         var before = heap.UsedBytes;

@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 /// come last, in insertion order, so expired fields are always a prefix. Fields are identified by their offset.
 /// </summary>
 /// <param name="location">Where the hash is stored. The caller must already have called <c>BeginChange</c> on this location.</param>
-internal readonly ref struct ExpiringListpack(ValueLocation location)
+internal readonly ref struct ExpiringListpack(StoredValueHandle location)
 {
     /// <summary>The listpack entries per hash field: name, value and expiry.</summary>
     public const int EntriesPerField = 3;
@@ -84,10 +84,10 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
     }
 
     /// <summary>Converts an ordinary compact hash to the layout that supports field expiry.</summary>
-    public static void Begin(ValueLocation location) => Rewrite(location, ValueLayout.ExpiringPacked, 2);
+    public static void Begin(StoredValueHandle location) => Rewrite(location, ValueLayout.ExpiringPacked, 2);
 
     /// <summary>Converts a compact hash from the layout with field expiries back to the ordinary layout.</summary>
-    public static void End(ValueLocation location) => Rewrite(location, ValueLayout.Packed, EntriesPerField);
+    public static void End(StoredValueHandle location) => Rewrite(location, ValueLayout.Packed, EntriesPerField);
 
     /// <summary>Sets a hash field's value. Returns whether the field is new.</summary>
     public bool Set(CollectionElement field, CollectionElement value, bool keepsExpiry)
@@ -166,7 +166,7 @@ internal readonly ref struct ExpiringListpack(ValueLocation location)
         bytes.Reverse();
     }
 
-    private static void Rewrite(ValueLocation location, ValueLayout layout, int entriesPerField)
+    private static void Rewrite(StoredValueHandle location, ValueLayout layout, int entriesPerField)
     {
         ReadOnlySpan<byte> old = location.Bytes;
         var buffer = ArrayPool<byte>.Shared.Rent(Listpack.TotalBytes(old) + (Listpack.Count(old) / 2 * NeverSize));

@@ -10,9 +10,9 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 /// </summary>
 public readonly unsafe ref struct HashEditor
 {
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
-    internal HashEditor(ValueLocation location)
+    internal HashEditor(StoredValueHandle location)
     {
         _location = location;
     }
@@ -25,7 +25,7 @@ public readonly unsafe ref struct HashEditor
 
     private LargeHashHeader* Root => (LargeHashHeader*)_location.Address;
 
-    private ElementTable Fields => new(&Root->Fields, _location.Heap, _location.Hasher);
+    private CollectionElementHashTable Fields => new(&Root->Fields, _location.Heap, _location.Hasher);
 
     private ListpackValueEditor Packed => new(_location);
 
@@ -304,7 +304,7 @@ public readonly unsafe ref struct HashEditor
         var heap = _location.Heap;
         var before = heap.UsedBytes;
         var root = default(LargeHashHeader);
-        var fields = new ElementTable(&root.Fields, heap, _location.Hasher);
+        var fields = new CollectionElementHashTable(&root.Fields, heap, _location.Hasher);
         fields.Table.Reserve(View.Count + 1);
         Span<byte> fieldScratch = stackalloc byte[CollectionElement.ScratchSize];
         Span<byte> valueScratch = stackalloc byte[CollectionElement.ScratchSize];

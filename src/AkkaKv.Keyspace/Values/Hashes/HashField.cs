@@ -10,7 +10,7 @@ public readonly ref struct HashField
         ExpireAtMs = expireAtMs;
     }
 
-    internal HashField(EntryBlock element)
+    internal HashField(KeyValueMemoryBlock element)
     {
         Name = new CollectionElement(element.Key);
         Value = new CollectionElement(element.Value);

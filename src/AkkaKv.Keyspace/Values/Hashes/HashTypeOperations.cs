@@ -24,11 +24,11 @@ internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICol
 
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => !entry.IsCompact && database.ReadHash(entry).Count > LazyFreeThreshold;
 
-    public override bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => entry.HasExpiringFields
+    public override bool FreeSome(KeyValueMemoryBlock entry, NativeHeap heap, ref int budget) => entry.HasExpiringFields
         ? ExpiringHashHeader.FreeSome((ExpiringHashHeader*)entry.ValueAddress, heap, ref budget)
         : LargeHashHeader.FreeSome(RootOf(entry), heap, ref budget);
 
-    public override void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
+    public override void Copy(KeyValueMemoryBlock entry, KeyValueMemoryBlock copy, NativeHeap heap, KeyHasher hasher)
     {
         if (entry.HasExpiringFields)
         {
@@ -40,15 +40,16 @@ internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICol
         }
     }
 
-    public override long CostOf(EntryBlock entry) => RootOf(entry)->Bytes;
+    public override long CostOf(KeyValueMemoryBlock entry) => RootOf(entry)->Bytes;
 
-    public override HashTableHeader* TableOf(EntryBlock entry) => &RootOf(entry)->Fields;
+    public override HashTableHeader* TableOf(KeyValueMemoryBlock entry) => &RootOf(entry)->Fields;
 
-    public override HashTableHeader* MovableElementsOf(EntryBlock entry) => TableOf(entry);
+    public override HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => TableOf(entry);
 
-    public override byte RdbTypeOfParts(in SnapshotPart start) => start.NextFieldExpiryMs == Database.NoExpiry ? RdbValueType.Hash : RdbValueType.HashMetadata;
+    public override byte RdbTypeOfParts(in LargeValueSnapshotPart start) =>
+        start.NextFieldExpiryMs == Database.NoExpiry ? RdbValueType.Hash : RdbValueType.HashMetadata;
 
-    public override void SavePart(in SnapshotPart part, IRdbValueOutput output)
+    public override void SavePart(in LargeValueSnapshotPart part, IRdbValueOutput output)
     {
         var fieldsExpire = part.NextFieldExpiryMs != Database.NoExpiry;
         if (part.Kind == SnapshotPartKind.Start)
@@ -72,7 +73,7 @@ internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICol
         }
     }
 
-    public override void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, IValueRewriteOutput output)
+    public override void RewritePart(ReadOnlySpan<byte> key, in LargeValueSnapshotPart part, IRecreateValueCommandSink output)
     {
         var field = part.Element;
         if (field.ExpireAtMs != Database.NoExpiry)
@@ -90,14 +91,14 @@ internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICol
         output.AddToBatch(field.Key, field.Block.Value);
     }
 
-    public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key)
+    public StoredValueHandle CreateEmpty(Database database, ReadOnlySpan<byte> key)
     {
         Span<byte> empty = stackalloc byte[Listpack.EmptySize];
         Listpack.Initialize(empty);
         return database.Create(key, Type, ValueLayout.Packed, empty);
     }
 
-    public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits) => new HashEditor(location).Reserve(room);
+    public void Reserve(StoredValueHandle location, long count, long room, EncodingLimits limits) => new HashEditor(location).Reserve(room);
 
     internal override bool IsExpanded(KeyValueEntry entry) => !entry.IsCompact;
 
@@ -160,7 +161,7 @@ internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICol
         }
     }
 
-    private static LargeHashHeader* RootOf(EntryBlock entry) => (LargeHashHeader*)entry.ValueAddress;
+    private static LargeHashHeader* RootOf(KeyValueMemoryBlock entry) => (LargeHashHeader*)entry.ValueAddress;
 
     /// <summary>Creates a hash view that is only enumerated, and so needs no hash function.</summary>
     private static HashView ViewOf(KeyValueEntry entry) => new(entry.Block, hasher: null);

@@ -16,11 +16,11 @@ public readonly unsafe ref struct HashView
     // How many random picks of a hash field may hit expired fields before the hash is scanned for a live one instead.
     private const int DrawsAtRandom = 16;
 
-    private readonly EntryBlock _block;
+    private readonly KeyValueMemoryBlock _block;
     private readonly KeyHasher? _hasher;
     private readonly long _nowMs;
 
-    internal HashView(EntryBlock block, KeyHasher? hasher, long nowMs = BeforeAll)
+    internal HashView(KeyValueMemoryBlock block, KeyHasher? hasher, long nowMs = BeforeAll)
     {
         Debug.Assert(block.Type == DataType.Hash);
         _block = block;
@@ -71,7 +71,7 @@ public readonly unsafe ref struct HashView
 
     private LargeHashHeader* Root => (LargeHashHeader*)_block.ValueAddress;
 
-    private ElementTable Fields => new(&Root->Fields, null, _hasher);
+    private CollectionElementHashTable Fields => new(&Root->Fields, null, _hasher);
 
     private ExpiringHashTable Expiring => new((ExpiringHashHeader*)_block.ValueAddress, null, _hasher);
 

@@ -15,14 +15,14 @@ internal unsafe struct LargeHashHeader
     public long Bytes;
 
     /// <summary>Frees part of a large hash; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>.</summary>
-    public static bool FreeSome(LargeHashHeader* root, NativeHeap heap, ref int budget) => ElementTable.FreeSome(&root->Fields, heap, ref budget);
+    public static bool FreeSome(LargeHashHeader* root, NativeHeap heap, ref int budget) => CollectionElementHashTable.FreeSome(&root->Fields, heap, ref budget);
 
     /// <summary>Copies a large hash; see <see cref="Types.IMultiBlockValueOperations.Copy"/>.</summary>
     public static void Copy(LargeHashHeader* source, LargeHashHeader* target, NativeHeap heap, KeyHasher hasher)
     {
         *target = default;
         var before = heap.UsedBytes;
-        new ElementTable(&target->Fields, heap, hasher).CopyFrom(&source->Fields);
+        new CollectionElementHashTable(&target->Fields, heap, hasher).CopyFrom(&source->Fields);
         target->Bytes = heap.UsedBytes - before;
     }
 }

@@ -30,7 +30,7 @@ internal unsafe ref struct JsonEditTarget
     /// <summary>
     /// Finds the value in a JSON document at <paramref name="location"/>, a list of child positions with one per nesting level. The value must exist.
     /// </summary>
-    public static JsonEditTarget Find(EntryBlock entry, ReadOnlySpan<int> location)
+    public static JsonEditTarget Find(KeyValueMemoryBlock entry, ReadOnlySpan<int> location)
     {
         var cell = entry.ValueAddress;
         for (; !location.IsEmpty && JsonBinaryFormat.IsTable(cell); location = location[1..])

@@ -13,9 +13,9 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// </remarks>
 public readonly unsafe struct JsonEditor
 {
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
-    internal JsonEditor(ValueLocation stored)
+    internal JsonEditor(StoredValueHandle stored)
     {
         _location = stored;
     }

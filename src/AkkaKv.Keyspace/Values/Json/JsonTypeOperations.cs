@@ -57,21 +57,21 @@ internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON
         }
     }
 
-    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) =>
+    public bool FreeSome(KeyValueMemoryBlock entry, NativeHeap heap, ref int budget) =>
         new JsonBlockAllocator(heap, LargeJsonHeader.Of(entry)).FreeSome(entry.ValueAddress, ref budget);
 
-    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
+    public void Copy(KeyValueMemoryBlock entry, KeyValueMemoryBlock copy, NativeHeap heap, KeyHasher hasher)
     {
         LargeJsonHeader.Of(copy)->Bytes = 0;
         *copy.ValueAddress = JsonBinaryFormat.Vacant;
         new JsonBlockAllocator(heap, LargeJsonHeader.Of(copy)).Copy(copy.ValueAddress, entry.ValueAddress);
     }
 
-    public long CostOf(EntryBlock entry) => LargeJsonHeader.Of(entry)->Bytes;
+    public long CostOf(KeyValueMemoryBlock entry) => LargeJsonHeader.Of(entry)->Bytes;
 
-    public HashTableHeader* TableOf(EntryBlock entry) => null;
+    public HashTableHeader* TableOf(KeyValueMemoryBlock entry) => null;
 
-    public HashTableHeader* MovableElementsOf(EntryBlock entry) => null;
+    public HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
 
     internal override void Digest(KeyValueEntry entry, ref ValueDigest digest)
     {

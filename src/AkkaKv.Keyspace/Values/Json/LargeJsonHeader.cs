@@ -21,5 +21,5 @@ internal unsafe struct LargeJsonHeader
     /// <summary>An upper bound on the length of the document's compact JSON text; see <see cref="JsonValue.TextSize"/>.</summary>
     public long TextSize;
 
-    public static LargeJsonHeader* Of(EntryBlock entry) => (LargeJsonHeader*)entry.ValueAddress;
+    public static LargeJsonHeader* Of(KeyValueMemoryBlock entry) => (LargeJsonHeader*)entry.ValueAddress;
 }

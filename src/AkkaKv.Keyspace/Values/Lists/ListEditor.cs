@@ -12,9 +12,9 @@ public readonly unsafe ref struct ListEditor
     // overhead of linked list nodes.
     private const int PackedMax = 1024;
 
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
-    internal ListEditor(ValueLocation location)
+    internal ListEditor(StoredValueHandle location)
     {
         _location = location;
     }

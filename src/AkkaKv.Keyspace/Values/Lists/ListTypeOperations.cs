@@ -39,22 +39,23 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
         return nodes > LazyFreeThreshold;
     }
 
-    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => LargeListHeader.FreeSome(RootOf(entry), heap, ref budget);
+    public bool FreeSome(KeyValueMemoryBlock entry, NativeHeap heap, ref int budget) => LargeListHeader.FreeSome(RootOf(entry), heap, ref budget);
 
-    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher) => LargeListHeader.Copy(RootOf(entry), RootOf(copy), heap);
+    public void Copy(KeyValueMemoryBlock entry, KeyValueMemoryBlock copy, NativeHeap heap, KeyHasher hasher) =>
+        LargeListHeader.Copy(RootOf(entry), RootOf(copy), heap);
 
-    public long CostOf(EntryBlock entry) => RootOf(entry)->Bytes;
+    public long CostOf(KeyValueMemoryBlock entry) => RootOf(entry)->Bytes;
 
-    public HashTableHeader* TableOf(EntryBlock entry) => null;
+    public HashTableHeader* TableOf(KeyValueMemoryBlock entry) => null;
 
-    public HashTableHeader* MovableElementsOf(EntryBlock entry) => null;
+    public HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
 
-    public bool IsWorthWalking(EntryBlock entry) =>
+    public bool IsWorthWalking(KeyValueMemoryBlock entry) =>
         RootOf(entry)->NodeCount >= WalkedFromNodes || CostOf(entry) >= IIncrementalSaveOperations.AlwaysWalkedFromBytes;
 
-    public uint* SnapshotLinkOf(EntryBlock entry) => &RootOf(entry)->SnapshotLink;
+    public uint* SnapshotLinkOf(KeyValueMemoryBlock entry) => &RootOf(entry)->SnapshotLink;
 
-    public void MarkAll(EntryBlock entry, byte bit, byte marks)
+    public void MarkAll(KeyValueMemoryBlock entry, byte bit, byte marks)
     {
         for (var node = RootOf(entry)->First; !node.IsNull; node = node.Next)
         {
@@ -62,12 +63,12 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
         }
     }
 
-    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) =>
+    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, KeyValueMemoryBlock entry, byte bit, NativeHeap heap) =>
         new ListSnapshotIterator(contents, entry, bit, heap);
 
-    public byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.ListQuicklist2;
+    public byte RdbTypeOfParts(in LargeValueSnapshotPart start) => RdbValueType.ListQuicklist2;
 
-    public void SavePart(in SnapshotPart part, IRdbValueOutput output)
+    public void SavePart(in LargeValueSnapshotPart part, IRdbValueOutput output)
     {
         if (part.Kind == SnapshotPartKind.Start)
         {
@@ -79,20 +80,20 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
         }
     }
 
-    public IIncrementalCommandRewriter BeginRewrite(in SnapshotPart start, IValueRewriteOutput output)
+    public IIncrementalCommandRewriter BeginRewrite(in LargeValueSnapshotPart start, IRecreateValueCommandSink output)
     {
         output.BeginBatches("RPUSH"u8);
         return new ListCommandRewriter();
     }
 
-    public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key)
+    public StoredValueHandle CreateEmpty(Database database, ReadOnlySpan<byte> key)
     {
         Span<byte> empty = stackalloc byte[Listpack.EmptySize];
         Listpack.Initialize(empty);
         return database.Create(key, Type, ValueLayout.Packed, empty);
     }
 
-    public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
+    public void Reserve(StoredValueHandle location, long count, long room, EncodingLimits limits)
     {
         // A list grows one quicklist node at a time, so there is no memory to reserve in advance.
     }
@@ -139,9 +140,9 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
         }
     }
 
-    internal override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output) => output.Restore(entry);
+    internal override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output) => output.Restore(entry);
 
-    private static LargeListHeader* RootOf(EntryBlock entry) => (LargeListHeader*)entry.ValueAddress;
+    private static LargeListHeader* RootOf(KeyValueMemoryBlock entry) => (LargeListHeader*)entry.ValueAddress;
 
     private static void SaveNode(ReadOnlySpan<byte> entries, int count, IRdbValueOutput output)
     {
@@ -153,7 +154,7 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
     {
         private readonly ListpackBuffer _buffer = new();
 
-        public void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, IValueRewriteOutput output)
+        public void RewritePart(ReadOnlySpan<byte> key, in LargeValueSnapshotPart part, IRecreateValueCommandSink output)
         {
             var pack = _buffer.Wrap(part.Entries, part.EntryCount);
             Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];

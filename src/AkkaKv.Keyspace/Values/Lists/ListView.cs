@@ -9,9 +9,9 @@ namespace AkkaKv.Keyspace.Values.Lists;
 /// </summary>
 public readonly unsafe ref struct ListView
 {
-    private readonly EntryBlock _block;
+    private readonly KeyValueMemoryBlock _block;
 
-    internal ListView(EntryBlock block)
+    internal ListView(KeyValueMemoryBlock block)
     {
         Debug.Assert(block.Type == DataType.List);
         _block = block;

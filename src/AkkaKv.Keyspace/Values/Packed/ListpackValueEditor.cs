@@ -4,13 +4,13 @@ namespace AkkaKv.Keyspace.Values.Packed;
 /// Edits the listpack that is a key's value, resizing it as needed. Element arguments must not point into the value, because its memory may move. The caller
 /// must already have called BeginChange, which saves the old value for running snapshots.
 /// </summary>
-internal readonly ref struct ListpackValueEditor(ValueLocation location)
+internal readonly ref struct ListpackValueEditor(StoredValueHandle location)
 {
     /// <summary>The current bytes of the listpack being edited.</summary>
     public ReadOnlySpan<byte> Pack => location.Bytes;
 
     /// <summary>Whether the listpack can take this many bytes more.</summary>
-    public bool HasRoomFor(long size) => location.Bytes.Length + size <= EntryBlock.MaxLength;
+    public bool HasRoomFor(long size) => location.Bytes.Length + size <= KeyValueMemoryBlock.MaxLength;
 
     /// <summary>Inserts an element into the listpack at a byte offset, which must be that of an entry or of the end marker.</summary>
     public void Insert(int at, CollectionElement element) =>

@@ -15,14 +15,14 @@ internal unsafe struct LargeSetHeader
     public long Bytes;
 
     /// <summary>Frees part of a large set; see <see cref="Types.IMultiBlockValueOperations.FreeSome"/>.</summary>
-    public static bool FreeSome(LargeSetHeader* root, NativeHeap heap, ref int budget) => ElementTable.FreeSome(&root->Members, heap, ref budget);
+    public static bool FreeSome(LargeSetHeader* root, NativeHeap heap, ref int budget) => CollectionElementHashTable.FreeSome(&root->Members, heap, ref budget);
 
     /// <summary>Copies a large set; see <see cref="Types.IMultiBlockValueOperations.Copy"/>.</summary>
     public static void Copy(LargeSetHeader* source, LargeSetHeader* target, NativeHeap heap, KeyHasher hasher)
     {
         *target = default;
         var before = heap.UsedBytes;
-        new ElementTable(&target->Members, heap, hasher).CopyFrom(&source->Members);
+        new CollectionElementHashTable(&target->Members, heap, hasher).CopyFrom(&source->Members);
         target->Bytes = heap.UsedBytes - before;
     }
 }

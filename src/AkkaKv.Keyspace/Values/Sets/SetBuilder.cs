@@ -27,7 +27,7 @@ public unsafe ref struct SetBuilder
         _contents = database.Contents;
         Span<byte> empty = stackalloc byte[Intset.EmptySize];
         Intset.Initialize(empty);
-        var block = EntryBlock.Create(_contents.Heap, [], empty.Length, empty.Length, expirySpace: false);
+        var block = KeyValueMemoryBlock.Create(_contents.Heap, [], empty.Length, empty.Length, expirySpace: false);
         block.SetTypeAndLayout(DataType.Set, ValueLayout.Integers);
         empty.CopyTo(block.Value);
         _bucket = (HashTableBucket*)_contents.Heap.Allocate(HashTableBucket.Size, out _bucketClass);
@@ -36,7 +36,7 @@ public unsafe ref struct SetBuilder
     }
 
     /// <summary>An editor for the set being built.</summary>
-    public readonly SetEditor Editor => new(new ValueLocation(_contents, Slot));
+    public readonly SetEditor Editor => new(new StoredValueHandle(_contents, Slot));
 
     /// <summary>A read-only view of the set being built.</summary>
     public readonly SetView View => Editor.View;

@@ -19,11 +19,11 @@ public readonly unsafe ref struct SetEditor
     private const int StackPackMax = 2048;
 
     // An intset must not exceed the maximum value length, regardless of set-max-intset-entries.
-    private const long MaxIntsetEntries = EntryBlock.MaxLength / (2 * sizeof(long));
+    private const long MaxIntsetEntries = KeyValueMemoryBlock.MaxLength / (2 * sizeof(long));
 
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
-    internal SetEditor(ValueLocation location)
+    internal SetEditor(StoredValueHandle location)
     {
         _location = location;
     }
@@ -36,7 +36,7 @@ public readonly unsafe ref struct SetEditor
 
     private LargeSetHeader* Root => (LargeSetHeader*)_location.Address;
 
-    private ElementTable Members => new(&Root->Members, _location.Heap, _location.Hasher);
+    private CollectionElementHashTable Members => new(&Root->Members, _location.Heap, _location.Hasher);
 
     private ListpackValueEditor Packed => new(_location);
 
@@ -301,7 +301,7 @@ public readonly unsafe ref struct SetEditor
         var heap = _location.Heap;
         var before = heap.UsedBytes;
         var root = default(LargeSetHeader);
-        var members = new ElementTable(&root.Members, heap, _location.Hasher);
+        var members = new CollectionElementHashTable(&root.Members, heap, _location.Hasher);
         members.Table.Reserve(View.Count + 1);
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         foreach (var member in View)

@@ -28,20 +28,20 @@ internal sealed unsafe class SetTypeOperations : HashTableValueOperations, IColl
 
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => !entry.IsIntset && database.ReadSet(entry).Count > LazyFreeThreshold;
 
-    public override bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => LargeSetHeader.FreeSome(RootOf(entry), heap, ref budget);
+    public override bool FreeSome(KeyValueMemoryBlock entry, NativeHeap heap, ref int budget) => LargeSetHeader.FreeSome(RootOf(entry), heap, ref budget);
 
-    public override void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher) =>
+    public override void Copy(KeyValueMemoryBlock entry, KeyValueMemoryBlock copy, NativeHeap heap, KeyHasher hasher) =>
         LargeSetHeader.Copy(RootOf(entry), RootOf(copy), heap, hasher);
 
-    public override long CostOf(EntryBlock entry) => RootOf(entry)->Bytes;
+    public override long CostOf(KeyValueMemoryBlock entry) => RootOf(entry)->Bytes;
 
-    public override HashTableHeader* TableOf(EntryBlock entry) => &RootOf(entry)->Members;
+    public override HashTableHeader* TableOf(KeyValueMemoryBlock entry) => &RootOf(entry)->Members;
 
-    public override HashTableHeader* MovableElementsOf(EntryBlock entry) => TableOf(entry);
+    public override HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => TableOf(entry);
 
-    public override byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.Set;
+    public override byte RdbTypeOfParts(in LargeValueSnapshotPart start) => RdbValueType.Set;
 
-    public override void SavePart(in SnapshotPart part, IRdbValueOutput output)
+    public override void SavePart(in LargeValueSnapshotPart part, IRdbValueOutput output)
     {
         if (part.Kind == SnapshotPartKind.Start)
         {
@@ -53,16 +53,17 @@ internal sealed unsafe class SetTypeOperations : HashTableValueOperations, IColl
         }
     }
 
-    public override void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, IValueRewriteOutput output) => output.AddToBatch(part.Element.Key);
+    public override void RewritePart(ReadOnlySpan<byte> key, in LargeValueSnapshotPart part, IRecreateValueCommandSink output) =>
+        output.AddToBatch(part.Element.Key);
 
-    public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key)
+    public StoredValueHandle CreateEmpty(Database database, ReadOnlySpan<byte> key)
     {
         Span<byte> empty = stackalloc byte[Intset.EmptySize];
         Intset.Initialize(empty);
         return database.Create(key, Type, ValueLayout.Integers, empty);
     }
 
-    public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
+    public void Reserve(StoredValueHandle location, long count, long room, EncodingLimits limits)
     {
         if (count > limits.SetMaxIntsetEntries)
         {
@@ -107,7 +108,7 @@ internal sealed unsafe class SetTypeOperations : HashTableValueOperations, IColl
         }
     }
 
-    private static LargeSetHeader* RootOf(EntryBlock entry) => (LargeSetHeader*)entry.ValueAddress;
+    private static LargeSetHeader* RootOf(KeyValueMemoryBlock entry) => (LargeSetHeader*)entry.ValueAddress;
 
     /// <summary>Creates a set view that is only enumerated, and so needs no hash function.</summary>
     private static SetView ViewOf(KeyValueEntry entry) => new(entry.Block, hasher: null);

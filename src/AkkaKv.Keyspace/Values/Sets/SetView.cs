@@ -10,10 +10,10 @@ namespace AkkaKv.Keyspace.Values.Sets;
 /// </summary>
 public readonly unsafe ref struct SetView
 {
-    private readonly EntryBlock _block;
+    private readonly KeyValueMemoryBlock _block;
     private readonly KeyHasher? _hasher;
 
-    internal SetView(EntryBlock block, KeyHasher? hasher)
+    internal SetView(KeyValueMemoryBlock block, KeyHasher? hasher)
     {
         Debug.Assert(block.Type == DataType.Set);
         _block = block;
@@ -46,7 +46,7 @@ public readonly unsafe ref struct SetView
 
     private LargeSetHeader* Root => (LargeSetHeader*)_block.ValueAddress;
 
-    private ElementTable Members => new(&Root->Members, null, _hasher);
+    private CollectionElementHashTable Members => new(&Root->Members, null, _hasher);
 
     /// <summary>Whether the set contains the given member.</summary>
     public bool Contains(ReadOnlySpan<byte> member) => _block.Layout switch

@@ -7,12 +7,12 @@ namespace AkkaKv.Keyspace.Values.Sketches;
 internal static class ZeroFilledSketchAllocator
 {
     /// <summary>Stores a zero-filled value without an expiry at a key, replacing any existing value. If memory runs out, nothing changes.</summary>
-    public static ValueLocation Create(Database database, ReadOnlySpan<byte> key, DataType type, int length)
+    public static StoredValueHandle Create(Database database, ReadOnlySpan<byte> key, DataType type, int length)
     {
         Database.CheckLength(key.Length);
-        var entry = EntryBlock.Create(database.Contents.Heap, key, length, length, expirySpace: false);
+        var entry = KeyValueMemoryBlock.Create(database.Contents.Heap, key, length, length, expirySpace: false);
         entry.SetTypeAndLayout(type, ValueLayout.Packed);
         entry.Value.Clear();
-        return new ValueLocation(database.Contents, database.PutEntry(entry, Database.NoExpiry));
+        return new StoredValueHandle(database.Contents, database.PutEntry(entry, Database.NoExpiry));
     }
 }

@@ -44,10 +44,10 @@ internal readonly unsafe struct LargeSortedSet(LargeSortedSetHeader* root, Nativ
     public HashTable Table => new(&root->Table, heap!, hasher);
 
     /// <summary>Finds a member's block in the sorted set; a null block if the member is missing.</summary>
-    public EntryBlock Find(ReadOnlySpan<byte> member) => Table.Find(member, Table.Hash(member)).Entry;
+    public KeyValueMemoryBlock Find(ReadOnlySpan<byte> member) => Table.Find(member, Table.Hash(member)).Entry;
 
     /// <summary>Reads a sorted set member's score from the memory block that stores the member.</summary>
-    public static double ScoreOf(EntryBlock element) => Unsafe.ReadUnaligned<double>(element.ValueAddress);
+    public static double ScoreOf(KeyValueMemoryBlock element) => Unsafe.ReadUnaligned<double>(element.ValueAddress);
 
     /// <summary>Adds a new member to the sorted set.</summary>
     public void Add(ReadOnlySpan<byte> member, double score)
@@ -66,7 +66,7 @@ internal readonly unsafe struct LargeSortedSet(LargeSortedSetHeader* root, Nativ
     }
 
     /// <summary>Changes the score of a sorted set member.</summary>
-    public void ChangeScore(EntryBlock element, double score)
+    public void ChangeScore(KeyValueMemoryBlock element, double score)
     {
         Table.BeforeChange(element);
         var before = heap!.UsedBytes;
@@ -76,7 +76,7 @@ internal readonly unsafe struct LargeSortedSet(LargeSortedSetHeader* root, Nativ
     }
 
     /// <summary>Removes a member from the sorted set.</summary>
-    public void Remove(EntryBlock element)
+    public void Remove(KeyValueMemoryBlock element)
     {
         var before = heap!.UsedBytes;
         Table.BeforeChange(element);
@@ -104,7 +104,7 @@ internal readonly unsafe struct LargeSortedSet(LargeSortedSetHeader* root, Nativ
         root->Bytes += heap.UsedBytes - before;
     }
 
-    private void RemoveFromTable(EntryBlock element)
+    private void RemoveFromTable(KeyValueMemoryBlock element)
     {
         var table = Table;
         var hash = Table.Hash(element.Key);
@@ -113,12 +113,12 @@ internal readonly unsafe struct LargeSortedSet(LargeSortedSetHeader* root, Nativ
         element.FreeBlocks(heap!);
     }
 
-    private EntryBlock AddToTable(ReadOnlySpan<byte> member, double score)
+    private KeyValueMemoryBlock AddToTable(ReadOnlySpan<byte> member, double score)
     {
         Debug.Assert(Find(member).IsNull);
         var table = Table;
         table.Step();
-        var element = EntryBlock.Create(heap!, member, sizeof(double), sizeof(double), expirySpace: false);
+        var element = KeyValueMemoryBlock.Create(heap!, member, sizeof(double), sizeof(double), expirySpace: false);
         Unsafe.WriteUnaligned(element.ValueAddress, score);
         table.Insert(Table.Hash(member), element);
         return element;

@@ -4,15 +4,15 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 public readonly ref struct LexRangeLimit
 {
     private readonly ReadOnlySpan<byte> _member;
-    private readonly MemberLimitKind _kind;
+    private readonly LexRangeLimitKind _kind;
 
-    private LexRangeLimit(MemberLimitKind kind, ReadOnlySpan<byte> member)
+    private LexRangeLimit(LexRangeLimitKind kind, ReadOnlySpan<byte> member)
     {
         _kind = kind;
         _member = member;
     }
 
-    private enum MemberLimitKind : byte
+    private enum LexRangeLimitKind : byte
     {
         Lowest,
         Included,
@@ -21,19 +21,19 @@ public readonly ref struct LexRangeLimit
     }
 
     /// <summary>The limit before every sorted set member: <c>-</c> in a lexicographic range.</summary>
-    public static LexRangeLimit Lowest => new(MemberLimitKind.Lowest, default);
+    public static LexRangeLimit Lowest => new(LexRangeLimitKind.Lowest, default);
 
     /// <summary>The limit after every sorted set member: <c>+</c> in a lexicographic range.</summary>
-    public static LexRangeLimit Highest => new(MemberLimitKind.Highest, default);
+    public static LexRangeLimit Highest => new(LexRangeLimitKind.Highest, default);
 
     /// <summary>Creates an inclusive or exclusive lexicographic range limit at a member.</summary>
-    public static LexRangeLimit At(ReadOnlySpan<byte> member, bool excluded) => new(excluded ? MemberLimitKind.Excluded : MemberLimitKind.Included, member);
+    public static LexRangeLimit At(ReadOnlySpan<byte> member, bool excluded) => new(excluded ? LexRangeLimitKind.Excluded : LexRangeLimitKind.Included, member);
 
-    internal bool IsLowest => _kind == MemberLimitKind.Lowest;
+    internal bool IsLowest => _kind == LexRangeLimitKind.Lowest;
 
-    internal bool IsHighest => _kind == MemberLimitKind.Highest;
+    internal bool IsHighest => _kind == LexRangeLimitKind.Highest;
 
-    internal bool IsExcluded => _kind == MemberLimitKind.Excluded;
+    internal bool IsExcluded => _kind == LexRangeLimitKind.Excluded;
 
     internal ReadOnlySpan<byte> Member => _member;
 

@@ -70,23 +70,23 @@ internal readonly unsafe struct OrderStatisticTree(OrderStatisticTreeHeader* roo
     }
 
     /// <summary>Inserts a new element into the B+ tree, ordered by score and member.</summary>
-    public void Insert(double score, EntryBlock element) =>
+    public void Insert(double score, KeyValueMemoryBlock element) =>
         Insert(new ScoreAndMemberBound(score, element.Key, behind: false), new SortedSetLeafEntry(score, element));
 
     /// <summary>Appends an element to the sorted set's B+ tree without any comparisons. The element must sort after all existing ones.</summary>
-    public void Append(double score, EntryBlock element) => Insert(default(AfterLastElementBound), new SortedSetLeafEntry(score, element));
+    public void Append(double score, KeyValueMemoryBlock element) => Insert(default(AfterLastElementBound), new SortedSetLeafEntry(score, element));
 
     /// <summary>Removes an existing element from the B+ tree.</summary>
     /// <exception cref="InvalidOperationException">The element is missing: the tree is corrupt.</exception>
-    public void Remove(double score, EntryBlock element) => Remove(new TreePathByMember(score, element.Key), element);
+    public void Remove(double score, KeyValueMemoryBlock element) => Remove(new TreePathByMember(score, element.Key), element);
 
     /// <summary>Removes the element at a rank.</summary>
     /// <exception cref="InvalidOperationException">The element at the rank is not the given one, which means that the B+ tree is corrupt.</exception>
-    public void RemoveAt(long rank, EntryBlock element) => Remove(new TreePathByRank(rank), element);
+    public void RemoveAt(long rank, KeyValueMemoryBlock element) => Remove(new TreePathByRank(rank), element);
 
     /// <summary>Changes the score of an existing element.</summary>
     /// <exception cref="InvalidOperationException">The element is missing: the tree is corrupt.</exception>
-    public void ChangeScore(double score, EntryBlock element, double newScore)
+    public void ChangeScore(double score, KeyValueMemoryBlock element, double newScore)
     {
         if (TryChangeInPlace(score, element, newScore))
         {
@@ -183,7 +183,7 @@ internal readonly unsafe struct OrderStatisticTree(OrderStatisticTreeHeader* roo
         root->Count++;
     }
 
-    private void Remove<TRoute>(TRoute route, EntryBlock element)
+    private void Remove<TRoute>(TRoute route, KeyValueMemoryBlock element)
         where TRoute : struct, ITreeRemovalPath, allows ref struct
     {
         var firsts = stackalloc SortedSetBranchEntry*[MaxHeight];
@@ -231,7 +231,7 @@ internal readonly unsafe struct OrderStatisticTree(OrderStatisticTreeHeader* roo
     /// <summary>
     /// Tries to change a score without moving the element in the tree. Most score changes are too small to move an element past its neighbours.
     /// </summary>
-    private bool TryChangeInPlace(double score, EntryBlock element, double newScore)
+    private bool TryChangeInPlace(double score, KeyValueMemoryBlock element, double newScore)
     {
         var bound = new ScoreAndMemberBound(score, element.Key, behind: true);
         var node = root->Top;

@@ -44,7 +44,7 @@ internal static class PackedSortedSet
     }
 
     /// <summary>Inserts a new member into a compact sorted set, in score order.</summary>
-    public static void Add(ValueLocation location, ReadOnlySpan<byte> member, double score)
+    public static void Add(StoredValueHandle location, ReadOnlySpan<byte> member, double score)
     {
         Span<byte> scratch = stackalloc byte[ListpackScoreEncoding.MaxLength];
         var scoreElement = ListpackScoreEncoding.Write(score, scratch);
@@ -53,7 +53,7 @@ internal static class PackedSortedSet
     }
 
     /// <summary>Removes consecutive members and their scores from a compact sorted set, starting at a listpack offset.</summary>
-    public static void Remove(ValueLocation location, int at, int count) => new ListpackValueEditor(location).Delete(at, count * 2);
+    public static void Remove(StoredValueHandle location, int at, int count) => new ListpackValueEditor(location).Delete(at, count * 2);
 
     /// <summary>The listpack offset at which a new member must be inserted to keep the sorted set in order.</summary>
     private static int InsertionOffset(ReadOnlySpan<byte> pack, ReadOnlySpan<byte> member, double score)

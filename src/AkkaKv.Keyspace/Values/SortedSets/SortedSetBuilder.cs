@@ -24,7 +24,7 @@ public readonly unsafe ref struct SortedSetBuilder
         _database = database;
         _contents = database.Contents;
         var root = default(LargeSortedSetHeader);
-        var block = EntryBlock.Create(_contents.Heap, [], sizeof(LargeSortedSetHeader), sizeof(LargeSortedSetHeader), expirySpace: false);
+        var block = KeyValueMemoryBlock.Create(_contents.Heap, [], sizeof(LargeSortedSetHeader), sizeof(LargeSortedSetHeader), expirySpace: false);
         block.SetTypeAndLayout(DataType.ZSet, ValueLayout.Structured);
         new ReadOnlySpan<byte>(&root, sizeof(LargeSortedSetHeader)).CopyTo(block.Value);
         _bucket = (HashTableBucket*)_contents.Heap.Allocate(HashTableBucket.Size, out _bucketClass);
@@ -33,7 +33,7 @@ public readonly unsafe ref struct SortedSetBuilder
     }
 
     /// <summary>An editor for the sorted set being built.</summary>
-    public SortedSetEditor Editor => new(new ValueLocation(_contents, Slot));
+    public SortedSetEditor Editor => new(new StoredValueHandle(_contents, Slot));
 
     /// <summary>A read-only view of the sorted set being built.</summary>
     public SortedSetView View => Editor.View;

@@ -6,9 +6,9 @@ namespace AkkaKv.Keyspace.Values.SortedSets;
 /// <summary>A sorted set to be changed in place. Valid until something else changes its database.</summary>
 public readonly unsafe ref struct SortedSetEditor
 {
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
-    internal SortedSetEditor(ValueLocation location)
+    internal SortedSetEditor(StoredValueHandle location)
     {
         _location = location;
     }
@@ -221,7 +221,7 @@ public readonly unsafe ref struct SortedSetEditor
 /// <summary>A member that a <see cref="SortedSetEditor"/> has found, or none; valid until the sorted set changes.</summary>
 public readonly struct SortedSetElement
 {
-    internal SortedSetElement(EntryBlock block, double score)
+    internal SortedSetElement(KeyValueMemoryBlock block, double score)
     {
         Block = block;
         Score = score;
@@ -241,7 +241,7 @@ public readonly struct SortedSetElement
     /// <summary>The member's score.</summary>
     public double Score { get; }
 
-    internal EntryBlock Block { get; }
+    internal KeyValueMemoryBlock Block { get; }
 
     internal int Offset { get; }
 }

@@ -17,7 +17,7 @@ internal unsafe struct SortedSetLeafEntry
     private readonly uint _elementLow;
     private readonly ushort _elementHigh;
 
-    public SortedSetLeafEntry(double score, EntryBlock element)
+    public SortedSetLeafEntry(double score, KeyValueMemoryBlock element)
     {
         Debug.Assert((ulong)element.Address >> 48 == 0 && !double.IsNaN(score), "Addresses of user space have 48 bits.");
         Score = score;
@@ -26,7 +26,7 @@ internal unsafe struct SortedSetLeafEntry
     }
 
     /// <summary>The memory block that stores the sorted set member as its key.</summary>
-    public readonly EntryBlock Element => new((byte*)(((nuint)_elementHigh << 32) | _elementLow));
+    public readonly KeyValueMemoryBlock Element => new((byte*)(((nuint)_elementHigh << 32) | _elementLow));
 
     /// <summary>The bytes of the sorted set member that this B+ tree entry refers to.</summary>
     public readonly ReadOnlySpan<byte> Member => Element.Key;

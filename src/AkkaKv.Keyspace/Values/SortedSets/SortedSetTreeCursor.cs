@@ -22,7 +22,7 @@ internal unsafe struct SortedSetTreeCursor
 
     public readonly double Score => _leaf->At(_index)->Score;
 
-    public readonly EntryBlock Element => _leaf->At(_index)->Element;
+    public readonly KeyValueMemoryBlock Element => _leaf->At(_index)->Element;
 
     /// <summary>Moves to the next element, or past the end.</summary>
     public void MoveNext()

@@ -31,21 +31,21 @@ internal sealed unsafe class SortedSetTypeOperations : HashTableValueOperations,
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) =>
         !entry.IsCompact && database.ReadSortedSet(entry).Count > LazyFreeThreshold;
 
-    public override bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => LargeSortedSet.FreeSome(RootOf(entry), heap, ref budget);
+    public override bool FreeSome(KeyValueMemoryBlock entry, NativeHeap heap, ref int budget) => LargeSortedSet.FreeSome(RootOf(entry), heap, ref budget);
 
-    public override void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher) =>
+    public override void Copy(KeyValueMemoryBlock entry, KeyValueMemoryBlock copy, NativeHeap heap, KeyHasher hasher) =>
         LargeSortedSet.Copy(RootOf(entry), RootOf(copy), heap, hasher);
 
-    public override long CostOf(EntryBlock entry) => RootOf(entry)->Bytes;
+    public override long CostOf(KeyValueMemoryBlock entry) => RootOf(entry)->Bytes;
 
-    public override HashTableHeader* TableOf(EntryBlock entry) => &RootOf(entry)->Table;
+    public override HashTableHeader* TableOf(KeyValueMemoryBlock entry) => &RootOf(entry)->Table;
 
     /// <summary>Memory compaction cannot move a sorted set's members, because the B+ tree points to them as well as the hash table.</summary>
-    public override HashTableHeader* MovableElementsOf(EntryBlock entry) => null;
+    public override HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
 
-    public override byte RdbTypeOfParts(in SnapshotPart start) => RdbValueType.SortedSet2;
+    public override byte RdbTypeOfParts(in LargeValueSnapshotPart start) => RdbValueType.SortedSet2;
 
-    public override void SavePart(in SnapshotPart part, IRdbValueOutput output)
+    public override void SavePart(in LargeValueSnapshotPart part, IRdbValueOutput output)
     {
         if (part.Kind == SnapshotPartKind.Start)
         {
@@ -58,21 +58,21 @@ internal sealed unsafe class SortedSetTypeOperations : HashTableValueOperations,
         }
     }
 
-    public override void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, IValueRewriteOutput output)
+    public override void RewritePart(ReadOnlySpan<byte> key, in LargeValueSnapshotPart part, IRecreateValueCommandSink output)
     {
         Span<byte> score = stackalloc byte[ScoreLengthMax];
         Utf8Formatter.TryFormat(ScoreOf(part.Element), score, out var length);
         output.AddToBatch(score[..length], part.Element.Key);
     }
 
-    public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key)
+    public StoredValueHandle CreateEmpty(Database database, ReadOnlySpan<byte> key)
     {
         Span<byte> empty = stackalloc byte[Listpack.EmptySize];
         Listpack.Initialize(empty);
         return database.Create(key, Type, ValueLayout.Packed, empty);
     }
 
-    public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits) => new SortedSetEditor(location).Grow(room);
+    public void Reserve(StoredValueHandle location, long count, long room, EncodingLimits limits) => new SortedSetEditor(location).Grow(room);
 
     internal override bool IsExpanded(KeyValueEntry entry) => !entry.IsCompact;
 
@@ -123,7 +123,7 @@ internal sealed unsafe class SortedSetTypeOperations : HashTableValueOperations,
         }
     }
 
-    private static LargeSortedSetHeader* RootOf(EntryBlock entry) => (LargeSortedSetHeader*)entry.ValueAddress;
+    private static LargeSortedSetHeader* RootOf(KeyValueMemoryBlock entry) => (LargeSortedSetHeader*)entry.ValueAddress;
 
     /// <summary>Creates a sorted set view that is only enumerated, and so needs neither hash function nor heap.</summary>
     private static SortedSetView ViewOf(KeyValueEntry entry) => new(entry.Block, heap: null, hasher: null);

@@ -14,7 +14,7 @@ public readonly unsafe ref struct SortedSetView
     private readonly LargeSortedSet _large;
     private readonly bool _isLarge;
 
-    internal SortedSetView(EntryBlock block, NativeHeap? heap, KeyHasher? hasher)
+    internal SortedSetView(KeyValueMemoryBlock block, NativeHeap? heap, KeyHasher? hasher)
     {
         _isLarge = block.IsStructured;
         if (_isLarge)

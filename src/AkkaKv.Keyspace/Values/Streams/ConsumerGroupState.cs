@@ -47,13 +47,13 @@ internal unsafe struct ConsumerGroupState
     /// </summary>
     public bool IsOrderedByTime;
 
-    public static ConsumerGroupState* Of(EntryBlock element) => (ConsumerGroupState*)element.ValueAddress;
+    public static ConsumerGroupState* Of(KeyValueMemoryBlock element) => (ConsumerGroupState*)element.ValueAddress;
 
     /// <summary>Adds a new consumer group to a stream's table of groups.</summary>
-    public static EntryBlock Create(HashTableHeader* groups, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
+    public static KeyValueMemoryBlock Create(HashTableHeader* groups, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
     {
         var state = default(ConsumerGroupState);
-        var table = new ElementTable(groups, heap, hasher);
+        var table = new CollectionElementHashTable(groups, heap, hasher);
         table.Set(name, new ReadOnlySpan<byte>(&state, sizeof(ConsumerGroupState)));
         return table.Find(name);
     }
@@ -86,15 +86,15 @@ internal unsafe struct ConsumerGroupState
     }
 
     /// <summary>Frees a consumer group and its consumers. The group must have no pending entries left.</summary>
-    public static void Free(EntryBlock element, NativeHeap heap)
+    public static void Free(KeyValueMemoryBlock element, NativeHeap heap)
     {
         var unlimited = int.MaxValue;
-        ElementTable.FreeSome(&Of(element)->Consumers, heap, ref unlimited);
+        CollectionElementHashTable.FreeSome(&Of(element)->Consumers, heap, ref unlimited);
         element.FreeBlocks(heap);
     }
 
     /// <summary>Copies a consumer group into a stream's table of groups.</summary>
-    public static void Copy(EntryBlock source, HashTableHeader* groups, NativeHeap heap, KeyHasher hasher)
+    public static void Copy(KeyValueMemoryBlock source, HashTableHeader* groups, NativeHeap heap, KeyHasher hasher)
     {
         var from = Of(source);
         var to = Of(Create(groups, heap, hasher, source.Key));
@@ -163,13 +163,13 @@ internal unsafe struct ConsumerState
     /// <summary>The consumer's pending entries, which share their <see cref="PendingEntryState"/>s with the group.</summary>
     public IdTreeHeader Pending;
 
-    public static ConsumerState* Of(EntryBlock element) => (ConsumerState*)element.ValueAddress;
+    public static ConsumerState* Of(KeyValueMemoryBlock element) => (ConsumerState*)element.ValueAddress;
 
     /// <summary>Adds a new consumer to a group's table of consumers.</summary>
-    public static EntryBlock Create(HashTableHeader* consumers, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
+    public static KeyValueMemoryBlock Create(HashTableHeader* consumers, NativeHeap heap, KeyHasher hasher, ReadOnlySpan<byte> name)
     {
         var state = default(ConsumerState);
-        var table = new ElementTable(consumers, heap, hasher);
+        var table = new CollectionElementHashTable(consumers, heap, hasher);
         table.Set(name, new ReadOnlySpan<byte>(&state, sizeof(ConsumerState)));
         return table.Find(name);
     }

@@ -11,7 +11,7 @@ namespace AkkaKv.Keyspace.Values.Streams;
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct IdempotentProducerState
 {
-    /// <summary>The hash table of this stream producer's XADD deduplication ids, each mapped to an <see cref="IdempotentIdState"/>.</summary>
+    /// <summary>The hash table of this stream producer's XADD deduplication ids, each mapped to an <see cref="XAddDeduplicationEntry"/>.</summary>
     public HashTableHeader Ids;
 
     /// <summary>Points to the hash table entry of this stream producer's oldest XADD deduplication id.</summary>
@@ -26,12 +26,12 @@ internal unsafe struct IdempotentProducerState
     /// </summary>
     public StreamId ExpiryKey;
 
-    public static IdempotentProducerState* Of(EntryBlock element) => (IdempotentProducerState*)element.ValueAddress;
+    public static IdempotentProducerState* Of(KeyValueMemoryBlock element) => (IdempotentProducerState*)element.ValueAddress;
 
     /// <summary>Creates the state for a producer of idempotent XADD, without adding it to a stream's table of producers.</summary>
-    public static EntryBlock Create(NativeHeap heap, ReadOnlySpan<byte> name, StreamId expiryKey)
+    public static KeyValueMemoryBlock Create(NativeHeap heap, ReadOnlySpan<byte> name, StreamId expiryKey)
     {
-        var element = EntryBlock.Create(heap, name, sizeof(IdempotentProducerState), sizeof(IdempotentProducerState), expirySpace: false);
+        var element = KeyValueMemoryBlock.Create(heap, name, sizeof(IdempotentProducerState), sizeof(IdempotentProducerState), expirySpace: false);
         *Of(element) = new IdempotentProducerState { ExpiryKey = expiryKey };
         return element;
     }
@@ -39,7 +39,7 @@ internal unsafe struct IdempotentProducerState
     /// <summary>
     /// Copies the state of a producer of idempotent XADD, including its deduplication ids, without adding the copy to a stream's table of producers.
     /// </summary>
-    public static EntryBlock Copy(EntryBlock source, NativeHeap heap, KeyHasher hasher)
+    public static KeyValueMemoryBlock Copy(KeyValueMemoryBlock source, NativeHeap heap, KeyHasher hasher)
     {
         var copy = Create(heap, source.Key, Of(source)->ExpiryKey);
         for (var id = new IdempotentProducerView(source).Oldest; id.Exists; id = id.Next)
@@ -53,8 +53,8 @@ internal unsafe struct IdempotentProducerState
     /// <summary>Adds an XADD deduplication id as the stream producer's newest.</summary>
     public static void Append(IdempotentProducerState* producer, ReadOnlySpan<byte> name, StreamId entryId, NativeHeap heap, KeyHasher hasher)
     {
-        var element = EntryBlock.Create(heap, name, sizeof(IdempotentIdState), sizeof(IdempotentIdState), expirySpace: false);
-        *IdempotentIdState.Of(element.Address) = new IdempotentIdState { EntryId = entryId };
+        var element = KeyValueMemoryBlock.Create(heap, name, sizeof(XAddDeduplicationEntry), sizeof(XAddDeduplicationEntry), expirySpace: false);
+        *XAddDeduplicationEntry.Of(element.Address) = new XAddDeduplicationEntry { EntryId = entryId };
         var table = new HashTable(&producer->Ids, heap, hasher);
         table.Step();
         table.Insert(hasher.Hash(name), element);
@@ -64,7 +64,7 @@ internal unsafe struct IdempotentProducerState
         }
         else
         {
-            IdempotentIdState.Of(producer->Newest)->Next = element.Address;
+            XAddDeduplicationEntry.Of(producer->Newest)->Next = element.Address;
         }
 
         producer->Newest = element.Address;
@@ -74,19 +74,19 @@ internal unsafe struct IdempotentProducerState
     public static void Remove(IdempotentProducerState* producer, byte* element, NativeHeap heap, KeyHasher hasher)
     {
         byte* previous = null;
-        for (var at = producer->Oldest; at != element; at = IdempotentIdState.Of(at)->Next)
+        for (var at = producer->Oldest; at != element; at = XAddDeduplicationEntry.Of(at)->Next)
         {
             previous = at;
         }
 
-        var next = IdempotentIdState.Of(element)->Next;
+        var next = XAddDeduplicationEntry.Of(element)->Next;
         if (previous == null)
         {
             producer->Oldest = next;
         }
         else
         {
-            IdempotentIdState.Of(previous)->Next = next;
+            XAddDeduplicationEntry.Of(previous)->Next = next;
         }
 
         if (next == null)
@@ -94,20 +94,20 @@ internal unsafe struct IdempotentProducerState
             producer->Newest = previous;
         }
 
-        new ElementTable(&producer->Ids, heap, hasher).Remove(new EntryBlock(element).Key);
+        new CollectionElementHashTable(&producer->Ids, heap, hasher).Remove(new KeyValueMemoryBlock(element).Key);
     }
 
     /// <summary>Frees all of a stream producer's XADD deduplication ids, and the hash table that holds them.</summary>
-    public static void FreeIds(EntryBlock element, NativeHeap heap)
+    public static void FreeIds(KeyValueMemoryBlock element, NativeHeap heap)
     {
         var unlimited = int.MaxValue;
-        ElementTable.FreeSome(&Of(element)->Ids, heap, ref unlimited);
+        CollectionElementHashTable.FreeSome(&Of(element)->Ids, heap, ref unlimited);
     }
 }
 
 /// <summary>The data that a stream producer's table stores for one deduplication id of idempotent XADD.</summary>
 [StructLayout(LayoutKind.Sequential)]
-internal unsafe struct IdempotentIdState
+internal unsafe struct XAddDeduplicationEntry
 {
     /// <summary>The id of the stream entry that XADD added with this deduplication id.</summary>
     public StreamId EntryId;
@@ -115,5 +115,5 @@ internal unsafe struct IdempotentIdState
     /// <summary>The hash table entry of the same producer's next newer deduplication id (of idempotent XADD); null if this id is the newest.</summary>
     public byte* Next;
 
-    public static IdempotentIdState* Of(byte* element) => (IdempotentIdState*)new EntryBlock(element).ValueAddress;
+    public static XAddDeduplicationEntry* Of(byte* element) => (XAddDeduplicationEntry*)new KeyValueMemoryBlock(element).ValueAddress;
 }

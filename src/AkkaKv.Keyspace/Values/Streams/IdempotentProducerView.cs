@@ -3,9 +3,9 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>A producer that uses idempotent XADD, viewed without copying; valid until the stream changes.</summary>
 public readonly unsafe struct IdempotentProducerView
 {
-    private readonly EntryBlock _element;
+    private readonly KeyValueMemoryBlock _element;
 
-    internal IdempotentProducerView(EntryBlock element)
+    internal IdempotentProducerView(KeyValueMemoryBlock element)
     {
         _element = element;
     }
@@ -17,7 +17,7 @@ public readonly unsafe struct IdempotentProducerView
     public long IdCount => IdempotentProducerState.Of(_element)->Ids.Count;
 
     /// <summary>The oldest deduplication id that the stream remembers for this producer of idempotent XADD.</summary>
-    public IdempotentId Oldest => new(new EntryBlock(IdempotentProducerState.Of(_element)->Oldest));
+    public IdempotentId Oldest => new(new KeyValueMemoryBlock(IdempotentProducerState.Of(_element)->Oldest));
 }
 
 /// <summary>
@@ -26,9 +26,9 @@ public readonly unsafe struct IdempotentProducerView
 /// </summary>
 public readonly unsafe struct IdempotentId
 {
-    private readonly EntryBlock _element;
+    private readonly KeyValueMemoryBlock _element;
 
-    internal IdempotentId(EntryBlock element)
+    internal IdempotentId(KeyValueMemoryBlock element)
     {
         _element = element;
     }
@@ -40,8 +40,8 @@ public readonly unsafe struct IdempotentId
     public ReadOnlySpan<byte> Name => _element.Key;
 
     /// <summary>The id of the stream entry that XADD added with this deduplication id. The entry may have been deleted since.</summary>
-    public StreamId EntryId => IdempotentIdState.Of(_element.Address)->EntryId;
+    public StreamId EntryId => XAddDeduplicationEntry.Of(_element.Address)->EntryId;
 
     /// <summary>The deduplication id that the same XADD producer sent after this one.</summary>
-    public IdempotentId Next => new(new EntryBlock(IdempotentIdState.Of(_element.Address)->Next));
+    public IdempotentId Next => new(new KeyValueMemoryBlock(XAddDeduplicationEntry.Of(_element.Address)->Next));
 }

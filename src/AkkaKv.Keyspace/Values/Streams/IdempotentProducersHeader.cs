@@ -44,12 +44,12 @@ internal unsafe struct IdempotentProducersHeader
     }
 
     /// <summary>Whether a key holds a stream that remembers at least one producer of idempotent XADD.</summary>
-    public static bool HasProducers(EntryBlock entry) => entry.Type == DataType.Stream && Of(entry) != null && Of(entry)->Producers.Count > 0;
+    public static bool HasProducers(KeyValueMemoryBlock entry) => entry.Type == DataType.Stream && Of(entry) != null && Of(entry)->Producers.Count > 0;
 
     /// <summary>
     /// The Unix time in milliseconds at which a stream must next be checked for expired deduplication ids of idempotent XADD. The stream must have a producer.
     /// </summary>
-    public static long NextExpiryMs(EntryBlock stream) =>
+    public static long NextExpiryMs(KeyValueMemoryBlock stream) =>
         (long)Math.Min(new StreamIdTree(&Of(stream)->ByExpiry, null).First.Id.Ms, LatestMs) + (Of(stream)->DurationSeconds * 1000L);
 
     public static IdempotentProducersHeader* Copy(IdempotentProducersHeader* source, NativeHeap heap, KeyHasher hasher)
@@ -68,7 +68,7 @@ internal unsafe struct IdempotentProducersHeader
     }
 
     /// <summary>Adds a new producer to the stream's idempotency state.</summary>
-    public static void Insert(IdempotentProducersHeader* root, EntryBlock producer, NativeHeap heap, KeyHasher hasher)
+    public static void Insert(IdempotentProducersHeader* root, KeyValueMemoryBlock producer, NativeHeap heap, KeyHasher hasher)
     {
         var table = new HashTable(&root->Producers, heap, hasher);
         table.Step();
@@ -86,7 +86,7 @@ internal unsafe struct IdempotentProducersHeader
         while (byExpiry.Count > 0)
         {
             var last = byExpiry.Last;
-            if (!ElementTable.FreeSome(&IdempotentProducerState.Of(new EntryBlock(last.Value))->Ids, heap, ref budget))
+            if (!CollectionElementHashTable.FreeSome(&IdempotentProducerState.Of(new KeyValueMemoryBlock(last.Value))->Ids, heap, ref budget))
             {
                 return false;
             }
@@ -94,7 +94,7 @@ internal unsafe struct IdempotentProducersHeader
             byExpiry.Remove(last.Id);
         }
 
-        if (!ElementTable.FreeSome(&root->Producers, heap, ref budget))
+        if (!CollectionElementHashTable.FreeSome(&root->Producers, heap, ref budget))
         {
             return false;
         }
@@ -107,5 +107,5 @@ internal unsafe struct IdempotentProducersHeader
     /// <summary>Frees a stream's state for idempotent XADD. All its producers must already have been freed.</summary>
     public static void Free(IdempotentProducersHeader* root, NativeHeap heap) => heap.Free((byte*)root, SizeClasses.ClassOf(sizeof(IdempotentProducersHeader)));
 
-    private static IdempotentProducersHeader* Of(EntryBlock stream) => ((StreamValueHeader*)stream.ValueAddress)->Producers;
+    private static IdempotentProducersHeader* Of(KeyValueMemoryBlock stream) => ((StreamValueHeader*)stream.ValueAddress)->Producers;
 }

@@ -14,7 +14,7 @@ internal static unsafe class StreamAppender
     private const int IntegersSize = 6 * ListpackEntry.MaxIntegerSize;
 
     public static void Append<TFields>(StreamIdTree nodes, NativeHeap heap, EncodingLimits limits, StreamId id, in TFields fields)
-        where TFields : IStreamFields, allows ref struct
+        where TFields : IStreamEntryFieldSource, allows ref struct
     {
         var size = TextSize(fields);
         var last = nodes.Last;
@@ -47,7 +47,7 @@ internal static unsafe class StreamAppender
 
     /// <summary>The total size of a stream entry's field names and values, in bytes.</summary>
     public static long TextSize<TFields>(in TFields fields)
-        where TFields : IStreamFields, allows ref struct
+        where TFields : IStreamEntryFieldSource, allows ref struct
     {
         var size = 0L;
         for (var i = 0; i < fields.Count; i++)
@@ -66,7 +66,7 @@ internal static unsafe class StreamAppender
     }
 
     private static int FieldsRoom<TFields>(in TFields fields)
-        where TFields : IStreamFields, allows ref struct
+        where TFields : IStreamEntryFieldSource, allows ref struct
     {
         var size = 0;
         for (var i = 0; i < fields.Count; i++)
@@ -78,7 +78,7 @@ internal static unsafe class StreamAppender
     }
 
     private static bool HasFields<TFields>(StreamNode node, in TFields fields)
-        where TFields : IStreamFields, allows ref struct
+        where TFields : IStreamEntryFieldSource, allows ref struct
     {
         if (node.FieldCount != fields.Count)
         {
@@ -100,7 +100,7 @@ internal static unsafe class StreamAppender
     }
 
     private static void WriteMaster<TFields>(Span<byte> buffer, in TFields fields)
-        where TFields : IStreamFields, allows ref struct
+        where TFields : IStreamEntryFieldSource, allows ref struct
     {
         var appender = new ListpackAppender(buffer);
         appender.Add(1);
@@ -116,7 +116,7 @@ internal static unsafe class StreamAppender
     }
 
     private static void WriteEntry<TFields>(Span<byte> buffer, StreamId masterId, StreamId id, in TFields fields, bool hasMasterFields)
-        where TFields : IStreamFields, allows ref struct
+        where TFields : IStreamEntryFieldSource, allows ref struct
     {
         var appender = new ListpackAppender(buffer);
         appender.Add(hasMasterFields ? StreamNode.SameFieldsFlag : 0);

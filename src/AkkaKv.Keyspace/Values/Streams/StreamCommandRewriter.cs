@@ -14,7 +14,7 @@ internal sealed class StreamCommandRewriter(ICommandWriter commands) : IIncremen
     private byte[] _consumer = [];
     private long _seenAtMs;
 
-    public void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, IValueRewriteOutput output)
+    public void RewritePart(ReadOnlySpan<byte> key, in LargeValueSnapshotPart part, IRecreateValueCommandSink output)
     {
         switch (part.Kind)
         {
@@ -87,7 +87,7 @@ internal sealed class StreamCommandRewriter(ICommandWriter commands) : IIncremen
         WriteId(stream.MaxDeletedId > stream.LastId ? stream.LastId : stream.MaxDeletedId);
     }
 
-    private void Write(ReadOnlySpan<byte> key, in ConsumerGroupSnapshotPart part, IValueRewriteOutput output)
+    private void Write(ReadOnlySpan<byte> key, in ConsumerGroupSnapshotPart part, IRecreateValueCommandSink output)
     {
         switch (part.Kind)
         {

@@ -7,9 +7,9 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>Edits a stream's entries and metadata. For its consumer groups see <see cref="Groups"/>.</summary>
 public readonly unsafe ref struct StreamEditor
 {
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
-    internal StreamEditor(ValueLocation location)
+    internal StreamEditor(StoredValueHandle location)
     {
         _location = location;
     }
@@ -34,12 +34,12 @@ public readonly unsafe ref struct StreamEditor
 
     /// <summary>Whether a new stream entry with these fields is within the maximum entry size.</summary>
     public static bool Fits<TFields>(in TFields fields)
-        where TFields : IStreamFields, allows ref struct => StreamAppender.TextSize(fields) <= StreamAppender.MaxEntrySize;
+        where TFields : IStreamEntryFieldSource, allows ref struct => StreamAppender.TextSize(fields) <= StreamAppender.MaxEntrySize;
 
     /// <summary>Adds an entry to the stream. Its id must be larger than <see cref="StreamView.LastId"/>.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The new entry's id is not larger than the stream's last id.</exception>
     public void Add<TFields>(StreamId id, in TFields fields)
-        where TFields : IStreamFields, allows ref struct
+        where TFields : IStreamEntryFieldSource, allows ref struct
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(id, Root->LastId);
         _location.BeginChange();

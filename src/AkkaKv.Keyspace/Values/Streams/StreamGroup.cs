@@ -10,10 +10,10 @@ public readonly unsafe struct StreamGroup
     /// <summary>The value of <see cref="EntriesRead"/> when the count is unknown.</summary>
     public const long UnknownRead = -1;
 
-    private readonly EntryBlock _element;
+    private readonly KeyValueMemoryBlock _element;
     private readonly KeyHasher? _hasher;
 
-    internal StreamGroup(EntryBlock element, KeyHasher? hasher)
+    internal StreamGroup(KeyValueMemoryBlock element, KeyHasher? hasher)
     {
         _element = element;
         _hasher = hasher;
@@ -43,13 +43,13 @@ public readonly unsafe struct StreamGroup
     /// <summary>The number of consumers in the group.</summary>
     public long ConsumerCount => State->Consumers.Count;
 
-    internal EntryBlock Element => _element;
+    internal KeyValueMemoryBlock Element => _element;
 
     internal ConsumerGroupState* State => ConsumerGroupState.Of(_element);
 
     /// <summary>Finds a consumer of the group by name. If there is none, the result's <see cref="StreamConsumer.Exists"/> is false.</summary>
     public StreamConsumer FindConsumer(ReadOnlySpan<byte> name) =>
-        new(new ElementTable(&State->Consumers, null, _hasher).Find(name));
+        new(new CollectionElementHashTable(&State->Consumers, null, _hasher).Find(name));
 
     /// <summary>All consumers, ordered by name as Redis orders them.</summary>
     public StreamConsumer[] ConsumersByName()
@@ -80,7 +80,7 @@ public readonly unsafe struct StreamConsumer
     /// <summary>The value of <see cref="ActiveAtMs"/> for a consumer that has never received a stream entry.</summary>
     public const long NeverActive = -1;
 
-    internal StreamConsumer(EntryBlock element)
+    internal StreamConsumer(KeyValueMemoryBlock element)
     {
         Element = element;
     }
@@ -100,7 +100,7 @@ public readonly unsafe struct StreamConsumer
     /// <summary>The number of entries delivered to the consumer and not acknowledged.</summary>
     public long PendingCount => State->Pending.Count;
 
-    internal EntryBlock Element { get; }
+    internal KeyValueMemoryBlock Element { get; }
 
     internal ConsumerState* State => ConsumerState.Of(Element);
 
@@ -140,7 +140,7 @@ public readonly unsafe struct PendingEntry
     public bool IsNacked => State->Consumer == null;
 
     /// <summary>The consumer that last received the pending entry, unless XNACK has released the entry.</summary>
-    public StreamConsumer Consumer => new(new EntryBlock(State->Consumer));
+    public StreamConsumer Consumer => new(new KeyValueMemoryBlock(State->Consumer));
 
     /// <summary>
     /// The next pending entry in the list that this entry was read from: the group's pending list, a consumer's pending list, or the list of entries released

@@ -7,9 +7,9 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>Edits a stream's groups, consumers and pending entries. Group and consumer arguments must belong to this stream.</summary>
 public readonly unsafe ref struct StreamGroupEditor
 {
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
-    internal StreamGroupEditor(ValueLocation location)
+    internal StreamGroupEditor(StoredValueHandle location)
     {
         _location = location;
     }
@@ -93,7 +93,7 @@ public readonly unsafe ref struct StreamGroupEditor
             own.Remove(last.Id);
         }
 
-        new ElementTable(&group.State->Consumers, Heap, _location.Hasher).Remove(consumer.Name);
+        new CollectionElementHashTable(&group.State->Consumers, Heap, _location.Hasher).Remove(consumer.Name);
         EndChange(group, before);
     }
 
@@ -233,7 +233,7 @@ public readonly unsafe ref struct StreamGroupEditor
 
         if (fromConsumer)
         {
-            new StreamIdTree(&ConsumerState.Of(new EntryBlock(state->Consumer))->Pending, Heap).Remove(state->Id);
+            new StreamIdTree(&ConsumerState.Of(new KeyValueMemoryBlock(state->Consumer))->Pending, Heap).Remove(state->Id);
         }
     }
 

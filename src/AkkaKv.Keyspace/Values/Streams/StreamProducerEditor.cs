@@ -7,9 +7,9 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>Edits the XADD deduplication ids that a stream stores for each producer, and the limits on how many are kept and for how long.</summary>
 public readonly unsafe ref struct StreamProducerEditor
 {
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
-    internal StreamProducerEditor(ValueLocation location)
+    internal StreamProducerEditor(StoredValueHandle location)
     {
         _location = location;
     }
@@ -20,7 +20,7 @@ public readonly unsafe ref struct StreamProducerEditor
 
     private NativeHeap Heap => _location.Heap;
 
-    private ElementTable Producers => new(&Root->Producers, Heap, _location.Hasher);
+    private CollectionElementHashTable Producers => new(&Root->Producers, Heap, _location.Hasher);
 
     private StreamIdTree ByExpiry => new(&Root->ByExpiry, Heap);
 
@@ -93,7 +93,7 @@ public readonly unsafe ref struct StreamProducerEditor
         }
 
         var producer = IdempotentProducerState.Of(element);
-        var earlier = new ElementTable(&producer->Ids, Heap, _location.Hasher).Find(name);
+        var earlier = new CollectionElementHashTable(&producer->Ids, Heap, _location.Hasher).Find(name);
         if (!earlier.IsNull)
         {
             Remove(producer, earlier.Address);
@@ -125,13 +125,13 @@ public readonly unsafe ref struct StreamProducerEditor
     /// </summary>
     internal void ExpireSome(long nowMs, int budget)
     {
-        var element = new EntryBlock(ByExpiry.First.Value);
+        var element = new KeyValueMemoryBlock(ByExpiry.First.Value);
         var producer = IdempotentProducerState.Of(element);
         _location.BeginChange();
         BeforeChange(element);
         var before = Heap.UsedBytes;
         var expiredUpToMs = (ulong)(nowMs - (Root->DurationSeconds * 1000L));
-        while (budget-- > 0 && producer->Oldest != null && IdempotentIdState.Of(producer->Oldest)->EntryId.Ms <= expiredUpToMs)
+        while (budget-- > 0 && producer->Oldest != null && XAddDeduplicationEntry.Of(producer->Oldest)->EntryId.Ms <= expiredUpToMs)
         {
             Remove(producer, producer->Oldest);
         }
@@ -144,7 +144,7 @@ public readonly unsafe ref struct StreamProducerEditor
         }
         else
         {
-            producer->ExpiryKey = producer->ExpiryKey with { Ms = IdempotentIdState.Of(producer->Oldest)->EntryId.Ms };
+            producer->ExpiryKey = producer->ExpiryKey with { Ms = XAddDeduplicationEntry.Of(producer->Oldest)->EntryId.Ms };
             ByExpiry.Insert(producer->ExpiryKey, element.Address);
         }
 
@@ -165,7 +165,7 @@ public readonly unsafe ref struct StreamProducerEditor
         Root->IdCount--;
     }
 
-    private void BeforeChange(EntryBlock producer)
+    private void BeforeChange(KeyValueMemoryBlock producer)
     {
         if (Stream->SnapshotLink != 0)
         {

@@ -30,28 +30,29 @@ internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrem
 
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => database.ReadStream(entry).NodeCount > LazyFreeThreshold;
 
-    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget) => StreamValueHeader.FreeSome(RootOf(entry), heap, ref budget);
+    public bool FreeSome(KeyValueMemoryBlock entry, NativeHeap heap, ref int budget) => StreamValueHeader.FreeSome(RootOf(entry), heap, ref budget);
 
-    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher) => StreamValueHeader.Copy(RootOf(entry), RootOf(copy), heap, hasher);
+    public void Copy(KeyValueMemoryBlock entry, KeyValueMemoryBlock copy, NativeHeap heap, KeyHasher hasher) =>
+        StreamValueHeader.Copy(RootOf(entry), RootOf(copy), heap, hasher);
 
-    public long CostOf(EntryBlock entry) => RootOf(entry)->Bytes;
+    public long CostOf(KeyValueMemoryBlock entry) => RootOf(entry)->Bytes;
 
-    public HashTableHeader* TableOf(EntryBlock entry) => null;
+    public HashTableHeader* TableOf(KeyValueMemoryBlock entry) => null;
 
-    public HashTableHeader* MovableElementsOf(EntryBlock entry) => null;
+    public HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
 
-    public bool IsWorthWalking(EntryBlock entry) => RootOf(entry)->Nodes.Count >= WalkedFromNodes || CostOf(entry) >= WalkedFromBytes;
+    public bool IsWorthWalking(KeyValueMemoryBlock entry) => RootOf(entry)->Nodes.Count >= WalkedFromNodes || CostOf(entry) >= WalkedFromBytes;
 
-    public uint* SnapshotLinkOf(EntryBlock entry) => &RootOf(entry)->SnapshotLink;
+    public uint* SnapshotLinkOf(KeyValueMemoryBlock entry) => &RootOf(entry)->SnapshotLink;
 
-    public void MarkAll(EntryBlock entry, byte bit, byte marks) => StreamValueHeader.MarkAll(RootOf(entry), bit, marks);
+    public void MarkAll(KeyValueMemoryBlock entry, byte bit, byte marks) => StreamValueHeader.MarkAll(RootOf(entry), bit, marks);
 
-    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) =>
+    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, KeyValueMemoryBlock entry, byte bit, NativeHeap heap) =>
         new StreamSnapshotIterator(contents, entry, bit, heap);
 
-    public byte RdbTypeOfParts(in SnapshotPart start) => start.StreamRdbType;
+    public byte RdbTypeOfParts(in LargeValueSnapshotPart start) => start.StreamRdbType;
 
-    public void SavePart(in SnapshotPart part, IRdbValueOutput output)
+    public void SavePart(in LargeValueSnapshotPart part, IRdbValueOutput output)
     {
         switch (part.Kind)
         {
@@ -79,12 +80,12 @@ internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrem
         }
     }
 
-    public IIncrementalCommandRewriter? BeginRewrite(in SnapshotPart start, IValueRewriteOutput output) =>
+    public IIncrementalCommandRewriter? BeginRewrite(in LargeValueSnapshotPart start, IRecreateValueCommandSink output) =>
         start.StreamBytes <= PayloadBytesMax ? null : new StreamCommandRewriter(output.Commands);
 
-    public ValueLocation CreateEmpty(Database database, ReadOnlySpan<byte> key) => database.LocationOf(database.CreateStream(key).Entry);
+    public StoredValueHandle CreateEmpty(Database database, ReadOnlySpan<byte> key) => database.LocationOf(database.CreateStream(key).Entry);
 
-    public void Reserve(ValueLocation location, long count, long room, EncodingLimits limits)
+    public void Reserve(StoredValueHandle location, long count, long room, EncodingLimits limits)
     {
         // A stream allocates its listpack nodes one at a time as it grows, so there is no memory to reserve in advance.
     }
@@ -118,9 +119,9 @@ internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrem
 
     internal override void Save(KeyValueEntry entry, IRdbValueOutput output) => StreamSaver.Write(output, ViewOf(entry));
 
-    internal override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output) => output.Restore(entry);
+    internal override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output) => output.Restore(entry);
 
-    private static StreamValueHeader* RootOf(EntryBlock entry) => (StreamValueHeader*)entry.ValueAddress;
+    private static StreamValueHeader* RootOf(KeyValueMemoryBlock entry) => (StreamValueHeader*)entry.ValueAddress;
 
     /// <summary>Creates a view of a key's stream value for iteration only. Iterating needs no hash function, so the view gets none.</summary>
     private static StreamView ViewOf(KeyValueEntry entry) => new(entry.Block, hasher: null);

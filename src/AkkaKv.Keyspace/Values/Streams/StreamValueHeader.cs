@@ -114,9 +114,9 @@ internal unsafe struct StreamValueHeader
     /// <summary>
     /// Moves a consumer group out of its stream into a new stream that has no key, so that the group can be freed in the same way as a deleted stream.
     /// </summary>
-    public static EntryBlock Detach(StreamValueHeader* stream, EntryBlock group, NativeHeap heap, KeyHasher hasher)
+    public static KeyValueMemoryBlock Detach(StreamValueHeader* stream, KeyValueMemoryBlock group, NativeHeap heap, KeyHasher hasher)
     {
-        var entry = EntryBlock.Create(heap, default, sizeof(StreamValueHeader), sizeof(StreamValueHeader), expirySpace: false);
+        var entry = KeyValueMemoryBlock.Create(heap, default, sizeof(StreamValueHeader), sizeof(StreamValueHeader), expirySpace: false);
         entry.SetTypeAndLayout(DataType.Stream, ValueLayout.Structured);
         var detached = (StreamValueHeader*)entry.ValueAddress;
         *detached = default;

@@ -7,10 +7,10 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>A read-only view of a stream. Valid until the next change to its database; changes to consumer groups do not invalidate it.</summary>
 public readonly unsafe ref struct StreamView
 {
-    private readonly EntryBlock _block;
+    private readonly KeyValueMemoryBlock _block;
     private readonly KeyHasher? _hasher;
 
-    internal StreamView(EntryBlock block, KeyHasher? hasher)
+    internal StreamView(KeyValueMemoryBlock block, KeyHasher? hasher)
     {
         Debug.Assert(block.Type == DataType.Stream);
         _block = block;
@@ -91,7 +91,7 @@ public readonly unsafe ref struct StreamView
     }
 
     /// <summary>Finds one of the stream's consumer groups by name. If there is none, the result's <see cref="StreamGroup.Exists"/> is false.</summary>
-    public StreamGroup FindGroup(ReadOnlySpan<byte> name) => new(new ElementTable(&Root->Groups, null, _hasher).Find(name), _hasher);
+    public StreamGroup FindGroup(ReadOnlySpan<byte> name) => new(new CollectionElementHashTable(&Root->Groups, null, _hasher).Find(name), _hasher);
 
     /// <summary>All consumer groups of the stream, sorted by name as in Redis.</summary>
     public StreamGroup[] GroupsByName()
@@ -111,8 +111,10 @@ public readonly unsafe ref struct StreamView
     /// </summary>
     public IdempotentId FindIdempotentId(ReadOnlySpan<byte> producerName, ReadOnlySpan<byte> name)
     {
-        var producer = Root->Producers == null ? default : new ElementTable(&Root->Producers->Producers, null, _hasher).Find(producerName);
-        return producer.IsNull ? default : new IdempotentId(new ElementTable(&IdempotentProducerState.Of(producer)->Ids, null, _hasher).Find(name));
+        var producer = Root->Producers == null ? default : new CollectionElementHashTable(&Root->Producers->Producers, null, _hasher).Find(producerName);
+        return producer.IsNull
+            ? default
+            : new IdempotentId(new CollectionElementHashTable(&IdempotentProducerState.Of(producer)->Ids, null, _hasher).Find(name));
     }
 
     /// <summary>All producers that have used idempotent XADD on the stream, sorted by name as in Redis.</summary>

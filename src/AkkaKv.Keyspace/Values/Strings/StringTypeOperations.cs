@@ -39,7 +39,7 @@ internal sealed class StringTypeOperations : ValueTypeOperations
 
     internal override void Save(KeyValueEntry entry, IRdbValueOutput output) => output.String(entry.StringValue);
 
-    internal override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output)
+    internal override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output)
     {
         var command = output.Commands;
         var expires = entry.ExpireAtMs != Database.NoExpiry;

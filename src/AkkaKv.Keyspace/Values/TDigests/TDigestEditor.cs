@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.TDigests;
 /// </remarks>
 public readonly ref struct TDigestEditor
 {
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
     /// <summary>Opens an entry's t-digest for editing.</summary>
     public TDigestEditor(Database database, KeyValueEntry entry) => _location = database.LocationOf(entry);
@@ -123,7 +123,7 @@ public readonly ref struct TDigestEditor
     {
         var length = TDigestView.SizeOf(count);
         _location.Block.SetValueLength(length);
-        if (ValueLocation.IsWorthKeeping(_location.Block, length))
+        if (StoredValueHandle.IsWorthKeeping(_location.Block, length))
         {
             return;
         }

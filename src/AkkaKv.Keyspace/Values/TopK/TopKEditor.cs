@@ -10,7 +10,7 @@ public readonly ref struct TopKEditor
 
     private const int SpareTextMin = 64;
 
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
     /// <summary>Opens an entry's top-k list for editing.</summary>
     public TopKEditor(Database database, KeyValueEntry entry) => _location = database.LocationOf(entry);

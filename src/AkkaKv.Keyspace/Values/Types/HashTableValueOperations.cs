@@ -16,28 +16,28 @@ internal abstract unsafe class HashTableValueOperations : ValueTypeOperations, I
     /// <summary>The name of the command that adds elements to a value of this type, such as SADD.</summary>
     protected abstract ReadOnlySpan<byte> AddCommand { get; }
 
-    public abstract bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget);
+    public abstract bool FreeSome(KeyValueMemoryBlock entry, NativeHeap heap, ref int budget);
 
-    public abstract void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher);
+    public abstract void Copy(KeyValueMemoryBlock entry, KeyValueMemoryBlock copy, NativeHeap heap, KeyHasher hasher);
 
-    public abstract long CostOf(EntryBlock entry);
+    public abstract long CostOf(KeyValueMemoryBlock entry);
 
-    public abstract HashTableHeader* TableOf(EntryBlock entry);
+    public abstract HashTableHeader* TableOf(KeyValueMemoryBlock entry);
 
-    public abstract HashTableHeader* MovableElementsOf(EntryBlock entry);
+    public abstract HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry);
 
-    public abstract byte RdbTypeOfParts(in SnapshotPart start);
+    public abstract byte RdbTypeOfParts(in LargeValueSnapshotPart start);
 
-    public abstract void SavePart(in SnapshotPart part, IRdbValueOutput output);
+    public abstract void SavePart(in LargeValueSnapshotPart part, IRdbValueOutput output);
 
-    public abstract void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, IValueRewriteOutput output);
+    public abstract void RewritePart(ReadOnlySpan<byte> key, in LargeValueSnapshotPart part, IRecreateValueCommandSink output);
 
-    public bool IsWorthWalking(EntryBlock entry) =>
+    public bool IsWorthWalking(KeyValueMemoryBlock entry) =>
         TableOf(entry)->Count >= WalkedFromElements || CostOf(entry) >= IIncrementalSaveOperations.AlwaysWalkedFromBytes;
 
-    public uint* SnapshotLinkOf(EntryBlock entry) => &TableOf(entry)->SnapshotLink;
+    public uint* SnapshotLinkOf(KeyValueMemoryBlock entry) => &TableOf(entry)->SnapshotLink;
 
-    public void MarkAll(EntryBlock entry, byte bit, byte marks)
+    public void MarkAll(KeyValueMemoryBlock entry, byte bit, byte marks)
     {
         for (var elements = new TableEnumerator(TableOf(entry)); elements.MoveNext();)
         {
@@ -45,14 +45,14 @@ internal abstract unsafe class HashTableValueOperations : ValueTypeOperations, I
         }
     }
 
-    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap) =>
+    public LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, KeyValueMemoryBlock entry, byte bit, NativeHeap heap) =>
         new HashTableSnapshotIterator(contents, entry, bit, heap);
 
-    public IIncrementalCommandRewriter BeginRewrite(in SnapshotPart start, IValueRewriteOutput output)
+    public IIncrementalCommandRewriter BeginRewrite(in LargeValueSnapshotPart start, IRecreateValueCommandSink output)
     {
         output.BeginBatches(AddCommand);
         return this;
     }
 
-    internal sealed override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output) => output.Restore(entry);
+    internal sealed override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output) => output.Restore(entry);
 }

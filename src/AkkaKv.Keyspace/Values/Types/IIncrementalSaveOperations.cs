@@ -16,35 +16,35 @@ internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperation
     const long AlwaysWalkedFromBytes = 64 * 1024 * 1024;
 
     /// <summary>Whether the value is too large to copy or visit in one piece, so that snapshots visit it incrementally.</summary>
-    bool IsWorthWalking(EntryBlock entry);
+    bool IsWorthWalking(KeyValueMemoryBlock entry);
 
     /// <summary>
     /// Returns a pointer to the large value's id in the <see cref="LargeValueSnapshotRegistry"/>, which lists under that id the snapshots that are iterating
     /// over the value.
     /// </summary>
-    uint* SnapshotLinkOf(EntryBlock entry);
+    uint* SnapshotLinkOf(KeyValueMemoryBlock entry);
 
     /// <summary>
     /// Sets or clears the bit that records whether a given snapshot has visited an item, in all elements and internal nodes of a large value.
     /// </summary>
-    void MarkAll(EntryBlock entry, byte bit, byte marks);
+    void MarkAll(KeyValueMemoryBlock entry, byte bit, byte marks);
 
     /// <summary>Begins a snapshot's incremental iteration over a large value.</summary>
-    LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, EntryBlock entry, byte bit, NativeHeap heap);
+    LargeValueSnapshotIterator BeginWalk(DatabaseContents contents, KeyValueMemoryBlock entry, byte bit, NativeHeap heap);
 
     /// <summary>
     /// Returns the <see cref="RdbValueType"/> under which <see cref="SavePart"/> saves a large value, given the first part of the value that the snapshot
     /// reports.
     /// </summary>
-    byte RdbTypeOfParts(in SnapshotPart start);
+    byte RdbTypeOfParts(in LargeValueSnapshotPart start);
 
     /// <summary>Writes one part of a large value in RDB format. It is called for every part, in order.</summary>
-    void SavePart(in SnapshotPart part, IRdbValueOutput output);
+    void SavePart(in LargeValueSnapshotPart part, IRdbValueOutput output);
 
     /// <summary>
     /// Begins to write a large value as commands that recreate it. Returns null if the value must be sent as the payload of one RESTORE instead.
     /// </summary>
-    IIncrementalCommandRewriter? BeginRewrite(in SnapshotPart start, IValueRewriteOutput output);
+    IIncrementalCommandRewriter? BeginRewrite(in LargeValueSnapshotPart start, IRecreateValueCommandSink output);
 }
 
 /// <summary>Writes one large value as a series of commands that recreate it, each small enough to execute quickly.</summary>
@@ -54,5 +54,5 @@ internal interface IIncrementalCommandRewriter
     /// Writes the next part of a large value as commands that recreate it. It is called for each part that a snapshot reports between the value's start and end
     /// markers.
     /// </summary>
-    void RewritePart(ReadOnlySpan<byte> key, in SnapshotPart part, IValueRewriteOutput output);
+    void RewritePart(ReadOnlySpan<byte> key, in LargeValueSnapshotPart part, IRecreateValueCommandSink output);
 }

@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Values.Types;
 
 /// <summary>
 /// The memory operations of a data type whose values can span many allocations. The value's header is stored with the key, and the rest elsewhere in the same
-/// heap. The methods are called only for an entry for which <see cref="EntryBlock.IsStructured"/> is true.
+/// heap. The methods are called only for an entry for which <see cref="KeyValueMemoryBlock.IsStructured"/> is true.
 /// </summary>
 internal unsafe interface IMultiBlockValueOperations
 {
@@ -13,22 +13,22 @@ internal unsafe interface IMultiBlockValueOperations
     /// Frees part of a large value, spending about one unit of <paramref name="budget"/> per element. Returns true when only the header stored with the key is
     /// left; until then the value may only be passed to this method again.
     /// </summary>
-    bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget);
+    bool FreeSome(KeyValueMemoryBlock entry, NativeHeap heap, ref int budget);
 
     /// <summary>
     /// Turns a shallow copy of a value into a deep one. On entry, <paramref name="copy"/> has a bytewise copy of the value header of <paramref name="entry"/>;
     /// the memory blocks that the header refers to are then duplicated in <paramref name="heap"/>.
     /// </summary>
-    void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher);
+    void Copy(KeyValueMemoryBlock entry, KeyValueMemoryBlock copy, NativeHeap heap, KeyHasher hasher);
 
     /// <summary>The bytes of native memory that a value of many memory blocks takes, excluding the header stored with its key.</summary>
-    long CostOf(EntryBlock entry);
+    long CostOf(KeyValueMemoryBlock entry);
 
     /// <summary>The hash table that holds a large collection's elements; null if the collection does not use one.</summary>
-    HashTableHeader* TableOf(EntryBlock entry);
+    HashTableHeader* TableOf(KeyValueMemoryBlock entry);
 
     /// <summary>
     /// The hash table of a large collection's elements, if <see cref="MemoryCompaction"/> may move them to defragment memory; null if they must not be moved.
     /// </summary>
-    HashTableHeader* MovableElementsOf(EntryBlock entry);
+    HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry);
 }

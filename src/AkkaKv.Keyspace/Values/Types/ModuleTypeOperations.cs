@@ -9,14 +9,14 @@ namespace AkkaKv.Keyspace.Values.Types;
 /// <param name="version">The version of the module type's serialization format that is written to RDB files.</param>
 internal abstract class ModuleTypeOperations(string moduleName, int version) : ValueTypeOperations
 {
-    private readonly ulong _id = ModuleId.Of(moduleName, version);
+    private readonly ulong _id = RdbModuleTypeId.Of(moduleName, version);
     private readonly byte[] _name = Encoding.ASCII.GetBytes(moduleName);
 
     /// <summary>The module type's name in RDB files.</summary>
-    public string ModuleName => ModuleId.NameOf(_id);
+    public string ModuleName => RdbModuleTypeId.NameOf(_id);
 
     /// <summary>The newest version of this module type's RDB format that <see cref="Load"/> can read. Values saved in a newer version are refused.</summary>
-    public virtual int Version => ModuleId.VersionOf(_id);
+    public virtual int Version => RdbModuleTypeId.VersionOf(_id);
 
     /// <summary>The name that TYPE returns, which is the module type's name in RDB files.</summary>
     public override ReadOnlySpan<byte> Name => _name;
@@ -51,7 +51,7 @@ internal abstract class ModuleTypeOperations(string moduleName, int version) : V
     {
     }
 
-    internal override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output) => output.Restore(entry);
+    internal override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output) => output.Restore(entry);
 
     internal sealed override byte RdbTypeOf(KeyValueEntry entry) => RdbValueType.Module;
 

@@ -61,5 +61,5 @@ public abstract class ValueTypeOperations
     internal abstract void Save(KeyValueEntry entry, IRdbValueOutput output);
 
     /// <summary>Writes the commands that recreate the key, with its expiry, on another server. The key may already exist there with another value.</summary>
-    internal abstract void Rewrite(KeyValueEntry entry, IValueRewriteOutput output);
+    internal abstract void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output);
 }

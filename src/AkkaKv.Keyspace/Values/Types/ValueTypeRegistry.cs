@@ -44,7 +44,7 @@ public static class ValueTypeRegistry
     public static ValueTypeOperations Of(DataType type) => Table[(int)type];
 
     /// <summary>Gets the memory operations for a data type whose values can span many memory blocks.</summary>
-    internal static IMultiBlockValueOperations StructureOf(EntryBlock entry)
+    internal static IMultiBlockValueOperations StructureOf(KeyValueMemoryBlock entry)
     {
         Debug.Assert(entry.IsStructured);
         return Structures[(int)entry.Type] ?? throw Lacks(entry.Type, nameof(IMultiBlockValueOperations));

@@ -47,7 +47,7 @@ public sealed unsafe class IncrementalVectorSearch : IGraphNodeLabeler
     public IncrementalVectorSearch(VectorSetView set, ReadOnlySpan<float> query, VectorSearchLimits limits, IAttributeFilter? filter, IMatchCollector collector)
     {
         (_format, _filter, _collector) = (set.Graph->Format, filter, collector);
-        _query = new ReadOnlySpan<byte>(GraphSearch.Current.QueryOf(_format, query), sizeof(GraphNode) + _format.Bytes).ToArray();
+        _query = new ReadOnlySpan<byte>(HnswGraphSearch.Current.QueryOf(_format, query), sizeof(GraphNode) + _format.Bytes).ToArray();
         if (limits.IsExact || set.Count <= Math.Min(limits.Ef, limits.Effort))
         {
             return;

@@ -14,7 +14,7 @@ public readonly unsafe ref struct VectorElement
     }
 
     /// <summary>The name of the vector set element.</summary>
-    public ReadOnlySpan<byte> Name => new EntryBlock(Node->Owner).Key;
+    public ReadOnlySpan<byte> Name => new KeyValueMemoryBlock(Node->Owner).Key;
 
     /// <summary>The vector set element's attributes; empty if there are none.</summary>
     public ReadOnlySpan<byte> Attributes => VectorSetElementData.Of(Node)->Attributes;

@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// </summary>
 internal readonly unsafe struct VectorSetAllocator(VectorSetHeader* root, NativeHeap heap)
 {
-    public GraphEditor Graph => new(&root->Graph, heap);
+    public HnswGraphEditor Graph => new(&root->Graph, heap);
 
     private OrderStatisticTree Names => new(&root->Names, heap);
 
@@ -47,7 +47,7 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetHeader* root, Native
 
     public void Remove(GraphNode* node)
     {
-        var element = new EntryBlock(node->Owner);
+        var element = new KeyValueMemoryBlock(node->Owner);
         Names.Remove(0, element);
         FreeElement(element);
         Graph.Remove(node);
@@ -100,7 +100,7 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetHeader* root, Native
         {
             if (root->Graph.Nodes[id]->Owner != null)
             {
-                FreeElement(new EntryBlock(root->Graph.Nodes[id]->Owner));
+                FreeElement(new KeyValueMemoryBlock(root->Graph.Nodes[id]->Owner));
             }
         }
 
@@ -117,7 +117,7 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetHeader* root, Native
 
     private void AddElement(GraphNode* node, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, bool isLast)
     {
-        var element = EntryBlock.Create(heap, name, sizeof(VectorSetElementData), sizeof(VectorSetElementData), expirySpace: false);
+        var element = KeyValueMemoryBlock.Create(heap, name, sizeof(VectorSetElementData), sizeof(VectorSetElementData), expirySpace: false);
         *VectorSetElementData.Of(element) = new VectorSetElementData { Node = node };
         try
         {
@@ -140,7 +140,7 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetHeader* root, Native
         node->Owner = element.Address;
     }
 
-    private void FreeElement(EntryBlock element)
+    private void FreeElement(KeyValueMemoryBlock element)
     {
         SetAttributes(VectorSetElementData.Of(element), default);
         element.FreeBlocks(heap);

@@ -7,9 +7,9 @@ namespace AkkaKv.Keyspace.Values.VectorSets;
 /// </summary>
 public readonly unsafe struct VectorSetEditor
 {
-    private readonly ValueLocation _location;
+    private readonly StoredValueHandle _location;
 
-    internal VectorSetEditor(ValueLocation location) => _location = location;
+    internal VectorSetEditor(StoredValueHandle location) => _location = location;
 
     /// <summary>A read-only view of the vector set's current state.</summary>
     public VectorSetView View => new(Root);
@@ -28,10 +28,10 @@ public readonly unsafe struct VectorSetEditor
     public bool Add(ReadOnlySpan<byte> name, ReadOnlySpan<float> vector, int ef, ReadOnlySpan<byte> attributes = default)
     {
         var graph = &Root->Graph;
-        var encoded = GraphSearch.Current.QueryOf(graph->Format, vector);
+        var encoded = HnswGraphSearch.Current.QueryOf(graph->Format, vector);
         var exists = View.TryFind(name, out var old);
         using var change = new VectorSetEditScope(_location);
-        var node = Blocks.Graph.Allocate(GraphEditor.LevelOf(MurmurHash.Of64(name, seed: 1)));
+        var node = Blocks.Graph.Allocate(HnswGraphEditor.LevelOf(MurmurHash.Of64(name, seed: 1)));
         node->Scale = encoded->Scale;
         graph->VectorOf(encoded).CopyTo(graph->VectorOf(node));
         if (exists)
@@ -112,10 +112,10 @@ public readonly unsafe struct VectorSetEditor
     /// </summary>
     private readonly ref struct VectorSetEditScope
     {
-        private readonly ValueLocation _location;
+        private readonly StoredValueHandle _location;
         private readonly long _usedBefore;
 
-        public VectorSetEditScope(ValueLocation location)
+        public VectorSetEditScope(StoredValueHandle location)
         {
             location.BeginChange();
             _location = location;

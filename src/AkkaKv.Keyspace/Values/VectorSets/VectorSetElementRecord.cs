@@ -90,7 +90,7 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
     /// <summary>
     /// Allocates a node for the vector set's HNSW graph and copies this VLOAD record's vector into it. The node is not yet added to the graph.
     /// </summary>
-    public GraphNode* Allocate(HnswGraphHeader* graph, GraphEditor editor)
+    public GraphNode* Allocate(HnswGraphHeader* graph, HnswGraphEditor editor)
     {
         var node = editor.Allocate(Head.Level, Head.BaseRoom, Head.UpperRoom);
         node->Scale = Head.Scale;
@@ -109,7 +109,7 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
     private readonly record struct VectorRecordHeader(
         byte Version, Quantization Quantization, byte Level, int Dimensions, int ProjectedFrom, int M, int Id, ushort BaseRoom, ushort UpperRoom,
-        VectorScale Scale);
+        VectorScaleFactors Scale);
 
     [StructLayout(LayoutKind.Sequential, Pack = 1)]
     private readonly record struct SavedGraphNeighbor(byte Layer, int Id);

@@ -31,7 +31,7 @@ internal unsafe struct VectorSetHeader
 
     public readonly VectorSetParameters Shape => new(Graph.Format.Dimensions, Graph.Format.Quantization, Graph.M, ProjectedFrom);
 
-    public static VectorSetHeader* Of(EntryBlock entry) => (VectorSetHeader*)entry.ValueAddress;
+    public static VectorSetHeader* Of(KeyValueMemoryBlock entry) => (VectorSetHeader*)entry.ValueAddress;
 
     public static VectorSetHeader Empty(VectorSetParameters shape) => new()
     {
@@ -55,7 +55,7 @@ internal unsafe struct VectorSetElementData
 
     public readonly ReadOnlySpan<byte> Attributes => new(AttributesStart, AttributesLength);
 
-    public static VectorSetElementData* Of(EntryBlock element) => (VectorSetElementData*)element.ValueAddress;
+    public static VectorSetElementData* Of(KeyValueMemoryBlock element) => (VectorSetElementData*)element.ValueAddress;
 
-    public static VectorSetElementData* Of(GraphNode* node) => Of(new EntryBlock(node->Owner));
+    public static VectorSetElementData* Of(GraphNode* node) => Of(new KeyValueMemoryBlock(node->Owner));
 }

@@ -91,7 +91,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetHeader* set, VectorSetAllo
         var name = fields.TakeString();
         var attributes = hasAttributes ? fields.TakeString() : default;
         var vector = fields.TakeString();
-        Expect(name.Length <= EntryBlock.MaxLength && attributes.Length <= EntryBlock.MaxLength, "a name or an attribute is too long");
+        Expect(name.Length <= KeyValueMemoryBlock.MaxLength && attributes.Length <= KeyValueMemoryBlock.MaxLength, "a name or an attribute is too long");
         Expect(set->Graph.Format.Accepts(vector), "a vector is damaged");
         Expect(!new VectorSetView(set).TryFind(name, out _), "an element is there twice");
 
@@ -132,7 +132,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetHeader* set, VectorSetAllo
         // Read the vector's quantization range only if the set uses Q8. For other vector formats, Redis saves an undefined value in that field.
         var range = set->Graph.Format.Quantization == Quantization.Q8 ? BitConverter.UInt32BitsToSingle((uint)(scale >> 32)) : 0;
         var node = blocks.Graph.Allocate(level, baseRoom, upperRoom);
-        node->Scale = new VectorScale(BitConverter.UInt32BitsToSingle((uint)scale), range);
+        node->Scale = new VectorScaleFactors(BitConverter.UInt32BitsToSingle((uint)scale), range);
         vector.CopyTo(set->Graph.VectorOf(node));
         blocks.AddName(node, name, attributes);
         blocks.Graph.Append(node);

@@ -19,7 +19,7 @@ internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("v
 
     public override void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields) => VectorSetLoader.Load(database, key, fields);
 
-    public bool FreeSome(EntryBlock entry, NativeHeap heap, ref int budget)
+    public bool FreeSome(KeyValueMemoryBlock entry, NativeHeap heap, ref int budget)
     {
         var before = heap.UsedBytes;
         var isFreed = new VectorSetAllocator(VectorSetHeader.Of(entry), heap).FreeSome(ref budget);
@@ -27,18 +27,18 @@ internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("v
         return isFreed;
     }
 
-    public void Copy(EntryBlock entry, EntryBlock copy, NativeHeap heap, KeyHasher hasher)
+    public void Copy(KeyValueMemoryBlock entry, KeyValueMemoryBlock copy, NativeHeap heap, KeyHasher hasher)
     {
         var before = heap.UsedBytes;
         new VectorSetAllocator(VectorSetHeader.Of(copy), heap).CopyFrom(VectorSetHeader.Of(entry));
         VectorSetHeader.Of(copy)->Bytes = heap.UsedBytes - before;
     }
 
-    public long CostOf(EntryBlock entry) => VectorSetHeader.Of(entry)->Bytes;
+    public long CostOf(KeyValueMemoryBlock entry) => VectorSetHeader.Of(entry)->Bytes;
 
-    public HashTableHeader* TableOf(EntryBlock entry) => null;
+    public HashTableHeader* TableOf(KeyValueMemoryBlock entry) => null;
 
-    public HashTableHeader* MovableElementsOf(EntryBlock entry) => null;
+    public HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
 
     /// <summary>
     /// A vector set's digest omits the HNSW graph, because Redis assigns graph levels at random, so two sets with the same elements can have different graphs.
@@ -55,13 +55,13 @@ internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("v
             var part = default(ValueDigest);
             part.Mix(element.Name);
             part.Mix(element.Stored);
-            part.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<VectorScale>(&graph->Nodes[id]->Scale, 1)));
+            part.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<VectorScaleFactors>(&graph->Nodes[id]->Scale, 1)));
             part.Mix(element.Attributes);
             digest.Xor(part);
         }
     }
 
-    internal override void Rewrite(KeyValueEntry entry, IValueRewriteOutput output)
+    internal override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output)
     {
         var root = VectorSetHeader.Of(entry.Block);
         if (root->Bytes <= RestoredBytesMax)

@@ -80,7 +80,7 @@ public readonly unsafe ref struct VectorSetView
     public VectorMatches Search(ReadOnlySpan<float> query, int ef, IAttributeFilter? filter = null, long effort = 0)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(ef);
-        var search = GraphSearch.Current;
+        var search = HnswGraphSearch.Current;
         var graph = &_root->Graph;
         var node = search.QueryOf(graph->Format, query);
         var found = filter is null
@@ -96,7 +96,7 @@ public readonly unsafe ref struct VectorSetView
     public VectorMatches Scan(ReadOnlySpan<float> query, int count, IAttributeFilter? filter = null)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(count);
-        var search = GraphSearch.Current;
+        var search = HnswGraphSearch.Current;
         var graph = &_root->Graph;
         var node = search.QueryOf(graph->Format, query);
         return new VectorMatches(

@@ -14,7 +14,7 @@ namespace AkkaKv.Search.Aggregation.Planning;
 /// <param name="Outputs">The properties in the reply.</param>
 /// <param name="Distances">The number of vector distance columns, which follow the key's column.</param>
 /// <param name="HasScore">Whether a score column follows the distance columns.</param>
-internal sealed record AggregationPipeline(PipelineStage[] Stages, LoadStep[] LateLoads, PipelineOutput[] Outputs, int Distances, bool HasScore)
+internal sealed record AggregationPipeline(PipelineStage[] Stages, DocumentLoadStep[] LateLoads, PipelineOutput[] Outputs, int Distances, bool HasScore)
 {
     /// <summary>
     /// The index of the rank column, which holds a row's KNN distance, its position after an earlier sort, or zero. Together with <see cref="KeyColumn"/> it
@@ -50,7 +50,7 @@ internal sealed record ApplyStep(int Column, AggregateRowExpression Expression) 
 internal sealed record FilterStep(AggregateRowExpression Expression) : PipelineRowOperation;
 
 /// <summary>A pipeline step that loads a value from the document into a column.</summary>
-internal abstract record LoadStep(int Column) : PipelineRowOperation;
+internal abstract record DocumentLoadStep(int Column) : PipelineRowOperation;
 
 /// <summary>A pipeline step that loads one hash field or JSON path.</summary>
 /// <param name="Column">The column that receives the loaded value.</param>
@@ -58,10 +58,10 @@ internal abstract record LoadStep(int Column) : PipelineRowOperation;
 /// <param name="IsSortValue">
 /// Whether to load a SORTABLE field's normalized sort value instead of its original value. Redis does so for a field that no LOAD clause names.
 /// </param>
-internal sealed record LoadFieldStep(int Column, DocumentFieldLocation Source, bool IsSortValue) : LoadStep(Column);
+internal sealed record LoadFieldStep(int Column, DocumentFieldLocation Source, bool IsSortValue) : DocumentLoadStep(Column);
 
 /// <summary>A pipeline step for <c>LOAD *</c>. It omits fields that have the same name as another property of the reply.</summary>
-internal sealed record LoadAllStep(int Column, HashSet<string> Excluded) : LoadStep(Column);
+internal sealed record LoadAllFieldsStep(int Column, HashSet<string> Excluded) : DocumentLoadStep(Column);
 
 /// <summary>The operation that ends a stage of an aggregation pipeline and collects its rows: a sort or a GROUPBY.</summary>
 internal abstract record PipelineStageTerminator;

@@ -21,10 +21,10 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
     private readonly List<PipelineStage> _stages = [];
     private readonly List<PipelineRowOperation> _steps = [];
     private readonly OrderedDictionary<string, int> _columns = [];
-    private readonly SortedDictionary<int, LoadStep> _deferredLoads = [];
+    private readonly SortedDictionary<int, DocumentLoadStep> _deferredLoads = [];
     private readonly HashSet<int> _used = [];
     private readonly Dictionary<int, LoadFieldStep> _implicitLoads = [];
-    private LoadAllStep? _all;
+    private LoadAllFieldsStep? _all;
     private int _allPosition;
     private int _width = AggregationPipeline.FirstColumn;
     private int _stagesBeforeGroups;
@@ -57,7 +57,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
 
         SettleWidth();
         PipelineOutput[] outputs = GetOutputs();
-        LoadStep[] late = [.. _deferredLoads.Values.Where(load => _used.Contains(load.Column))];
+        DocumentLoadStep[] late = [.. _deferredLoads.Values.Where(load => _used.Contains(load.Column))];
         return new AggregationPipeline([.. _stages], late, outputs, distances.Count, addsScores);
     }
 
@@ -72,7 +72,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
                 break;
             case LoadAllClause when _all is null:
                 _allPosition = _columns.Count;
-                _all = new LoadAllStep(_width++, []);
+                _all = new LoadAllFieldsStep(_width++, []);
                 _deferredLoads.Add(_all.Column, _all);
                 break;
             case ApplyClause apply:
@@ -124,7 +124,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
                 : throw new SearchException(error ?? $"Property `{name}` not loaded nor in pipeline");
         }
 
-        if (_stages.Count == 0 && _deferredLoads.Remove(column, out LoadStep? load))
+        if (_stages.Count == 0 && _deferredLoads.Remove(column, out DocumentLoadStep? load))
         {
             _steps.Add(load);
         }

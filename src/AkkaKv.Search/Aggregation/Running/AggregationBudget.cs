@@ -9,7 +9,7 @@ internal sealed class AggregationBudget(long bytesMax, SharedQueryMemoryBudget.Q
     /// <summary>The bytes charged to an aggregation for each array on top of its content, including the references to the array.</summary>
     public const int ArrayOverheadBytes = 48;
 
-    public QueryWorkMeter Meter { get; } = new();
+    public QueryYieldCounter Meter { get; } = new();
 
     public long Bytes { get; private set; }
 

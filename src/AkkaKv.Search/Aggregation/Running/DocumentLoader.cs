@@ -13,7 +13,7 @@ namespace AkkaKv.Search.Aggregation.Running;
 /// Loads documents' values into the rows that enter an FT.AGGREGATE pipeline. It reads a document's key from the database only if the index lacks a value that
 /// the row needs.
 /// </summary>
-internal sealed class DocumentLoader(AggregationPipeline pipeline, SearchIndex index, long nowMs, QueryWorkMeter meter)
+internal sealed class DocumentLoader(AggregationPipeline pipeline, SearchIndex index, long nowMs, QueryYieldCounter meter)
 {
     private readonly DocumentReader _reader = new(index.Database, index.Definition, nowMs, meter);
     private readonly bool _isHash = index.Definition.On == DocumentType.Hash;
@@ -42,7 +42,7 @@ internal sealed class DocumentLoader(AggregationPipeline pipeline, SearchIndex i
     }
 
     /// <summary>Loads a value from a document into its FT.AGGREGATE row. Returns false if the document's key no longer exists.</summary>
-    public bool TryLoad(LoadStep load, RowExpressionContext evaluation)
+    public bool TryLoad(DocumentLoadStep load, RowExpressionContext evaluation)
     {
         ref ExpressionValue target = ref evaluation.Row[load.Column];
         if (load is LoadFieldStep { Source.Field: NumericField field } numeric && (_isHash || numeric.IsSortValue))
@@ -54,7 +54,7 @@ internal sealed class DocumentLoader(AggregationPipeline pipeline, SearchIndex i
         _isOpen ??= _reader.TryOpen(evaluation.Row[AggregationPipeline.KeyColumn].Bytes);
         if (_isOpen.Value)
         {
-            target = load is LoadFieldStep one ? Read(one) : ReadAll(((LoadAllStep)load).Excluded, evaluation.Texts);
+            target = load is LoadFieldStep one ? Read(one) : ReadAll(((LoadAllFieldsStep)load).Excluded, evaluation.Texts);
         }
 
         return _isOpen.Value;

@@ -14,7 +14,7 @@ internal static class PartialAggregateReader
 {
     private const int BlockBytesMax = 2 * AggregateLimits.RowBytesMax;
 
-    public static IEnumerable<WorkYieldPoint> Read(ReadOnlyMemory<byte> part, ulong shape, RowCollector collector, int width, QueryWorkMeter meter)
+    public static IEnumerable<WorkYieldPoint> Read(ReadOnlyMemory<byte> part, ulong shape, RowCollector collector, int width, QueryYieldCounter meter)
     {
         ulong checksum = shape;
         bool isFirst = true;

@@ -10,7 +10,7 @@ namespace AkkaKv.Search.Aggregation.Running;
 /// Writes a shard's partial aggregation result: blocks of whole records, then an empty block. Each block has its length and a checksum, which also covers the
 /// earlier blocks and the pipeline's fingerprint.
 /// </summary>
-internal sealed class PartialAggregateWriter(IBufferWriter<byte> output, ulong shape, QueryWorkMeter meter)
+internal sealed class PartialAggregateWriter(IBufferWriter<byte> output, ulong shape, QueryYieldCounter meter)
 {
     public const int HeaderBytes = sizeof(int) + sizeof(ulong);
 

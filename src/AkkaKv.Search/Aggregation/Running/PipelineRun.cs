@@ -158,7 +158,7 @@ internal sealed class PipelineRun
             bool passes = step switch
             {
                 FilterStep filter => filter.Expression.Evaluate(_evaluation).IsTrue,
-                LoadStep load => loader!.TryLoad(load, _evaluation),
+                DocumentLoadStep load => loader!.TryLoad(load, _evaluation),
                 _ => true,
             };
             if (!passes || !_evaluation.TrySpend(RowExpressionContext.OperationBytes))

@@ -29,11 +29,11 @@ internal sealed unsafe class InternedNameTable<TValue>
     public PagedIdAllocator Ids { get; }
 
     /// <summary>The value stored under an id, which must be in use.</summary>
-    public ref TValue this[int id] => ref *(TValue*)(new EntryBlock(Ids[id]).ValueAddress + sizeof(int));
+    public ref TValue this[int id] => ref *(TValue*)(new KeyValueMemoryBlock(Ids[id]).ValueAddress + sizeof(int));
 
-    public static int IdOf(EntryBlock block) => Unsafe.ReadUnaligned<int>(block.ValueAddress);
+    public static int IdOf(KeyValueMemoryBlock block) => Unsafe.ReadUnaligned<int>(block.ValueAddress);
 
-    public ReadOnlySpan<byte> NameOf(int id) => new EntryBlock(Ids[id]).Key;
+    public ReadOnlySpan<byte> NameOf(int id) => new KeyValueMemoryBlock(Ids[id]).Key;
 
     /// <summary>Returns the id that the table has assigned to a name, or -1 if the name is not in the table.</summary>
     public int Find(ReadOnlySpan<byte> name) => _table.Find(name, _table.Hash(name)) is { Exists: true } slot ? IdOf(slot.Entry) : -1;
@@ -43,7 +43,7 @@ internal sealed unsafe class InternedNameTable<TValue>
     {
         _table.Step();
         int size = sizeof(int) + sizeof(TValue);
-        var block = EntryBlock.Create(_heap, name, size, size, expirySpace: false);
+        var block = KeyValueMemoryBlock.Create(_heap, name, size, size, expirySpace: false);
         int id = -1;
         try
         {
@@ -68,7 +68,7 @@ internal sealed unsafe class InternedNameTable<TValue>
     public void Remove(int id)
     {
         _table.Step();
-        var block = new EntryBlock(Ids[id]);
+        var block = new KeyValueMemoryBlock(Ids[id]);
         ulong hash = _table.Hash(block.Key);
         _table.Remove(hash, _table.Find(block, hash));
         Ids.Remove(id);

@@ -67,7 +67,7 @@ internal abstract class CompositeCondition(MatchContext context, double weight, 
     protected virtual double Add(double sum, double score) => sum + score;
 }
 
-internal sealed class OptionalCondition(MatchContext context, double weight, QueryMatchCondition child) : CompositeCondition(context, weight, [child])
+internal sealed class OptionalClauseCondition(MatchContext context, double weight, QueryMatchCondition child) : CompositeCondition(context, weight, [child])
 {
     public override bool Test()
     {

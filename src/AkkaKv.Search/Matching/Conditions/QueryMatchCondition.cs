@@ -39,14 +39,14 @@ internal abstract class QueryMatchCondition(MatchContext context, double weight)
         AndQueryNode and => new AndCondition(context, and, [.. and.Children.Select(child => Of(child, context))]),
         OrQueryNode or => new OrCondition(context, node.Weight, [.. or.Children.Select(child => Of(child, context))]),
         NotQueryNode not => new NotCondition(context, Of(not.Child, context)),
-        OptionalQueryNode optional => new OptionalCondition(context, node.Weight, Of(optional.Child, context)),
+        OptionalQueryNode optional => new OptionalClauseCondition(context, node.Weight, Of(optional.Child, context)),
         WordQueryNode word => OfWord(word, context),
         TagQueryNode tag => new OrCondition(context, node.Weight, [.. tag.Patterns.Select(pattern => OfTag(tag, pattern, context))]),
         NumericRangeQueryNode range => new RangeCondition(context, range),
         GeoRadiusQueryNode circle => new CircleCondition(context, circle),
         VectorRangeQueryNode range => new VectorRangeCondition(context, range),
         MissingFieldQueryNode missing => new MissingFieldCondition(context, missing),
-        KeysQueryNode keys => new InKeysCondition(context, keys),
+        InKeysQueryNode keys => new InKeysCondition(context, keys),
         _ => throw new ArgumentException($"{node.GetType().Name} cannot be matched.", nameof(node)),
     };
 
@@ -81,7 +81,7 @@ internal abstract class QueryMatchCondition(MatchContext context, double weight)
     /// </summary>
     private static QueryMatchCondition OfWord(WordQueryNode node, MatchContext context)
     {
-        if (node.Pattern.Kind != PatternKind.Exact)
+        if (node.Pattern.Kind != TermPatternKind.Exact)
         {
             return new WordPatternCondition(context, node);
         }
@@ -96,7 +96,7 @@ internal abstract class QueryMatchCondition(MatchContext context, double weight)
             : new OrCondition(context, 1, [word, Form(TermKind.Stem, stem, stemmed), Form(TermKind.Word, stem, stemmed)]);
     }
 
-    private static QueryMatchCondition OfTag(TagQueryNode node, TermPattern pattern, MatchContext context) => pattern.Kind == PatternKind.Exact
+    private static QueryMatchCondition OfTag(TagQueryNode node, TermPattern pattern, MatchContext context) => pattern.Kind == TermPatternKind.Exact
         ? new TagCondition(context, node.Field, pattern.Text)
         : new TagPatternCondition(context, node.Field, pattern);
 }

@@ -113,7 +113,7 @@ internal sealed class VectorRangeCondition(MatchContext context, VectorRangeQuer
 /// The query condition for INKEYS. Its set of documents is built only during query planning, so the condition must be a direct operand of the query's outermost
 /// AND.
 /// </summary>
-internal sealed class InKeysCondition(MatchContext context, KeysQueryNode node) : QueryMatchCondition(context, weight: 0)
+internal sealed class InKeysCondition(MatchContext context, InKeysQueryNode node) : QueryMatchCondition(context, weight: 0)
 {
     private DocumentIdSet _documents = new();
 

@@ -36,7 +36,7 @@ internal sealed class AclRulesFuzzTarget : IFuzzTarget
         AclFile.Check("users.acl", $"user someone {rules}");
         AclUser user = new("someone", CommandTable.Default);
         string[] words = rules.Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        if (UserRules.ApplyAll(user, words, out _) is not null)
+        if (AclUserRules.ApplyAll(user, words, out _) is not null)
         {
             return;
         }
@@ -49,14 +49,14 @@ internal sealed class AclRulesFuzzTarget : IFuzzTarget
             return;
         }
 
-        string described = UserRules.Describe(user);
+        string described = AclUserRules.Describe(user);
         AclUser again = new("someone", CommandTable.Default);
-        if (UserRules.ApplyAll(again, described.Split(' ', StringSplitOptions.RemoveEmptyEntries), out string invalid) is { } error)
+        if (AclUserRules.ApplyAll(again, described.Split(' ', StringSplitOptions.RemoveEmptyEntries), out string invalid) is { } error)
         {
             throw new FuzzFindingException($"described as '{described}', of which '{invalid}' is refused: {error}");
         }
 
-        string second = UserRules.Describe(again);
+        string second = AclUserRules.Describe(again);
         if (second != described)
         {
             throw new FuzzFindingException($"described as '{described}', which makes '{second}'");

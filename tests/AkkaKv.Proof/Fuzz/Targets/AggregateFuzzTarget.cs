@@ -100,7 +100,7 @@ internal sealed class AggregateFuzzTarget : IFuzzTarget
         }
 
         var changed = new ArrayBufferWriter<byte>();
-        var writer = new PartialAggregateWriter(changed, PipelineRun.ShapeOf(Parse().Pipeline), new QueryWorkMeter());
+        var writer = new PartialAggregateWriter(changed, PipelineRun.ShapeOf(Parse().Pipeline), new QueryYieldCounter());
         writer.Record.Append(records);
         writer.End();
         ReplyOf(scope => Parse().Merge([part.WrittenMemory, changed.WrittenMemory], scope));

@@ -25,7 +25,7 @@ internal sealed class ArchiveManifestFuzzTarget : IFuzzTarget
         string id = ArchivePathNames.ChainId(ArchivePathNames.Follower, ArchivePathNames.Serial(1, random.Next()), "0123abcd");
         var file = new ArchiveFileEntry($"{ArchivePathNames.Serial(1, 2)}.resp", random.Next(1, 100), "00");
         ManifestPageLink[] pages = random.Next(2) == 0 ? [] : [new ManifestPageLink(file, 0, 1, 2)];
-        var chain = new StoredChain(id, "shard", 0, file, new StreamPosition("id", file.Bytes, 0), new(pages, [new LogSegment(0, file)]),
+        var chain = new ManifestChainEntry(id, "shard", 0, file, new ReplicationStreamPosition("id", file.Bytes, 0), new(pages, [new LogSegment(0, file)]),
             new([], [new FlushOrSwapEvent("FLUSHDB", 0, 1, "", [0])]));
         RestorePoint[] points =
             [.. Enumerable.Range(0, random.Next(4)).Select(i => new RestorePoint(i, [new ShardRestorePosition(id, i, SlotSet.All)], i > 0, [$"user {i / 2}"]))];
@@ -46,7 +46,7 @@ internal sealed class ArchiveManifestFuzzTarget : IFuzzTarget
         {
             return;
         }
-        foreach (StoredChain chain in manifest.Chains.Concat(manifest.EndedChains.Items))
+        foreach (ManifestChainEntry chain in manifest.Chains.Concat(manifest.EndedChains.Items))
         {
             ArchiveFileEntry[] files = [chain.Base, .. chain.Log.Items.Select(segment => segment.File), .. chain.Log.Pages.Select(page => page.File)];
             if (files.Any(

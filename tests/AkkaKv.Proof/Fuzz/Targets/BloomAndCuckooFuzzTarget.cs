@@ -45,7 +45,7 @@ internal sealed class BloomAndCuckooFuzzTarget : IFuzzTarget
         }
         else
         {
-            input = MemoryMarshal.AsBytes([CuckooHeader.For(random.Next(8, 100), random.Next(1, 5), random.Next(1, 30), random.Next(4))]).ToArray();
+            input = MemoryMarshal.AsBytes([CuckooScanDumpHeader.For(random.Next(8, 100), random.Next(1, 5), random.Next(1, 30), random.Next(4))]).ToArray();
         }
 
         if (random.Next(2) == 0 && TryCreate(input))
@@ -150,7 +150,7 @@ internal sealed class BloomAndCuckooFuzzTarget : IFuzzTarget
         {
             Database.CreateBloom(Key, input).Overwrite(bits - 1, input.AsSpan(0, 1));
         }
-        else if (input.Length == CuckooHeader.Length && MemoryMarshal.Read<CuckooHeader>(input) is var header
+        else if (input.Length == CuckooScanDumpHeader.Length && MemoryMarshal.Read<CuckooScanDumpHeader>(input) is var header
             && header.Measure() is > 0 and <= BytesMax and var slots)
         {
             Database.CreateCuckoo(Key, header).Overwrite(slots - 1, input.AsSpan(0, 1));

@@ -113,7 +113,7 @@ internal static class FuzzSeedStores
 
     private static byte[] Bytes(string text) => Encoding.Latin1.GetBytes(text);
 
-    private sealed class RandomStreamFields(Random random) : IStreamFields
+    private sealed class RandomStreamFields(Random random) : IStreamEntryFieldSource
     {
         private readonly byte[] _value = Text(random);
 

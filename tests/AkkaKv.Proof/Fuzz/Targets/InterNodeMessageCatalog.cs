@@ -56,7 +56,7 @@ internal static class InterNodeMessageCatalog
         {
             Replicas = new AddressSet([address, new HostPort(text, random.Next())]),
         }, "sentinel-hello/3");
-        yield return (new CandidacyNotice("mymaster", text), "candidacy-notice/1");
+        yield return (new ElectionCandidacyAnnouncement("mymaster", text), "candidacy-notice/1");
         yield return (new VoteRequest("mymaster", text, random.NextInt64(), random.Next()), "vote-request/2");
         yield return (new VoteReply("mymaster", text, random.Next(), text, random.NextInt64()), "vote-reply/1");
         yield return (new ReplicaForgotten("mymaster", text, address), "replica-forgotten/1");

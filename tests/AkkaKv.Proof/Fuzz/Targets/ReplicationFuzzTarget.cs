@@ -56,12 +56,12 @@ internal sealed class ReplicationFuzzTarget : IFuzzTarget
     private static string Feed(byte[] input, int piece)
     {
         var link = new UpstreamLink(new UpstreamSettings("h", 1, 2));
-        var outbox = new List<UpstreamEffect>();
+        var outbox = new List<UpstreamLinkEffect>();
         var seen = new StringBuilder();
         var loaded = new StringBuilder();
-        link.Step(0, UpstreamInput.StartReplicating.Instance, outbox);
-        link.Step(0, new UpstreamInput.ReplicationPositionReported(ReplicationId.Parse(Id), 420), outbox);
-        link.Step(0, UpstreamInput.ConnectedToMaster.Instance, outbox);
+        link.Step(0, UpstreamLinkInput.StartReplicating.Instance, outbox);
+        link.Step(0, new UpstreamLinkInput.ReplicationPositionReported(ReplicationId.Parse(Id), 420), outbox);
+        link.Step(0, UpstreamLinkInput.ConnectedToMaster.Instance, outbox);
         outbox.Clear();
         int at = 0;
         for (int end = Math.Min(piece, input.Length); at < input.Length; end = Math.Min(end + piece, input.Length))
@@ -77,7 +77,7 @@ internal sealed class ReplicationFuzzTarget : IFuzzTarget
                 Describe(outbox, seen, loaded);
                 if (link.State == UpstreamState.Loading)
                 {
-                    link.Step(0, UpstreamInput.SnapshotLoadCompleted.Instance, outbox);
+                    link.Step(0, UpstreamLinkInput.SnapshotLoadCompleted.Instance, outbox);
                     Describe(outbox, seen, loaded);
                 }
                 else if (used == 0)
@@ -96,15 +96,15 @@ internal sealed class ReplicationFuzzTarget : IFuzzTarget
         return link.State == UpstreamState.Waiting ? seen.ToString() : $"{seen}{loaded} then {link.State} at {at}";
     }
 
-    private static void Describe(List<UpstreamEffect> outbox, StringBuilder seen, StringBuilder loaded)
+    private static void Describe(List<UpstreamLinkEffect> outbox, StringBuilder seen, StringBuilder loaded)
     {
-        foreach (UpstreamEffect effect in outbox)
+        foreach (UpstreamLinkEffect effect in outbox)
         {
-            if (effect is UpstreamEffect.LoadSnapshotBytes load)
+            if (effect is UpstreamLinkEffect.LoadSnapshotBytes load)
             {
                 loaded.Append(Encoding.Latin1.GetString(load.Bytes.Span));
             }
-            else if (effect is UpstreamEffect.SendBytesToMaster send)
+            else if (effect is UpstreamLinkEffect.SendBytesToMaster send)
             {
                 seen.Append("send ").AppendLine(Encoding.Latin1.GetString(send.Bytes.Span));
             }

@@ -85,7 +85,7 @@ internal sealed class SearchQueryFuzzTarget : IFuzzTarget
         if (node is WordQueryNode { Pattern: var pattern })
         {
             TermMatcher.Matches(pattern, input.AsSpan(0, Math.Min(input.Length, Tokenizer.WordLengthMax)));
-            if (pattern.Kind != PatternKind.Wildcard && pattern.Text.Length > 0 && !TermMatcher.Matches(pattern, pattern.Text))
+            if (pattern.Kind != TermPatternKind.Wildcard && pattern.Text.Length > 0 && !TermMatcher.Matches(pattern, pattern.Text))
             {
                 throw new FuzzFindingException("a pattern does not match its own text");
             }

@@ -15,7 +15,7 @@ internal sealed class VectorFilterFuzzTarget : IFuzzTarget
     private static readonly string[] Operators = ["or", "&&", "==", "!=", "<", ">=", "in", "+", "-", "*", "/", "%", "**"];
     private static readonly string[] Values = ["1", "-2e-3", "\"x\"", "\"1\"", "\"a\\\"\\n\"", "true", "null", "[1, \"\\\\\", [[], 2]]", "{\"a\": \"}\"}"];
 
-    private readonly FilterProgram _program = new();
+    private readonly CompiledFilterExpression _program = new();
     private readonly FilterEvaluator _evaluator;
 
     public VectorFilterFuzzTarget() => _evaluator = new FilterEvaluator(_program);

@@ -21,7 +21,7 @@ public abstract class ArchiveTestBase : BackupTestBase
 
     private protected List<string> Files => [.. Tool.Disk.Files.Select(file => file.Path)];
 
-    private protected static UnreliableStore StoreOf(JobEventLoop loop) => new(loop, new DirectoryStore(loop, Root));
+    private protected static UnreliableStore StoreOf(JobEventLoop loop) => new(loop, new DirectoryArchiveStore(loop, Root));
 
     private protected static async Task<SyntheticBackupSource> BeginAsync(JobEventLoop loop, ArchiveOptions options, IArchiveStore? store = null)
     {

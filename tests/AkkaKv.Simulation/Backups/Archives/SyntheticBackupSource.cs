@@ -87,7 +87,7 @@ internal sealed class SyntheticBackupSource(JobEventLoop loop, ArchiveWriter wri
     public void Append(int shard, byte[] bytes, params FlushOrSwapEvent[] events)
     {
         _shards[shard] = _shards[shard] with { Offset = _shards[shard].Offset + bytes.Length };
-        writer.AppendLog(_shards[shard].ChainId, bytes, new StreamPosition("history", _shards[shard].Offset, 3), events);
+        writer.AppendLog(_shards[shard].ChainId, bytes, new ReplicationStreamPosition("history", _shards[shard].Offset, 3), events);
     }
 
     public RestorePoint AddPoint(long? timeMs = null)

@@ -40,7 +40,7 @@ internal abstract class ArchiveSimulationRun(ClusterSimulation source, BackupSim
         }
     }
 
-    protected static DirectoryStore StoreOf(JobEventLoop loop) => new(loop, "/backups/archive");
+    protected static DirectoryArchiveStore StoreOf(JobEventLoop loop) => new(loop, "/backups/archive");
 
     /// <summary>Runs the simulation until the backup archive contains the source cluster's current data.</summary>
     protected abstract void StoreFinalData();

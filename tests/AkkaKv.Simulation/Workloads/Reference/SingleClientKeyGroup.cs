@@ -4,7 +4,7 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Workloads.Reference;
 
 /// <summary>A group of keys in one hash slot that only one client uses. Every reply about these keys is checked against a reference command engine.</summary>
-internal sealed class SingleClientKeyGroup : ICheckedKeys
+internal sealed class SingleClientKeyGroup : IVerifiableWorkloadKeys
 {
     private const int UnknownMax = 2;
     private const int ShownRequests = 12;

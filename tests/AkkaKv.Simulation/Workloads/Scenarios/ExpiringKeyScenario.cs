@@ -3,7 +3,7 @@ using AkkaKv.Simulation.Engine;
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
 /// <summary>A key, or the only field of a hash, with a short TTL. It must exist until its earliest possible deadline, and not after its latest.</summary>
-internal sealed class ExpiringKeyScenario(WorkloadContext context, bool isField, long ttlMs) : ICheckedKeys
+internal sealed class ExpiringKeyScenario(WorkloadContext context, bool isField, long ttlMs) : IVerifiableWorkloadKeys
 {
     private readonly string _key = context.NewTag() + ":session";
     private RequestResult? _lastRenewal;

@@ -7,7 +7,7 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 /// A simulated client that retries each message with XADD IDMP until it is acknowledged, and later resends some anyway. The stream must contain each message
 /// exactly once, under the entry id that every reply gave.
 /// </summary>
-internal sealed class IdempotentProducer(WorkloadContext context, SimulationRandom random) : ICheckedKeys
+internal sealed class IdempotentProducer(WorkloadContext context, SimulationRandom random) : IVerifiableWorkloadKeys
 {
     /// <summary>
     /// The number of messages sent under one producer name. It is below the default <c>stream-idmp-maxsize</c>, so the stream never has to evict an idempotency

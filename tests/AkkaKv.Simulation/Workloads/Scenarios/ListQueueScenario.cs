@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 /// A workload that uses a list as a job queue, with several producers and blocking consumers. It checks that no job is delivered twice, and that a job is lost
 /// only through a pop that got no reply.
 /// </summary>
-internal sealed class ListQueueScenario(WorkloadContext context, SimulationRandom random) : ICheckedKeys
+internal sealed class ListQueueScenario(WorkloadContext context, SimulationRandom random) : IVerifiableWorkloadKeys
 {
     private const int Producers = 2;
     private const int Consumers = 2;

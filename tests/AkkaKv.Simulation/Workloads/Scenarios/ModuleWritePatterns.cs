@@ -109,7 +109,7 @@ internal static class ModuleWritePatterns
         draw.Number < types.Length ? Write(create(draw, draw.Keys[draw.Number])) : draw.Roll(20) switch
         {
             0 => Write(create(draw, draw.Keys[(int)draw.Roll(types.Length)])),
-            1 => CoreWritePatterns.ChangeExpiry(draw),
+            1 => SequentialClientWritePatterns.ChangeExpiry(draw),
             _ => write(draw),
         });
 
@@ -120,7 +120,7 @@ internal static class ModuleWritePatterns
         var attributes = $$"""{"value":"{{draw.Value}}"}""";
         return draw.Roll(12) switch
         {
-            0 => CoreWritePatterns.ChangeExpiry(draw),
+            0 => SequentialClientWritePatterns.ChangeExpiry(draw),
             1 or 2 => Write("VREM", draw.Key, Item(draw)),
             3 or 4 => Write("VSETATTR", draw.Key, Item(draw), attributes),
             < 8 => Write([.. add, "SETATTR", attributes]),

@@ -3,12 +3,12 @@ using static AkkaKv.Simulation.Workloads.WorkloadRequest;
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
 /// <summary>
-/// Adds commands of Redis 8.8 and Valkey 9.1 to the simulated workload in <see cref="CoreWritePatterns"/>. Most of them are rewritten as other commands for
-/// replicas and the append-only file.
+/// Adds commands of Redis 8.8 and Valkey 9.1 to the simulated workload in <see cref="SequentialClientWritePatterns"/>. Most of them are rewritten as other
+/// commands for replicas and the append-only file.
 /// </summary>
 internal static class Redis8CommandWritePatterns
 {
-    public static KeyGroupWritePattern Counter { get; } = Mixed(CoreWritePatterns.Counter, draw => draw.Random.Chance(0.5)
+    public static KeyGroupWritePattern Counter { get; } = Mixed(SequentialClientWritePatterns.Counter, draw => draw.Random.Chance(0.5)
         ? Write("INCREX", draw.Key)
         : Write("INCREX", draw.Key, "BYINT", draw.Amount, "PXAT", draw.Deadline));
 
@@ -25,7 +25,7 @@ internal static class Redis8CommandWritePatterns
         _ => Write("APPEND", draw.Keys[1], draw.Value),
     });
 
-    public static KeyGroupWritePattern Hash { get; } = Mixed(CoreWritePatterns.Hash, draw => draw.Roll(6) switch
+    public static KeyGroupWritePattern Hash { get; } = Mixed(SequentialClientWritePatterns.Hash, draw => draw.Roll(6) switch
     {
         0 => Write("HGETDEL", draw.Key, "FIELDS", "2", draw.Field, draw.Field),
         1 => Write("HGETEX", draw.Key, "PXAT", draw.Deadline, "FIELDS", "1", draw.Field),
@@ -34,7 +34,7 @@ internal static class Redis8CommandWritePatterns
         _ => Write("HSETEX", draw.Key, "PXAT", draw.Deadline, "FIELDS", "2", draw.Field, draw.Value, draw.Field, draw.Value),
     });
 
-    public static KeyGroupWritePattern Stream { get; } = Mixed(CoreWritePatterns.Stream, draw => draw.Roll(3) switch
+    public static KeyGroupWritePattern Stream { get; } = Mixed(SequentialClientWritePatterns.Stream, draw => draw.Roll(3) switch
     {
         0 => Write("XDELEX", draw.Key, References(draw), "IDS", "1", EntryId(draw)),
         1 => Write("XACKDEL", draw.Key, "group", References(draw), "IDS", "1", EntryId(draw)),

@@ -7,7 +7,7 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 /// A counter that several clients read and increment, by INCR or by WATCH and EXEC. Checks that no two increments return the same value, and that a later
 /// request never sees a smaller value.
 /// </summary>
-internal sealed class SharedCounter(WorkloadContext context, SimulationRandom random) : ICheckedKeys
+internal sealed class SharedCounter(WorkloadContext context, SimulationRandom random) : IVerifiableWorkloadKeys
 {
     private const int Clients = 3;
 

@@ -5,7 +5,7 @@ namespace AkkaKv.Simulation.Workloads.Scenarios;
 /// <summary>
 /// Simulates several clients competing for a lock with SET NX PX, and checks that no two of them are ever certain to hold it at the same time.
 /// </summary>
-internal sealed class SharedLock(WorkloadContext context, SimulationRandom random) : ICheckedKeys
+internal sealed class SharedLock(WorkloadContext context, SimulationRandom random) : IVerifiableWorkloadKeys
 {
     private const int Contenders = 3;
     private const string Release = "if redis.call('GET', KEYS[1]) == ARGV[1] then return redis.call('DEL', KEYS[1]) end return 0";

@@ -6,8 +6,8 @@ using AkkaKv.Simulation.Workloads.Reference;
 namespace AkkaKv.Simulation.Workloads.Scenarios;
 
 /// <summary>
-/// The Lua code for the <see cref="CoreWritePatterns.Scripts"/> workload, and a simulated client that reloads the code periodically, as redeploying an
-/// application would.
+/// The Lua code for the <see cref="SequentialClientWritePatterns.Scripts"/> workload, and a simulated client that reloads the code periodically, as redeploying
+/// an application would.
 /// </summary>
 internal static class WorkloadLuaScripts
 {

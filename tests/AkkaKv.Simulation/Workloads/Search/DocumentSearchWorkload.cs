@@ -6,7 +6,7 @@ namespace AkkaKv.Simulation.Workloads.Search;
 /// A search workload with one index of hashes or JSON documents spread over all hash slots. One client writes the documents, and another searches them through
 /// a router.
 /// </summary>
-internal sealed class DocumentSearchWorkload(WorkloadContext context, SimulationRandom random, bool isJson) : ICheckedKeys
+internal sealed class DocumentSearchWorkload(WorkloadContext context, SimulationRandom random, bool isJson) : IVerifiableWorkloadKeys
 {
     private const int KeyCount = 120;
 
@@ -63,7 +63,7 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
         ]);
         _searcher.Send(create, answer =>
         {
-            if (answer.Outcome == RequestOutcome.Executed && (IndexErrors.Says(answer.Reply, "Index already exists") || answer.Result.Text == "OK"))
+            if (answer.Outcome == RequestOutcome.Executed && (IndexErrorClassifier.Says(answer.Reply, "Index already exists") || answer.Result.Text == "OK"))
             {
                 _createdAtMs = answer.SentMs;
             }
@@ -162,12 +162,12 @@ internal sealed class DocumentSearchWorkload(WorkloadContext context, Simulation
 
     private void Check(RequestResult answer, OrderedTimestamp began, Func<DocumentVersion, bool> matches, Action<SearchResultChecker> check)
     {
-        if (answer.Outcome != RequestOutcome.Executed || IndexErrors.IsTimeout(answer.Reply))
+        if (answer.Outcome != RequestOutcome.Executed || IndexErrorClassifier.IsTimeout(answer.Reply))
         {
             return;
         }
 
-        if (IndexErrors.IsIncomplete(answer.Reply))
+        if (IndexErrorClassifier.IsIncomplete(answer.Reply))
         {
             if (_createdAtMs is { } createdAtMs && !context.MayHaveLostSince(createdAtMs))
             {

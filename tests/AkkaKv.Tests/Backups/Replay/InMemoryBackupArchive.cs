@@ -24,7 +24,7 @@ internal sealed class InMemoryBackupArchive : IArchiveReader
     public string Add(byte[] rdb, List<byte> stream, List<FlushOrSwapEvent> events, string? replaces = null)
     {
         var id = $"chain-{_chains.Count}";
-        _chains[id] = (new BackupChain(id, id, stream.Count, rdb.Length, new StreamPosition("", long.MaxValue, 0), replaces, events), rdb, stream);
+        _chains[id] = (new BackupChain(id, id, stream.Count, rdb.Length, new ReplicationStreamPosition("", long.MaxValue, 0), replaces, events), rdb, stream);
         return id;
     }
 

@@ -13,7 +13,7 @@ public sealed class ReplayerTests : BackupReplayTestBase
     [Fact]
     public async Task The_result_of_every_command_arrives_by_log_and_by_base()
     {
-        foreach (var sample in ValueCommandSamples.All.Concat(StreamCommandSamples.All).Concat(ModuleCommandSamples.All))
+        foreach (var sample in BasicTypeCommandSamples.All.Concat(StreamCommandSamples.All).Concat(ModuleCommandSamples.All))
         {
             Source.Do(["FLUSHALL", .. sample.Preparation]);
             Source.Call(sample.Request.Split(' '));

@@ -193,7 +193,7 @@ public sealed class MovedKeyTests : IDisposable
         _target.NowMs = _source.NowMs - targetBehindMs;
         TestClient connection = _target.StartImport();
         var dump = new SnapshotCommandDump(_source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs, SystemClock.Instance,
-            SystemWorkers.Instance)
+            SystemBackgroundWorkRunner.Instance)
         { CountsUses = _source.Settings.MaxMemoryPolicy.CountsUses };
         while (!dump.IsComplete)
         {

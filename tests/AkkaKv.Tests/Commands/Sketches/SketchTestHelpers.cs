@@ -45,7 +45,7 @@ internal static class SketchTestHelpers
     public static byte[] ModuleValue(string module, params object[] fields) =>
     [
         RdbValueType.Module,
-        .. Length(ModuleId.Of(module, version: 0)),
+        .. Length(RdbModuleTypeId.Of(module, version: 0)),
         .. fields.SelectMany(IEnumerable<byte> (field) => field switch
         {
             double number => [4, .. BitConverter.GetBytes(number)],

@@ -121,7 +121,7 @@ public sealed class ExpiringFieldTests
             Enumerable.Range(0, 2_000).Select(i => (Text(Numbered(i)), i % 2 == 0 ? 10_000 + i : Database.NoExpiry)),
             seen.Select(pair => (pair.Key, pair.Value)).Order());
 
-        static void Note(ref Dictionary<string, long> seen, int database, in SnapshotPart part)
+        static void Note(ref Dictionary<string, long> seen, int database, in LargeValueSnapshotPart part)
         {
             Assert.Equal(10_000, part.NextFieldExpiryMs);
             if (part.Kind == SnapshotPartKind.Element)

@@ -134,7 +134,8 @@ public sealed class HashTests
             run.Step();
         }
 
-        var expected = run.Models.Select(model => model.ToDictionary(pair => pair.Key, pair => new Dictionary<string, ModelledField>(pair.Value))).ToArray();
+        var expected =
+            run.Models.Select(model => model.ToDictionary(pair => pair.Key, pair => new Dictionary<string, ExpectedHashField>(pair.Value))).ToArray();
         var snapshot = run.Store.TryBeginSnapshot()!;
         for (var i = 0; i < 3_000; i++)
         {
@@ -146,12 +147,12 @@ public sealed class HashTests
         {
             snapshot.Continue(
                 5, ref state,
-                static (ref (KeyValueStore Store, Dictionary<string, Dictionary<string, ModelledField>>[] Expected) it, int index, KeyValueEntry entry) =>
+                static (ref (KeyValueStore Store, Dictionary<string, Dictionary<string, ExpectedHashField>>[] Expected) it, int index, KeyValueEntry entry) =>
             {
-                var seen = new Dictionary<string, ModelledField>();
+                var seen = new Dictionary<string, ExpectedHashField>();
                 foreach (var field in it.Store[index].ReadHash(entry))
                 {
-                    seen.Add(HashesWithReferenceModel.Text(field.Name), new ModelledField(HashesWithReferenceModel.Text(field.Value), field.ExpireAtMs));
+                    seen.Add(HashesWithReferenceModel.Text(field.Name), new ExpectedHashField(HashesWithReferenceModel.Text(field.Value), field.ExpireAtMs));
                 }
 
                 Assert.True(it.Expected[index].Remove(Text(entry.Key), out var model));

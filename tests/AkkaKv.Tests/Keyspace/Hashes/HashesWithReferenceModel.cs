@@ -18,7 +18,7 @@ internal sealed class HashesWithReferenceModel(int seed, int fieldCount) : IDisp
     /// <summary>Whether the test's random operations include setting expiry times on hash fields.</summary>
     public bool Expires { get; init; }
 
-    public Dictionary<string, Dictionary<string, ModelledField>>[] Models { get; } = [[], []];
+    public Dictionary<string, Dictionary<string, ExpectedHashField>>[] Models { get; } = [[], []];
 
     public void Dispose() => Store.Dispose();
 
@@ -103,7 +103,7 @@ internal sealed class HashesWithReferenceModel(int seed, int fieldCount) : IDisp
         var model = Models[index].TryGetValue(key, out var found) ? found : Models[index][key] = [];
         var expireAtMs = keepsExpiry && model.TryGetValue(field, out var old) ? old.ExpireAtMs : Database.NoExpiry;
         Assert.Equal(!model.ContainsKey(field), editor.Set(Of(field), Of(value), keepsExpiry));
-        model[field] = new ModelledField(value, expireAtMs);
+        model[field] = new ExpectedHashField(value, expireAtMs);
         Assert.Equal(model.Count, editor.View.Count);
     }
 
@@ -170,17 +170,17 @@ internal sealed class HashesWithReferenceModel(int seed, int fieldCount) : IDisp
         Assert.Equal(model.Count, view.Count);
         Assert.True(entry.MemoryUsage > model.Sum(pair => pair.Key.Length / 3));
         Assert.Equal(model.Values.Any(field => field.Expires), entry.HasExpiringFields);
-        var seen = new Dictionary<string, ModelledField>();
+        var seen = new Dictionary<string, ExpectedHashField>();
         foreach (var field in view)
         {
-            seen.Add(Text(field.Name), new ModelledField(Text(field.Value), field.ExpireAtMs));
+            seen.Add(Text(field.Name), new ExpectedHashField(Text(field.Value), field.ExpireAtMs));
         }
 
         Assert.Equal(model.OrderBy(pair => pair.Key), seen.OrderBy(pair => pair.Key));
         foreach (var (field, value) in model)
         {
             Assert.True(view.TryGet(Of(field), out var found, out var expireAtMs) && view.Contains(Of(field)));
-            Assert.Equal(value, new ModelledField(Text(found), expireAtMs));
+            Assert.Equal(value, new ExpectedHashField(Text(found), expireAtMs));
         }
 
         Assert.False(view.TryGet("no such field"u8, out _));
@@ -194,7 +194,7 @@ internal sealed class HashesWithReferenceModel(int seed, int fieldCount) : IDisp
     }
 
     /// <summary>Checks that reading a hash at the given time does not return fields that have expired by then.</summary>
-    private void CheckAt(long nowMs, Database database, KeyValueEntry entry, Dictionary<string, ModelledField> model)
+    private void CheckAt(long nowMs, Database database, KeyValueEntry entry, Dictionary<string, ExpectedHashField> model)
     {
         var view = database.ReadHash(entry, nowMs);
         var left = model.Where(pair => !pair.Value.IsExpired(nowMs)).Select(pair => pair.Key).Order().ToList();

@@ -17,7 +17,7 @@ public sealed class ListTests
     [InlineData(7, 128, 2_000, 10_000)]
     public void Random_operations_agree_with_plain_lists(int seed, int limit, int length, int operations)
     {
-        using var run = new ModelledLists(seed, length);
+        using var run = new ListsWithReferenceModel(seed, length);
         run.Store.Limits.ListMaxListpackSize = limit;
         for (var i = 0; i < operations; i++)
         {

@@ -14,7 +14,7 @@ public sealed class SortedSetTests
     public void Random_operations_agree_with_a_plain_dictionary(int seed, int packedEntries)
     {
         var random = new Random(seed);
-        using var set = new ModelledSortedSet(packedEntries);
+        using var set = new SortedSetWithReferenceModel(packedEntries);
         for (var i = 0; i < 5000; i++)
         {
             switch (random.Next(100))

@@ -15,7 +15,7 @@ internal sealed unsafe class TreeWithReferenceModel : IDisposable
 
     private readonly NativeHeap _heap = new(guarded: true);
     private readonly List<(double Score, byte[] Member)> _model = [];
-    private readonly List<EntryBlock> _elements = [];
+    private readonly List<KeyValueMemoryBlock> _elements = [];
 
     // The tree's root, allocated outside the managed heap so that its address never changes.
     private readonly OrderStatisticTreeHeader* _root;
@@ -40,7 +40,7 @@ internal sealed unsafe class TreeWithReferenceModel : IDisposable
             return;
         }
 
-        var element = EntryBlock.Create(_heap, member, sizeof(double), sizeof(double), expirySpace: false);
+        var element = KeyValueMemoryBlock.Create(_heap, member, sizeof(double), sizeof(double), expirySpace: false);
         if (~position == _model.Count && member.Length % 2 == 0)
         {
             Tree.Append(score, element);

@@ -252,7 +252,7 @@ public sealed class StreamTests
         return [.. names.SelectMany(name => new[] { name, random.Next(2) == 0 ? $"{random.Next(100_000)}" : new string('v', random.Next(100)) })];
     }
 
-    private readonly struct FixedStreamFields(string[] pairs) : IStreamFields
+    private readonly struct FixedStreamFields(string[] pairs) : IStreamEntryFieldSource
     {
         public int Count => pairs.Length / 2;
 

@@ -37,7 +37,7 @@ internal sealed class ExpectedSnapshot : IDisposable
             ref self,
             static (ref ExpectedSnapshot it, int database, KeyValueEntry entry) => it.See(
                 database, Text(entry.Key), StoreContentReader.Read(it._store[database], entry)),
-            static (ref ExpectedSnapshot it, int database, in SnapshotPart part) => it.SeePart(database, part));
+            static (ref ExpectedSnapshot it, int database, in LargeValueSnapshotPart part) => it.SeePart(database, part));
         if (_snapshot.IsFinished)
         {
             Assert.Empty(_expected);
@@ -59,7 +59,7 @@ internal sealed class ExpectedSnapshot : IDisposable
         Assert.Equal(expected, value.Describe());
     }
 
-    private void SeePart(int database, in SnapshotPart part)
+    private void SeePart(int database, in LargeValueSnapshotPart part)
     {
         switch (part.Kind)
         {
@@ -77,7 +77,7 @@ internal sealed class ExpectedSnapshot : IDisposable
         }
     }
 
-    private void AddElement(in SnapshotPart part)
+    private void AddElement(in LargeValueSnapshotPart part)
     {
         if (part.Key.Type == DataType.Stream)
         {

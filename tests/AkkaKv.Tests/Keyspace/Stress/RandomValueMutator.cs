@@ -188,7 +188,7 @@ internal sealed class RandomValueMutator(Random random)
 
     private static byte[] Bytes(string text) => System.Text.Encoding.Latin1.GetBytes(text);
 
-    private readonly struct SingleStreamField(string value) : IStreamFields
+    private readonly struct SingleStreamField(string value) : IStreamEntryFieldSource
     {
         public int Count => 1;
 

@@ -20,7 +20,7 @@ public sealed class SetTests : IDisposable
     [InlineData(5, 200, 0, 6_000)]
     public void Random_operations_agree_with_plain_sets(int seed, int memberCount, long maxIntsetEntries, int operations)
     {
-        using var run = new ModelledSets(seed, memberCount, maxIntsetEntries);
+        using var run = new SetsWithReferenceModel(seed, memberCount, maxIntsetEntries);
         for (var i = 0; i < operations; i++)
         {
             run.Step();
@@ -37,7 +37,7 @@ public sealed class SetTests : IDisposable
     [InlineData(4, true)]
     public void A_snapshot_read_during_random_operations_shows_the_sets_as_of_its_start(int seed, bool inParts)
     {
-        using var run = new ModelledSets(seed, 500, 512);
+        using var run = new SetsWithReferenceModel(seed, 500, 512);
         for (var i = 0; i < 60; i++)
         {
             for (var steps = 0; steps < 40; steps++)
@@ -160,13 +160,14 @@ public sealed class SetTests : IDisposable
 
     public void Dispose() => _store.Dispose();
 
-    private static void Strike(ref (ModelledSets Run, Dictionary<string, SortedSet<string>>[] Left) state, int database, KeyValueEntry entry)
+    private static void Strike(ref (SetsWithReferenceModel Run, Dictionary<string, SortedSet<string>>[] Left) state, int database, KeyValueEntry entry)
     {
         Assert.True(state.Left[database].Remove(Text(entry.Key), out var expected), "a key that was not there, or twice");
         Assert.Equal(expected, state.Run.Members(database, entry), StringComparer.Ordinal);
     }
 
-    private static void StrikePart(ref (ModelledSets Run, Dictionary<string, SortedSet<string>>[] Left) state, int database, in SnapshotPart part)
+    private static void StrikePart(
+        ref (SetsWithReferenceModel Run, Dictionary<string, SortedSet<string>>[] Left) state, int database, in LargeValueSnapshotPart part)
     {
         var key = Text(part.Key.Key);
         var left = state.Left[database][key];

@@ -34,7 +34,7 @@ public sealed class LargeVectorSetTests
         using var target = NodeOf("b", First, Begun);
         var connection = target.StartImport();
         using var snapshot = source.Store.TryBeginSnapshot()!;
-        var dump = new SnapshotCommandDump(snapshot, _ => true, source.NowMs, SystemClock.Instance, SystemWorkers.Instance);
+        var dump = new SnapshotCommandDump(snapshot, _ => true, source.NowMs, SystemClock.Instance, SystemBackgroundWorkRunner.Instance);
         while (!dump.IsComplete)
         {
             target.Send(connection, dump.WritePiece());

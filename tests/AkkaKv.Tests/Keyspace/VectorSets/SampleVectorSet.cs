@@ -89,7 +89,7 @@ internal sealed class SampleVectorSet : IDisposable
 
         return graph->Count == 0
             ? 0
-            : GraphSearch.Current.InLayer(graph, graph->Entry, graph->Entry, 0, graph->Count, default(AcceptAllNodesFilter), long.MaxValue).Length;
+            : HnswGraphSearch.Current.InLayer(graph, graph->Entry, graph->Entry, 0, graph->Count, default(AcceptAllNodesFilter), long.MaxValue).Length;
     }
 
     public void Dispose() => Store.Dispose();

@@ -17,19 +17,19 @@ public class FullSyncOverwriteRulesTests
     [InlineData("+OK", 0, false, true)]
     public void A_member_with_keys_loads_a_snapshot_only_from_a_master_that_is_not_behind_it(string answer, long offset, bool hasKeys, bool loads)
     {
-        List<UpstreamEffect> outbox = [];
+        List<UpstreamLinkEffect> outbox = [];
         var link = new UpstreamLink(new UpstreamSettings("master", 6379, 6380));
         var member = new QuorumMemberHello("b:1", new EpochAndOffset(3, 500), IsWhole: true, "token") { HasKeys = hasKeys };
-        link.Step(0, UpstreamInput.StartReplicating.Instance, outbox);
-        link.Step(0, new UpstreamInput.ReplicationPositionReported(ReplicationId.Parse(new string('a', 40)), 500) { Member = member }, outbox);
-        link.Step(0, UpstreamInput.ConnectedToMaster.Instance, outbox);
+        link.Step(0, UpstreamLinkInput.StartReplicating.Instance, outbox);
+        link.Step(0, new UpstreamLinkInput.ReplicationPositionReported(ReplicationId.Parse(new string('a', 40)), 500) { Member = member }, outbox);
+        link.Step(0, UpstreamLinkInput.ConnectedToMaster.Instance, outbox);
         foreach (var line in (string[])["+PONG", "+OK", "+OK", answer, $"+FULLRESYNC {new string('b', 40)} {offset}"])
         {
             link.Receive(0, Encoding.ASCII.GetBytes(line + "\r\n"), outbox);
         }
 
-        Assert.Equal(loads, outbox.OfType<UpstreamEffect.BeginSnapshotLoad>().Any());
-        Assert.Equal(!loads, outbox.OfType<UpstreamEffect.LogUpstreamMessage>().Any(line => line.IsWarning));
+        Assert.Equal(loads, outbox.OfType<UpstreamLinkEffect.BeginSnapshotLoad>().Any());
+        Assert.Equal(!loads, outbox.OfType<UpstreamLinkEffect.LogUpstreamMessage>().Any(line => line.IsWarning));
         Assert.Equal(loads ? UpstreamState.AwaitsSnapshot : UpstreamState.Waiting, link.State);
     }
 

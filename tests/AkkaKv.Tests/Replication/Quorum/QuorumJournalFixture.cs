@@ -22,7 +22,7 @@ internal sealed class QuorumJournalFixture
     public QuorumJournalFixture(string directory, string boot = Boot)
     {
         var file = new QuorumFile(SystemDisk.Instance, directory);
-        Journal = new MemberStateJournal(Standing, History, file, boot, new QuorumStateLogMessages("shard1", file.FilePath), _log);
+        Journal = new QuorumMemberStateJournal(Standing, History, file, boot, new QuorumStateLogMessages("shard1", file.FilePath), _log);
         Journal.Begin();
     }
 
@@ -30,7 +30,7 @@ internal sealed class QuorumJournalFixture
 
     public ReplicationHistory History { get; } = new(new ReplicationBuffer(), SystemRandom.Instance.NextReplicationId());
 
-    public MemberStateJournal Journal { get; }
+    public QuorumMemberStateJournal Journal { get; }
 
     public StartupQuorumStateDecision Verdict { get; private set; } = null!;
 

@@ -32,7 +32,7 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
     /// <param name="isTrusted">Whether the masters know the router's secret.</param>
     /// <param name="limits">The router's limits.</param>
     /// <param name="status">The source of the cluster status that the router reports.</param>
-    public RouterSimulation(int shards = 1, bool isTrusted = true, RouterLimits? limits = null, IStatusSource? status = null)
+    public RouterSimulation(int shards = 1, bool isTrusted = true, RouterLimits? limits = null, IClusterStatusSource? status = null)
     {
         (_hasSlots, _isTrusted) = (shards > 1, isTrusted);
         Map = SlotMap.Even([.. Enumerable.Range(0, shards).Select(index => $"shard{index}")]);

@@ -85,7 +85,7 @@ public sealed class AggregateMergeTests : IDisposable
             byte[] records = part[PartialAggregateWriter.HeaderBytes..^PartialAggregateWriter.HeaderBytes];
             records[random.Next(records.Length)] = (byte)(random.Next(2) == 0 ? random.Next(6) : random.Next(256));
             var changed = new ArrayBufferWriter<byte>();
-            var writer = new PartialAggregateWriter(changed, PipelineRun.ShapeOf(_whole.Parse(line).Pipeline), new QueryWorkMeter());
+            var writer = new PartialAggregateWriter(changed, PipelineRun.ShapeOf(_whole.Parse(line).Pipeline), new QueryYieldCounter());
             writer.Record.Append(records);
             writer.End();
 

@@ -27,7 +27,7 @@ internal static class RedisSearchRdbSamples
 
     public static byte[] File(params byte[][] records) => [.. "REDIS0012"u8, .. records.SelectMany(record => record), 255, .. new byte[8]];
 
-    private static byte[] Id(string type, int version) => Wide(ModuleId.Of(type, version));
+    private static byte[] Id(string type, int version) => Wide(RdbModuleTypeId.Of(type, version));
 
     private static byte[] Wide(ulong number) => [0x81, .. BitConverter.GetBytes(BinaryPrimitives.ReverseEndianness(number))];
 

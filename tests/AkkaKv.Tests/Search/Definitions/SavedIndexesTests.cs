@@ -156,7 +156,7 @@ public sealed class SavedIndexesTests : IDisposable
         }
 
         string? Convert(bool dropsIndexes) =>
-            new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemWorkers.Instance, 1) { DropsIndexes = dropsIndexes }.Convert(
+            new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemBackgroundWorkRunner.Instance, 1) { DropsIndexes = dropsIndexes }.Convert(
                 source, target, ReceiverFormatSupport.Redis88WithModules, null);
     }
 

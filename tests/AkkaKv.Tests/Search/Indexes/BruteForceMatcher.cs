@@ -58,7 +58,7 @@ internal sealed class BruteForceMatcher(IndexDefinition definition)
             .Any(point => GeoMath.Distance(new GeoPoint(circle.Longitude, circle.Latitude), point) <= circle.RadiusMeters),
         VectorRangeQueryNode range => document.Of<(float, float)>(range.Field).Any(point => DistanceOf(point, range.Vector) <= range.Radius),
         MissingFieldQueryNode missing => document.IsMissing(missing.Field),
-        KeysQueryNode keys => keys.Keys.Any(key => key.AsSpan().SequenceEqual(Bytes(document.Key))),
+        InKeysQueryNode keys => keys.Keys.Any(key => key.AsSpan().SequenceEqual(Bytes(document.Key))),
         _ => false,
     };
 

@@ -82,7 +82,7 @@ internal sealed class RandomSearchData
     public Query Query()
     {
         QueryNode filter = Node(depth: 3);
-        filter = Chance(12) ? new AndQueryNode([filter, new KeysQueryNode([.. Enumerable.Range(0, 40).Select(_ => Bytes($"k{Next(100)}"))])]) : filter;
+        filter = Chance(12) ? new AndQueryNode([filter, new InKeysQueryNode([.. Enumerable.Range(0, 40).Select(_ => Bytes($"k{Next(100)}"))])]) : filter;
         return new Query(filter, Chance(5) ? new KnnClause(Field<VectorField>(), 1 + Next(12), QueryVector(), "d", null, IsExact: false) : null);
     }
 
@@ -126,18 +126,18 @@ internal sealed class RandomSearchData
 
     private TermPattern Pattern() => Next(14) switch
     {
-        0 => new(PatternKind.Prefix, Bytes(Word()[..2])),
-        1 => new(PatternKind.Suffix, Bytes(Word()[1..])),
-        2 => new(PatternKind.Infix, Bytes(Word()[1..2])),
-        3 => new(PatternKind.Wildcard, Bytes(Pick(["r?n*", "*pl?", "w1?", "cat"]))),
-        4 => new(PatternKind.Fuzzy, Bytes(Word()), EditsMax: 1),
-        _ => new(PatternKind.Exact, Bytes(Word())),
+        0 => new(TermPatternKind.Prefix, Bytes(Word()[..2])),
+        1 => new(TermPatternKind.Suffix, Bytes(Word()[1..])),
+        2 => new(TermPatternKind.Infix, Bytes(Word()[1..2])),
+        3 => new(TermPatternKind.Wildcard, Bytes(Pick(["r?n*", "*pl?", "w1?", "cat"]))),
+        4 => new(TermPatternKind.Fuzzy, Bytes(Word()), EditsMax: 1),
+        _ => new(TermPatternKind.Exact, Bytes(Word())),
     };
 
     private WordQueryNode WordNode()
     {
         TermPattern pattern = Pattern();
-        byte[]? stem = pattern.Kind == PatternKind.Exact && !Chance(3) ? BruteForceMatcher.StemOf(pattern.Text) : null;
+        byte[]? stem = pattern.Kind == TermPatternKind.Exact && !Chance(3) ? BruteForceMatcher.StemOf(pattern.Text) : null;
         return new WordQueryNode(Chance(3) ? (UInt128)Next(8) : UInt128.MaxValue, pattern, stem);
     }
 
@@ -146,7 +146,8 @@ internal sealed class RandomSearchData
     private QueryNode Node(int depth) => Next(depth > 0 ? 17 : 10) switch
     {
         0 or 1 => WordNode() with { Weight = 1 + Next(2) },
-        2 => new TagQueryNode(Field<TagField>(), [.. Enumerable.Range(0, Chance(5) ? 30 : 2).Select(_ => Chance(9) ? new(PatternKind.Exact, []) : Pattern())]),
+        2 => new TagQueryNode(
+            Field<TagField>(), [.. Enumerable.Range(0, Chance(5) ? 30 : 2).Select(_ => Chance(9) ? new(TermPatternKind.Exact, []) : Pattern())]),
         3 or 4 when Next(40) / 2.0 - 10 is var min => new NumericRangeQueryNode(Field<NumericField>(), min, Chance(2), min + Next(8) - 1, Chance(2)),
         5 when Point() is var center =>
             new GeoRadiusQueryNode(Field<GeoField>(), center.Longitude, center.Latitude, Pick([10, 3333, 31_234, 1.5e6, 9.1e6, 3e7])),

@@ -46,5 +46,6 @@ internal static class QueryTreePrinter
     private static string Print(IEnumerable<QueryNode> nodes) => string.Join(' ', nodes.Select(Print));
 
     private static string Print(TermPattern pattern) =>
-        (pattern.Kind == PatternKind.Exact ? "" : $"{pattern.Kind}{(pattern.EditsMax > 0 ? pattern.EditsMax : "")}=") + Encoding.UTF8.GetString(pattern.Text);
+        (pattern.Kind == TermPatternKind.Exact ? "" : $"{pattern.Kind}{(pattern.EditsMax > 0 ? pattern.EditsMax : "")}=") + Encoding.UTF8.GetString(
+            pattern.Text);
 }

@@ -95,7 +95,7 @@ public sealed class TextAnalysisTests
         {
             string[] parts = random.GetItems(pieces, random.Next(6));
             var expression = new Regex($"^{string.Concat(parts.Select(part => part switch { "*" => ".*", "?" => ".", _ => part }))}$");
-            var pattern = new TermPattern(PatternKind.Wildcard, Encoding.UTF8.GetBytes(string.Concat(parts)));
+            var pattern = new TermPattern(TermPatternKind.Wildcard, Encoding.UTF8.GetBytes(string.Concat(parts)));
             for (int j = 0; j < 20; j++)
             {
                 string term = random.GetString("aé*", random.Next(6));
@@ -111,7 +111,7 @@ public sealed class TextAnalysisTests
         for (int i = 0; i < 5000; i++)
         {
             (string word, string term, int edits) = (random.GetString("abéè", random.Next(1, 7)), random.GetString("abéè", random.Next(1, 7)), 1 + (i % 3));
-            var pattern = new TermPattern(PatternKind.Fuzzy, Encoding.UTF8.GetBytes(word), edits);
+            var pattern = new TermPattern(TermPatternKind.Fuzzy, Encoding.UTF8.GetBytes(word), edits);
             Assert.Equal(Distance(word, term) <= edits, TermMatcher.Matches(pattern, Encoding.UTF8.GetBytes(term)));
         }
     }

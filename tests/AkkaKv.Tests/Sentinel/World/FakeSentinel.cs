@@ -26,7 +26,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
     public long PausedUntil { get; set; }
 
     /// <summary>The sentinel's last persisted state.</summary>
-    public MasterState? Disk { get; set; }
+    public PersistedMasterState? Disk { get; set; }
 
     /// <summary>How often the sentinel has persisted its state.</summary>
     public int WriteCount { get; private set; }
@@ -251,7 +251,7 @@ internal sealed class FakeSentinel(SentinelGroupSimulation world, string id, Mas
         });
     }
 
-    private void WriteDown(MasterState state)
+    private void WriteDown(PersistedMasterState state)
     {
         Assert.True(Disk is null || state.CurrentEpoch >= Disk.CurrentEpoch, $"{Id} took its epoch back.");
         Assert.True(Disk is null || state.ConfigEpoch >= Disk.ConfigEpoch, $"{Id} took its config epoch back.");

@@ -10,7 +10,7 @@ internal sealed class MonitorTestDriver
     private readonly SentinelOutbox _outbox = new();
 
     public MonitorTestDriver(
-        int quorum = 1, DeclaredVoters? voters = null, MasterState? restored = null, long downAfterMs = 1000, bool areFound = false,
+        int quorum = 1, DeclaredVoters? voters = null, PersistedMasterState? restored = null, long downAfterMs = 1000, bool areFound = false,
         IProcessLivenessBeacons? beacons = null)
     {
         Monitor = new MasterMonitor(

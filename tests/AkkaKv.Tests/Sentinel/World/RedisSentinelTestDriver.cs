@@ -18,7 +18,7 @@ internal sealed class RedisSentinelTestDriver
         new MasterSettings { Name = "mymaster", Address = MonitorTestDriver.Master, Quorum = quorum, DownAfterMs = 1000 },
         new SentinelTimings(),
         voters,
-        new MasterState("mymaster", MonitorTestDriver.Master, 0, 0, "", 0, [], [], null),
+        new PersistedMasterState("mymaster", MonitorTestDriver.Master, 0, 0, "", 0, [], [], null),
         0,
         1);
 

@@ -86,7 +86,7 @@ internal sealed class ScenarioScript
                 HandOver(Instance(words[1]), Instance(words[2]));
                 break;
             case "reset":
-                _world.Sentinel(words[1]).Feed(new ResetRequested());
+                _world.Sentinel(words[1]).Feed(new SentinelResetRequested());
                 break;
             case "forget-trace":
                 _shown = _world.Trace.Count;

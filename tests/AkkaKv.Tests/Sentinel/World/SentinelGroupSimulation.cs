@@ -108,7 +108,7 @@ internal sealed class SentinelGroupSimulation
         foreach (var sentinel in _sentinels.Values.Where(sentinel => CanTalk(sentinel.Id, instance.Port.ToString())))
         {
             sentinel.FeedAfter(LatencyMs, new NodeStatusArrived(
-                new NodeStatus(instance.Address, instance.RunId, role, master, master is not null, 0, instance.Offset,
+                new DataNodeReplicationStatus(instance.Address, instance.RunId, role, master, master is not null, 0, instance.Offset,
                     instance.Priority)
                 { Quorum = instance.Quorum }));
         }

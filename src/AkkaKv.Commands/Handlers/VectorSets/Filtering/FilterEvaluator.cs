@@ -4,9 +4,9 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Handlers.VectorSets.Filtering;
 
 /// <summary>
-/// Evaluates a compiled FILTER expression (<see cref="FilterProgram"/>) against the attributes of vector set elements, one element at a time.
+/// Evaluates a compiled FILTER expression (<see cref="CompiledFilterExpression"/>) against the attributes of vector set elements, one element at a time.
 /// </summary>
-internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
+internal sealed class FilterEvaluator(CompiledFilterExpression program) : IAttributeFilter
 {
     public const string ExhaustedError = "ERR FILTER expression takes too many steps";
 
@@ -17,7 +17,7 @@ internal sealed class FilterEvaluator(FilterProgram program) : IAttributeFilter
 
     // The maximum number of operands in a vector set's FILTER expression. It is about half the maximum number of tokens, because there is an operator between
     // any two operands.
-    private const int OperandsMax = (FilterProgram.TokensMax / 2) + 1;
+    private const int OperandsMax = (CompiledFilterExpression.TokensMax / 2) + 1;
 
     // The work budget of a filtered vector search, in steps, before an allowance for each element is added. A step is one operation, one comparison or the scan
     // of a few bytes, and takes a few nanoseconds.

@@ -1,0 +1,135 @@
+using System.Globalization;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
+
+namespace AkkaKv.Commands.Handlers.Information;
+
+/// <summary>INFO's replication section, with the fields of Redis 7.0, because both our sentinels and Redis's parse it.</summary>
+internal static class ReplicationInfoSection
+{
+    public static void Write(CommandContext context, InfoText text)
+    {
+        ReplicationStatusInfo facts = context.Engine.Replication.GetFacts();
+        ServerSettings settings = context.Settings;
+        text.Section("Replication");
+        text.Field("role", facts.Master is null ? "master" : "slave");
+        if (facts.Master is { } master)
+        {
+            WriteMaster(context, text, facts, master);
+        }
+
+        text.Field("connected_slaves", facts.Replicas.Count);
+        if (settings.MinReplicasToWrite > 0 && settings.MinReplicasMaxLagSeconds > 0)
+        {
+            text.Field("min_slaves_good_slaves", context.Engine.Replication.CountReplicasWithin(settings.MinReplicasMaxLagSeconds));
+
+            // Redis has no min_replicas_to_write field, so write it only if it is above 1. The presence of min_slaves_good_slaves already implies a value of at
+            // least 1.
+            if (settings.MinReplicasToWrite > 1)
+            {
+                text.Field("min_replicas_to_write", settings.MinReplicasToWrite);
+            }
+        }
+
+        for (int i = 0; i < facts.Replicas.Count; i++)
+        {
+            ConnectedReplicaInfo replica = facts.Replicas[i];
+            text.Field(
+                string.Create(CultureInfo.InvariantCulture, $"slave{i}"),
+                string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"ip={replica.Host},port={replica.Port},state={replica.State},offset={replica.Offset},lag={replica.LagSeconds}"));
+        }
+
+        if ((facts.Master is not null || facts.Replicas.Count > 0) && context.Engine.Definitions.Passwords.RefusesOwnLogin)
+        {
+            text.Flag("masterauth_mismatch", true);
+        }
+
+        if (facts.Observers > 0)
+        {
+            text.Field("connected_observers", facts.Observers);
+        }
+
+        text.Field("master_failover_state", facts.FailoverState);
+        if (facts.ClusterId.Length > 0)
+        {
+            text.Field("cluster_id", facts.ClusterId);
+        }
+
+        if (facts.Lease is { } lease)
+        {
+            text.Field("write_lease", lease.Right switch { MasterWritePermission.Granted => "held", MasterWritePermission.Awaited => "awaited", _ => "lost" });
+            text.Field("write_lease_remaining_ms", lease.RemainingMs);
+            text.Field("write_lease_sentinels", lease.Sentinels);
+        }
+
+        if (facts.Quorum is { } quorum)
+        {
+            WriteQuorum(text, quorum);
+        }
+
+        text.Field("master_replid", facts.ReplicationId);
+        text.Field("master_replid2", facts.ReplicationId2);
+        text.Field("master_repl_offset", facts.Offset);
+        text.Field("second_repl_offset", facts.SecondOffset);
+        text.Flag("repl_backlog_active", facts.BacklogActive);
+        text.Field("repl_backlog_size", facts.BacklogSize);
+        text.Field("repl_backlog_first_byte_offset", facts.BacklogFirstByteOffset);
+        text.Field("repl_backlog_histlen", facts.BacklogHistoryLength);
+    }
+
+    private static void WriteQuorum(InfoText text, QuorumStatusInfo quorum)
+    {
+        text.Field("quorum_standing", quorum.MemberState);
+        text.Field("quorum_shard", quorum.ShardName);
+        if (quorum.Present is { } present)
+        {
+            text.Field("quorum_nodes_present", string.Create(CultureInfo.InvariantCulture, $"{present}/{quorum.Members}"));
+            text.Flag("quorum_serving", quorum.IsServing == true);
+            text.Field("quorum_committed_offset", quorum.CommittedOffset ?? -1);
+        }
+
+        if (quorum.Problem is { } problem)
+        {
+            text.Field("quorum_problem", problem);
+        }
+    }
+
+    private static void WriteMaster(CommandContext context, InfoText text, ReplicationStatusInfo facts, MasterLinkInfo master)
+    {
+        ServerSettings settings = context.Settings;
+        bool isUp = master.State == "connected";
+        text.Field("master_host", master.Host);
+        text.Field("master_port", master.Port);
+        text.Field("master_link_status", isUp ? "up" : "down");
+        text.Field("master_last_io_seconds_ago", master.LastIoSecondsAgo);
+        text.Flag("master_sync_in_progress", master.SyncInProgress);
+        text.Field("slave_read_repl_offset", master.ReadOffset);
+        text.Field("slave_repl_offset", facts.Offset);
+        if (master.SyncInProgress)
+        {
+            double percent = master.SyncTotalBytes > 0 ? 100.0 * master.SyncReadBytes / master.SyncTotalBytes : 0;
+            text.Field("master_sync_total_bytes", master.SyncTotalBytes);
+            text.Field("master_sync_read_bytes", master.SyncReadBytes);
+            text.Field("master_sync_left_bytes", master.SyncTotalBytes - master.SyncReadBytes);
+            text.Fraction("master_sync_perc", percent);
+            text.Field("master_sync_last_io_seconds_ago", master.SyncLastIoSecondsAgo);
+        }
+
+        if (!isUp)
+        {
+            text.Field("master_link_down_since_seconds", master.DownSinceSeconds);
+        }
+
+        // Redis has no slave_data_may_differ field, so write it only when it is true. INFO then matches Redis's in normal operation.
+        if (master.MayDiffer)
+        {
+            text.Flag("slave_data_may_differ", true);
+        }
+
+        text.Field("slave_priority", settings.PromotionPriority(context.Engine.Cluster is not null));
+        text.Flag("slave_read_only", settings.ReplicaReadOnly);
+        text.Flag("replica_announced", settings.ReplicaAnnounced);
+    }
+}

@@ -1,0 +1,305 @@
+using AkkaKv.Persistence.Files;
+using AkkaKv.Replication;
+
+namespace AkkaKv.Node.Durability;
+
+/// <summary>
+/// Keeps a data node's <see cref="QuorumMemberState"/> in quorum.json, so that the node knows after a start whether it still has every write that it confirmed.
+/// Used only inside the keyspace actor, except <see cref="MayConfirm"/>.
+/// </summary>
+/// <remarks>
+/// The file quorum.json records whether the node has every write that it confirmed, and must be correct after a crash at any moment. A change that reduces this
+/// guarantee is fsynced before the node acts on it; a change that increases it is written only after the data files have caught up. While the file guarantees
+/// too much and cannot be rewritten, the node confirms no writes.
+/// </remarks>
+/// <param name="standing">The node's quorum membership state, which is persisted in quorum.json.</param>
+/// <param name="history">The node's replication history.</param>
+/// <param name="file">The file quorum.json.</param>
+/// <param name="boot">
+/// The machine's boot id. If it is empty, a node that was killed counts towards a majority again only when a master has readmitted it.
+/// </param>
+/// <param name="text">Builds the log messages about the node's quorum member state.</param>
+/// <param name="log">The log for messages about the node's quorum member state.</param>
+internal sealed class QuorumMemberStateJournal(
+    QuorumMemberState standing, ReplicationHistory history, QuorumFile file, string boot, QuorumStateLogMessages text, ILog log)
+{
+    private const long RetryEveryMs = 1_000;
+    private const int EarlierMax = 8;
+
+    /// <summary>The age at which data files are reported as old: longer than a restart or a reboot takes.</summary>
+    private static readonly TimeSpan OldFilesAge = TimeSpan.FromMinutes(10);
+
+    private readonly QuorumFileContent? _memory = file.Read();
+    private readonly List<QuorumMemberStateAtEpoch> _earlier = [];
+    private LoadedDataSummary _files;
+    private QuorumMemberStateAtEpoch? _current;
+    private ReplicationId _currentId;
+
+    /// <summary>
+    /// The replication offset from which the append-only file contains both the current replication id and the master's latest epoch announcement.
+    /// </summary>
+    private long _settlesAt;
+    private DurabilityLevel _keptBy;
+    private long _keptUntil;
+    private (DurabilityLevel By, long At)? _upgrade;
+    private (long Offset, int StreamDatabase)? _end;
+    private long _retriedAt;
+    private string? _problem;
+    private volatile bool _isBlocked;
+    private volatile bool _hasEnded;
+
+    private enum QuorumFileChangeKind
+    {
+        /// <summary>The node has a new replication id or has received a newer master epoch, so quorum.json is out of date until it is rewritten.</summary>
+        Advances,
+
+        /// <summary>The node's confirmed writes are now less safe than quorum.json says, so the file is wrong until it is rewritten.</summary>
+        Weakens,
+
+        /// <summary>The node's confirmed writes are now safer than quorum.json says, so no harm is done if the file is not rewritten.</summary>
+        Strengthens,
+    }
+
+    /// <summary>Whether the node must stop confirming writes, because its state file quorum.json is wrong and cannot be rewritten.</summary>
+    public bool IsBlocked => _isBlocked;
+
+    /// <summary>
+    /// Whether this replica may acknowledge replication offsets to its master. It may not while shutting down, because it still applies the stream but no
+    /// longer writes it to its files. Safe from any thread.
+    /// </summary>
+    public bool MayConfirm => !_isBlocked && !_hasEnded;
+
+    /// <summary>Whether quorum.json was written since this machine started.</summary>
+    public bool IsSameBoot => boot.Length > 0 && _memory?.Boot == boot;
+
+    /// <summary>A message that explains why the node has stopped confirming writes; null if it has not stopped.</summary>
+    public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
+
+    /// <summary>
+    /// Restores only the list of quorum members from quorum.json, before the node loads its data. The file is not written until <see cref="Loaded"/>, so an
+    /// interrupted start leaves it unchanged.
+    /// </summary>
+    public void Begin()
+    {
+        if (_memory is { } memory)
+        {
+            standing.Restore(0, memory.Members, isWhole: false);
+        }
+    }
+
+    /// <summary>Compares the data files loaded at startup with quorum.json, to decide whether the node still has every write that it confirmed.</summary>
+    public StartupQuorumStateDecision Examine(LoadedDataSummary files)
+    {
+        _files = files;
+        return StartupQuorumStateDecision.Of(_memory, files, boot);
+    }
+
+    /// <summary>
+    /// Called once the node has loaded its data and replication history. Rewrites quorum.json without the entry for the last clean shutdown, which no longer
+    /// applies.
+    /// </summary>
+    public void Loaded()
+    {
+        var verdict = Examine(_files);
+        standing.Restore(verdict.MemberState?.Epoch ?? 0, verdict.MemberState?.Members ?? _memory?.Members ?? [], verdict.Kind == StartupDataCheckResult.Whole);
+        standing.Loaded(history.Offset);
+        if (_files.IsAppendOnly && verdict.KeepsHistory)
+        {
+            (_keptBy, _keptUntil) = (_memory!.KeptBy == DurabilityLevel.Disk ? DurabilityLevel.Disk : DurabilityLevel.System, history.Offset);
+        }
+
+        var line = text.Start(verdict.Kind, standing.Epoch, history.Offset);
+        if (verdict.Kind is StartupDataCheckResult.FirstStart or StartupDataCheckResult.Whole)
+        {
+            log.Info("{0}", line);
+        }
+        else
+        {
+            log.Warning("{0}", line);
+        }
+
+        if (standing.IsWhole && _files.Age >= OldFilesAge)
+        {
+            log.Warning("{0}", text.OldFiles(_files.Age));
+        }
+
+        CaptureMemberState(verdict.KeepsHistory ? verdict.MemberState!.MarkedAt : history.Offset);
+        Write(QuorumFileChangeKind.Weakens);
+    }
+
+    /// <summary>Records the durability level. Must be called before the node confirms any write at that level.</summary>
+    /// <param name="offset">The replication offset that the append-only file has reached; null without such a file.</param>
+    /// <param name="by">The durability level of the writes that the node confirms from now on.</param>
+    public void SetKept(long? offset, DurabilityLevel by)
+    {
+        // Record nothing while a master is still waiting to learn its role: it has no replication stream, acknowledges no writes, and leaves its data files
+        // unchanged.
+        if (_current is null || !history.Buffer.IsActive)
+        {
+            return;
+        }
+
+        _keptUntil = offset ?? 0;
+        if (offset >= _settlesAt && !_hasEnded)
+        {
+            _earlier.Clear();
+        }
+
+        if (by > _keptBy)
+        {
+            // Record a stronger durability level only after all writes that were confirmed at the weaker level have reached the stronger one.
+            if (_upgrade?.By != by)
+            {
+                _upgrade = (by, history.Offset);
+            }
+
+            if (_keptUntil < _upgrade.Value.At)
+            {
+                return;
+            }
+        }
+
+        _upgrade = null;
+        if (by == _keptBy)
+        {
+            return;
+        }
+
+        var change = by < _keptBy ? QuorumFileChangeKind.Weakens : QuorumFileChangeKind.Strengthens;
+        _keptBy = by;
+        Write(change);
+    }
+
+    /// <summary>
+    /// Called when a master's announcement of its epoch and quorum members has just been appended to the node's replication stream. The append-only file gets
+    /// the announcement later.
+    /// </summary>
+    public void Marked() => Advance(history.Offset, settlesAt: history.Offset);
+
+    /// <summary>If the node's replication id has changed, saves the node's quorum state to quorum.json with the new id.</summary>
+    public void FollowHistory()
+    {
+        if (_current is { } current && history.Id != _currentId)
+        {
+            Advance(current.MarkedAt, settlesAt: history.Offset + 1);
+        }
+    }
+
+    /// <summary>A full resynchronisation has replaced the data in memory. The files still have the old data.</summary>
+    public void DataReplaced()
+    {
+        _earlier.Clear();
+        (_keptBy, _keptUntil, _upgrade, _end) = (DurabilityLevel.Memory, 0, null, null);
+        CaptureMemberState(history.Offset);
+        Write(QuorumFileChangeKind.Weakens);
+    }
+
+    /// <summary>Records a clean shutdown, after the node's final save.</summary>
+    public void Ended(int streamDatabase)
+    {
+        if (_current is null || _hasEnded)
+        {
+            return;
+        }
+
+        _hasEnded = true;
+        _end = (history.Offset, streamDatabase);
+        Write(QuorumFileChangeKind.Strengthens);
+    }
+
+    /// <summary>Retries a failed write of quorum.json; call periodically.</summary>
+    public void Retry(long nowMs)
+    {
+        if (_problem is null || nowMs - _retriedAt < RetryEveryMs)
+        {
+            return;
+        }
+
+        _retriedAt = nowMs;
+        Write(_isBlocked ? QuorumFileChangeKind.Weakens : QuorumFileChangeKind.Strengthens);
+    }
+
+    private void Advance(long markedAt, long settlesAt)
+    {
+        if (_current is not { } former)
+        {
+            return;
+        }
+
+        if (_earlier.Count == EarlierMax)
+        {
+            _earlier.RemoveAt(0);
+        }
+
+        _earlier.Add(former);
+        _settlesAt = settlesAt;
+        CaptureMemberState(markedAt);
+        Write(QuorumFileChangeKind.Advances);
+    }
+
+    private void CaptureMemberState(long markedAt)
+    {
+        _currentId = history.Id;
+        _current = new QuorumMemberStateAtEpoch(standing.Epoch, standing.Members, standing.IsWhole, history.Id.ToString(), markedAt);
+    }
+
+    private void Write(QuorumFileChangeKind change)
+    {
+        var (epoch, members, isWhole, id, markedAt) = _current!;
+        var memory = new QuorumFileContent(
+            QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _keptBy, boot, _keptUntil,
+            [.. _earlier]);
+
+        // Skip the fsync if only the epoch or replication id has changed and quorum.json does not claim that writes survive a power loss. A failover then does
+        // not wait for the disk.
+        var isDurable = change != QuorumFileChangeKind.Advances || _keptBy == DurabilityLevel.Disk || _end is not null || _problem is not null;
+        try
+        {
+            file.Write(memory, isDurable);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Failed(DurableFiles.Reason(e), isStillTrue: change == QuorumFileChangeKind.Strengthens && !_isBlocked);
+            return;
+        }
+
+        if (_problem is not null)
+        {
+            log.Warning("{0} can be written again, and this node confirms writes as usual.", file.FilePath);
+        }
+
+        (_problem, _isBlocked) = (null, false);
+    }
+
+    private void Failed(string reason, bool isStillTrue)
+    {
+        // Deleting a quorum.json that cannot be rewritten is safe, because a missing file guarantees nothing. But a node with an append-only file keeps it and
+        // waits: disks often fill up together, and if all nodes of a shard deleted the file, none would count towards a majority after a restart.
+        var isBlocked = !isStillTrue && !((_keptBy == DurabilityLevel.Memory || !file.Exists) && TryRemove());
+        if (_problem is null || isBlocked != _isBlocked)
+        {
+            log.Error(
+                "{0} cannot be written: {1}. {2} Free some space, or repair the disk; the node tries again every second.",
+                file.FilePath,
+                reason,
+                isBlocked
+                    ? "Until it can, this node confirms no writes, and serves no clients as a master."
+                    : "Until it can, this node may not count in the quorum after a restart.");
+        }
+
+        (_problem, _isBlocked) = (reason, isBlocked);
+    }
+
+    private bool TryRemove()
+    {
+        try
+        {
+            file.Remove();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,43 @@
+using AkkaKv.Node.Operations;
+
+namespace AkkaKv.Node.Health;
+
+/// <summary>Whether the certificates or secret files of a process need attention.</summary>
+internal static class CredentialHealthCheck
+{
+    private const string Renew = "Replace the files with renewed ones; the process reloads them automatically.";
+
+    private static readonly string[] Kinds = ["server", "client", "ca"];
+
+    /// <summary>Finds certificate and secret file problems of a data node, using its INFO.</summary>
+    public static IEnumerable<HealthFinding> Run(ParsedInfoReply info)
+    {
+        var seconds = Kinds.Where(kind => info[$"tls_{kind}_cert_serial"] != "none").Min(kind => info.Integer($"tls_{kind}_cert_expires_in_seconds"));
+        return Run(new CredentialOutlook(info["certificate_expires_soon"] == "1" || seconds == 0, seconds ?? 0, info["credential_reload_failed"] == "1"));
+    }
+
+    /// <summary>Finds problems with the certificates and secret files of a sentinel or a router.</summary>
+    public static IEnumerable<HealthFinding> Run(CredentialOutlook certificates, string process) =>
+        Run(certificates).Select(finding => finding with { Subject = finding.Subject is { } detail ? $"{process} ({detail})" : process });
+
+    private static IEnumerable<HealthFinding> Run(CredentialOutlook certificates)
+    {
+        var hours = certificates.SecondsLeft / 3600;
+        if (certificates is { ExpiresSoon: true, SecondsLeft: <= 0 })
+        {
+            yield return new("certificate_expired", ProblemSeverity.Degraded, "A certificate has expired, so new connections fail", Renew);
+        }
+        else if (certificates.ExpiresSoon)
+        {
+            yield return new("certificate_expiring", ProblemSeverity.Warning, "A certificate expires soon",
+                Renew)
+            { Subject = hours < 48 ? $"within {hours + 1} h" : $"in {hours / 24} days" };
+        }
+
+        if (certificates.HasReloadFailed)
+        {
+            yield return new("reload_failed", ProblemSeverity.Warning, "Changed certificate or secret files cannot be used",
+                "The process keeps the old ones. Correct the files before it restarts; its log has the reason.");
+        }
+    }
+}

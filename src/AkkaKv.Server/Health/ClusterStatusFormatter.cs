@@ -1,0 +1,174 @@
+using System.Globalization;
+using System.Net;
+using AkkaKv.Node.Health;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Server.Health;
+
+/// <summary>Formats the cluster status as text: the problems first, then as many shards as fit on the screen, the least healthy first.</summary>
+/// <param name="status">The status to show.</param>
+/// <param name="showsAll">Whether to show the whole status, without folding or shortening anything.</param>
+/// <param name="width">The column at which paragraphs are wrapped.</param>
+internal sealed class ClusterStatusFormatter(ClusterStatus status, bool showsAll, int width)
+{
+    private const int ScreenLines = 40;
+
+    /// <summary>Once the status output has this many lines, further problems are listed without advice on how to fix them.</summary>
+    private const int AdviceLines = 20;
+
+    private const int ItemsMax = 3;
+    private const int LabelWidth = 11;
+
+    private readonly TerminalTextBuilder _page = new(width);
+    private readonly List<(string Host, string Label)> _shortNames = showsAll ? [] : FindShortNames(status);
+
+    public string Write()
+    {
+        Paragraph(status.Health.ToString().ToUpperInvariant(), status.Summary);
+        _page.Line();
+        foreach (var problem in status.Problems)
+        {
+            WriteProblem(problem);
+        }
+
+        if (status.Problems.Length > 0)
+        {
+            _page.Line();
+        }
+
+        WriteOverview();
+        if (status.Shards.Length > 0)
+        {
+            WriteShards();
+        }
+
+        return _page.ToString();
+    }
+
+    /// <summary>Shortens each host name to the part before its first dot, unless another host would get the same short name.</summary>
+    private static List<(string, string)> FindShortNames(ClusterStatus status) =>
+    [
+        .. status.Shards.SelectMany(shard => shard.Nodes).Select(node => node.Address).Concat(status.Spares.Select(spare => spare.Address))
+            .Concat(status.Sentinels.Select(one => one.Address))
+            .Select(address => HostPort.TryParse(address, out var parsed) ? parsed.Host : "")
+            .Where(host => host.Length > 0 && !IPAddress.TryParse(host, out _)).Distinct()
+            .GroupBy(host => host.Split('.')[0]).Where(like => like.Count() == 1).Select(like => (like.First(), like.Key)),
+    ];
+
+    private static string Word(Enum value) => value.ToString().ToLowerInvariant();
+
+    private static string Number(long? number) => number?.ToString("N0", CultureInfo.InvariantCulture) ?? "?";
+
+    private static string Count(long? count, string noun) => $"{Number(count)} {noun}{(count == 1 ? "" : "s")}";
+
+    private static string Size(long? bytes) => bytes is { } known ? ByteSizeFormatter.Format(known) : "?";
+
+    private static string Memory(SizeAndLoadFigures figures) =>
+        figures.MaxMemoryBytes > 0 ? $"{Size(figures.MemoryBytes)} ({100 * figures.MemoryBytes / figures.MaxMemoryBytes}%)" : Size(figures.MemoryBytes);
+
+    private static int CountSlots(int[][] ranges) => ranges.Sum(range => range[1] - range[0] + 1);
+
+    private static string Ago(long ms) => ms switch
+    {
+        < 120_000 => $"{ms / 1_000} s",
+        < 7_200_000 => $"{ms / 60_000} min",
+        _ => $"{ms / 3_600_000} h",
+    };
+
+    private static string Describe(FailoverStatus failover) => failover.Outcome == "switched"
+        ? $"{failover.Shard} to {failover.To}{(failover.Manual ? " (planned)" : "")}, {Ago(failover.AgoMs)} ago"
+        : $"{failover.Shard} {Count(failover.Count, "failed attempt")}, {Ago(failover.AgoMs)} ago";
+
+    private static string Describe(ZoneStatus zone) =>
+        $"{zone.Name}: {Count(zone.Nodes, "node")}{(zone.NodesDown > 0 ? $" ({zone.NodesDown} down)" : "")}, {Count(zone.Masters, "master")}, "
+            + $"{Count(zone.Sentinels, "sentinel")}";
+
+    private void WriteProblem(HealthProblem problem)
+    {
+        var hasRoom = showsAll || _page.LineCount < AdviceLines;
+        Paragraph(Word(problem.Severity), hasRoom ? problem.Text : $"{problem.Text} Advice: --all.");
+        if (!hasRoom)
+        {
+            return;
+        }
+
+        Paragraph("", problem.Advice);
+
+        // Suggested shell commands are neither wrapped nor shortened, so that the operator can paste them.
+        var commands = problem.Command?.Split('\n') ?? [];
+        var shown = showsAll || commands.Length <= ItemsMax ? commands.Length : 1;
+        foreach (var command in commands[..shown])
+        {
+            _page.Line($"{"",LabelWidth}$ {command}");
+        }
+
+        if (shown < commands.Length)
+        {
+            Paragraph("", $"and {commands.Length - shown} more like it (--all)");
+        }
+    }
+
+    private void WriteOverview()
+    {
+        if (status.Totals is { MemoryBytes: not null } totals)
+        {
+            Paragraph("Total",
+                $"{Count(totals.Keys, "key")}, {Memory(totals)} of memory, {Number(totals.RequestsPerSecond)} requests/s, {Count(totals.Clients, "client")}");
+        }
+
+        List("Zones", [.. status.Zones.OrderByDescending(zone => zone.NodesDown).Select(Describe)]);
+        List("Sentinels",
+            [.. status.Sentinels.OrderByDescending(one => one.State).Select(one => $"{(one.Address.Length > 0 ? one.Address : one.Name)} {Word(one.State)}")]);
+        List("Spares", [.. status.Spares.Select(spare => $"{spare.Address} in {spare.Zone}")]);
+        List("Moves", [.. status.Moves.Select(move => $"{Count(CountSlots(move.Slots), "slot")} from {move.From} to {move.To}")]);
+        List("Failovers", [.. status.Failovers.Select(Describe)]);
+        _page.Line();
+    }
+
+    private void WriteShards()
+    {
+        List<string[]> rows = [["SHARD", "STATE", "ROLE", "ZONE", "LAG", "MEMORY", "SLOTS", "KEYS", "REQ/S"]];
+        var room = showsAll ? int.MaxValue : ScreenLines - _page.LineCount - 1;
+        var fitsAll = status.Shards.Sum(shard => 1 + shard.Nodes.Length) < room;
+        var left = new Queue<ShardStatus>(status.Shards.OrderByDescending(shard => shard.Health));
+        while (left.TryPeek(out var shard))
+        {
+            var nodes = fitsAll || shard.Health != HealthLevel.Healthy ? shard.Nodes : [];
+            if (rows.Count > 1 && rows.Count + 1 + nodes.Length > room)
+            {
+                break;
+            }
+
+            left.Dequeue();
+            var lag = nodes.Length == 0 ? Size(shard.Nodes.Max(node => node.LagBytes)) : "";
+            rows.Add([shard.Name, Word(shard.Health), "", "", lag, Memory(shard), shard.Slots.Length == 0 ? "-" : Number(CountSlots(shard.Slots)),
+                Number(shard.Keys), Number(shard.RequestsPerSecond)]);
+            foreach (var node in nodes)
+            {
+                rows.Add([$"  {Shorten(node.Address)}", Word(node.State), node.Role, Shorten(node.Zone), node.Role == "master" ? "" : Size(node.LagBytes),
+                    Size(node.MemoryBytes), "", "", ""]);
+            }
+        }
+
+        _page.Table(rows);
+        if (left.Count > 0)
+        {
+            _page.Line($"and {Count(left.Count, "more shard")}: "
+                + $"{string.Join(", ", left.CountBy(shard => shard.Health).Select(like => $"{like.Value} {Word(like.Key)}"))} (--all)");
+        }
+    }
+
+    private void List(string label, string[] items)
+    {
+        if (items.Length > 0)
+        {
+            Paragraph(label, showsAll || items.Length <= ItemsMax
+                ? string.Join("; ", items)
+                : $"{string.Join("; ", items[..ItemsMax])}; and {items.Length - ItemsMax} more");
+        }
+    }
+
+    private void Paragraph(string label, string text) => _page.Paragraph(label.PadRight(LabelWidth), Shorten(text));
+
+    private string Shorten(string text) => _shortNames.Aggregate(text, (shorter, name) => shorter.Replace(name.Host, name.Label, StringComparison.Ordinal));
+}

@@ -1,0 +1,75 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Operators;
+using AkkaKv.Simulation.Workloads;
+
+namespace AkkaKv.Simulation.Checks;
+
+/// <summary>
+/// Checks that when a node begins to lead a quorum, no earlier master of its shard still considers its lease valid. Such a master could answer stale reads, but
+/// only for a moment, which a client seldom hits.
+/// </summary>
+internal sealed class OverlappingLeaseChecker
+{
+    private const string Leads = "and leads epoch ";
+
+    /// <summary>The timeout of a query to a former master. It is long, because a paused process answers when it resumes.</summary>
+    private const long TimeoutMs = 60_000;
+
+    private readonly ClusterSimulation _world;
+    private readonly Dictionary<SimulatedHost, SimulatedRespClient> _links = [];
+
+    private OverlappingLeaseChecker(ClusterSimulation world) => _world = world;
+
+    public static void Watch(ClusterSimulation world)
+    {
+        var checker = new OverlappingLeaseChecker(world);
+        world.Monitoring.Heard += checker.OnHeard;
+        world.Logged += checker.OnLogged;
+        world.Ended += checker.OnEnded;
+    }
+
+    /// <summary>
+    /// Connects to each master in advance. After a failover, the checker's query can then reach the old master before it learns that it was replaced, just as a
+    /// client's request could.
+    /// </summary>
+    private void OnHeard(SimulatedHost node, DataNodeInfoReply info)
+    {
+        if (info is not { IsMaster: true, Quorum: not null } || _links.GetValueOrDefault(node) is { IsOpen: true })
+        {
+            return;
+        }
+
+        _links[node] = _world.Cli.Connect(node, SimulatedClusterTopology.DataPort);
+        _links[node].Call(["PING"], TimeoutMs, _ => { });
+    }
+
+    private void OnEnded(SimulatedHost node)
+    {
+        if (_links.Remove(node, out var link))
+        {
+            link.Close();
+        }
+    }
+
+    private void OnLogged(SimulatedHost leader, string line)
+    {
+        var start = line.IndexOf(Leads, StringComparison.Ordinal);
+        if (start < 0 || !long.TryParse(line.AsSpan(start + Leads.Length), out var epoch))
+        {
+            return;
+        }
+
+        foreach (var other in _world.Monitoring.ShardOf(leader).Where(other => other != leader && _links.ContainsKey(other)))
+        {
+            _links[other].Call(["INFO", "replication"], TimeoutMs, reply =>
+            {
+                if (reply is { IsError: false } && new DataNodeInfoReply(reply.Text, _world.Queue.NowMs) is { IsMaster: true, Quorum: { } quorum } info
+                    && info["write_lease"] == "held"
+                    && quorum.Epoch < epoch && quorum.Members.Contains(leader.Plan.DataAddress))
+                {
+                    _world.Fail("leases", $"{other.Name} holds a lease of epoch {quorum.Epoch} after {leader.Name} has begun to lead epoch {epoch}");
+                }
+            });
+        }
+    }
+}
