@@ -41,7 +41,8 @@ public sealed class LocalClusterPlanTests : IDisposable
     public void Failure_detection_is_slower_only_with_many_shards_on_few_processors(int shards, int processors, int downAfterMs)
     {
         var options = new LocalClusterOptions(7000, Replicas: 2, Sentinels: 3, DataDir: null, Sets: [],
-            Verbose: false) { Shards = shards, Processors = processors };
+            Verbose: false)
+        { Shards = shards, Processors = processors };
         LocalTopologyPlan plan = LocalTopologyPlan.Create(options, _directory.FullName);
         Assert.Equal(downAfterMs, Settings(plan.Processes[^1]).Sentinel.MasterDefaults.DownAfter.TotalMilliseconds);
         Assert.Equal(downAfterMs / 10, Settings(plan.Processes[1]).Cluster.PulseInterval.TotalMilliseconds);

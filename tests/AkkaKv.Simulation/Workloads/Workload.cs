@@ -185,7 +185,8 @@ internal sealed class Workload(
     private void StartColdKeys(SimulationRandom chance, bool hasSubscriber)
     {
         var writer = new KeyGroupWorkloadClient(_context, _reference, chance, "cold",
-            SequentialClientWritePatterns.Cold) { GroupLengthMax = 1, RevisitShare = 0 };
+            SequentialClientWritePatterns.Cold)
+        { GroupLengthMax = 1, RevisitShare = 0 };
         writer.Writing += write => _coldKeys.Add(write.Commands[0][1]);
         writer.Start(400);
         if (!hasSubscriber)
