@@ -40,7 +40,8 @@ internal static class ReceiveBuffers
     }
 
     /// <summary>
-    /// Returns a buffer, or a larger one from <see cref="LargeArrayPool"/>. If the pool is full, the buffer is left to the garbage collector.
+    /// Gives a receive buffer back for reuse; one that is larger than the standard size goes back to <see cref="LargeArrayPool"/>. If the pool is full, the
+    /// buffer is left to the garbage collector.
     /// </summary>
     public static void Return(byte[] buffer)
     {

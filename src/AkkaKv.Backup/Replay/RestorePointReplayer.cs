@@ -11,7 +11,7 @@ namespace AkkaKv.Backup.Replay;
 /// </summary>
 internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader archive, IReplayTarget target, JobProgress progress)
 {
-    /// <summary>The replay state (selected database, functions and search indexes) at each log position that earlier calls have reached.</summary>
+    /// <summary>The replay state (selected database, functions and search indexes) at each log position that an earlier replay has reached.</summary>
     private readonly Dictionary<(string ChainId, long Offset), ReplayStreamState> _states = [];
 
     /// <summary>

@@ -22,7 +22,7 @@ internal sealed class ForeignSlotDeletionTracker
         /// </summary>
         Copied,
 
-        /// <summary>The shard that owns the hash slot has its keys, and no slot move needs this node's copies of them.</summary>
+        /// <summary>This node's copies of the hash slot's keys may be deleted: the owning shard has those keys, and no slot move needs the copies.</summary>
         Obsolete,
     }
 

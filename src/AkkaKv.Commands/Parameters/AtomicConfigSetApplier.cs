@@ -78,7 +78,8 @@ internal static class AtomicConfigSetApplier
     }
 
     /// <summary>
-    /// Whether the request sets bind, port or tls-port to its current value. Only Redis can change these at run time, so this is accepted as a no-op.
+    /// Whether the request sets bind, port or tls-port to its current value. Unlike Redis, AkkaKv cannot change these at run time, but it accepts a request
+    /// that changes nothing.
     /// </summary>
     private static bool IsUnchangedFixedValue(CommandEngine engine, string name, string value) =>
         ConfigTable.Find(name) is { Name: "bind" or "port" or "tls-port" } parameter && parameter.Show(engine.Settings) == value;

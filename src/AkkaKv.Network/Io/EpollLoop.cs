@@ -164,7 +164,7 @@ public sealed unsafe class EpollLoop
 
         public EpollLoop Loop { get; } = loop;
 
-        /// <summary>Whether another thread has taken over the loop.</summary>
+        /// <summary>Whether another thread has taken over the epoll event loop.</summary>
         public bool IsRelieved { get; set; }
 
         public bool HasUntold => _next < _count;

@@ -78,7 +78,10 @@ internal sealed class FullSyncCoordinator(
         }
     }
 
-    /// <summary>Performs the full resynchronisation queue's effects in order. Further effects that they cause are queued after those already due.</summary>
+    /// <summary>
+    /// Carries out, in order, the actions that the scheduler of full resynchronisations has asked for. Actions that these cause in turn run after those already
+    /// waiting.
+    /// </summary>
     private void Perform()
     {
         foreach (var effect in _outbox)

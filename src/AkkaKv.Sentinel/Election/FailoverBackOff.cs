@@ -34,7 +34,9 @@ internal sealed class FailoverBackOff(MasterMonitorState monitor)
         _chances = ReadConditions();
     }
 
-    /// <summary>Records a failover that found no replica to promote. Returns the pause before the next attempt while there is still none.</summary>
+    /// <summary>
+    /// Records a failover that found no replica to promote. Returns the pause before the next attempt, which applies until a replica can be promoted.
+    /// </summary>
     public long CountNoReplica() => Math.Min(monitor.Timings.NoReplicaPauseMs << Math.Min(_wantOfReplica++, 20), PauseMaxMs);
 
     /// <summary>

@@ -15,7 +15,7 @@ internal sealed class NodeDrain(AdminSession session)
 
     /// <summary>Drains a data node, and returns once the node can be stopped.</summary>
     /// <param name="address">The address of the node to drain.</param>
-    /// <param name="isWholeShard">Whether to empty the node's shard even if it could run without the node.</param>
+    /// <param name="isWholeShard">Whether to move all slots off the drained node's shard, even if that shard could run without the node.</param>
     /// <exception cref="AdminException">The node cannot be drained.</exception>
     public async Task RunAsync(HostPort address, bool isWholeShard)
     {

@@ -3,7 +3,7 @@ using System.IO.MemoryMappedFiles;
 
 namespace AkkaKv.Proof.Fuzz;
 
-/// <summary>Keeps the running input in a file, so that the supervisor can read it after a crash.</summary>
+/// <summary>Keeps the fuzz input that is being tested in a file, so that the supervising process can read it after a crash.</summary>
 internal sealed class CurrentFuzzInputFile : IDisposable
 {
     private const int HeaderBytes = 12;

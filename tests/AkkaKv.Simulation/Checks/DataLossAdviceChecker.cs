@@ -26,7 +26,8 @@ internal sealed partial class DataLossAdviceChecker
     }
 
     /// <summary>
-    /// Checks the advice about accepting a data loss. Call it after each round of faults, when the cluster has had time to recover by itself.
+    /// Checks that the nodes' logs tell the operator how to accept a data loss if a shard is waiting for that. Call it after each round of faults, when the
+    /// cluster has had time to recover by itself.
     /// </summary>
     public void Check()
     {
