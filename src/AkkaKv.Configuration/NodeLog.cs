@@ -18,7 +18,8 @@ internal static partial class NodeLog
     public static partial void Failed(ILogger log, string name, Exception error);
 
     /// <summary>A stop was refused, because it would lose data.</summary>
-    [LoggerMessage(6, LogLevel.Error, "{Name} does not stop, because {Reason}. It keeps serving. A second signal stops it and loses the unsaved data")]
+    [LoggerMessage(6, LogLevel.Error, "{Name} does not stop, because {Reason}. It keeps serving. A second signal stops it and loses the unsaved data",
+        EventName = "GoesOn")]
     public static partial void StopRefused(ILogger log, string name, string reason);
 
     /// <summary>Data files were found directly in the data directory, where Redis would keep them, and are loaded.</summary>
@@ -60,7 +61,8 @@ internal static partial class NodeLog
     public static partial void DirectoryShared(ILogger log, string directory, string fileName);
 
     /// <summary>A data node has a new shard assignment.</summary>
-    [LoggerMessage(13, LogLevel.Information, "{Name} belongs to {Shard} from now on. It restarts within this process to apply that")]
+    [LoggerMessage(13, LogLevel.Information, "{Name} belongs to {Shard} from now on. It restarts within this process to apply that",
+        EventName = "HasPlace")]
     public static partial void ShardAssigned(ILogger log, string name, string shard);
 
     /// <summary>A data node starts without a shard assignment.</summary>
