@@ -157,7 +157,7 @@ public sealed class CommandContext
     public bool TryRead(ReadOnlySpan<byte> key, DataType type, out KeyValueEntry entry)
     {
         entry = LookupRead(key);
-        return IsOrMissing(entry, type);
+        return CheckTypeIfExists(entry, type);
     }
 
     /// <summary>
@@ -166,7 +166,7 @@ public sealed class CommandContext
     public bool TryWrite(ReadOnlySpan<byte> key, DataType type, out KeyValueEntry entry)
     {
         entry = LookupWrite(key);
-        return IsOrMissing(entry, type);
+        return CheckTypeIfExists(entry, type);
     }
 
     /// <summary>
@@ -194,7 +194,7 @@ public sealed class CommandContext
     public void SignalModified(Database database, ReadOnlySpan<byte> key)
     {
         Changes++;
-        if (Settings.MaxMemoryPolicy.IgnoresReads)
+        if (Settings.MaxMemoryPolicy.IsLrm)
         {
             LeastRecentlyModifiedClock.Set(this, database, key);
         }
@@ -334,7 +334,7 @@ public sealed class CommandContext
     /// </summary>
     public void Touch(KeyValueEntry entry)
     {
-        if (!Session.IsNoTouch && !Settings.MaxMemoryPolicy.CountsUses)
+        if (!Session.IsNoTouch && !Settings.MaxMemoryPolicy.IsLfu)
         {
             entry.AccessClock = KeyLastAccessClock.At(NowMs);
         }
@@ -345,13 +345,13 @@ public sealed class CommandContext
     /// </summary>
     public void CountUse(KeyValueEntry entry)
     {
-        if (Session.IsNoTouch || Settings.MaxMemoryPolicy.IgnoresReads)
+        if (Session.IsNoTouch || Settings.MaxMemoryPolicy.IsLrm)
         {
             return;
         }
 
         ServerSettings settings = Settings;
-        entry.AccessClock = settings.MaxMemoryPolicy.CountsUses
+        entry.AccessClock = settings.MaxMemoryPolicy.IsLfu
             ? LfuCounter.Used(entry.AccessClock, NowMs, settings.LfuDecayMinutes, settings.LfuLogFactor, Engine.Random.Next())
             : KeyLastAccessClock.At(NowMs);
     }
@@ -361,15 +361,15 @@ public sealed class CommandContext
     /// being moved to another shard.
     /// </summary>
     internal bool MayExpire(ReadOnlySpan<byte> key) =>
-        Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !ReadsCopy() ? Engine.Owns(key) : Engine.Expiry.Decides(key));
+        Engine.ExpiresKeys(NowMs) && (Row.Has(CommandFlags.Write) && !IsReadInImportMode() ? Engine.Owns(key) : Engine.Expiry.IsResponsibleFor(key));
 
     /// <summary>
     /// Whether the command only reads while the server is in import-mode. Such a command must not remove an expired key, because the server being imported from
     /// may already have extended its expiry.
     /// </summary>
-    private bool ReadsCopy() => Settings.ImportMode && ReadOnlyCommandForms.OnlyReads(Row, Args);
+    private bool IsReadInImportMode() => Settings.ImportMode && ReadOnlyCommandForms.OnlyReads(Row, Args);
 
-    private bool IsOrMissing(KeyValueEntry entry, DataType type)
+    private bool CheckTypeIfExists(KeyValueEntry entry, DataType type)
     {
         if (!entry.Exists || entry.Type == type)
         {

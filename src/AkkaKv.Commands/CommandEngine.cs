@@ -357,7 +357,7 @@ public sealed class CommandEngine : IDisposable
                 ServeAwaitedKeys(nowMs + _runner.ElapsedMs);
             }
 
-            Expiry.OfReplica.EndCommand();
+            Expiry.WritableReplicaExpiry.EndCommand();
             return session.Kind == SessionKind.Replica && !session.Output.IsEmpty ? EndReplica(session) : result;
         }
         finally
@@ -460,7 +460,7 @@ public sealed class CommandEngine : IDisposable
     internal bool IsForeign(ReadOnlySpan<byte> key) => MoveMarks.IsMarked || ForeignKeys.Hides(key);
 
     /// <summary>The access clock (the LRU time or LFU counter used for eviction) that a new key gets under the current maxmemory-policy.</summary>
-    private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.CountsUses ? LfuCounter.New(nowMs) : KeyLastAccessClock.At(nowMs);
+    private uint EntryClockAt(long nowMs) => Settings.MaxMemoryPolicy.IsLfu ? LfuCounter.New(nowMs) : KeyLastAccessClock.At(nowMs);
 
     /// <summary>Converts access clocks to and from the idle times and frequencies in an RDB file.</summary>
     public AccessClockConverter KeyUseAt(long nowMs) => new(Settings.MaxMemoryPolicy, Settings.LfuDecayMinutes, nowMs);

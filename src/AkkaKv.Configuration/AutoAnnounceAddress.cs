@@ -36,7 +36,7 @@ internal static class AutoAnnounceAddress
             : [];
         foreach (string text in seeds)
         {
-            if (HostPort.TryParse(text, out HostPort seed) && Towards(seed) is { } address)
+            if (HostPort.TryParse(text, out HostPort seed) && LocalAddressFor(seed) is { } address)
             {
                 return address;
             }
@@ -62,7 +62,7 @@ internal static class AutoAnnounceAddress
     /// Returns the local IP address from which this machine reaches a seed node. It connects a UDP socket, which sends nothing but makes the operating system
     /// choose a route.
     /// </summary>
-    private static string? Towards(HostPort seed)
+    private static string? LocalAddressFor(HostPort seed)
     {
         foreach (IPAddress address in AddressesOf(seed.Host))
         {

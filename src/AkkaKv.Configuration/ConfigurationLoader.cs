@@ -57,7 +57,7 @@ internal static partial class ConfigurationLoader
             akka = read.Document.OverFallback(akka);
         }
         SettingsLayer fromEnvironment = EnvironmentVariableSettings.Read(environment, effective, problems);
-        SettingsLayer fromCommandLine = ReadSets(sets, effective, problems);
+        SettingsLayer fromCommandLine = ReadSetOptions(sets, effective, problems);
         effective.Override(fromEnvironment);
         effective.Override(fromCommandLine);
         return Complete(disk, effective, AkkaSettings(fromCommandLine).OverFallback(akka), problems) with { CutByComment = cut };
@@ -70,7 +70,7 @@ internal static partial class ConfigurationLoader
     {
         var problems = new List<string>();
         SettingsLayer effective = Reference();
-        SettingsLayer layer = ReadGiven(given, effective, problems);
+        SettingsLayer layer = ReadOverrides(given, effective, problems);
         effective.Override(layer);
         return Complete(disk, effective, AkkaSettings(layer), problems);
     }
@@ -266,11 +266,11 @@ internal static partial class ConfigurationLoader
         return root;
     }
 
-    private static SettingsLayer ReadSets(IReadOnlyList<string> sets, SettingsLayer known, List<string> problems) => ReadGiven(
+    private static SettingsLayer ReadSetOptions(IReadOnlyList<string> sets, SettingsLayer known, List<string> problems) => ReadOverrides(
         sets.Select(set => set.IndexOf('=') is var equals and >= 0 ? (set[..equals].Trim(), set[(equals + 1)..], "--set") : (set, (string?)null, "--set")),
         known, problems);
 
-    private static SettingsLayer ReadGiven(IEnumerable<(string Path, string? Text, string Where)> given, SettingsLayer known, List<string> problems)
+    private static SettingsLayer ReadOverrides(IEnumerable<(string Path, string? Text, string Where)> given, SettingsLayer known, List<string> problems)
     {
         var layer = new SettingsLayer();
         foreach ((string path, string? text, string where) in given)

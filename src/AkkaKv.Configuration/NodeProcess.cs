@@ -18,7 +18,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     public const string LogCategory = "AkkaKv";
 
     private readonly MachineServices _machine;
-    private readonly INodeProcessEnvironment _shell;
+    private readonly INodeProcessEnvironment _environment;
     private readonly SerialQueue _queue;
     private NodeRunResources? _run;
     private bool _wasAskedToStop;
@@ -26,7 +26,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     /// <summary>Creates a process that has not started yet.</summary>
     public NodeProcess(MachineServices machine, INodeProcessEnvironment shell)
     {
-        (_machine, _shell) = (machine, shell);
+        (_machine, _environment) = (machine, shell);
         _queue = new SerialQueue(machine.Workers, Fail);
     }
 
@@ -39,11 +39,11 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     /// <summary>Ends the process, even if data cannot be saved.</summary>
     public void Stop() => AskToStop(node => node.Stop());
 
-    void INodeLifeCycleListener.OnStarted() => _queue.Post(_shell.OnServing);
+    void INodeLifeCycleListener.OnStarted() => _queue.Post(_environment.OnServing);
 
     void INodeLifeCycleListener.OnStopRefused(string reason) => Post(life =>
     {
-        _shell.OnStopRefused();
+        _environment.OnStopRefused();
         NodeLog.StopRefused(life.Log, life.Settings.Name, reason);
     });
 
@@ -69,9 +69,9 @@ internal sealed class NodeProcess : INodeLifeCycleListener
 
     private void BeginRun()
     {
-        while (_shell.LoadConfiguration() is { Settings: { } settings } configuration)
+        while (_environment.LoadConfiguration() is { Settings: { } settings } configuration)
         {
-            _run = new NodeRunResources(settings, _shell.OpenLog(settings));
+            _run = new NodeRunResources(settings, _environment.OpenLog(settings));
             if (TryStart(_run, configuration))
             {
                 return;
@@ -80,7 +80,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
             EndRun();
         }
 
-        _shell.OnExited(NodeExitKind.WrongConfiguration);
+        _environment.OnExited(NodeExitKind.WrongConfiguration);
     }
 
     /// <summary>
@@ -113,8 +113,8 @@ internal sealed class NodeProcess : INodeLifeCycleListener
 
         ConfigRewriteLayer.Drop(_machine.Disk, settings.StateDirectory, configuration.Overruled, life.Log);
         MisplacedDataFiles.AdoptOrReport(_machine.Disk, settings, life.Log);
-        life.Node = new RunningNode(settings, _machine, _shell.CreateActorSystems(configuration, life.Loggers), this);
-        life.OperationsPort = _shell.OpenOperationsPort(settings, life.Node);
+        life.Node = new RunningNode(settings, _machine, _environment.CreateActorSystems(configuration, life.Loggers), this);
+        life.OperationsPort = _environment.OpenOperationsPort(settings, life.Node);
         life.Node.Start();
         return true;
     }
@@ -142,7 +142,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     {
         if (error is NodeStartException)
         {
-            _shell.ReportError(error.Message);
+            _environment.ReportError(error.Message);
         }
         else if (_run is { } life)
         {
@@ -150,7 +150,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
         }
         else
         {
-            _shell.ReportError(error.ToString());
+            _environment.ReportError(error.ToString());
         }
 
         Exit(NodeExitKind.Failed);
@@ -159,7 +159,7 @@ internal sealed class NodeProcess : INodeLifeCycleListener
     private void Exit(NodeExitKind exit)
     {
         EndRun();
-        _shell.OnExited(exit);
+        _environment.OnExited(exit);
     }
 
     private void EndRun()

@@ -11,7 +11,7 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
 
     private readonly HashSet<HoconSubstitution> _started = [];
     private readonly HashSet<HoconSubstitution> _unfinished = [];
-    private readonly HashSet<HoconValue> _inside = [];
+    private readonly HashSet<HoconValue> _ancestors = [];
     private readonly HashSet<HoconValue> _checked = [];
 
     public void Resolve()
@@ -27,23 +27,23 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         }
 
         Check(root, null);
-        RemoveNothing(root);
+        RemoveUndefinedFields(root);
     }
 
     /// <summary>Removes the fields whose optional substitutions found no value, because such fields do not exist.</summary>
-    private static void RemoveNothing(HoconValue value)
+    private static void RemoveUndefinedFields(HoconValue value)
     {
         foreach (var part in value.Values.OfType<HoconObject>())
         {
             foreach (var (key, field) in part.Items.ToArray())
             {
-                if (field.IsNothing)
+                if (field.IsUndefined)
                 {
                     part.Items.Remove(key);
                 }
                 else
                 {
-                    RemoveNothing(field);
+                    RemoveUndefinedFields(field);
                 }
             }
         }
@@ -63,9 +63,9 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
 
         _unfinished.Add(substitution);
         var path = HoconPath.Split(substitution.Path);
-        var value = FindForItself(substitution, path)
+        var value = ResolveSelfReference(substitution, path)
             ?? (substitution.IncludedAt.Count > 0 ? Find(root, [.. substitution.IncludedAt, .. path]) : null)
-            ?? (IsItself(substitution, path) ? null : Find(root, path))
+            ?? (IsSelfReference(substitution, path) ? null : Find(root, path))
             ?? substitution.ResolvedValue;
         foreach (var part in value?.Values.OfType<HoconSubstitution>() ?? [])
         {
@@ -77,7 +77,7 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
             throw RefersToItself(substitution);
         }
 
-        if (value is { IsNothing: true })
+        if (value is { IsUndefined: true })
         {
             value = null;
         }
@@ -144,10 +144,10 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
     }
 
     /// <summary>Resolves a field's reference to itself, which means the field's previous value.</summary>
-    private HoconValue? FindForItself(HoconSubstitution substitution, List<string> path) =>
-        IsItself(substitution, path) && substitution.Field!.Prior is { } prior ? Find(prior, path.Skip(substitution.FieldPath!.Count)) : null;
+    private HoconValue? ResolveSelfReference(HoconSubstitution substitution, List<string> path) =>
+        IsSelfReference(substitution, path) && substitution.Field!.Prior is { } prior ? Find(prior, path.Skip(substitution.FieldPath!.Count)) : null;
 
-    private static bool IsItself(HoconSubstitution substitution, List<string> path) =>
+    private static bool IsSelfReference(HoconSubstitution substitution, List<string> path) =>
         substitution.FieldPath is { Count: > 0 } field && path.Count >= field.Count && field.SequenceEqual(path.Take(field.Count));
 
     private HoconValue? Find(HoconValue start, IEnumerable<string> keys)
@@ -180,12 +180,12 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
             return;
         }
 
-        if (!_inside.Add(value))
+        if (!_ancestors.Add(value))
         {
             throw RefersToItself(via);
         }
 
-        if (_inside.Count > DepthMax)
+        if (_ancestors.Count > DepthMax)
         {
             throw TooDeep(via);
         }
@@ -215,7 +215,7 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         }
         // Also check the value that this HOCON field had before it was redefined. That value applies if the optional substitutions resolved to nothing, and is
         // merged in if the new value is an object.
-        if (value is { OnlyFoundNothing: true, Prior: { } hidden })
+        if (value is { HasOnlyUndefinedSubstitutions: true, Prior: { } hidden })
         {
             Check(hidden, via ?? First(value));
         }
@@ -231,7 +231,7 @@ internal sealed class HoconResolver(HoconValue root, IReadOnlyList<HoconSubstitu
         {
             throw At(First(value), "texts, arrays and objects cannot be joined with each other");
         }
-        _inside.Remove(value);
+        _ancestors.Remove(value);
         _checked.Add(value);
     }
 

@@ -35,7 +35,7 @@ public class HoconValue : IMightBeAHoconObject
     {
         get
         {
-            if (OnlyFoundNothing)
+            if (HasOnlyUndefinedSubstitutions)
             {
                 return Prior?.Kind ?? HoconKind.Nothing;
             }
@@ -237,10 +237,10 @@ public class HoconValue : IMightBeAHoconObject
     /// <summary>
     /// Whether the HOCON value consists only of optional substitutions whose paths are undefined, and the field has no previous value to fall back on.
     /// </summary>
-    internal bool IsNothing => OnlyFoundNothing && (Prior is null || Prior.IsNothing);
+    internal bool IsUndefined => HasOnlyUndefinedSubstitutions && (Prior is null || Prior.IsUndefined);
 
     /// <summary>Whether the HOCON value consists only of optional substitutions (<c>${?path}</c>) whose paths are undefined.</summary>
-    internal bool OnlyFoundNothing =>
+    internal bool HasOnlyUndefinedSubstitutions =>
         HasSubstitution && Values.TrueForAll(v => v is HoconSubstitution { ResolvedValue: null } or HoconLiteral { IsSeparator: true });
 
     /// <summary>
@@ -249,7 +249,7 @@ public class HoconValue : IMightBeAHoconObject
     /// </summary>
     internal IEnumerable<IHoconElement> GetEffectiveElements()
     {
-        if (OnlyFoundNothing)
+        if (HasOnlyUndefinedSubstitutions)
         {
             return Prior?.GetEffectiveElements() ?? [];
         }

@@ -23,7 +23,7 @@ public sealed class Database
     public const int MaxLength = KeyValueMemoryBlock.MaxLength;
 
     // Values smaller than this many bytes are freed at once, which is cheaper than handing them to another thread.
-    private const int DetachFrom = 64 * 1024;
+    private const int BackgroundFreeBytesMin = 64 * 1024;
 
     private readonly Func<DatabaseContents> _createContents;
     private readonly MemoryCompaction _compaction;
@@ -93,7 +93,7 @@ public sealed class Database
     public event KeyReplacedHandler? KeyReplaced;
 
     /// <summary>While true, adding a key does not raise <see cref="KeyAdded"/>. Used for keys that are hidden from clients.</summary>
-    public bool AddsSilently { get; set; }
+    public bool SuppressesKeyAdded { get; set; }
 
     internal DatabaseContents Contents { get; set; }
 
@@ -131,8 +131,8 @@ public sealed class Database
             Contents.Expiry.EnsureRoom();
         }
 
-        var offered = value.Length >= LargeValueReceiveBuffer.LengthMin && Heap.Context.Offered is { } large && large.Holds(value) ? large : null;
-        if (offered is null && slot.Exists && old.Type == DataType.String && StoredValueHandle.IsWorthKeeping(old, value.Length)
+        var offered = value.Length >= LargeValueReceiveBuffer.LengthMin && Heap.Context.AdoptableBuffer is { } large && large.Holds(value) ? large : null;
+        if (offered is null && slot.Exists && old.Type == DataType.String && StoredValueHandle.ShouldShrinkInPlace(old, value.Length)
             && (old.HasExpirySpace || !expires)
             && !old.IsShared)
         {
@@ -146,7 +146,7 @@ public sealed class Database
         KeyValueMemoryBlock entry;
         if (offered is not null)
         {
-            entry = KeyValueMemoryBlock.CreateAround(Heap, key, offered, expires);
+            entry = KeyValueMemoryBlock.CreateFromBuffer(Heap, key, offered, expires);
         }
         else
         {
@@ -178,7 +178,7 @@ public sealed class Database
     public bool TryOverwriteString(KeyValueEntry entry, ReadOnlySpan<byte> value)
     {
         var block = entry.Block;
-        if (block.IsNull || block.Type != DataType.String || block.IsOutlined || !StoredValueHandle.IsWorthKeeping(block, value.Length))
+        if (block.IsNull || block.Type != DataType.String || block.IsOutlined || !StoredValueHandle.ShouldShrinkInPlace(block, value.Length))
         {
             return false;
         }
@@ -283,7 +283,7 @@ public sealed class Database
         var entry = slot.Entry;
         Contents.Marks.BeforeChange(entry);
         Contents.TakeOut(hash, slot);
-        if (entry.IsOutlined && entry.ValueCapacity >= DetachFrom)
+        if (entry.IsOutlined && entry.ValueCapacity >= BackgroundFreeBytesMin)
         {
             remains = new MemoryPendingFree(Heap.DetachLarge(entry.ValueAddress), Heap.Context.Source, keys: 1);
             entry.FreeHead(Heap);
@@ -319,7 +319,7 @@ public sealed class Database
         if (expireAtMs != NoExpiry && !entry.HasExpirySpace)
         {
             var old = entry;
-            entry = old.Successor(Heap, Heap, old.Key, expirySpace: true);
+            entry = old.CreateReplacement(Heap, Heap, old.Key, expirySpace: true);
             Replace(slot, entry);
             old.FreeHead(Heap);
         }
@@ -514,7 +514,7 @@ public sealed class Database
             _replaced = null;
             KeyReplaced?.Invoke(this, key, before);
         }
-        else if (!AddsSilently)
+        else if (!SuppressesKeyAdded)
         {
             KeyAdded?.Invoke(this, key);
         }

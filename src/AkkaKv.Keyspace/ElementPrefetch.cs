@@ -16,7 +16,7 @@ public sealed unsafe class ElementPrefetch
     public const int ElementsMax = KeyPrefetch.KeysMax;
 
     // A value with fewer elements than this is not prefetched, because it is in the CPU caches anyway.
-    private const long ElementsWorthLoading = 2048;
+    private const long PrefetchThreshold = 2048;
 
     private readonly ulong[] _hashes = new ulong[ElementsMax];
     private int _count;
@@ -30,7 +30,7 @@ public sealed unsafe class ElementPrefetch
         }
 
         var table = ValueTypeRegistry.StructureOf(entry.Block).TableOf(entry.Block);
-        return table != null && table->Count >= ElementsWorthLoading;
+        return table != null && table->Count >= PrefetchThreshold;
     }
 
     /// <summary>

@@ -40,7 +40,7 @@ public static class KeyMoveAndCopy
         }
 
         var hasExpiry = source.ExpireAtMs != Database.NoExpiry;
-        var entry = source.Successor(contents.Heap, contents.Heap, to, hasExpiry);
+        var entry = source.CreateReplacement(contents.Heap, contents.Heap, to, hasExpiry);
         if (hasExpiry)
         {
             contents.Expiry.Replace(source, entry);
@@ -108,7 +108,7 @@ public static class KeyMoveAndCopy
             return true;
         }
 
-        var entry = source.Successor(contents.Heap, target.Contents.Heap, key, expireAtMs != Database.NoExpiry);
+        var entry = source.CreateReplacement(contents.Heap, target.Contents.Heap, key, expireAtMs != Database.NoExpiry);
         contents.TakeOut(hash, slot);
         source.FreeHead(contents.Heap);
 

@@ -13,13 +13,13 @@ public sealed class KeyPrefetch
     public const int KeysMax = 32;
 
     // A database with fewer keys than this is not prefetched, because it is in the CPU caches anyway.
-    private const long KeysWorthLoading = 2048;
+    private const long PrefetchThreshold = 2048;
 
     private readonly ulong[] _hashes = new ulong[KeysMax];
     private int _count;
 
     /// <summary>Whether the database has enough keys for prefetching to pay off.</summary>
-    public static bool IsWorthwhile(Database database) => database.Count >= KeysWorthLoading;
+    public static bool IsWorthwhile(Database database) => database.Count >= PrefetchThreshold;
 
     /// <summary>
     /// Prefetches a key's hash table bucket into the CPU cache. Returns false and does nothing if the batch already has <see cref="KeysMax"/> keys.

@@ -226,7 +226,7 @@ internal readonly unsafe struct KeyValueMemoryBlock
     }
 
     /// <summary>Allocates an entry that takes over a large value's receive buffer as its value, without copying the bytes.</summary>
-    public static KeyValueMemoryBlock CreateAround(NativeHeap heap, ReadOnlySpan<byte> key, LargeValueReceiveBuffer value, bool expirySpace)
+    public static KeyValueMemoryBlock CreateFromBuffer(NativeHeap heap, ReadOnlySpan<byte> key, LargeValueReceiveBuffer value, bool expirySpace)
     {
         var entry = CreateWide(heap, key, value.Length, expirySpace, sizeof(nint));
         entry.Outline(heap.AttachLarge(value.Take()));
@@ -242,7 +242,7 @@ internal readonly unsafe struct KeyValueMemoryBlock
     /// <param name="heap">The heap in which to allocate the replacement entry.</param>
     /// <param name="key">The key of the replacement entry.</param>
     /// <param name="expirySpace">Whether the replacement entry has room for an expiry. The expiry is not set.</param>
-    public KeyValueMemoryBlock Successor(NativeHeap owner, NativeHeap heap, ReadOnlySpan<byte> key, bool expirySpace)
+    public KeyValueMemoryBlock CreateReplacement(NativeHeap owner, NativeHeap heap, ReadOnlySpan<byte> key, bool expirySpace)
     {
         KeyValueMemoryBlock next;
         if (IsOutlined)

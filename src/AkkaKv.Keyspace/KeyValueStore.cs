@@ -153,7 +153,7 @@ public sealed class KeyValueStore : IDisposable
     private IEnumerable<NativeHeap> AllHeaps => _databases.Select(database => database.Contents.Heap).Concat(_derivedHeaps);
 
     /// <summary>Whether this many bytes could be allocated now. Checked before a large request, so that it does not fail halfway.</summary>
-    public unsafe bool CanTake(long bytes)
+    public unsafe bool CanAllocate(long bytes)
     {
         try
         {
@@ -174,10 +174,10 @@ public sealed class KeyValueStore : IDisposable
     /// The receive buffer of a large value that the store may take over. If a string is stored from exactly these bytes while this property is set, the store
     /// keeps the buffer instead of copying it.
     /// </summary>
-    public LargeValueReceiveBuffer? Offered
+    public LargeValueReceiveBuffer? AdoptableBuffer
     {
-        get => _heaps.Offered;
-        set => _heaps.Offered = value;
+        get => _heaps.AdoptableBuffer;
+        set => _heaps.AdoptableBuffer = value;
     }
 
     /// <summary>Returns the store's used, active, resident and reserved bytes, for memory reports.</summary>
@@ -416,7 +416,7 @@ public sealed class KeyValueStore : IDisposable
         }
 
         heap.Context = new SharedHeapState(_heaps.Source);
-        if (_heaps.FreesElsewhere is { } free)
+        if (_heaps.BackgroundFree is { } free)
         {
             free(new MemoryPendingFree(heap));
         }

@@ -7,8 +7,8 @@ using AkkaKv.Keyspace.Memory;
 namespace AkkaKv.Keyspace;
 
 /// <summary>
-/// A receive buffer for a large value and its trailing CRLF, which then becomes the stored value without a copy; see <see cref="KeyValueStore.Offered"/>. It is
-/// freed when its last reference is released, unless a store has taken it.
+/// A receive buffer for a large value and its trailing CRLF, which then becomes the stored value without a copy; see
+/// <see cref="KeyValueStore.AdoptableBuffer"/>. It is freed when its last reference is released, unless a store has taken it.
 /// </summary>
 /// <remarks>
 /// The owner holds the first reference. Any other thread must hold its own reference while it accesses the memory, because the owner may release at any moment.
@@ -21,7 +21,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
     private const int LineEndLength = 2;
 
     /// <summary>How many bytes of a newly allocated buffer <see cref="Pin"/> pre-faults: the most that a caller writes after one call.</summary>
-    private const int PopulatedAtOnce = 256 * 1024;
+    private const int PrefaultBytes = 256 * 1024;
 
     private readonly NativeMemorySource _source;
     private readonly bool _isFresh;
@@ -82,7 +82,7 @@ public sealed unsafe class LargeValueReceiveBuffer : MemoryManager<byte>
         var from = LargeBlockHeader.Content(_block) + elementIndex;
         if (_isFresh)
         {
-            _source.Populate((byte*)((nint)from & -Environment.SystemPageSize), (nuint)Math.Min(PopulatedAtOnce, Length + LineEndLength - elementIndex));
+            _source.Populate((byte*)((nint)from & -Environment.SystemPageSize), (nuint)Math.Min(PrefaultBytes, Length + LineEndLength - elementIndex));
         }
 
         return new MemoryHandle(from, pinnable: this);

@@ -15,9 +15,9 @@ internal sealed class CachingDnsResolver(Func<string, Task<IPAddress[]>> resolve
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Only lookups that took at least this long are cached. Faster ones are repeated, because addresses change.</summary>
-    private static readonly TimeSpan SlowFrom = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan SlowThreshold = TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(5);
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, HostNameLookup> _lookups = new(StringComparer.OrdinalIgnoreCase);
@@ -73,7 +73,7 @@ internal sealed class CachingDnsResolver(Func<string, Task<IPAddress[]>> resolve
             var now = time.GetTimestamp();
             foreach (var (name, lookup) in _lookups)
             {
-                if (lookup.Result.IsCompleted && !lookup.IsKept(time, now))
+                if (lookup.Result.IsCompleted && !lookup.IsCached(time, now))
                 {
                     _lookups.Remove(name);
                 }
@@ -114,7 +114,7 @@ internal sealed class CachingDnsResolver(Func<string, Task<IPAddress[]>> resolve
 
         public long EndedAt { get; set; }
 
-        public bool IsKept(TimeProvider time, long now) =>
-            result.IsCompletedSuccessfully && time.GetElapsedTime(startedAt, EndedAt) >= SlowFrom && time.GetElapsedTime(EndedAt, now) < KeptFor;
+        public bool IsCached(TimeProvider time, long now) =>
+            result.IsCompletedSuccessfully && time.GetElapsedTime(startedAt, EndedAt) >= SlowThreshold && time.GetElapsedTime(EndedAt, now) < CacheDuration;
     }
 }

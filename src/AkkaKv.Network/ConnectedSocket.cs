@@ -11,7 +11,7 @@ namespace AkkaKv.Network;
 public abstract class ConnectedSocket : IDisposable
 {
     /// <summary>The placeholder address of a Unix socket, or of a connection that has already ended.</summary>
-    protected static readonly IPEndPoint Nowhere = new(IPAddress.None, 0);
+    protected static readonly IPEndPoint NoEndPoint = new(IPAddress.None, 0);
 
     /// <summary>The peer's address.</summary>
     public abstract IPEndPoint RemoteEndPoint { get; }

@@ -33,15 +33,15 @@ internal sealed class DnsFallbackCache(CachingDnsResolver lookups, TimeSpan pati
 
         if (!_known.TryGetValue(host, out var known))
         {
-            return await LearnAsync(host, cancel).ConfigureAwait(false);
+            return await ResolveAndCacheAsync(host, cancel).ConfigureAwait(false);
         }
 
         try
         {
             // The DNS lookup keeps running after this wait times out, so that a slow name server's answer still updates the cached addresses.
-            return await LearnAsync(host, CancellationToken.None).WaitAsync(patience, CancellationToken.None).ConfigureAwait(false);
+            return await ResolveAndCacheAsync(host, CancellationToken.None).WaitAsync(patience, CancellationToken.None).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is TimeoutException || (e is ConnectException failure && !IsDenial(failure)))
+        catch (Exception e) when (e is TimeoutException || (e is ConnectException failure && !IsNameNotFound(failure)))
         {
             return known;
         }
@@ -54,11 +54,11 @@ internal sealed class DnsFallbackCache(CachingDnsResolver lookups, TimeSpan pati
         {
             try
             {
-                await LearnAsync(host, CancellationToken.None).ConfigureAwait(false);
+                await ResolveAndCacheAsync(host, CancellationToken.None).ConfigureAwait(false);
             }
             catch (ConnectException e)
             {
-                if (!IsDenial(e))
+                if (!IsNameNotFound(e))
                 {
                     return;
                 }
@@ -80,9 +80,9 @@ internal sealed class DnsFallbackCache(CachingDnsResolver lookups, TimeSpan pati
     }
 
     /// <summary>Whether the name server has answered that the name has no address.</summary>
-    private static bool IsDenial(ConnectException e) => e.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData;
+    private static bool IsNameNotFound(ConnectException e) => e.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData;
 
-    private async Task<IPAddress[]> LearnAsync(string host, CancellationToken cancel)
+    private async Task<IPAddress[]> ResolveAndCacheAsync(string host, CancellationToken cancel)
     {
         try
         {
@@ -94,7 +94,7 @@ internal sealed class DnsFallbackCache(CachingDnsResolver lookups, TimeSpan pati
 
             return _known[host] = addresses;
         }
-        catch (ConnectException e) when (IsDenial(e))
+        catch (ConnectException e) when (IsNameNotFound(e))
         {
             _known.TryRemove(host, out _);
             throw;

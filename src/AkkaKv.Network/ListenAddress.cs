@@ -9,7 +9,7 @@ namespace AkkaKv.Network;
 public sealed record ListenAddress(string Host, bool IsOptional = false)
 {
     /// <summary>Whether the address is a wildcard for all of the machine's addresses.</summary>
-    public bool IsEveryAddress =>
+    public bool IsWildcard =>
         Host is "*" or "::*" || (IPAddress.TryParse(Host, out var address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)));
 
     /// <summary>Parses a blank-separated list of listen addresses.</summary>

@@ -11,10 +11,10 @@ internal static class ReceiveBuffers
     /// <summary>The size of a buffer, in bytes.</summary>
     public const int Size = 16 * 1024;
 
-    private const int StockMax = 64;
+    private const int PoolSizeMax = 64;
 
     private static readonly Lock Gate = new();
-    private static readonly Stack<byte[]> Stock = new(StockMax);
+    private static readonly Stack<byte[]> Pool = new(PoolSizeMax);
 
     [ThreadStatic]
     private static byte[]? _spare;
@@ -30,7 +30,7 @@ internal static class ReceiveBuffers
 
         lock (Gate)
         {
-            if (Stock.TryPop(out var stocked))
+            if (Pool.TryPop(out var stocked))
             {
                 return stocked;
             }
@@ -59,9 +59,9 @@ internal static class ReceiveBuffers
 
         lock (Gate)
         {
-            if (Stock.Count < StockMax)
+            if (Pool.Count < PoolSizeMax)
             {
-                Stock.Push(buffer);
+                Pool.Push(buffer);
             }
         }
     }

@@ -173,11 +173,11 @@ public sealed class SystemSocket : ConnectedSocket
     {
         try
         {
-            return address(_socket) as IPEndPoint ?? Nowhere;
+            return address(_socket) as IPEndPoint ?? NoEndPoint;
         }
         catch (SocketException)
         {
-            return Nowhere;
+            return NoEndPoint;
         }
     }
 

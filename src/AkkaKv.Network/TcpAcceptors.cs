@@ -101,7 +101,7 @@ public static class TcpAcceptors
                 catch (SocketException e)
                 {
                     missing = new ListenException(address.Host, e);
-                    if (!missing.IsOfMissingAddress)
+                    if (!missing.IsAddressUnavailable)
                     {
                         throw missing;
                     }
@@ -137,5 +137,5 @@ public sealed class ListenException(string host, SocketException cause) : Socket
     public override string Message => cause.Message;
 
     /// <summary>Whether listening failed only because this machine does not have the address, or does not support its address family.</summary>
-    internal bool IsOfMissingAddress => SocketErrorCode is SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported;
+    internal bool IsAddressUnavailable => SocketErrorCode is SocketError.AddressNotAvailable or SocketError.AddressFamilyNotSupported;
 }

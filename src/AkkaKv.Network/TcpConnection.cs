@@ -32,13 +32,13 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     private const int BytesPerReceive = 16 * 1024;
 
     /// <summary>A connection that once needed a larger receive buffer starts with a larger one next time, up to this many bytes.</summary>
-    private const int RoomWantedMax = 256 * 1024;
+    private const int InitialBufferSizeMax = 256 * 1024;
 
     /// <summary>
     /// The most bytes that one receive may read directly into memory supplied by the subclass. A connection yields its thread after a number of consecutive
     /// receives, and one receive of this kind uses up a quarter of that allowance.
     /// </summary>
-    private const int ElsewhereAtOnceMax = 256 * 1024;
+    private const int DirectReceiveBytesMax = 256 * 1024;
 
     private readonly ConnectedSocket _socket;
     private readonly TrafficCounters _traffic;
@@ -51,10 +51,10 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     private int _closed;
     private int _receivesInARow;
     private ConnectionBufferUsage _held;
-    private int _roomWanted = ReceiveBuffers.Size;
-    private Memory<byte> _elsewhere;
-    private MemoryHandle _elsewherePin;
-    private int _elsewhereBytes;
+    private int _initialBufferSize = ReceiveBuffers.Size;
+    private Memory<byte> _directBuffer;
+    private MemoryHandle _directBufferPin;
+    private int _directBytes;
 
     /// <summary>Takes over a connected socket; nothing is received before <see cref="StartReceiving"/>.</summary>
     /// <param name="socket">The connected socket that the connection takes over.</param>
@@ -134,7 +134,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>
     /// Called when input has filled the memory that was passed to <c>ReceiveElsewhere</c>. Returns whether to keep receiving, like <see cref="OnInput"/>.
     /// </summary>
-    protected virtual bool OnReceivedElsewhere() => true;
+    protected virtual bool OnReceivedDirect() => true;
 
     /// <summary>Called when all of the peer's input has been received. The peer may still be reading.</summary>
     protected virtual void OnEndOfInput() => Close();
@@ -185,7 +185,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
 
     void ISocketIoOwner.OnReceived(int result)
     {
-        _elsewherePin.Dispose();
+        _directBufferPin.Dispose();
         _receivesInARow = 0;
         if (TakeReceived(result))
         {
@@ -271,7 +271,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// Delays further output until the connection closes, so that the client receives the output and the close together. A client that checks for a close then
     /// sees it before sending another request, which would be lost.
     /// </summary>
-    protected void HoldForEnd() => _socket.HoldOutputUntilClosed();
+    protected void HoldOutputUntilClose() => _socket.HoldOutputUntilClosed();
 
     /// <summary>Whether input has arrived that <see cref="OnInput"/> has not consumed. Call it only while no receive is running.</summary>
     protected bool HasUnreadInput => InputEnd > InputStart || _socket.HasInput;
@@ -310,32 +310,32 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// Redirects input into <paramref name="memory"/> until it is full, starting with the bytes already in the receive buffer from index
     /// <paramref name="from"/> on. Call it from <see cref="OnInput"/>. The memory is pinned while it is written; if pinning fails, the connection ends.
     /// </summary>
-    protected void ReceiveElsewhere(Memory<byte> memory, int from)
+    protected void ReceiveDirect(Memory<byte> memory, int from)
     {
-        _elsewhereBytes = InputEnd - from;
+        _directBytes = InputEnd - from;
         using (memory.Pin())
         {
-            Buffer.AsSpan(from, _elsewhereBytes).CopyTo(memory.Span);
+            Buffer.AsSpan(from, _directBytes).CopyTo(memory.Span);
         }
 
         InputEnd = from;
-        _elsewhere = memory[_elsewhereBytes..];
+        _directBuffer = memory[_directBytes..];
     }
 
     /// <summary>
     /// Excludes from this connection's buffer memory statistics the bytes that were received directly into memory supplied by the subclass. Call it only while
     /// no receive is running.
     /// </summary>
-    protected void ForgetElsewhere()
+    protected void ReleaseDirectBuffer()
     {
-        _elsewhereBytes = 0;
+        _directBytes = 0;
         HoldInput(InputEnd - InputStart);
     }
 
     /// <summary>
     /// The number of bytes that were received directly into memory supplied by the subclass, and are still counted in this connection's buffer memory.
     /// </summary>
-    protected int ElsewhereBytes => _elsewhereBytes;
+    protected int DirectBytes => _directBytes;
 
     /// <summary>Returns the receive buffer to the pool. Call it when all input has been read and receiving will pause for a long time.</summary>
     protected void ReleaseInput()
@@ -358,7 +358,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Updates the connection's memory statistics with the number of input bytes that belong to incomplete or unexecuted requests.</summary>
     private void HoldInput(int bytes)
     {
-        bytes += _elsewhereBytes;
+        bytes += _directBytes;
         if (bytes == _held.Input)
         {
             return;
@@ -393,9 +393,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
                     return;
                 }
             }
-            _receivesInARow += _elsewhere.IsEmpty ? 1 : ReceivesBeforeYield / 4;
-            var received = _elsewhere.IsEmpty ? ReceiveHere() : ReceiveElsewhere();
-            if (received == SocketIo.Nothing)
+            _receivesInARow += _directBuffer.IsEmpty ? 1 : ReceivesBeforeYield / 4;
+            var received = _directBuffer.IsEmpty ? ReceiveBuffered() : ReceiveDirect();
+            if (received == SocketIo.NoData)
             {
                 continue;
             }
@@ -414,23 +414,23 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         }
     }
 
-    private int ReceiveHere() => TryMakeRoom() ? _io.Receive(Buffer.AsMemory(InputEnd)) : SocketIo.Failed;
+    private int ReceiveBuffered() => TryMakeRoom() ? _io.Receive(Buffer.AsMemory(InputEnd)) : SocketIo.Failed;
 
-    private int ReceiveElsewhere()
+    private int ReceiveDirect()
     {
         try
         {
-            _elsewherePin = _elsewhere.Pin();
+            _directBufferPin = _directBuffer.Pin();
         }
         catch (ObjectDisposedException)
         {
             return SocketIo.Failed;
         }
 
-        var received = _io.Receive(_elsewhere[..Math.Min(_elsewhere.Length, ElsewhereAtOnceMax)]);
+        var received = _io.Receive(_directBuffer[..Math.Min(_directBuffer.Length, DirectReceiveBytesMax)]);
         if (received != SocketIo.Pending)
         {
-            _elsewherePin.Dispose();
+            _directBufferPin.Dispose();
         }
 
         return received;
@@ -451,19 +451,19 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             return false;
         }
         _traffic.AddReceived(received);
-        if (!_elsewhere.IsEmpty)
+        if (!_directBuffer.IsEmpty)
         {
-            _elsewhere = _elsewhere[received..];
-            _elsewhereBytes += received;
+            _directBuffer = _directBuffer[received..];
+            _directBytes += received;
             HoldInput(InputEnd - InputStart);
-            return !_elsewhere.IsEmpty || OnReceivedElsewhere();
+            return !_directBuffer.IsEmpty || OnReceivedDirect();
         }
 
         InputEnd += received;
         _receivesInARow += received / BytesPerReceive;
-        if (_roomWanted > ReceiveBuffers.Size && InputEnd < _roomWanted / 4)
+        if (_initialBufferSize > ReceiveBuffers.Size && InputEnd < _initialBufferSize / 4)
         {
-            _roomWanted /= 2;
+            _initialBufferSize /= 2;
         }
 
         if (Buffer.Length > ReceiveBuffers.Size)
@@ -496,7 +496,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         {
             if (Buffer.Length < ReceiveBuffers.Size)
             {
-                var buffer = _roomWanted > ReceiveBuffers.Size ? LargeArrayPool.Take(_roomWanted) : ReceiveBuffers.Take();
+                var buffer = _initialBufferSize > ReceiveBuffers.Size ? LargeArrayPool.Take(_initialBufferSize) : ReceiveBuffers.Take();
                 System.Buffer.BlockCopy(Buffer, InputStart, buffer, 0, unread);
                 Buffer = buffer;
             }
@@ -516,7 +516,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
         System.Buffer.BlockCopy(Buffer, InputStart, target, 0, unread);
         if (target != Buffer)
         {
-            _roomWanted = Math.Min(target.Length, RoomWantedMax);
+            _initialBufferSize = Math.Min(target.Length, InitialBufferSizeMax);
             ReceiveBuffers.Return(Buffer);
         }
 

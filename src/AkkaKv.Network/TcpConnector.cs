@@ -16,7 +16,7 @@ public static class TcpConnector
     public static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The delay after which a name's next address is tried in parallel, as in RFC 8305.</summary>
-    private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan NextAttemptDelay = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Whether an exception is a connection failure rather than a bug in this program.</summary>
     public static bool IsFailure(Exception e) => e is SocketException or OperationCanceledException or IOException or AuthenticationException;
@@ -55,7 +55,7 @@ public static class TcpConnector
         {
             DnsFallbackCache.Shared.OnConnectFailed(host, e.SocketErrorCode);
             var tried = IPAddress.TryParse(host, out _) ? "" : $" ({string.Join(", ", addresses.Select(address => address.ToString()))})";
-            throw new ConnectException(e.SocketErrorCode, $"{Reason(e)}: {Shown(host, port)}{tried}");
+            throw new ConnectException(e.SocketErrorCode, $"{Reason(e)}: {FormatAddress(host, port)}{tried}");
         }
     }
 
@@ -115,7 +115,8 @@ public static class TcpConnector
         catch (OperationCanceledException)
         {
             socket.Dispose();
-            throw new ConnectException(SocketError.TimedOut, $"{Shown(host, port)} has not completed the TLS handshake within {timeout.TotalSeconds:0} s");
+            throw new ConnectException(
+                SocketError.TimedOut, $"{FormatAddress(host, port)} has not completed the TLS handshake within {timeout.TotalSeconds:0} s");
         }
         catch
         {
@@ -131,7 +132,7 @@ public static class TcpConnector
     {
         var first = Task.WhenAny(attempts);
         using var enough = new CancellationTokenSource();
-        var ended = await Task.WhenAny(first, Task.Delay(HeadStart, enough.Token)).ConfigureAwait(false) == first;
+        var ended = await Task.WhenAny(first, Task.Delay(NextAttemptDelay, enough.Token)).ConfigureAwait(false) == first;
         await enough.CancelAsync().ConfigureAwait(false);
         return ended ? await first.ConfigureAwait(false) : null;
     }
@@ -281,5 +282,5 @@ public static class TcpConnector
         _ => new SocketException(e.ErrorCode).Message,
     };
 
-    private static string Shown(string host, int port) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]:{port}" : $"{host}:{port}";
+    private static string FormatAddress(string host, int port) => host.Contains(':', StringComparison.Ordinal) ? $"[{host}]:{port}" : $"{host}:{port}";
 }

@@ -67,7 +67,7 @@ public struct DataDigest
     {
         var type = ValueTypeRegistry.Of(entry.Type);
         Span<byte> number = stackalloc byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32BigEndian(number, type.RedisNumber);
+        BinaryPrimitives.WriteUInt32BigEndian(number, type.RedisObjectType);
         _digest.Mix(number);
         if (shortestScores && entry.Type == DataType.ZSet)
         {

@@ -47,7 +47,7 @@ public sealed class RotatingSecret(CurrentAndPreviousSecret initial)
 
             foreach (var subscription in _subscriptions)
             {
-                subscription.Tell(value);
+                subscription.Notify(value);
             }
 
             return true;
@@ -59,7 +59,7 @@ public sealed class RotatingSecret(CurrentAndPreviousSecret initial)
 
     private sealed class SecretChangeSubscription(RotatingSecret secret, Action<CurrentAndPreviousSecret> changed) : IDisposable
     {
-        public void Tell(CurrentAndPreviousSecret value) => changed(value);
+        public void Notify(CurrentAndPreviousSecret value) => changed(value);
 
         public void Dispose()
         {

@@ -18,7 +18,7 @@ public sealed partial class SystemLivenessBeacons : IProcessLivenessBeacons
     private const short UnixFamily = 1;
     private const int Datagram = 2;
     private const int CloseOnExec = 0x80000;
-    private const int Receiving = 0;
+    private const int ShutdownRead = 0;
     private const int ConnectionRefused = 111;
 
     private readonly Lazy<string> _own = new(Create);
@@ -65,7 +65,7 @@ public sealed partial class SystemLivenessBeacons : IProcessLivenessBeacons
         }
 
         // Nothing reads from this socket, which only shows that the process is alive, so shut down its receiving side.
-        _ = Shutdown(socket, Receiving);
+        _ = Shutdown(socket, ShutdownRead);
         return name;
     }
 

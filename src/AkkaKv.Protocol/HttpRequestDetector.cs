@@ -9,6 +9,6 @@ namespace AkkaKv.Protocol;
 public static class HttpRequestDetector
 {
     /// <summary>Whether this command name starts a line that is specific to HTTP.</summary>
-    public static bool Begins(ReadOnlySpan<byte> name) =>
+    public static bool IsHttpLine(ReadOnlySpan<byte> name) =>
         name.Length is 4 or 5 && (Ascii.EqualsIgnoreCase(name, "post"u8) || Ascii.EqualsIgnoreCase(name, "host:"u8));
 }

@@ -21,8 +21,8 @@ public static class LargeArrayPool
     private const int StepsPerPower = 4;
 
     private static readonly Lock Gate = new();
-    private static readonly Dictionary<int, ArrayPoolSizeClass> Shelves = [];
-    private static readonly Timer Tidying = new(static _ => ReleaseUnused());
+    private static readonly Dictionary<int, ArrayPoolSizeClass> SizeClasses = [];
+    private static readonly Timer CleanupTimer = new(static _ => ReleaseUnused());
     private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(1);
     private static long _kept;
 
@@ -46,9 +46,9 @@ public static class LargeArrayPool
     {
         lock (Gate)
         {
-            if (Shelves.TryGetValue(length, out ArrayPoolSizeClass? shelf) && shelf.Arrays.TryPop(out byte[]? kept))
+            if (SizeClasses.TryGetValue(length, out ArrayPoolSizeClass? shelf) && shelf.Arrays.TryPop(out byte[]? kept))
             {
-                shelf.Least = Math.Min(shelf.Least, shelf.Arrays.Count);
+                shelf.LowWaterMark = Math.Min(shelf.LowWaterMark, shelf.Arrays.Count);
                 _kept -= length;
                 return kept;
             }
@@ -85,15 +85,15 @@ public static class LargeArrayPool
 
     private static void Keep(byte[] array)
     {
-        if (!Shelves.TryGetValue(array.Length, out ArrayPoolSizeClass? shelf))
+        if (!SizeClasses.TryGetValue(array.Length, out ArrayPoolSizeClass? shelf))
         {
-            Shelves.Add(array.Length, shelf = new ArrayPoolSizeClass());
+            SizeClasses.Add(array.Length, shelf = new ArrayPoolSizeClass());
         }
 
         shelf.Arrays.Push(array);
         if (_kept == 0)
         {
-            Tidying.Change(KeptFor, KeptFor);
+            CleanupTimer.Change(KeptFor, KeptFor);
         }
 
         _kept += array.Length;
@@ -105,14 +105,14 @@ public static class LargeArrayPool
         var surplus = new List<byte[]>();
         lock (Gate)
         {
-            foreach (ArrayPoolSizeClass shelf in Shelves.Values)
+            foreach (ArrayPoolSizeClass shelf in SizeClasses.Values)
             {
-                for (; shelf.Least > 0; shelf.Least--)
+                for (; shelf.LowWaterMark > 0; shelf.LowWaterMark--)
                 {
                     surplus.Add(shelf.Arrays.Pop());
                 }
 
-                shelf.Least = shelf.Arrays.Count;
+                shelf.LowWaterMark = shelf.Arrays.Count;
             }
 
             foreach (byte[] array in surplus)
@@ -122,7 +122,7 @@ public static class LargeArrayPool
 
             if (_kept == 0)
             {
-                Tidying.Change(Timeout.Infinite, Timeout.Infinite);
+                CleanupTimer.Change(Timeout.Infinite, Timeout.Infinite);
             }
         }
 
@@ -137,6 +137,6 @@ public static class LargeArrayPool
         /// <summary>
         /// The lowest number of pooled arrays of this length since the last cleanup, which is how many went unused in that time; 0 for a newly pooled length.
         /// </summary>
-        public int Least;
+        public int LowWaterMark;
     }
 }

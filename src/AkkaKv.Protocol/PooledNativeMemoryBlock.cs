@@ -22,11 +22,11 @@ public sealed unsafe class PooledNativeMemoryBlock : MemoryManager<byte>
 
     private static readonly Lock Gate = new();
     private static readonly Stack<PooledNativeMemoryBlock> Kept = new();
-    private static readonly Timer Tidying = new(static _ => Tidy());
+    private static readonly Timer CleanupTimer = new(static _ => ReleaseUnused());
     private static readonly TimeSpan KeptFor = TimeSpan.FromSeconds(1);
 
     /// <summary>The lowest number of pooled blocks since the last cleanup.</summary>
-    private static int _keptLeast;
+    private static int _lowWaterMark;
 
     private byte* _start = (byte*)NativeMemory.Alloc(Size);
 
@@ -48,7 +48,7 @@ public sealed unsafe class PooledNativeMemoryBlock : MemoryManager<byte>
         {
             if (Kept.TryPop(out PooledNativeMemoryBlock? block))
             {
-                _keptLeast = Math.Min(_keptLeast, Kept.Count);
+                _lowWaterMark = Math.Min(_lowWaterMark, Kept.Count);
                 return block;
             }
         }
@@ -65,7 +65,7 @@ public sealed unsafe class PooledNativeMemoryBlock : MemoryManager<byte>
             {
                 if (Kept.Count == 0)
                 {
-                    Tidying.Change(KeptFor, KeptFor);
+                    CleanupTimer.Change(KeptFor, KeptFor);
                 }
 
                 Kept.Push(this);
@@ -104,20 +104,20 @@ public sealed unsafe class PooledNativeMemoryBlock : MemoryManager<byte>
         NativeMemory.Free(start);
     }
 
-    private static void Tidy()
+    private static void ReleaseUnused()
     {
         var surplus = new List<IDisposable>();
         lock (Gate)
         {
-            while (surplus.Count < _keptLeast)
+            while (surplus.Count < _lowWaterMark)
             {
                 surplus.Add(Kept.Pop());
             }
 
-            _keptLeast = Kept.Count;
+            _lowWaterMark = Kept.Count;
             if (Kept.Count == 0)
             {
-                Tidying.Change(Timeout.Infinite, Timeout.Infinite);
+                CleanupTimer.Change(Timeout.Infinite, Timeout.Infinite);
             }
         }
 

@@ -55,7 +55,7 @@ public struct RequestArguments
             ref readonly ArgumentRange range = ref _ranges[_first + index];
             if (range.Offset < 0)
             {
-                return ReceivedElsewhere(range.Length);
+                return ExternalArgument(range.Length);
             }
 
             return _buffer.AsSpan(_start + range.Offset, range.Length);
@@ -104,5 +104,5 @@ public struct RequestArguments
         (_first, Count, _start, _rawLength) = (other._first, other.Count, other._start, other._rawLength);
     }
 
-    private readonly unsafe ReadOnlySpan<byte> ReceivedElsewhere(int length) => new((void*)_ranges[_first + Count].Address, length);
+    private readonly unsafe ReadOnlySpan<byte> ExternalArgument(int length) => new((void*)_ranges[_first + Count].Address, length);
 }

@@ -18,7 +18,7 @@ public sealed class RequestParser
     private int _offset;
 
     // The memory address of the one argument of the incomplete request that was received outside the receive buffer; 0 if there is none.
-    private nint _elsewhere;
+    private nint _externalAddress;
 
     /// <summary>Whether the client has still to authenticate, in which case Redis allows it short requests only.</summary>
     public bool Unauthenticated { get; set; }
@@ -60,17 +60,17 @@ public sealed class RequestParser
     /// Whether the caller may receive the rest of the incomplete argument into separate memory instead of the receive buffer. This is allowed for one argument
     /// per request.
     /// </summary>
-    public bool MayReceiveElsewhere => AwaitedLength > 0 && _elsewhere == 0;
+    public bool MayUseExternalBuffer => AwaitedLength > 0 && _externalAddress == 0;
 
     /// <summary>
     /// Tells the parser that the caller has received the incomplete argument and its CRLF at the given address, outside the receive buffer. That memory must
     /// stay valid until the batch has been executed. Further input goes into the receive buffer at <see cref="AwaitedOffset"/>. If the argument completes the
     /// request, the next <see cref="Parse"/> returns the request.
     /// </summary>
-    public void ReceivedElsewhere(nint address)
+    public void SetExternalArgument(nint address)
     {
         AddPending(ArgumentRange.Elsewhere, AwaitedLength);
-        _elsewhere = address;
+        _externalAddress = address;
         _offset = AwaitedOffset;
         _itemsLeft--;
         AwaitedLength = 0;
@@ -80,13 +80,13 @@ public sealed class RequestParser
     /// Discards the partially parsed request, because the caller has parsed it by other means. Unlike <see cref="Reset"/>, this keeps the parser's memory for
     /// the next request.
     /// </summary>
-    public void SkipPending() => (_inRequest, _elsewhere, _pendingCount) = (false, 0, 0);
+    public void SkipPending() => (_inRequest, _externalAddress, _pendingCount) = (false, 0, 0);
 
     /// <summary>Discards a partially parsed request.</summary>
     public void Reset()
     {
         _inRequest = false;
-        _elsewhere = 0;
+        _externalAddress = 0;
         AwaitedLength = 0;
         _pendingCount = 0;
         _pending = [];
@@ -252,15 +252,15 @@ public sealed class RequestParser
             }
         }
 
-        if (_elsewhere == 0)
+        if (_externalAddress == 0)
         {
             batch.AddRequest(firstRange, start, position - start);
         }
         else
         {
             batch.AddRequest(firstRange, start, rawLength: 0);
-            batch.AddAddress(_elsewhere);
-            _elsewhere = 0;
+            batch.AddAddress(_externalAddress);
+            _externalAddress = 0;
         }
 
         consumed = position;

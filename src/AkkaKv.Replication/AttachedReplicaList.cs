@@ -7,7 +7,7 @@ namespace AkkaKv.Replication;
 /// <remarks>
 /// After a power loss, a replica may reconnect while its old connection still looks alive, so it is listed twice until that connection times out. Only the new
 /// connection's confirmations count, because the replica may have lost writes that it confirmed earlier. If the old connection keeps confirming for
-/// <see cref="TwinAfterMs"/>, they are two replicas with one address (behind NAT, with no announced address), and both count.
+/// <see cref="OldConnectionGraceMs"/>, they are two replicas with one address (behind NAT, with no announced address), and both count.
 /// </remarks>
 public sealed class AttachedReplicaList
 {
@@ -15,7 +15,7 @@ public sealed class AttachedReplicaList
     /// How long, in milliseconds, data may still arrive on a replica's old connection after it has reconnected. If the old connection stays active for longer,
     /// it belongs to a different replica at the same address.
     /// </summary>
-    public const int TwinAfterMs = 3_000;
+    public const int OldConnectionGraceMs = 3_000;
 
     private readonly List<ReplicaRosterEntry> _members = [];
 
@@ -63,7 +63,7 @@ public sealed class AttachedReplicaList
 
         member.Offset = Math.Max(member.Offset, offset);
         member.AckedAt = now;
-        if (member.SupersededAt is { } since && now - since >= TwinAfterMs)
+        if (member.SupersededAt is { } since && now - since >= OldConnectionGraceMs)
         {
             member.SupersededAt = null;
         }

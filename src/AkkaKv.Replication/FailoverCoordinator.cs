@@ -64,7 +64,7 @@ public sealed class FailoverCoordinator
     /// Whether replies to client writes are still being held back. The failover waits for them, because this node could not send them once it is a replica.
     /// </param>
     /// <param name="outbox">Receives the actions that the caller must perform for the failover.</param>
-    public void Watch(long now, long offset, AttachedReplicaList roster, bool owesAnswers, List<FailoverEffect> outbox)
+    public void CheckProgress(long now, long offset, AttachedReplicaList roster, bool owesAnswers, List<FailoverEffect> outbox)
     {
         if (State != PlannedFailoverState.WaitsForSync)
         {

@@ -18,10 +18,10 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// <summary>
     /// The minimum time that a replica may stall during a full resynchronisation before it is disconnected because its snapshot retains too much memory.
     /// </summary>
-    private const long KeptGraceMs = 1_000;
+    private const long StallGraceMs = 1_000;
 
     private readonly List<ReplicaAwaitingFullSync> _waiting = [];
-    private readonly List<SnapshotReceiver> _taking = [];
+    private readonly List<SnapshotReceiver> _receivers = [];
     private bool _isRunning;
     private long _notBefore;
 
@@ -32,7 +32,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     public int WaitingCount => _waiting.Count;
 
     /// <summary>How many replicas take part in the snapshot that is under way.</summary>
-    public int TakingCount => _taking.Count;
+    public int ReceiverCount => _receivers.Count;
 
     /// <summary>Queues a replica for a full resynchronisation.</summary>
     /// <param name="now">The current time in monotonic milliseconds.</param>
@@ -40,7 +40,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// <param name="isAlone">Whether the replica needs a snapshot of its own, for example because it needs the length in advance.</param>
     /// <param name="outbox">Receives the snapshot actions that the caller must perform.</param>
     /// <param name="format">Identifies the snapshot format that the replica needs; only replicas with the same format share a snapshot.</param>
-    public void Ask(long now, long replica, bool isAlone, List<FullSyncEffect> outbox, int format = 0)
+    public void Enqueue(long now, long replica, bool isAlone, List<FullSyncEffect> outbox, int format = 0)
     {
         _waiting.Add(new ReplicaAwaitingFullSync(replica, isAlone, format, now));
         BeginIfDue(now, outbox);
@@ -50,7 +50,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     public void Leave(long now, long replica, List<FullSyncEffect> outbox)
     {
         _waiting.RemoveAll(waiting => waiting.Replica == replica);
-        if (_taking.RemoveAll(taking => taking.Replica == replica) > 0)
+        if (_receivers.RemoveAll(taking => taking.Replica == replica) > 0)
         {
             Advance(now, outbox);
         }
@@ -59,7 +59,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// <summary>Records that a replica is ready for the next chunk of the snapshot.</summary>
     public void Ready(long now, long replica, List<FullSyncEffect> outbox)
     {
-        if (_taking.Find(taking => taking.Replica == replica) is not { } ready)
+        if (_receivers.Find(taking => taking.Replica == replica) is not { } ready)
         {
             return;
         }
@@ -77,15 +77,15 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
         }
 
         _isRunning = false;
-        _taking.Clear();
+        _receivers.Clear();
         BeginIfDue(now, outbox);
     }
 
     /// <summary>Records that the snapshot could not be started, and returns its replicas to the front of the queue.</summary>
     public void BeginFailed(long now)
     {
-        _waiting.InsertRange(0, _taking.Select(taking => new ReplicaAwaitingFullSync(taking.Replica, taking.IsAlone, taking.Format, taking.AskedAt)));
-        _taking.Clear();
+        _waiting.InsertRange(0, _receivers.Select(taking => new ReplicaAwaitingFullSync(taking.Replica, taking.IsAlone, taking.Format, taking.AskedAt)));
+        _receivers.Clear();
         _isRunning = false;
         _notBefore = now + RetryMs;
     }
@@ -97,14 +97,14 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     public void Tick(long now, long keptBytes, List<FullSyncEffect> outbox)
     {
         var isTooMuch = Settings.KeptMax > 0 && keptBytes > Settings.KeptMax;
-        foreach (var slow in _taking.Where(taking => !taking.IsReady).ToList())
+        foreach (var slow in _receivers.Where(taking => !taking.IsReady).ToList())
         {
             var idleMs = now - slow.BusySince;
-            if (isTooMuch && idleMs >= KeptGraceMs)
+            if (isTooMuch && idleMs >= StallGraceMs)
             {
                 Drop(slow, $"it is not reading its snapshot, which retains {keptBytes} bytes of memory", outbox);
             }
-            else if (idleMs >= Settings.StallMs && (_taking.Count > 1 || _waiting.Count > 0))
+            else if (idleMs >= Settings.StallMs && (_receivers.Count > 1 || _waiting.Count > 0))
             {
                 Drop(slow, $"it has read nothing of its snapshot for {idleMs} ms, and others wait for it", outbox);
             }
@@ -115,7 +115,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
 
     private void Drop(SnapshotReceiver slow, string reason, List<FullSyncEffect> outbox)
     {
-        _taking.Remove(slow);
+        _receivers.Remove(slow);
         outbox.Add(new FullSyncEffect.DisconnectReplica(slow.Replica, reason));
     }
 
@@ -125,7 +125,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
     /// </summary>
     private void Advance(long now, List<FullSyncEffect> outbox)
     {
-        if (_isRunning && _taking.Count == 0)
+        if (_isRunning && _receivers.Count == 0)
         {
             _isRunning = false;
             outbox.Add(FullSyncEffect.AbandonSnapshot.Instance);
@@ -137,17 +137,17 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
             return;
         }
 
-        if (!_taking.TrueForAll(taking => taking.IsReady))
+        if (!_receivers.TrueForAll(taking => taking.IsReady))
         {
             return;
         }
 
-        foreach (var taking in _taking)
+        foreach (var taking in _receivers)
         {
             (taking.IsReady, taking.BusySince) = (false, now);
         }
 
-        outbox.Add(new FullSyncEffect.WriteSnapshotPiece([.. _taking.Select(taking => taking.Replica)]));
+        outbox.Add(new FullSyncEffect.WriteSnapshotPiece([.. _receivers.Select(taking => taking.Replica)]));
     }
 
     private void BeginIfDue(long now, List<FullSyncEffect> outbox)
@@ -167,7 +167,7 @@ public sealed class FullSyncQueue(FullSyncSettings settings)
             ? [_waiting[0]]
             : [.. _waiting.Where(waiting => !waiting.IsAlone && waiting.Format == _waiting[0].Format)];
         _waiting.RemoveAll(chosen.Contains);
-        _taking.AddRange(chosen.Select(waiting => new SnapshotReceiver(waiting, now)));
+        _receivers.AddRange(chosen.Select(waiting => new SnapshotReceiver(waiting, now)));
         _isRunning = true;
         outbox.Add(new FullSyncEffect.BeginFullSyncSnapshot([.. chosen.Select(waiting => waiting.Replica)]));
     }

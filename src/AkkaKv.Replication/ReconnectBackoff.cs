@@ -13,37 +13,37 @@ internal sealed class ReconnectBackoff(long firstMs)
     private const long UnsupportedMs = 300_000;
     private const int DoublingsMax = 8;
 
-    private const long EarlyFirstMs = 4;
-    private const int EarlyMax = 5;
+    private const long FastRetryFirstMs = 4;
+    private const int FastRetriesMax = 5;
 
     private long _nextMs = firstMs;
-    private int _fullSyncsInVain;
+    private int _wastedFullSyncs;
     private bool _isFull;
-    private int _early;
+    private int _fastRetries;
 
     /// <summary>Records that a full resynchronisation has begun.</summary>
     public void BeginFullSync()
     {
         _isFull = true;
-        _fullSyncsInVain++;
+        _wastedFullSyncs++;
     }
 
     /// <summary>Records that the master has accepted a partial resynchronisation.</summary>
     public void Continue()
     {
         _isFull = false;
-        _fullSyncsInVain = 0;
+        _wastedFullSyncs = 0;
     }
 
     /// <summary>Resets the reconnect backoff, because the replication stream has begun.</summary>
-    public void BeginStream(UpstreamSettings settings) => (_nextMs, _early) = (settings.RetryMinMs, 0);
+    public void BeginStream(UpstreamSettings settings) => (_nextMs, _fastRetries) = (settings.RetryMinMs, 0);
 
     /// <summary>Records that the replication stream has ended, and for how long it ran.</summary>
     public void EndStream(long flowedMs)
     {
         if (!_isFull || flowedMs >= SteadyMs)
         {
-            _fullSyncsInVain = 0;
+            _wastedFullSyncs = 0;
         }
     }
 
@@ -51,8 +51,8 @@ internal sealed class ReconnectBackoff(long firstMs)
     /// Returns the short delay before a replica reconnects to a new master that refused it. A new master refuses replicas until it has proved that it has every
     /// acknowledged write.
     /// </summary>
-    public long NextSoon(UpstreamSettings settings) =>
-        _early < EarlyMax ? EarlyFirstMs << _early++ : Next(settings);
+    public long NextFastRetry(UpstreamSettings settings) =>
+        _fastRetries < FastRetriesMax ? FastRetryFirstMs << _fastRetries++ : Next(settings);
 
     /// <summary>The long reconnect delay after a snapshot contained a data type that this server does not support, which only an operator can fix.</summary>
     public static long AfterUnsupported(UpstreamSettings settings) => UnsupportedMs + (long)(UnsupportedMs * settings.RetrySpread);
@@ -62,9 +62,9 @@ internal sealed class ReconnectBackoff(long firstMs)
     {
         var pauseMs = _nextMs;
         _nextMs = Math.Min(_nextMs * 2, settings.RetryMaxMs);
-        if (_fullSyncsInVain > 1)
+        if (_wastedFullSyncs > 1)
         {
-            pauseMs = Math.Min(settings.RetryMaxMs << Math.Min(_fullSyncsInVain - 2, DoublingsMax), Math.Max(LongestMs, settings.RetryMaxMs));
+            pauseMs = Math.Min(settings.RetryMaxMs << Math.Min(_wastedFullSyncs - 2, DoublingsMax), Math.Max(LongestMs, settings.RetryMaxMs));
         }
 
         return pauseMs + (long)(pauseMs * settings.RetrySpread);

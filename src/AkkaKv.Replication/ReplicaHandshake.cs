@@ -89,7 +89,7 @@ public sealed class ReplicaHandshake
     public QuorumMemberHello? Member { get; private set; }
 
     /// <summary>The epoch of this master's write lease when it answered the replica's REPLCONF; 0 if it had no lease.</summary>
-    public long HeardInEpoch { get; set; }
+    public long LeaseEpochAtHandshake { get; set; }
 
     /// <summary>Whether the client wants only the RDB, without the stream ("rdb-only 1", redis-cli --rdb).</summary>
     public bool WantsRdbOnly { get; private set; }
@@ -101,7 +101,8 @@ public sealed class ReplicaHandshake
     public bool ExcludesFunctions { get; private set; }
 
     /// <summary>The reply to REPLCONF: "OK", followed by the lease's epoch if the replica is a quorum member and this master has a lease.</summary>
-    public string Answer => Member is not null && HeardInEpoch > 0 ? string.Create(CultureInfo.InvariantCulture, $"{EpochAnswer}{HeardInEpoch}") : "OK";
+    public string Answer =>
+        Member is not null && LeaseEpochAtHandshake > 0 ? string.Create(CultureInfo.InvariantCulture, $"{EpochAnswer}{LeaseEpochAtHandshake}") : "OK";
 
     /// <summary>Reads the lease epoch from a master's reply to REPLCONF; 0 if the reply has no epoch.</summary>
     internal static long ReadEpoch(string line) =>

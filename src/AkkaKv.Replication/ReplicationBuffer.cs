@@ -30,7 +30,7 @@ public sealed class ReplicationBuffer
     /// Memory blocks that were dropped from the replication backlog but cannot be reused yet, because a reader that was cut off for lagging may still be
     /// sending from them.
     /// </summary>
-    private readonly List<ReplicationStreamBlock> _left = [];
+    private readonly List<ReplicationStreamBlock> _retiredBlocks = [];
 
     private ReplicationStreamBlock? _head;
     private ReplicationStreamBlock? _tail;
@@ -105,7 +105,7 @@ public sealed class ReplicationBuffer
     public void Close()
     {
         Stop(EndOffset);
-        ReleaseLeft();
+        ReleaseRetiredBlocks();
         while (_free is { } block)
         {
             _free = block.Next;
@@ -178,18 +178,18 @@ public sealed class ReplicationBuffer
         }
         else if (cursor.IsOverrun && cursor.TryRelease() && --_overrunCount == 0)
         {
-            ReleaseLeft();
+            ReleaseRetiredBlocks();
         }
     }
 
-    private void ReleaseLeft()
+    private void ReleaseRetiredBlocks()
     {
-        foreach (var block in _left)
+        foreach (var block in _retiredBlocks)
         {
             block.Release();
         }
 
-        _left.Clear();
+        _retiredBlocks.Clear();
         _reachableCount = 0;
     }
 
@@ -263,7 +263,7 @@ public sealed class ReplicationBuffer
         if (_reachableCount > 0)
         {
             _reachableCount--;
-            _left.Add(block);
+            _retiredBlocks.Add(block);
             return;
         }
 

@@ -19,7 +19,7 @@ public enum StreamMaintenanceEffect
 public sealed class ReplicationStreamMaintenance(long pingPeriodMs = 10_000, long backlogTtlMs = 3_600_000)
 {
     private long? _pingedAt;
-    private long? _aloneSince;
+    private long? _noReplicasSince;
 
     /// <summary>repl-ping-replica-period, in milliseconds.</summary>
     public long PingPeriodMs { get; set; } = pingPeriodMs;
@@ -37,13 +37,13 @@ public sealed class ReplicationStreamMaintenance(long pingPeriodMs = 10_000, lon
     {
         if (!isMaster)
         {
-            _pingedAt = _aloneSince = null;
+            _pingedAt = _noReplicasSince = null;
             return;
         }
 
         if (replicaCount > 0)
         {
-            _aloneSince = null;
+            _noReplicasSince = null;
             _pingedAt ??= now;
             if (now - _pingedAt < PingPeriodMs)
             {
@@ -58,17 +58,17 @@ public sealed class ReplicationStreamMaintenance(long pingPeriodMs = 10_000, lon
         _pingedAt = null;
         if (!hasBacklog || BacklogTtlMs == 0)
         {
-            _aloneSince = null;
+            _noReplicasSince = null;
             return;
         }
 
-        _aloneSince ??= now;
-        if (now - _aloneSince < BacklogTtlMs)
+        _noReplicasSince ??= now;
+        if (now - _noReplicasSince < BacklogTtlMs)
         {
             return;
         }
 
-        _aloneSince = null;
+        _noReplicasSince = null;
         outbox.Add(StreamMaintenanceEffect.StopBacklog);
     }
 }

@@ -32,7 +32,7 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
 
     /// <summary>Builds the AUTH and REPLCONF requests as one pipeline.</summary>
     /// <param name="member">The node's state as a quorum member; null if it is not one.</param>
-    public ReadOnlyMemory<byte> Introduce(QuorumMemberHello? member)
+    public ReadOnlyMemory<byte> BuildRequests(QuorumMemberHello? member)
     {
         var output = new ArrayBufferWriter<byte>();
         _awaited.Clear();

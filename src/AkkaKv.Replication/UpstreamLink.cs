@@ -21,18 +21,18 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     private static readonly ReadOnlyMemory<byte> NewLine = "\n"u8.ToArray();
 
     private readonly LineReader _lines = new();
-    private readonly ReconnectBackoff _pauses = new(settings.RetryMinMs);
+    private readonly ReconnectBackoff _backoff = new(settings.RetryMinMs);
     private UpstreamHandshake _handshake = new(settings);
 
     private bool _asksFailover = settings.Takeover != TakeoverRequest.None;
     private bool _failoverOutcomeUnknown;
-    private bool _hasMetUnsupported;
+    private bool _sawUnsupportedData;
     private UpstreamLinkInput.ReplicationPositionReported? _position;
     private SnapshotEndDetector? _payload;
     private long _attemptAt;
     private long _streamsSince;
     private long _ioAt;
-    private long _saidAt;
+    private long _lastSentAt;
     private long _appliedOffset;
     private long? _downSince;
 
@@ -49,7 +49,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     /// <summary>
     /// The highest replication offset that the replica may confirm to its master. Writes beyond this offset could still be lost on the replica.
     /// </summary>
-    public long KeptOffset { get; set; } = long.MaxValue;
+    public long ConfirmableOffset { get; set; } = long.MaxValue;
 
     /// <summary>
     /// The replication offset up to which the replica has fsynced its append-only file, sent to the master with every REPLCONF ACK; null without an append-only
@@ -62,8 +62,8 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     {
         UpstreamState.Stopped => long.MaxValue,
         UpstreamState.Waiting => _position is null ? long.MaxValue : _attemptAt,
-        UpstreamState.Streaming => Math.Min(_ioAt + Settings.TimeoutMs, _saidAt + Settings.AckPeriodMs),
-        UpstreamState.ReceivesSnapshot or UpstreamState.Loading => Math.Min(_ioAt + Settings.TimeoutMs, _saidAt + KeepAliveMs),
+        UpstreamState.Streaming => Math.Min(_ioAt + Settings.TimeoutMs, _lastSentAt + Settings.AckPeriodMs),
+        UpstreamState.ReceivesSnapshot or UpstreamState.Loading => Math.Min(_ioAt + Settings.TimeoutMs, _lastSentAt + KeepAliveMs),
         _ => _ioAt + Settings.TimeoutMs,
     };
 
@@ -76,7 +76,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 Wait(outbox);
                 break;
             case UpstreamLinkInput.StopReplicating:
-                Leave("The link to the master is closed: this node stops following it", now, outbox);
+                Disconnect("The link to the master is closed: this node stops following it", now, outbox);
                 State = UpstreamState.Stopped;
                 break;
             case UpstreamLinkInput.ReplicationPositionReported position when State == UpstreamState.Waiting:
@@ -107,26 +107,26 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 _appliedOffset = Math.Max(_appliedOffset, applied.Offset);
                 if (isNews && ConfirmsAtOnce && State == UpstreamState.Streaming)
                 {
-                    Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
+                    Send(now, _handshake.Ack(Math.Min(_appliedOffset, ConfirmableOffset), FsyncedOffset), outbox);
                 }
 
                 break;
             case UpstreamLinkInput.AckRequested requested when State == UpstreamState.Streaming:
                 _appliedOffset = Math.Max(_appliedOffset, requested.Offset);
-                Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
+                Send(now, _handshake.Ack(Math.Min(_appliedOffset, ConfirmableOffset), FsyncedOffset), outbox);
                 break;
             case UpstreamLinkInput.ReconnectNow when State is UpstreamState.Connecting or UpstreamState.AwaitsPong or UpstreamState.AwaitsAnswers:
-                Leave("Reconnecting to the master, because the settings have changed", now, outbox);
+                Disconnect("Reconnecting to the master, because the settings have changed", now, outbox);
                 _attemptAt = now;
                 Wait(outbox);
                 break;
             case UpstreamLinkInput.ReconnectNow when State == UpstreamState.Waiting:
-            case UpstreamLinkInput.CancelReconnectBackoff when State == UpstreamState.Waiting && _hasMetUnsupported:
+            case UpstreamLinkInput.CancelReconnectBackoff when State == UpstreamState.Waiting && _sawUnsupportedData:
                 _attemptAt = now;
                 Connect(now, outbox);
                 break;
             case UpstreamLinkInput.UpstreamTimerTick:
-                Watch(now, outbox);
+                CheckTimers(now, outbox);
                 break;
         }
     }
@@ -190,7 +190,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 }
 
                 State = UpstreamState.AwaitsAnswers;
-                Send(now, _handshake.Introduce(_position!.Member), outbox);
+                Send(now, _handshake.BuildRequests(_position!.Member), outbox);
                 break;
             case UpstreamState.AwaitsAnswers:
                 if (_handshake.Answer(line) is { } error)
@@ -247,7 +247,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         if (words is ["+FULLRESYNC", var full, var text] && TryId(full, out var id)
             && long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset))
         {
-            _pauses.BeginFullSync();
+            _backoff.BeginFullSync();
             if (FullSyncOverwriteRules.Refusal(_position!.Member, new EpochAndOffset(_handshake.MasterEpoch, offset)) is { } refusal)
             {
                 outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage(refusal, IsWarning: true));
@@ -296,7 +296,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     {
         outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage("Successful partial resynchronization with master."));
         outbox.Add(new UpstreamLinkEffect.ResumePartialResync(id));
-        _pauses.Continue();
+        _backoff.Continue();
         Stream(now, outbox);
     }
 
@@ -319,7 +319,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage(_payload.Length is { } known
             ? $"MASTER <-> REPLICA sync: receiving {known} bytes from master"
             : "MASTER <-> REPLICA sync: receiving streamed RDB from master with EOF"));
-        _saidAt = now;
+        _lastSentAt = now;
         State = UpstreamState.ReceivesSnapshot;
         if (_payload.IsComplete)
         {
@@ -349,15 +349,15 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         State = UpstreamState.Streaming;
         _ioAt = _streamsSince = now;
         _downSince = null;
-        _hasMetUnsupported = false;
-        _pauses.BeginStream(Settings);
+        _sawUnsupportedData = false;
+        _backoff.BeginStream(Settings);
         outbox.Add(UpstreamLinkEffect.LinkUp.Instance);
 
         // Send REPLCONF ACK at once: after a diskless snapshot transfer, the master sends no commands until it gets one.
-        Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
+        Send(now, _handshake.Ack(Math.Min(_appliedOffset, ConfirmableOffset), FsyncedOffset), outbox);
     }
 
-    private void Watch(long now, List<UpstreamLinkEffect> outbox)
+    private void CheckTimers(long now, List<UpstreamLinkEffect> outbox)
     {
         if (State == UpstreamState.Waiting)
         {
@@ -376,11 +376,11 @@ public sealed class UpstreamLink(UpstreamSettings settings)
             return;
         }
 
-        if (State == UpstreamState.Streaming && now - _saidAt >= Settings.AckPeriodMs)
+        if (State == UpstreamState.Streaming && now - _lastSentAt >= Settings.AckPeriodMs)
         {
-            Send(now, _handshake.Ack(Math.Min(_appliedOffset, KeptOffset), FsyncedOffset), outbox);
+            Send(now, _handshake.Ack(Math.Min(_appliedOffset, ConfirmableOffset), FsyncedOffset), outbox);
         }
-        else if (State is UpstreamState.ReceivesSnapshot or UpstreamState.Loading && now - _saidAt >= KeepAliveMs)
+        else if (State is UpstreamState.ReceivesSnapshot or UpstreamState.Loading && now - _lastSentAt >= KeepAliveMs)
         {
             Send(now, NewLine, outbox);
         }
@@ -403,8 +403,8 @@ public sealed class UpstreamLink(UpstreamSettings settings)
 
     private void Fail(long now, string reason, List<UpstreamLinkEffect> outbox, bool isEarly = false)
     {
-        Leave(reason, now, outbox);
-        _attemptAt = now + (isEarly ? _pauses.NextSoon(Settings) : _pauses.Next(Settings));
+        Disconnect(reason, now, outbox);
+        _attemptAt = now + (isEarly ? _backoff.NextFastRetry(Settings) : _backoff.Next(Settings));
         Wait(outbox);
     }
 
@@ -414,7 +414,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     /// </summary>
     private void BackOff(long now, string reason, List<UpstreamLinkEffect> outbox)
     {
-        if (!_hasMetUnsupported)
+        if (!_sawUnsupportedData)
         {
             outbox.Add(new UpstreamLinkEffect.LogUpstreamMessage(
                 $"The master's data cannot be loaded ({reason}). This node keeps its own data and tries again every few minutes. "
@@ -422,13 +422,13 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 IsWarning: true));
         }
 
-        _hasMetUnsupported = true;
-        Leave("The link to the master is closed: its snapshot holds an unsupported type", now, outbox);
+        _sawUnsupportedData = true;
+        Disconnect("The link to the master is closed: its snapshot holds an unsupported type", now, outbox);
         _attemptAt = now + ReconnectBackoff.AfterUnsupported(Settings);
         Wait(outbox);
     }
 
-    private void Leave(string reason, long now, List<UpstreamLinkEffect> outbox)
+    private void Disconnect(string reason, long now, List<UpstreamLinkEffect> outbox)
     {
         if (!IsConnected)
         {
@@ -445,7 +445,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         if (State == UpstreamState.Streaming)
         {
             _downSince = now;
-            _pauses.EndStream(now - _streamsSince);
+            _backoff.EndStream(now - _streamsSince);
             outbox.Add(new UpstreamLinkEffect.LinkDown(reason));
         }
         else
@@ -464,7 +464,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
 
     private void Send(long now, ReadOnlyMemory<byte> bytes, List<UpstreamLinkEffect> outbox)
     {
-        _saidAt = now;
+        _lastSentAt = now;
         outbox.Add(new UpstreamLinkEffect.SendBytesToMaster(bytes));
     }
 

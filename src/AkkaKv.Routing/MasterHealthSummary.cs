@@ -13,7 +13,7 @@ public readonly record struct MasterHealthSummary(int Unreached, bool RefuseAll,
     {
         var reached = shards.FindAll(shard => shard is { IsUp: true, Control.IsUsable: true });
         var asked = reached.FindAll(shard => shard.Control!.Refresh());
-        var conditions = reached.ConvertAll(shard => shard.Control!.IsTrusted ? shard.Condition : default);
+        var conditions = reached.ConvertAll(shard => shard.Control!.IsTrusted ? shard.ServingState : default);
         return new MasterHealthSummary(
             shards.Count(shard => !shard.MayConnect),
             RefuseAll: reached.Count > 0 && conditions.TrueForAll(master => master.RefusesAll),

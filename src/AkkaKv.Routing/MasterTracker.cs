@@ -7,9 +7,9 @@ namespace AkkaKv.Routing;
 public sealed class MasterTracker
 {
     /// <summary>How long after a sentinel last reported the current master the router ignores reports with an older epoch, in milliseconds.</summary>
-    public const long ForgottenAfterMs = 10_000;
+    public const long IgnoreOlderEpochsMs = 10_000;
 
-    private long _namedAt;
+    private long _reportedAt;
 
     /// <summary>The current master; null until a sentinel has named one.</summary>
     public MasterAddress? Current { get; private set; }
@@ -19,12 +19,12 @@ public sealed class MasterTracker
     /// <param name="now">The current time in monotonic milliseconds.</param>
     public bool OnReport(MasterAddress named, long now)
     {
-        if (named.ConfigEpoch < Current?.ConfigEpoch && now - _namedAt < ForgottenAfterMs)
+        if (named.ConfigEpoch < Current?.ConfigEpoch && now - _reportedAt < IgnoreOlderEpochsMs)
         {
             return false;
         }
 
-        _namedAt = now;
+        _reportedAt = now;
         if (named == Current)
         {
             return false;

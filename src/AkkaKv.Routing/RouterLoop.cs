@@ -110,7 +110,7 @@ public sealed class RouterLoop
     }
 
     /// <summary>Records that a master has announced that it will hand over its role to a replica.</summary>
-    public void MasterLeaves(string shardName)
+    public void OnHandoverAnnounced(string shardName)
     {
         Shards.Find(shardName)?.ExpectHandover();
         WakeAll();
@@ -209,7 +209,7 @@ public sealed class RouterLoop
         foreach (var client in _clients)
         {
             sum.WaitingRequests += client.Queue.CountUnsent();
-            sum.RequestsInFlight += client.Lanes.InFlight;
+            sum.RequestsInFlight += client.Routes.InFlight;
             sum.BufferedBytes += client.HeldBytes;
         }
     }

@@ -29,7 +29,7 @@ public sealed class MasterMonitor
     private readonly SubjectiveDownDetector _subjective;
     private readonly ObjectiveDownDetector _objective;
     private readonly VoterState _votes;
-    private readonly VoteRequestHandler _desk;
+    private readonly VoteRequestHandler _voteRequests;
     private readonly ElectionSchedule _schedule;
     private readonly LeaseGrantor _leases;
     private readonly MasterAddressSwitcher _configuration;
@@ -74,7 +74,7 @@ public sealed class MasterMonitor
         _configuration = new MasterAddressSwitcher(State);
         Failover = new FailoverStateMachine(State, _votes, _schedule, _configuration);
         _leases = new LeaseGrantor(State, _votes, Failover, _schedule, restored);
-        _desk = new VoteRequestHandler(State, _votes, Failover, _schedule, _leases);
+        _voteRequests = new VoteRequestHandler(State, _votes, Failover, _schedule, _leases);
         _reports = new InstanceReportHandler(State, Failover);
         _correction = new RoleCorrection(State, Failover, _configuration);
         _peers = new PeerTracker(State, _votes, Failover, _schedule, _configuration, _leases);
@@ -149,7 +149,7 @@ public sealed class MasterMonitor
 
         var isRoutine = now < NextDeadline && IsSignOfLifeOnly(input);
         var effectCount = outbox.Count;
-        TakeIn(input);
+        HandleInput(input);
         if (_isEnded || (isRoutine && outbox.Count == effectCount))
         {
             return;
@@ -171,7 +171,7 @@ public sealed class MasterMonitor
         // sentinel as a voter.
         if (State.Voters.AreDiscovered || State.Voters.Includes(candidate))
         {
-            _desk.Vote(candidate, epoch);
+            _voteRequests.Vote(candidate, epoch);
         }
 
         Step(now, MonitorTimerElapsed.Instance, outbox);
@@ -189,7 +189,7 @@ public sealed class MasterMonitor
         _ => false,
     };
 
-    private void TakeIn(SentinelInput input)
+    private void HandleInput(SentinelInput input)
     {
         switch (input)
         {
@@ -210,10 +210,10 @@ public sealed class MasterMonitor
                 FindInstance(lost.Link)?.Link.Failed(lost.Reason);
                 break;
             case RedisHelloArrived hello:
-                _redisSentinels.OnGreeting(hello.Payload);
+                _redisSentinels.OnHelloPayload(hello.Payload);
                 break;
             case MasterDownReplyArrived opinion:
-                _redisSentinels.OnOpinion(opinion);
+                _redisSentinels.OnMasterDownReply(opinion);
                 break;
             case ReplyArrived reply:
                 OnReply(reply);
@@ -225,7 +225,7 @@ public sealed class MasterMonitor
                 _peers.OnNotice(notice);
                 break;
             case PeerMessageArrived { Message: VoteRequest request }:
-                _desk.OnRequest(request);
+                _voteRequests.OnRequest(request);
                 break;
             case PeerMessageArrived { Message: VoteReply reply }:
                 Failover.OnVote(reply);
@@ -234,13 +234,13 @@ public sealed class MasterMonitor
                 Forget(forgotten.Address, isElsewhere: false);
                 break;
             case PeerFound found:
-                _peers.Meet(found.Id, found.Address);
+                _peers.Register(found.Id, found.Address);
                 break;
             case NodeStatusArrived arrived:
                 _reports.OnStatus(arrived.Status);
                 break;
             case NewerConfigurationReported recalled:
-                _peers.OnRecalled(recalled);
+                _peers.OnNewerConfiguration(recalled);
                 break;
             case NodeBusyReported atWork:
                 _reports.OnBusy(atWork);
@@ -293,7 +293,7 @@ public sealed class MasterMonitor
             case MasterAssignmentReported assignment:
                 if (assignment.Address == State.Master.Address)
                 {
-                    State.Master.IsElsewhere = assignment.IsElsewhere;
+                    State.Master.HasLeftShard = assignment.IsElsewhere;
                 }
 
                 break;
@@ -347,7 +347,7 @@ public sealed class MasterMonitor
         _votes.ResumeVotingIfSafe();
         _subjective.Check();
         _leases.Expire();
-        _desk.AnswerPostponed();
+        _voteRequests.AnswerPostponed();
         if (!State.InTilt)
         {
             Act();

@@ -108,7 +108,7 @@ internal sealed class MasterMonitorState
     /// <summary>
     /// The next time at which periodic work is due, aligned to the host's clock, which all monitors share; see <see cref="PeriodicWorkAligner"/>.
     /// </summary>
-    public long NextBeat(long last, long periodMs) => PeriodicWorkAligner.After(last - AheadOfHostMs, periodMs) + AheadOfHostMs;
+    public long NextPeriodicAt(long last, long periodMs) => PeriodicWorkAligner.After(last - AheadOfHostMs, periodMs) + AheadOfHostMs;
 
     /// <summary>
     /// The replica that this sentinel has promoted in its current failover. It is set only until the sentinel's configuration names that replica as the master.
@@ -146,14 +146,14 @@ internal sealed class MasterMonitorState
     /// host name among themselves.
     /// </summary>
     public HostPort Shown(HostPort address) =>
-        Identity.TellsAddresses && ReachedHosts.TryGetValue(address.Host, out var reached) ? address with { Host = reached } : address;
+        Identity.ReportsIpAddresses && ReachedHosts.TryGetValue(address.Host, out var reached) ? address with { Host = reached } : address;
 
     public WatchedReplica? FindReplica(HostPort address) => Replicas.Find(replica => replica.Address == address);
 
     public PeerSentinel? FindPeer(string id) => Peers.Find(peer => peer.Id == id);
 
     /// <summary>Adds a replica that was not known before.</summary>
-    public void MeetReplica(HostPort address)
+    public void AddReplica(HostPort address)
     {
         if (address == Master.Address || FindReplica(address) is not null)
         {

@@ -8,7 +8,7 @@ namespace AkkaKv.Sentinel;
 public sealed record SentinelIdentity(string Id, HostPort Address)
 {
     /// <summary>Whether clients are given IP addresses for instances that are known by host name.</summary>
-    public bool TellsAddresses { get; init; }
+    public bool ReportsIpAddresses { get; init; }
 
     /// <summary>The login for Redis Sentinels that require one.</summary>
     public Credentials Credentials { get; init; } = new("", CurrentAndPreviousSecret.None);
@@ -23,7 +23,7 @@ public sealed record SentinelIdentity(string Id, HostPort Address)
     /// The name of the connection on which the sentinel sends commands to a data node. The sentinel uses this name to pass on its cluster id, because CLIENT
     /// SETNAME is allowed by every server and by every ACL meant for sentinels.
     /// </summary>
-    public string OrderConnectionName => ConnectionName(ClusterId.Length > 0 ? $"{ClusterId}-cmd" : "cmd");
+    public string CommandConnectionName => ConnectionName(ClusterId.Length > 0 ? $"{ClusterId}-cmd" : "cmd");
 
     /// <summary>The cluster id in a sentinel's connection name; null if the connection is not a sentinel's.</summary>
     public static string? ClusterIdOf(string connectionName) => connectionName.Split('-') switch

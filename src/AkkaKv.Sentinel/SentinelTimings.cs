@@ -70,7 +70,7 @@ public sealed record SentinelTimings
     /// The longest pause between failover attempts that keep failing under unchanged conditions, as a multiple of failover-timeout. Redis Sentinel already
     /// waits that long after the first failure.
     /// </summary>
-    public long FutilePauseFactor { get; init; } = 2;
+    public long FailoverBackOffMaxFactor { get; init; } = 2;
 
     /// <summary>After the sentinel has killed a master's long-running script, how long it waits for the master to answer before failing it over.</summary>
     public long ScriptKillGraceMs { get; init; } = 1_000;
@@ -107,15 +107,15 @@ public sealed record SentinelTimings
     /// <summary>
     /// How long it takes at most to receive a hello message from every sentinel that watches the same master. A Redis Sentinel sends one every two seconds.
     /// </summary>
-    public long FirstGreetingsMs { get; init; } = 2_500;
+    public long FirstHellosMs { get; init; } = 2_500;
 
     /// <summary>How long a sentinel that lost its state withholds votes, unless it hears from every voter sooner.</summary>
-    public long LostMemoryGraceMs { get; init; } = 10_000;
+    public long LostStateGraceMs { get; init; } = 10_000;
 
     /// <summary>
     /// How many epochs a sentinel that lost its state skips if it has not heard from every voter. It may have voted in epochs that only the silent voters know.
     /// </summary>
-    public long LostMemoryEpochs { get; init; } = 1_000;
+    public long LostStateEpochs { get; init; } = 1_000;
 
     /// <summary>How long a sentinel's notification or reconfiguration script may run.</summary>
     public long ScriptMaxRuntimeMs { get; init; } = 60_000;

@@ -9,9 +9,9 @@ namespace AkkaKv.Server;
 internal sealed class StopSignals : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
-    private readonly CancellationTokenSource _insisted = new();
+    private readonly CancellationTokenSource _forceStop = new();
     private readonly List<PosixSignalRegistration> _registrations = [];
-    private volatile bool _wentOn;
+    private volatile bool _wasStopRefused;
 
     /// <summary>Starts listening for stop signals.</summary>
     /// <param name="ignoreInterrupt">
@@ -27,7 +27,7 @@ internal sealed class StopSignals : IDisposable
             {
                 bool ignored = (ignoreInterrupt && context.Signal is PosixSignal.SIGINT) || (ignoreHangUp && context.Signal is PosixSignal.SIGHUP);
                 bool insists = _stop.IsCancellationRequested;
-                context.Cancel = ignored || !insists || (_wentOn && !_insisted.IsCancellationRequested);
+                context.Cancel = ignored || !insists || (_wasStopRefused && !_forceStop.IsCancellationRequested);
                 if (ignored || !context.Cancel)
                 {
                     return;
@@ -38,7 +38,7 @@ internal sealed class StopSignals : IDisposable
                     IsInterrupt = context.Signal is PosixSignal.SIGINT;
                 }
 
-                (insists ? _insisted : _stop).Cancel();
+                (insists ? _forceStop : _stop).Cancel();
             }));
         }
     }
@@ -52,13 +52,13 @@ internal sealed class StopSignals : IDisposable
     /// <summary>
     /// Cancelled when the process must end even if data is lost: by another signal after <see cref="OnStopRefused"/>, or by <see cref="ForceStop"/>.
     /// </summary>
-    public CancellationToken Forced => _insisted.Token;
+    public CancellationToken Forced => _forceStop.Token;
 
     /// <summary>Records that a stop was refused because it would lose data, so the next signal forces it.</summary>
-    public void OnStopRefused() => _wentOn = true;
+    public void OnStopRefused() => _wasStopRefused = true;
 
     /// <summary>Forces the process to stop as a second stop signal would. Used when the parent process has ended and so cannot send that signal.</summary>
-    public void ForceStop() => _insisted.Cancel();
+    public void ForceStop() => _forceStop.Cancel();
 
     /// <inheritdoc/>
     public void Dispose()
@@ -69,6 +69,6 @@ internal sealed class StopSignals : IDisposable
         }
 
         _stop.Dispose();
-        _insisted.Dispose();
+        _forceStop.Dispose();
     }
 }

@@ -10,7 +10,7 @@ internal static class ThreadPoolWarmUp
     /// How many thread pool threads to start beyond the processor count. The pool needs extra threads when it probes for higher throughput, and when it takes
     /// over work for which <see cref="Platform.SystemBackgroundWorkRunner.RunLong"/> could not start a thread.
     /// </summary>
-    private const int Spare = 6;
+    private const int ExtraThreads = 6;
 
     /// <summary>The number of idle threads that the project file tells the runtime to keep alive.</summary>
     private const int CountMax = 32;
@@ -19,12 +19,12 @@ internal static class ThreadPoolWarmUp
     /// Sets an environment variable that keeps a child node's background JIT thread from exiting after 4 s without work. The runtime reads that setting only
     /// from the environment.
     /// </summary>
-    public static void KeepCompiler(IDictionary<string, string?> environment) => environment.TryAdd("DOTNET_TC_BackgroundWorkerTimeoutMs", "FFFFFFFF");
+    public static void KeepJitThreadAlive(IDictionary<string, string?> environment) => environment.TryAdd("DOTNET_TC_BackgroundWorkerTimeoutMs", "FFFFFFFF");
 
     /// <summary>Makes the thread pool start its threads, in the background.</summary>
     public static void FillPool()
     {
-        int count = Math.Min(CountMax, Environment.ProcessorCount + Spare);
+        int count = Math.Min(CountMax, Environment.ProcessorCount + ExtraThreads);
         ThreadPool.GetMinThreads(out int min, out int minOfPorts);
         ThreadPool.GetMaxThreads(out int max, out int maxOfPorts);
         if (!ThreadPool.SetMinThreads(Math.Max(min, count), minOfPorts))

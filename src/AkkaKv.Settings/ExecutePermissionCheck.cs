@@ -5,9 +5,9 @@ namespace AkkaKv.Settings;
 /// <summary>Whether a file can be run, as access(2) with X_OK answers.</summary>
 internal static class ExecutePermissionCheck
 {
-    private const UnixFileMode AnybodyExecutes = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+    private const UnixFileMode AnyExecuteBit = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <summary>Whether the file exists and has an execute permission bit set. On Windows, every existing file counts as executable.</summary>
     public static bool Has(IDisk disk, string path) =>
-        disk.GetStatus(path) is { } file && (file.Permissions is not { } permissions || (permissions & AnybodyExecutes) != 0);
+        disk.GetStatus(path) is { } file && (file.Permissions is not { } permissions || (permissions & AnyExecuteBit) != 0);
 }

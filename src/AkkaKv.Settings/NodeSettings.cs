@@ -221,7 +221,7 @@ public sealed record NodeSettings
         settings = AutoShardSettings.Read(reader) is { } found
             ? found.Apply(settings, reader)
             : DeclaredShard.Apply(DeclaredShard.Read(reader), settings, reader);
-        CheckTogether(settings, reader);
+        CheckCombinations(settings, reader);
         return settings;
     }
 
@@ -264,7 +264,7 @@ public sealed record NodeSettings
 
     private static int PortOf(int plain, int tls) => plain != 0 ? plain : tls;
 
-    private static void CheckTogether(NodeSettings settings, SettingsReader reader)
+    private static void CheckCombinations(NodeSettings settings, SettingsReader reader)
     {
         if (reader.Problems.Count > 0)
         {
@@ -323,7 +323,7 @@ public sealed record NodeSettings
         void Check(bool used, string section, string host, string announceHost)
         {
             if (used && settings.Cluster is { Enabled: true, ConfigFile: "" } && announceHost.Length == 0
-                && ListenAddress.ParseAll(host) is [{ IsEveryAddress: true }, ..])
+                && ListenAddress.ParseAll(host) is [{ IsWildcard: true }, ..])
             {
                 reader.Report($"{section}.announce-host", $"expected the address that others connect to, because {section}.host is {host}");
             }

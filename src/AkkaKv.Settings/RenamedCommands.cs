@@ -30,7 +30,7 @@ internal static class RenamedCommands
             {
                 reader.Report(path, $"item {number} renames a command that does not exist");
             }
-            else if (WhyNot(commands, row, name) is { } problem)
+            else if (FindProblem(commands, row, name) is { } problem)
             {
                 reader.Report(path, $"the new name of '{row.Name}' {problem}");
             }
@@ -42,7 +42,7 @@ internal static class RenamedCommands
         return commands;
     }
 
-    private static string? WhyNot(CommandTable commands, CommandRow row, string name)
+    private static string? FindProblem(CommandTable commands, CommandRow row, string name)
     {
         if (!System.Text.Ascii.IsValid(name))
         {

@@ -26,7 +26,7 @@ public sealed class ClusterBootstrap
     /// </summary>
     private const int PeersPerRound = 3;
 
-    private const long NewsMs = 1_000;
+    private const long FastGossipMs = 1_000;
 
     private readonly SortedDictionary<string, NodeBootstrapState> _nodes = new(StringComparer.Ordinal);
     private readonly HashSet<ShardNode> _toMeet = [];
@@ -36,7 +36,7 @@ public sealed class ClusterBootstrap
     private long _changedAt;
     private long _askAt;
     private int _asked;
-    private string? _told;
+    private string? _cachedGossip;
 
     /// <summary>Starts a cluster bootstrap in which this node knows no other nodes.</summary>
     /// <param name="self">This node's address, as far as it knows it.</param>
@@ -69,14 +69,14 @@ public sealed class ClusterBootstrap
 
         _askAt = now + AskEveryMs;
         var others = _nodes.Values.Select(node => node.Node).Where(node => node.Id != Own.Node.Id).ToList();
-        var turn = Enumerable.Range(_asked, Math.Min(now - _changedAt < NewsMs ? PeersPerRound : 1, others.Count))
+        var turn = Enumerable.Range(_asked, Math.Min(now - _changedAt < FastGossipMs ? PeersPerRound : 1, others.Count))
             .Select(number => others[number % others.Count]).ToList();
         _asked += turn.Count;
         return [.. turn, .. _toMeet];
     }
 
     /// <summary>The state of all known nodes as text, which <see cref="MergeGossip"/> reads.</summary>
-    public string ToGossip() => _told ??= string.Join('\n', _nodes.Values);
+    public string ToGossip() => _cachedGossip ??= string.Join('\n', _nodes.Values);
 
     /// <summary>
     /// Sets this node's host to the one that clients use to reach it. Returns false if the host is unchanged, or if this node has already met other nodes,
@@ -171,7 +171,7 @@ public sealed class ClusterBootstrap
             }
 
             _nodes[node.Node.Id] = node;
-            (_changedAt, _told) = (now, null);
+            (_changedAt, _cachedGossip) = (now, null);
             isNews = true;
         }
 
@@ -289,6 +289,6 @@ public sealed class ClusterBootstrap
     {
         Own = own with { Stamp = Math.Max(own.Stamp + 1, now) };
         _nodes[Own.Node.Id] = Own;
-        (_changedAt, _told) = (now, null);
+        (_changedAt, _cachedGossip) = (now, null);
     }
 }

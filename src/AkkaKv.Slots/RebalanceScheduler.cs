@@ -12,7 +12,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     private const long LoadAgeMaxMs = 15_000;
 
     /// <summary>The pause in rebalancing after a move, and after a shard is added.</summary>
-    private const long RestMs = 5_000;
+    private const long CooldownMs = 5_000;
 
     /// <summary>How long an imbalance must last before slots move, so that a bulk load does not trigger a move.</summary>
     private const long UnevenMs = 60_000;
@@ -27,7 +27,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     private readonly HashSet<string> _withoutShare = new(StringComparer.Ordinal);
     private long _mapVersion;
     private int _unplannedReports;
-    private long _restsUntil;
+    private long _cooldownUntil;
     private long? _unevenSince;
 
     /// <summary>Whether automatic rebalancing is on. Leaving shards are drained regardless.</summary>
@@ -37,7 +37,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
     public IReadOnlyCollection<string> Except { get; set; } = [];
 
     /// <summary>Records a master's load report. Returns the rebalancing move to start now, or null.</summary>
-    public RebalanceMove? Hear(ShardLoad load, ClusterView view, long now)
+    public RebalanceMove? OnLoadReport(ShardLoad load, ClusterView view, long now)
     {
         _loads[load.ShardName] = (load, now);
         if (view is not { IsComplete: true, Map: { } map })
@@ -47,7 +47,7 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
 
         if (map.Version != _mapVersion)
         {
-            (_mapVersion, _restsUntil) = (map.Version, now + RestMs);
+            (_mapVersion, _cooldownUntil) = (map.Version, now + CooldownMs);
         }
 
         var isRoutine = _unevenSince is null && _withoutShare.Count == 0 && !load.Leaves && map.IndexOf(load.ShardName) >= 0;
@@ -76,12 +76,12 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
 
         // If a shard is leaving the cluster, its slots are moved without delay; only ordinary rebalancing has to wait.
         _unevenSince ??= now;
-        if (!IsLeaving(share, known) && (!IsOn || now < _restsUntil || (_withoutShare.Count == 0 && now - _unevenSince < UnevenMs)))
+        if (!IsLeaving(share, known) && (!IsOn || now < _cooldownUntil || (_withoutShare.Count == 0 && now - _unevenSince < UnevenMs)))
         {
             return null;
         }
 
-        _restsUntil = now + RestMs;
+        _cooldownUntil = now + CooldownMs;
         return share;
     }
 
@@ -134,8 +134,9 @@ public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<
         !KnowsAll(view, known)
             ? null
             : RebalancePlanner.Plan(
-                map, [.. known.Where(one => one.Leaves || (!Except.Contains(one.ShardName) && IsAble(map, view.Find(one.ShardName)!, now)))], _withoutShare);
+                map, [.. known.Where(one => one.Leaves || (!Except.Contains(one.ShardName) && CanOwnSlots(map, view.Find(one.ShardName)!, now)))],
+                _withoutShare);
 
     /// <summary>Whether a shard is able to serve slots: it either owns some already, or has enough nodes to take some.</summary>
-    private bool IsAble(SlotMap map, Shard shard, long now) => map.RangesOf(shard.Name).Count > 0 || canServe(shard, now);
+    private bool CanOwnSlots(SlotMap map, Shard shard, long now) => map.RangesOf(shard.Name).Count > 0 || canServe(shard, now);
 }

@@ -36,7 +36,7 @@ internal sealed class AkkaMembership(ExtendedActorSystem system) : IMembership
 
     /// <inheritdoc/>
     public ICanTell At(IActorRef sender) =>
-        sender.Path is { Address.HasGlobalScope: true } path && HeartbeatFrames.CanName(path) ? Links.To(path.Address).At(sender) : sender;
+        sender.Path is { Address.HasGlobalScope: true } path && HeartbeatFrames.CanAddress(path) ? Links.To(path.Address).At(sender) : sender;
 
     private static ClusterMember Translate(Member member) =>
         new(member.Address, member.UniqueAddress.Uid, [.. member.Roles.Order(StringComparer.Ordinal)], member.Status switch

@@ -27,9 +27,9 @@ internal sealed class DowningActor : LightweightReceiveActor
     private readonly DowningPolicy _policy = new(
         (long)Context.System.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after").TotalMilliseconds);
     private readonly Dictionary<int, long> _reportedAt = [];
-    private long _lookedAt = Environment.TickCount64;
+    private long _checkedAt = Environment.TickCount64;
     private volatile bool _sawUnreachable;
-    private ICancelable? _looking;
+    private ICancelable? _checkTimer;
 
     /// <summary>Creates the actor that downs unreachable cluster members.</summary>
     public DowningActor()
@@ -45,7 +45,7 @@ internal sealed class DowningActor : LightweightReceiveActor
 
         // Reachability is checked on the scheduler's thread, so the downing actor is not woken while all members are reachable. The actor is woken once more
         // after the last member becomes reachable again, to reset the downing policy's timers.
-        _looking = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(interval, interval, () =>
+        _checkTimer = Context.System.Scheduler.Advanced.ScheduleRepeatedlyCancelable(interval, interval, () =>
         {
             if (_sawUnreachable || _cluster.State.Unreachable.Count > 0)
             {
@@ -55,14 +55,14 @@ internal sealed class DowningActor : LightweightReceiveActor
     }
 
     /// <inheritdoc/>
-    protected override void PostStop() => _looking?.Cancel();
+    protected override void PostStop() => _checkTimer?.Cancel();
 
     private void OnCheck()
     {
         // Cap the elapsed time, so that a pause of this process does not count towards downing a member: the process could not receive messages while paused.
         var now = Environment.TickCount64;
-        var elapsedMs = Math.Min(now - _lookedAt, 2 * CheckIntervalMs);
-        _lookedAt = now;
+        var elapsedMs = Math.Min(now - _checkedAt, 2 * CheckIntervalMs);
+        _checkedAt = now;
 
         foreach (var (uid, _) in _reportedAt.Where(report => now - report.Value > ReportValidMs).ToList())
         {

@@ -9,7 +9,7 @@ namespace AkkaKv.Actors.Cluster;
 /// </summary>
 internal sealed class GossipThrottle(Akka.Cluster.Cluster cluster)
 {
-    private ClusterEvent.CurrentClusterState? _judged;
+    private ClusterEvent.CurrentClusterState? _lastCheckedState;
     private bool _isSettled;
     private Address[] _addresses = [];
 
@@ -31,9 +31,9 @@ internal sealed class GossipThrottle(Akka.Cluster.Cluster cluster)
             return false;
         }
 
-        if (cluster.State is var state && !ReferenceEquals(state, _judged))
+        if (cluster.State is var state && !ReferenceEquals(state, _lastCheckedState))
         {
-            (_judged, _isSettled, _addresses) = (state, IsSettled(state), [.. state.Members.Select(member => member.Address)]);
+            (_lastCheckedState, _isSettled, _addresses) = (state, IsSettled(state), [.. state.Members.Select(member => member.Address)]);
         }
 
         return _isSettled && (!mayReap || Array.TrueForAll(_addresses, cluster.FailureDetector.IsAvailable));

@@ -20,7 +20,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private const string ShardsManifest = "shards-told/1";
     private const string PublishedManifest = "message-published/1";
     private const string StatusManifest = "data-node-status/1";
-    private const string AtWorkManifest = "keyspace-at-work/1";
+    private const string BusyHeartbeatManifest = "keyspace-at-work/1";
     private const string MasterManifest = "master-changed/1";
     private const string LeavesManifest = "master-leaves/1";
 
@@ -31,13 +31,13 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
     private const string MembersReachedManifest = "members-reached/1";
     private const string SlotChangeManifest = "slot-change-asked/1";
     private const string ShardLoadManifest = "shard-load/1";
-    private const string ShareManifest = "share-asked/1";
+    private const string RebalanceRequestManifest = "share-asked/1";
     private const string ShardAssignmentManifest = "place-told/1";
     private const string QuorumNodesManifest = "quorum-nodes-told/1";
     private const string LeaveAskedManifest = "leave-asked/1";
     private const string LeaveAnsweredManifest = "leave-answered/1";
-    private const string MapAskedManifest = "slot-map-asked/1";
-    private const string MapRecalledManifest = "slot-map-recalled/1";
+    private const string SlotMapRequestManifest = "slot-map-asked/1";
+    private const string SlotMapResponseManifest = "slot-map-recalled/1";
     private const string SettingsManifest = "settings-told/1";
 
     /// <summary>
@@ -59,7 +59,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         ShardLayoutUpdate => ShardsManifest,
         MessagePublished => PublishedManifest,
         DataNodeStatus => StatusManifest,
-        BusyNodeHeartbeat => AtWorkManifest,
+        BusyNodeHeartbeat => BusyHeartbeatManifest,
         MasterChanged => MasterManifest,
         SentinelViewRequest => ViewAskedManifest,
         SentinelViewResponse => ViewManifest,
@@ -69,14 +69,14 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         ReachableMembersReport => MembersReachedManifest,
         SlotChangeRequest => SlotChangeManifest,
         ShardLoadReport => ShardLoadManifest,
-        RebalanceRequest => ShareManifest,
+        RebalanceRequest => RebalanceRequestManifest,
         ShardAssignmentNotice => ShardAssignmentManifest,
         QuorumNodesUpdate => QuorumNodesManifest,
         ShutdownPermissionRequest => LeaveAskedManifest,
         ShutdownPermissionResponse => LeaveAnsweredManifest,
         ClusterSettingsReply => SettingsManifest,
-        SlotMapRequest => MapAskedManifest,
-        SlotMapResponse => MapRecalledManifest,
+        SlotMapRequest => SlotMapRequestManifest,
+        SlotMapResponse => SlotMapResponseManifest,
         _ => throw new ArgumentException($"{o.GetType()} is not a node message.", nameof(o)),
     };
 
@@ -271,10 +271,10 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 Zone = HasMore(reader) ? reader.ReadString() : "",
             },
             SettingsManifest => new ClusterSettingsReply(ReadRequests(reader)),
-            MapAskedManifest => new SlotMapRequest(),
-            MapRecalledManifest =>
+            SlotMapRequestManifest => new SlotMapRequest(),
+            SlotMapResponseManifest =>
                 new SlotMapResponse(SlotMapLayout.Read(reader) ?? throw new InvalidDataException("A data node's slot map response has no map.")),
-            ShardsManifest => ReadShardsTold(reader),
+            ShardsManifest => ReadShardLayoutUpdate(reader),
             PublishedManifest => new MessagePublished(ReadBytes(reader), ReadBytes(reader), reader.ReadString(), reader.ReadBoolean()),
             StatusManifest => new DataNodeStatus(
                 reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadBoolean(), reader.ReadString(),
@@ -286,7 +286,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 NodeTimeoutMs = HasMore(reader) ? reader.ReadInt64() : 0,
                 Zone = HasMore(reader) ? reader.ReadString() : null,
             },
-            AtWorkManifest => new BusyNodeHeartbeat(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
+            BusyHeartbeatManifest => new BusyNodeHeartbeat(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
             MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(),
                 reader.ReadInt64())
             { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
@@ -302,7 +302,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 Leaves = reader.ReadBoolean(),
                 IsIndivisible = HasMore(reader) && reader.ReadBoolean(),
             }),
-            ShareManifest => ReadShareAsked(reader),
+            RebalanceRequestManifest => ReadRebalanceRequest(reader),
             ShardAssignmentManifest =>
                 new ShardAssignmentNotice(reader.ReadString(), ReadNodes(reader)) { ClusterId = HasMore(reader) ? reader.ReadString() : "" },
             QuorumNodesManifest => new QuorumNodesUpdate(reader.ReadString(), reader.ReadString()),
@@ -388,7 +388,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
         }
     }
 
-    private static ShardLayoutUpdate ReadShardsTold(BinaryReader reader)
+    private static ShardLayoutUpdate ReadShardLayoutUpdate(BinaryReader reader)
     {
         var (map, shards) = (SlotMapLayout.Read(reader), ReadShards(reader));
         var isWhole = HasMore(reader) && reader.ReadBoolean();
@@ -423,7 +423,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             : other;
     }
 
-    private static RebalanceRequest ReadShareAsked(BinaryReader reader)
+    private static RebalanceRequest ReadRebalanceRequest(BinaryReader reader)
     {
         var (share, version) = (new RebalanceMove(reader.ReadString(), reader.ReadString(), reader.ReadDouble()), reader.ReadInt64());
         return new RebalanceRequest(

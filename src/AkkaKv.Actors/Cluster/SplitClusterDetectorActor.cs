@@ -44,12 +44,12 @@ internal sealed class SplitClusterDetectorActor : LightweightReceiveActor, IWith
     private readonly Dictionary<Address, (int Count, long Round)> _answers = [];
     private readonly Dictionary<Address, long> _sentinelsSeenAt = [];
     private readonly Dictionary<Address, (long Since, long Round)> _refusals = [];
-    private readonly HashSet<Address> _strangers = [];
+    private readonly HashSet<Address> _nonMemberAskers = [];
     private readonly IMembership _membership = Context.GetMembership();
     private readonly RejoinState _memory;
     private readonly Address[] _seeds;
     private readonly LastKnownMembersFile? _formerMembers;
-    private bool _isNotingFailing;
+    private bool _isSavingMembersFailing;
     private long _round;
 
     /// <summary>Creates the actor that detects this node's removal from the cluster, or a split cluster.</summary>
@@ -91,7 +91,7 @@ internal sealed class SplitClusterDetectorActor : LightweightReceiveActor, IWith
         }
 
         _round++;
-        NoteMembers();
+        SaveMembers();
         NoteSentinels();
         foreach (var (address, _) in _answers.Where(answer => _round - answer.Value.Round > SilentRoundsMax).ToList())
         {
@@ -106,31 +106,31 @@ internal sealed class SplitClusterDetectorActor : LightweightReceiveActor, IWith
         // Query only one of the current cluster members per round, in rotation, to keep the traffic of an idle cluster low.
         var known = _seeds.Union(_sentinelsSeenAt.Keys).Where(address => !address.Equals(_cluster.SelfAddress)).ToList();
         foreach (var address in known.Where((address, index) => index == _round % known.Count || !IsMember(address)).Union(_answers.Keys).Union(_refusals.Keys)
-            .Union(_strangers))
+            .Union(_nonMemberAskers))
         {
             _membership.At(address, Self.Path.Name).Tell(new MembershipRequest(_cluster.SelfUniqueAddress.Uid) { IsStranger = !IsMember(address) }, Self);
         }
 
-        _strangers.Clear();
+        _nonMemberAskers.Clear();
     }
 
-    private void NoteMembers()
+    private void SaveMembers()
     {
         try
         {
             _formerMembers?.Write(_cluster.State.Members
                 .Where(member => member.Status == MemberStatus.Up && !_seeds.Contains(member.Address))
                 .Select(member => new HostPort(member.Address.Host!, member.Address.Port!.Value)));
-            _isNotingFailing = false;
+            _isSavingMembersFailing = false;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            if (!_isNotingFailing)
+            if (!_isSavingMembersFailing)
             {
                 _log.Warning("Cannot save the list of cluster members: {0}. Retrying until the disk works.", e.Message);
             }
 
-            _isNotingFailing = true;
+            _isSavingMembersFailing = true;
         }
     }
 
@@ -162,7 +162,7 @@ internal sealed class SplitClusterDetectorActor : LightweightReceiveActor, IWith
         var isMember = IsMember(asker, asked.Uid);
         if (!isMember || asked.IsStranger)
         {
-            _strangers.Add(asker);
+            _nonMemberAskers.Add(asker);
         }
 
         if (isMember)

@@ -13,7 +13,7 @@ namespace AkkaKv.Actors.Composition;
 public sealed class RunningNode : INodeControl
 {
     private readonly SerialQueue _queue;
-    private readonly NodeLifeCycle _life;
+    private readonly NodeLifeCycle _lifeCycle;
 
     /// <summary>Creates a node that has not started yet.</summary>
     public RunningNode(NodeSettings settings, MachineServices machine, IActorSystemFactory systems, INodeLifeCycleListener listener)
@@ -22,14 +22,14 @@ public sealed class RunningNode : INodeControl
         _queue = new SerialQueue(machine.Workers, Fail);
         Status = new StatusCollector(this, machine.Clock);
         Actors = new NodeActors(new NodeContext(settings, machine, systems, _queue, this, Status));
-        _life = new NodeLifeCycle(Actors, _queue, listener);
+        _lifeCycle = new NodeLifeCycle(Actors, _queue, listener);
     }
 
     /// <summary>The node's settings.</summary>
     public NodeSettings Settings { get; }
 
     /// <summary>The node's life-cycle state.</summary>
-    public NodeLifeCycleState State => _life.State;
+    public NodeLifeCycleState State => _lifeCycle.State;
 
     /// <summary>
     /// The address at which the node listens for clients, with the actual port if the operating system chose it. A node with several roles reports the address
@@ -44,19 +44,19 @@ public sealed class RunningNode : INodeControl
     internal StatusCollector Status { get; }
 
     /// <inheritdoc cref="NodeLifeCycle.Start"/>
-    public void Start() => _queue.Post(_life.Start);
+    public void Start() => _queue.Post(_lifeCycle.Start);
 
     /// <inheritdoc cref="NodeLifeCycle.Signal"/>
-    public void Signal(bool isInterrupt) => _queue.Post(() => _life.Signal(isInterrupt));
+    public void Signal(bool isInterrupt) => _queue.Post(() => _lifeCycle.Signal(isInterrupt));
 
     /// <inheritdoc/>
-    public void Stop() => _queue.Post(_life.Stop);
+    public void Stop() => _queue.Post(_lifeCycle.Stop);
 
-    void INodeControl.Reassign(ShardAssignmentChange change) => _queue.Post(() => _life.Reassign(change));
+    void INodeControl.Reassign(ShardAssignmentChange change) => _queue.Post(() => _lifeCycle.Reassign(change));
 
-    void INodeControl.Join(ManualClusterMembership membership) => _queue.Post(() => _life.Join(membership));
+    void INodeControl.Join(ManualClusterMembership membership) => _queue.Post(() => _lifeCycle.Join(membership));
 
-    void INodeControl.OnActorsEnded() => _queue.Post(_life.OnActorsEnded);
+    void INodeControl.OnActorsEnded() => _queue.Post(_lifeCycle.OnActorsEnded);
 
-    private void Fail(Exception error) => _life.Fail(error);
+    private void Fail(Exception error) => _lifeCycle.Fail(error);
 }

@@ -11,13 +11,13 @@ namespace AkkaKv.Actors.Dispatch;
 /// </summary>
 /// <remarks>
 /// If a thread schedules a mailbox while it is already running one (an actor sends to another inline actor, or a mailbox has used up its throughput), the new
-/// mailbox waits in a per-thread queue, so the stack does not grow. After <see cref="BorrowedMax"/>, the queued mailboxes go to the thread pool. Otherwise one
-/// connection that keeps delivering request batches would starve the thread's other sockets.
+/// mailbox waits in a per-thread queue, so the stack does not grow. After <see cref="InlineRunTimeMax"/>, the queued mailboxes go to the thread pool. Otherwise
+/// one connection that keeps delivering request batches would starve the thread's other sockets.
 /// </remarks>
 public sealed class InlineDispatcher : MessageDispatcher
 {
     /// <summary>How long a sender's thread keeps running other actors' messages before it hands the rest to the thread pool.</summary>
-    private static readonly TimeSpan BorrowedMax = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan InlineRunTimeMax = TimeSpan.FromMilliseconds(1);
 
     /// <summary>Each dispatcher has its own per-thread queue of mailboxes: a remoting mailbox must not wait behind a long keyspace command.</summary>
     private readonly ThreadLocal<ThreadMailboxQueue> _trampoline = new(() => new ThreadMailboxQueue());
@@ -85,7 +85,7 @@ public sealed class InlineDispatcher : MessageDispatcher
                 var since = Stopwatch.GetTimestamp();
                 while (_waiting.TryDequeue(out var next))
                 {
-                    if (Stopwatch.GetElapsedTime(since) < BorrowedMax)
+                    if (Stopwatch.GetElapsedTime(since) < InlineRunTimeMax)
                     {
                         next.Run();
                     }

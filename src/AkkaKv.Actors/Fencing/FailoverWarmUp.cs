@@ -61,13 +61,13 @@ internal static class FailoverWarmUp
         }
 
         var leadership = new QuorumLeadership(new QuorumMemberState(Name), [Name]);
-        leadership.Lead(lease.Epoch, hasPast: false, lease.IsEstablished(now: 0));
+        leadership.RecordLease(lease.Epoch, hasPast: false, lease.IsEstablished(now: 0));
         if (leadership.NextMark() is { } mark)
         {
             leadership.Marked(mark, mark.Encode().Length);
         }
 
-        leadership.Count(long.MaxValue);
+        leadership.UpdateCommittedOffset(long.MaxValue);
 
         // Warm up two code paths: the sort that finds the offset confirmed by a majority of the quorum, and the authentication of a router.
         new long[] { 2, 1, 0 }.AsSpan().Sort();

@@ -19,7 +19,7 @@ internal sealed class LeaseActor : LightweightReceiveActor, IWithTimers
     private readonly IActorRef _self = Context.Self;
     private readonly WriteFence _fence;
     private readonly SentinelMailboxes _sentinels;
-    private readonly WriteLeaseRenewer _keeper;
+    private readonly WriteLeaseRenewer _renewer;
     private IDisposable? _subscription;
 
     public LeaseActor(NodeSettings settings, WriteFence fence)
@@ -27,9 +27,9 @@ internal sealed class LeaseActor : LightweightReceiveActor, IWithTimers
         var turns = new ActorWorkScheduler(Self, Timers);
         _fence = fence;
         _sentinels = new SentinelMailboxes(new ActorClusterLinks(Context, Self));
-        _keeper = new WriteLeaseRenewer(settings, fence, _sentinels, turns, Context.GetMachine(), Context.GetActorLog().AsLog());
+        _renewer = new WriteLeaseRenewer(settings, fence, _sentinels, turns, Context.GetMachine(), Context.GetActorLog().AsLog());
         Receive<ActorWorkScheduler.ScheduledActorWork>(turns.Run);
-        Receive<LeaseGrant>(_keeper.OnGrant);
+        Receive<LeaseGrant>(_renewer.OnGrant);
         Receive<ClusterMember>(OnMember);
         Receive<FenceRequest>(OnFenceRequest);
         Receive<StartHandoverRequest>(_ => OnHandOver(Sender));
@@ -59,8 +59,8 @@ internal sealed class LeaseActor : LightweightReceiveActor, IWithTimers
         _subscription = Context.GetMembership().Subscribe(Self);
         _fence.TermChanged += PostRoleChanged;
         _fence.EstablishRequested += PostEstablish;
-        _fence.ReplacementRequested += PostMakeRoom;
-        _keeper.Start();
+        _fence.ReplacementRequested += PostReplacementRequested;
+        _renewer.Start();
     }
 
     /// <inheritdoc/>
@@ -68,8 +68,8 @@ internal sealed class LeaseActor : LightweightReceiveActor, IWithTimers
     {
         _fence.TermChanged -= PostRoleChanged;
         _fence.EstablishRequested -= PostEstablish;
-        _fence.ReplacementRequested -= PostMakeRoom;
-        _keeper.Stop();
+        _fence.ReplacementRequested -= PostReplacementRequested;
+        _renewer.Stop();
         _subscription?.Dispose();
     }
 
@@ -77,13 +77,13 @@ internal sealed class LeaseActor : LightweightReceiveActor, IWithTimers
 
     private void PostEstablish() => _self.Tell(FenceRequest.Establish, ActorRefs.NoSender);
 
-    private void PostMakeRoom() => _self.Tell(FenceRequest.MakeRoom, ActorRefs.NoSender);
+    private void PostReplacementRequested() => _self.Tell(FenceRequest.MakeRoom, ActorRefs.NoSender);
 
     private void OnMember(ClusterMember member)
     {
         if (_sentinels.Observe(member.Address.ToHostPort(), member.Roles, member.Status))
         {
-            _keeper.OnSentinelFound();
+            _renewer.OnSentinelFound();
         }
     }
 
@@ -91,17 +91,17 @@ internal sealed class LeaseActor : LightweightReceiveActor, IWithTimers
     {
         if (request == FenceRequest.RoleChanged)
         {
-            _keeper.OnRoleChanged();
+            _renewer.OnRoleChanged();
         }
         else if (request == FenceRequest.Establish)
         {
-            _keeper.Establish();
+            _renewer.Establish();
         }
         else
         {
-            _keeper.RequestReplacement();
+            _renewer.RequestReplacement();
         }
     }
 
-    private void OnHandOver(IActorRef asker) => _keeper.HandOver(() => asker.Tell(Done.Instance));
+    private void OnHandOver(IActorRef asker) => _renewer.HandOver(() => asker.Tell(Done.Instance));
 }

@@ -30,7 +30,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     private readonly IActorRef _keyspace;
     private readonly IActorRef _sentinel;
     private readonly IActorRef _router;
-    private readonly ActorWorkScheduler _turns;
+    private readonly ActorWorkScheduler _workScheduler;
     private readonly ActorClusterLinks _links;
     private readonly PersistedClusterState? _memory;
     private readonly NodeMessenger _messenger;
@@ -53,12 +53,14 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         var machine = Context.GetMachine();
         var local = new LocalRoleMailboxes(MailboxOf(keyspace), MailboxOf(sentinel), MailboxOf(router));
         (_self, _keyspace, _sentinel, _router) = (self, keyspace, sentinel, router);
-        _turns = new ActorWorkScheduler(Self, Timers);
+        _workScheduler = new ActorWorkScheduler(Self, Timers);
         _links = new ActorClusterLinks(Context, Self);
-        _memory = PersistedClusterState.IsKeptBy(settings) ? new PersistedClusterState(settings, _turns, machine, _log) : null;
+        _memory = PersistedClusterState.IsKeptBy(settings) ? new PersistedClusterState(settings, _workScheduler, machine, _log) : null;
         _messenger = new NodeMessenger(_links, _members, _memory);
         _announcer = new NodeAnnouncer(self, local, _members, _messenger, _memory, rejoin, machine.Clock);
-        _settings = local.Keyspace is null ? null : new ClusterSettingsExchange(local.Keyspace, _announcer, _members, _messenger, rejoin, _turns, machine);
+        _settings = local.Keyspace is null
+            ? null
+            : new ClusterSettingsExchange(local.Keyspace, _announcer, _members, _messenger, rejoin, _workScheduler, machine);
         _topology = new TopologyUpdater(self, local, _memory, rejoin, _settings, machine.Network, new ForgottenFailoverDetector(CountSentinels, machine.Clock));
         _addresses = new FailoverDnsPrefetcher(self, local, _members, rejoin, machine);
 
@@ -69,7 +71,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
             _memory.Saved += _announcer.PublishRecord;
         }
 
-        Receive<ActorWorkScheduler.ScheduledActorWork>(_turns.Run);
+        Receive<ActorWorkScheduler.ScheduledActorWork>(_workScheduler.Run);
         Receive<MessagePublished>(OnPublished);
         Receive<ClusterMember>(OnMember);
         Receive<NodeAnnouncement>(OnAnnouncement);
@@ -82,7 +84,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         Receive<ShardLayoutUpdate>(OnShards);
         Receive<SlotChangeRequest>(OnSlotChangeAsked);
         Receive<ShardLoadReport>(OnLoad);
-        Receive<RebalanceRequest>(OnShareAsked);
+        Receive<RebalanceRequest>(OnRebalanceRequest);
         Receive<QuorumNodesUpdate>(told => _keyspace.Tell(told, Sender));
         Receive<ShardAssignmentNotice>(told => Context.ActorSelection($"../{ActorNames.Assignment}").Tell(new VerifiedShardAssignment(told), Self));
         Receive<CollectSentinelViews>(_ => OnAskSentinels());
@@ -119,7 +121,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     protected override void PreStart()
     {
         _subscription = _membership.Subscribe(Self);
-        _turns.StartPeriodicTimer(nameof(Repeat), NodeAnnouncer.RepeatInterval, NodeAnnouncer.RepeatInterval, Repeat);
+        _workScheduler.StartPeriodicTimer(nameof(Repeat), NodeAnnouncer.RepeatInterval, NodeAnnouncer.RepeatInterval, Repeat);
         _announcer.Start();
         if (_self.ViewDigest is not null)
         {
@@ -174,7 +176,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
             _log.Info("Node {0} with roles {1} is in the cluster", member.Address, string.Join(", ", member.Roles.Select(RoleNames.ForDisplay)));
             if (member.Roles.Contains(RoleNames.Sentinel))
             {
-                _announcer.Greet(node);
+                _announcer.AnnounceTo(node);
             }
         }
     }
@@ -182,7 +184,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     private void OnAnnouncement(NodeAnnouncement announcement)
     {
         var sender = ReplyTo;
-        if (!_announcer.Hear(announcement, Sender.GetNode(), sender))
+        if (!_announcer.HandleAnnouncement(announcement, Sender.GetNode(), sender))
         {
             return;
         }
@@ -252,7 +254,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
     }
 
     /// <summary>Sends a rebalance request to all nodes of the shard; each node knows whether it is the master.</summary>
-    private void OnShareAsked(RebalanceRequest asked)
+    private void OnRebalanceRequest(RebalanceRequest asked)
     {
         _keyspace.Tell(asked, Sender);
         if (IsFromThisNode)
@@ -344,7 +346,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         var credentials = StatusCollector.Of(Context)?.Credentials ?? CredentialOutlook.Fine;
         if (!_sentinel.IsNobody())
         {
-            _ = NodeInspector.TellViewAsync(
+            _ = NodeInspector.SendViewAsync(
                 _sentinel, Sender, byHyperion: question.OutlookVersion == SentinelOutlook.Version && _hyperion.TryUse(), credentials);
         }
     }

@@ -34,7 +34,7 @@ internal sealed class ShardAssignmentActor : LightweightReceiveActor, IWithTimer
         // as VerifiedShardAssignment.
         Receive<ShardAssignmentNotice>(told => Context.ActorSelection($"../{ActorNames.Node}").Tell(told, Sender));
         Receive<VerifiedShardAssignment>(told => assignment.OnNotice(told.Assignment));
-        Receive<ManualShardAssignment>(assignment.OnChosen);
+        Receive<ManualShardAssignment>(assignment.OnManualAssignment);
         Receive<ReleaseAssignmentResult>(assignment.OnReleased);
         Receive<AwaitLeavePermission>(ask => _departure.Begin(ask, Sender.AsMailbox(Self)));
         Receive<ShutdownPermissionRequest>(asked => _departure.OnAskedByDataNode(asked, Sender.AsMailbox(Self)));

@@ -50,7 +50,7 @@ internal sealed class NodeInspector(IActorRef keyspace, IActorRef sentinel, IAct
     /// Whether the sentinel's view of the cluster is sent as C# records serialised by Akka's Hyperion serialiser, instead of as JSON.
     /// </param>
     /// <param name="credentials">The state of the certificates and secrets of the sentinel's process.</param>
-    public static async Task TellViewAsync(IActorRef sentinel, IActorRef asker, bool byHyperion, CredentialOutlook credentials)
+    public static async Task SendViewAsync(IActorRef sentinel, IActorRef asker, bool byHyperion, CredentialOutlook credentials)
     {
         if (await ViewAsync(sentinel, credentials).ConfigureAwait(false) is { } outlook)
         {

@@ -19,11 +19,11 @@ internal sealed class ConnectionFailureDetector(long now, long patienceMs)
     private const long ReceiptAfterMs = 1_500;
 
     /// <summary>A peer that has been silent for this long must acknowledge the next data sent to it.</summary>
-    private const long OwedAfterMs = 2_000;
+    private const long AckRequiredAfterMs = 2_000;
 
     private long _heardAt = now;
     private long? _writtenAt;
-    private long? _owedSince;
+    private long? _awaitingAckSince;
 
     /// <summary>
     /// The frame with which a node acknowledges received data. It is an Akka.Remote heartbeat, so nodes that expect heartbeats accept it. An extra Protocol
@@ -35,12 +35,12 @@ internal sealed class ConnectionFailureDetector(long now, long patienceMs)
     public bool OnWrite(long now)
     {
         _writtenAt = now;
-        if (now - _heardAt >= OwedAfterMs)
+        if (now - _heardAt >= AckRequiredAfterMs)
         {
-            _owedSince ??= now;
+            _awaitingAckSince ??= now;
         }
 
-        return !(now - _owedSince > patienceMs);
+        return !(now - _awaitingAckSince > patienceMs);
     }
 
     /// <summary>
@@ -50,7 +50,7 @@ internal sealed class ConnectionFailureDetector(long now, long patienceMs)
     /// <param name="now">The current time in monotonic milliseconds.</param>
     public bool OnReceived(bool isReceipt, long now)
     {
-        (_heardAt, _owedSince) = (now, null);
+        (_heardAt, _awaitingAckSince) = (now, null);
         return !isReceipt && now - _writtenAt >= ReceiptAfterMs;
     }
 }

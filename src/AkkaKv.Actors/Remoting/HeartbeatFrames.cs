@@ -32,7 +32,7 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
     public static bool IsHeartbeat(ReadOnlySpan<byte> frame) => frame[0] == 0;
 
     /// <summary>Whether a heartbeat frame can address the actor, which requires it to be directly below <c>/user</c>.</summary>
-    public static bool CanName(ActorPath actor) => actor is { Depth: 2, Parent.Name: "user" };
+    public static bool CanAddress(ActorPath actor) => actor is { Depth: 2, Parent.Name: "user" };
 
     /// <summary>
     /// Encodes a message as a heartbeat frame; returns null if a frame cannot address the sender. A uid of 0 means any actor with the receiver's name.
@@ -48,7 +48,7 @@ internal sealed class HeartbeatFrames(ExtendedActorSystem system, Address node)
             }
         }
 
-        if (sender?.Path is not { Address.HasLocalScope: true } from || !CanName(from)
+        if (sender?.Path is not { Address.HasLocalScope: true } from || !CanAddress(from)
             || system.Serialization.FindSerializerFor(message) is not SerializerWithStringManifest serializer)
         {
             return null;

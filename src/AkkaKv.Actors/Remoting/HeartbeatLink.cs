@@ -22,7 +22,7 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
     private NodeAssociation? _connection;
     private long _sentByRemoting;
     private long _settled;
-    private bool _isAsking;
+    private bool _isProbing;
 
     /// <summary>Whether the next heartbeat message would be written directly to the connection, bypassing Akka.Remote.</summary>
     public bool IsDirect => Volatile.Read(ref _connection) is { TakesHeartbeats: true } && IsSettled;
@@ -68,7 +68,7 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
 
         // Count the message only after sending it. A delivery probe confirms all messages counted so far, so it must not be sent ahead of any of them.
         Interlocked.Increment(ref _sentByRemoting);
-        if (connection is not null && !Interlocked.Exchange(ref _isAsking, true))
+        if (connection is not null && !Interlocked.Exchange(ref _isProbing, true))
         {
             _ = SettleAsync(connection);
         }
@@ -96,7 +96,7 @@ internal sealed class HeartbeatLink(ExtendedActorSystem system, Address node)
         }
         finally
         {
-            Volatile.Write(ref _isAsking, false);
+            Volatile.Write(ref _isProbing, false);
         }
     }
 

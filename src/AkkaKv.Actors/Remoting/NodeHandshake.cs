@@ -43,7 +43,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     /// <exception cref="NodeRefusedException">One side refused the handshake.</exception>
     /// <exception cref="InvalidDataException">The other side speaks another protocol.</exception>
     /// <exception cref="IOException">The connection broke or was closed during the handshake.</exception>
-    public async Task CallAsync(Stream stream, string called, CancellationToken cancellation)
+    public async Task InitiateAsync(Stream stream, string called, CancellationToken cancellation)
     {
         var hello = EncodeHello(self, called, RandomNumberGenerator.GetBytes(NonceLength));
         await LengthPrefixedFrames.WriteAsync(stream, hello, cancellation).ConfigureAwait(false);
@@ -62,8 +62,8 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     /// The reason to refuse the calling node, if one is known before the handshake; otherwise null. The reason is sent to that node.
     /// </param>
     /// <param name="cancellation">Cancels the handshake.</param>
-    /// <inheritdoc cref="CallAsync"/>
-    public async Task<string> AnswerAsync(Stream stream, NodeRefusedException? objection, CancellationToken cancellation)
+    /// <inheritdoc cref="InitiateAsync"/>
+    public async Task<string> RespondAsync(Stream stream, NodeRefusedException? objection, CancellationToken cancellation)
     {
         var hello = await ReadAsync(stream, HandshakeFrameKind.Hello, cancellation).ConfigureAwait(false);
         var version = Decode(hello, out var caller, out var called);
@@ -117,9 +117,9 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
     }
 
     internal static byte[] EncodeHello(string caller, string called, ReadOnlySpan<byte> nonce) =>
-        [(byte)HandshakeFrameKind.Hello, .. Magic, Version, .. Sized(caller), .. Sized(called), .. nonce];
+        [(byte)HandshakeFrameKind.Hello, .. Magic, Version, .. LengthPrefixed(caller), .. LengthPrefixed(called), .. nonce];
 
-    private static byte[] Sized(string text)
+    private static byte[] LengthPrefixed(string text)
     {
         var bytes = Encoding.UTF8.GetBytes(text);
         return [(byte)bytes.Length, (byte)(bytes.Length >> 8), .. bytes];

@@ -33,7 +33,7 @@ public sealed class NodeTransport : Transport
     private readonly TaskCompletionSource<IAssociationEventListener> _listener = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<NodeAssociation, bool> _associations = new();
     private readonly PendingHandshakes _pending = new(PendingHandshakesMax);
-    private readonly LogThrottle _lines = new();
+    private readonly LogThrottle _logThrottle = new();
     private readonly CancellationTokenSource _shutdown = new();
     private readonly ILoggingAdapter _log;
     private readonly TimeSpan _handshakeTimeout;
@@ -83,7 +83,8 @@ public sealed class NodeTransport : Transport
         System.EventStream.Subscribe(new CallbackActorRef(System, associated => OnAssociated((AssociatedEvent)associated)), typeof(AssociatedEvent));
         var host = Config.GetString("hostname");
         var announced = (Host: Config.GetString("public-hostname", ""), Port: Config.GetInt("public-port"));
-        _acceptors = TcpAcceptors.Open(host, Config.GetInt("port"), ListenBacklog, socket => _ = WelcomeAsync(socket, (IPEndPoint)socket.RemoteEndPoint!));
+        _acceptors = TcpAcceptors.Open(
+            host, Config.GetInt("port"), ListenBacklog, socket => _ = AcceptInboundAsync(socket, (IPEndPoint)socket.RemoteEndPoint!));
         _local = new Address(SchemeIdentifier, System.Name, announced.Host.Length > 0 ? announced.Host : host,
             announced.Port != 0 ? announced.Port : _acceptors[0].LocalEndPoint.Port);
         foreach (var acceptor in _acceptors)
@@ -101,7 +102,7 @@ public sealed class NodeTransport : Transport
         deadline.CancelAfter(_handshakeTimeout);
         try
         {
-            return Open(remoteAddress, await CallWithEitherSecretAsync(remoteAddress, deadline.Token).ConfigureAwait(false), isOutbound: true);
+            return Open(remoteAddress, await DialWithEitherSecretAsync(remoteAddress, deadline.Token).ConfigureAwait(false), isOutbound: true);
         }
         catch (Exception e) when (IsExpected(e))
         {
@@ -153,20 +154,20 @@ public sealed class NodeTransport : Transport
     /// handshake checks only one secret, in earlier releases too. Akka sees both as a single attempt, so it does not temporarily block (gate) the peer's
     /// address.
     /// </summary>
-    private async Task<Stream> CallWithEitherSecretAsync(Address remote, CancellationToken cancellation)
+    private async Task<Stream> DialWithEitherSecretAsync(Address remote, CancellationToken cancellation)
     {
         var secrets = _secret.Value.Accepted;
         try
         {
-            return await CallAsync(remote, secrets[0], cancellation).ConfigureAwait(false);
+            return await DialAsync(remote, secrets[0], cancellation).ConfigureAwait(false);
         }
         catch (NodeRefusedException refused) when (refused.Reason == ConnectionRefusalReason.OtherSecret && secrets.Count > 1)
         {
-            return await CallAsync(remote, secrets[1], cancellation).ConfigureAwait(false);
+            return await DialAsync(remote, secrets[1], cancellation).ConfigureAwait(false);
         }
     }
 
-    private async Task<Stream> CallAsync(Address remote, string secret, CancellationToken cancellation)
+    private async Task<Stream> DialAsync(Address remote, string secret, CancellationToken cancellation)
     {
         Stream stream = new NetworkStream(
             await TcpConnector.ConnectAsync(remote.Host, remote.Port!.Value, cancellation).ConfigureAwait(false), ownsSocket: true);
@@ -177,7 +178,7 @@ public sealed class NodeTransport : Transport
                 stream = await NodeTls.ConnectAsync(stream, _tls, cancellation).ConfigureAwait(false);
             }
 
-            await new NodeHandshake(secret, _local.ToString()).CallAsync(stream, remote.ToString(), cancellation).ConfigureAwait(false);
+            await new NodeHandshake(secret, _local.ToString()).InitiateAsync(stream, remote.ToString(), cancellation).ConfigureAwait(false);
             return stream;
         }
         catch
@@ -200,7 +201,7 @@ public sealed class NodeTransport : Transport
         _associations[association] = true;
         if (isOutbound)
         {
-            CloseOtherCalls(association);
+            CloseOtherOutbound(association);
         }
 
         association.Ended.ContinueWith(_ => _associations.TryRemove(association, out var _), TaskScheduler.Default);
@@ -212,7 +213,7 @@ public sealed class NodeTransport : Transport
     /// example when the peer's former process is removed from the cluster), it neither reads nor closes that connection, although the peer keeps sending all
     /// its messages on it.
     /// </summary>
-    private void CloseOtherCalls(NodeAssociation call)
+    private void CloseOtherOutbound(NodeAssociation call)
     {
         foreach (var other in ConnectionsTo(call.RemoteAddress).Where(other => other.IsOutbound && other != call))
         {
@@ -235,7 +236,7 @@ public sealed class NodeTransport : Transport
         }
     }
 
-    private async Task WelcomeAsync(Socket socket, IPEndPoint caller)
+    private async Task AcceptInboundAsync(Socket socket, IPEndPoint caller)
     {
         SocketOptions.SetNoDelay(socket);
         Stream stream = new NetworkStream(socket, ownsSocket: true);
@@ -256,14 +257,14 @@ public sealed class NodeTransport : Transport
             }
             var (current, previous) = _secret.Value;
             var remote = Address.Parse(
-                await new NodeHandshake(current, _local.ToString(), previous).AnswerAsync(stream, objection, deadline.Token).ConfigureAwait(false));
+                await new NodeHandshake(current, _local.ToString(), previous).RespondAsync(stream, objection, deadline.Token).ConfigureAwait(false));
             var listener = await _listener.Task.WaitAsync(deadline.Token).ConfigureAwait(false);
             listener.Notify(new InboundAssociation(Open(remote, stream, isOutbound: false)));
         }
         catch (Exception e) when (IsExpected(e) || e is UriFormatException)
         {
             await stream.DisposeAsync().ConfigureAwait(false);
-            if (!_shutdown.IsCancellationRequested && _lines.IsDue($"{caller.Address} {e.Message}", Environment.TickCount64))
+            if (!_shutdown.IsCancellationRequested && _logThrottle.IsDue($"{caller.Address} {e.Message}", Environment.TickCount64))
             {
                 _log.Warning("Connection from {0} closed: {1}", caller, Explain(e));
             }

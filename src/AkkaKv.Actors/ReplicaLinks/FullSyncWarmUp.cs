@@ -88,7 +88,7 @@ internal sealed class FullSyncWarmUp : LightweightReceiveActor, IWithTimers
         work.Execute(turn);
         replicas.FullSyncs.Cron();
         turn.End();
-        if (replicas.Roster.Views(_machine.Clock.MonotonicMs).All(replica => replica.State == ReplicaState.Online))
+        if (replicas.ListedReplicas.Views(_machine.Clock.MonotonicMs).All(replica => replica.State == ReplicaState.Online))
         {
             Context.Stop(Self);
         }

@@ -5,17 +5,17 @@ namespace AkkaKv.Actors.ReplicaLinks;
 /// <summary><c>/user/keyspace/replica-ADDRESS</c>: runs the <see cref="ReplicationStreamSender"/> of one attached replica.</summary>
 internal sealed class ReplicaActor : ReplicationLinkActor
 {
-    private readonly ReplicationStreamSender _feeder;
+    private readonly ReplicationStreamSender _streamSender;
 
     public ReplicaActor(Func<IReplicationLinkActor, ReplicationStreamSender> createCore)
     {
-        _feeder = createCore(this);
-        Receive<ReplicaActorMessage>(_feeder.Handle);
+        _streamSender = createCore(this);
+        Receive<ReplicaActorMessage>(_streamSender.Handle);
     }
 
     /// <inheritdoc/>
-    protected override void PreStart() => _feeder.Start();
+    protected override void PreStart() => _streamSender.Start();
 
     /// <inheritdoc/>
-    protected override void PostStop() => _feeder.Stop();
+    protected override void PostStop() => _streamSender.Stop();
 }

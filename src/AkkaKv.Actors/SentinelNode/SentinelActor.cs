@@ -56,7 +56,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         _masters = new WatchedMasters(
             _profile, _peers, _journal, new MonitorActors(Context, settings.Sentinel.TlsLinks ? tls : null, traffic, SlotMapVersion), machine);
         _writer = new SentinelJournalWriteScheduler(_journal, turns, problem => _masters.TellAll(new StateNotPersisted(problem)));
-        if (SentinelConfiguration.Agreement(settings, _profile, _journal.State, machine) is { } agreement)
+        if (SentinelConfiguration.CreateConsensus(settings, _profile, _journal.State, machine) is { } agreement)
         {
             var slots = new SentinelSlotMapCoordinator(agreement, _journal, _writer, _peers, ownNode, machine.Clock, _log);
             _shards = new SentinelShardCoordinator(
@@ -144,17 +144,17 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         Receive<PeerMessage>(OnPeerMessage);
         Receive<NodeAnnouncement>(announcement =>
         {
-            _description.Hear(announcement);
+            _description.OnAnnouncement(announcement);
             reports.OnAnnouncement(announcement, Sender.GetNode(), ReplyTo);
         });
         Receive<DataNodeStatus>(reports.OnStatus);
-        Receive<ShardLayoutUpdate>(reports.OnShardsRecalled);
+        Receive<ShardLayoutUpdate>(reports.OnNewerShardLayout);
         Receive<ShardLoadReport>(reports.OnLoad);
         Receive<BusyNodeHeartbeat>(reports.OnBusy);
         Receive<ShutdownPermissionRequest>(OnLeaveAsked);
         Receive<SlotMessage>(message => _shards?.Step(message));
-        Receive<SlotMapResponse>(recalled => _shards?.Hear(recalled));
-        Receive<SlotChangeRequest>(asked => _shards?.Hear(asked));
+        Receive<SlotMapResponse>(recalled => _shards?.Handle(recalled));
+        Receive<SlotChangeRequest>(asked => _shards?.Handle(asked));
         Receive<ClusterRecordUpdate>(OnCluster);
         Receive<OpenPortsRequest>(_ => OnListen());
         Receive<DescribeSentinel>(_ => Sender.Tell(
@@ -227,13 +227,13 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
 
     private void OnPeerMessage(PeerMessage message)
     {
-        _peers.Heard(message.SenderId, ReplyTo);
+        _peers.RecordMailbox(message.SenderId, ReplyTo);
         _masters.Find(message.MasterName)?.Post(message);
     }
 
     private void OnLeaveAsked(ShutdownPermissionRequest asked)
     {
-        if (_shards?.Hear(asked) is { } answer)
+        if (_shards?.Handle(asked) is { } answer)
         {
             ReplyTo.Post(answer);
         }

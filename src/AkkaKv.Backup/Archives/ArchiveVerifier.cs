@@ -50,7 +50,7 @@ internal sealed class ArchiveVerifier
                 Report(damage);
             }
 
-            await TryAsync(() => CheckSpareAsync(backup));
+            await TryAsync(() => CheckFallbackManifestAsync(backup));
             chains.AddRange((await CheckIndexAsync(backup)).Select(chain => (backup, chain)));
             if (backup.IsUnfinished)
             {
@@ -78,23 +78,23 @@ internal sealed class ArchiveVerifier
         return new VerifyReport(_fileCount, _bytes, _points, [.. _problems.Distinct()], _leftovers.ConvertAll(_files.PathOf));
     }
 
-    private async Task CheckSpareAsync(BackupFolder backup)
+    private async Task CheckFallbackManifestAsync(BackupFolder backup)
     {
         // Report a missing fallback copy of the manifest only if the manifest has not changed meanwhile, because a running continuous backup keeps replacing
         // that copy.
         var manifest = backup.Manifest;
-        if (await backup.ReadSpareAsync(_stop) is null && backup.IsContinuous && manifest.NewestPoint() is not null
+        if (await backup.ReadFallbackManifestAsync(_stop) is null && backup.IsContinuous && manifest.NewestPoint() is not null
             && !await backup.HasChangedAsync(manifest, _stop)
-            && backup.FindNewest(ArchivePathNames.SparePrefix) is null)
+            && backup.FindNewest(ArchivePathNames.FallbackManifestPrefix) is null)
         {
-            throw _files.Missing($"{ArchivePathNames.Root(backup.Name, ArchivePathNames.SparePrefix, manifest.Sequence)} or an earlier spare");
+            throw _files.Missing($"{ArchivePathNames.Root(backup.Name, ArchivePathNames.FallbackManifestPrefix, manifest.Sequence)} or an earlier spare");
         }
     }
 
     private async Task FindLeftoversAsync(BackupFolder backup)
     {
         var found = await UnusedArchiveFiles.FindAsync(_files, backup.Name, backup.Manifest, int.MaxValue, _stop);
-        var spare = backup.FindNewest(ArchivePathNames.SparePrefix);
+        var spare = backup.FindNewest(ArchivePathNames.FallbackManifestPrefix);
         _leftovers.AddRange(
             [.. UnusedArchiveFiles.ListObsolete(backup.Name, backup.Entries, backup.Manifest.Sequence, spare), .. found.Files, .. found.Folders]);
     }

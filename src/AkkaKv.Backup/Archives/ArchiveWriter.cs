@@ -16,7 +16,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     private const long PointBytesPerShard = 256;
 
     /// <summary>How long a process that is about to exit waits for pending deletions of archive files. A later backup run can finish them.</summary>
-    private const long CleaningPatienceMs = 2_000;
+    private const long CleanupTimeoutMs = 2_000;
 
     private readonly ArchiveFiles _files;
     private readonly BackupFolder _backup;
@@ -78,7 +78,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         var writer = new ArchiveWriter(files, backup, options);
         writer.Resumable =
             [.. (await ConcurrentStoreCalls.MapAsync(backup.Manifest.Chains, chain => writer.TryResumeAsync(chain, stop))).OfType<BackupChain>()];
-        files.Retries.RepeatsRefusals = options.IsContinuous;
+        files.Retries.RetriesAccessDenied = options.IsContinuous;
         if (backup.Manifest.Run > 1)
         {
             writer._committer.Sweep();
@@ -168,7 +168,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
             await Stored.WaitAsync(stop);
         }
 
-        await _committer.WaitForCleaningAsync(_options.IsContinuous ? CleaningPatienceMs : OneOffBackupCleanup.AbandonedAfterMs, stop);
+        await _committer.WaitForCleaningAsync(_options.IsContinuous ? CleanupTimeoutMs : OneOffBackupCleanup.AbandonedAfterMs, stop);
     }
 
     /// <summary>
@@ -186,7 +186,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
             _committer.Clean(() => OneOffBackupCleanup.DeleteAsync(_files, _backup.Name, keepsFinished: true, stop));
         }
 
-        await _committer.WaitForCleaningAsync(CleaningPatienceMs, CancellationToken.None);
+        await _committer.WaitForCleaningAsync(CleanupTimeoutMs, CancellationToken.None);
         patience.Cancel();
     }
 

@@ -53,11 +53,13 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
             await ConcurrentStoreCalls.SettleAsync(UseSpareAsync());
         }
 
-        async Task UseSpareAsync() => Manifest = await ReadSpareAsync(stop) ?? Manifest;
+        async Task UseSpareAsync() => Manifest = await ReadFallbackManifestAsync(stop) ?? Manifest;
     }
 
-    public async Task<Manifest?> ReadSpareAsync(CancellationToken stop) =>
-        FindNewest(ArchivePathNames.SparePrefix) is { } sequence ? await TryReadAsync(ArchivePathNames.SparePrefix, sequence, stop) : null;
+    public async Task<Manifest?> ReadFallbackManifestAsync(CancellationToken stop) =>
+        FindNewest(ArchivePathNames.FallbackManifestPrefix) is { } sequence
+            ? await TryReadAsync(ArchivePathNames.FallbackManifestPrefix, sequence, stop)
+            : null;
 
     /// <summary>
     /// Runs a read against the backup's manifest, and retries it if it fails because a concurrent writer has replaced or deleted archive files.
@@ -117,7 +119,7 @@ internal sealed class BackupFolder(ArchiveFiles files, string name)
         for (var attempt = 1; attempt <= Attempts; attempt++)
         {
             Entries = await files.ListAsync(name, stop);
-            var spare = FindNewest(ArchivePathNames.SparePrefix);
+            var spare = FindNewest(ArchivePathNames.FallbackManifestPrefix);
             if (FindNewest(ArchivePathNames.ManifestPrefix) is { } sequence && sequence >= (spare ?? 0))
             {
                 if ((await TryReadAsync(ArchivePathNames.ManifestPrefix, sequence, stop) ?? await TryReadSuccessorAsync(sequence, stop)) is { } manifest)

@@ -51,7 +51,7 @@ internal sealed class UnusedArchiveFiles
     /// <summary>Lists the files in a backup's folder that the current manifest has made obsolete.</summary>
     public static IEnumerable<string> ListObsolete(string backup, FolderEntries entries, long sequence, long? spare) => entries.Files
         .Where(file => ArchivePathNames.SequenceOf(file, ArchivePathNames.ManifestPrefix) < sequence
-            || ArchivePathNames.SequenceOf(file, ArchivePathNames.SparePrefix) < spare
+            || ArchivePathNames.SequenceOf(file, ArchivePathNames.FallbackManifestPrefix) < spare
             || file == ArchivePathNames.Unfinished || file.EndsWith(DirectoryArchiveStore.TemporarySuffix, StringComparison.Ordinal))
         .Select(file => $"{backup}/{file}");
 }

@@ -20,7 +20,7 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
     /// they were when it was requested.
     /// </summary>
     private const long CutoverDelayMs = 2_200;
-    private const long PromotionPatienceMs = 30_000;
+    private const long PromotionTimeoutMs = 30_000;
     private const long RetryDelayMs = 1_000;
 
     private readonly LiveCopyClusterReader _source = new(loop, from, progress);
@@ -37,7 +37,8 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
     public static async Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, bool acceptsIncomplete, CancellationToken stop)
     {
         using var target = await ClusterRestoreTarget.OpenAsync(
-            loop, to, new TargetClusterOptions { Job = LiveCopyTargetCluster.Job, Description = "a promotion", PatienceMs = PromotionPatienceMs }, stop);
+            loop, to,
+            new TargetClusterOptions { Job = LiveCopyTargetCluster.Job, Description = "a promotion", UnavailableTimeoutMs = PromotionTimeoutMs }, stop);
         var state = await target.InspectAsync(stop);
         if (state is { Mark: null, Keys: 0 } && !acceptsIncomplete)
         {

@@ -44,14 +44,14 @@ internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, LiveCo
         await standby.AdvanceAsync(after, abort);
         if (standby.Clears != clears)
         {
-            throw Disturbed("The target has lost data during the comparison");
+            throw RetryableError("The target has lost data during the comparison");
         }
 
         await pause.ReadOffsetsAsync();
         return (digests[0], digests[1]);
     }
 
-    private static BackupException Disturbed(string reason) => new(BackupFailureKind.Unreachable, reason);
+    private static BackupException RetryableError(string reason) => new(BackupFailureKind.Unreachable, reason);
 
     /// <summary>Waits for a new restore point that includes all writes of the paused masters.</summary>
     private async Task<RestorePoint> TakePointAsync()
@@ -60,7 +60,7 @@ internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, LiveCo
         var nowMs = loop.Machine.Clock.UnixMs();
         return await work.WaitAsync(
             point => point.TimeMs > nowMs && point.Shards.Count == masters.Count && point.Shards.All(IsLevel), PointWaitMaxMs, pause.Lost)
-            ?? throw Disturbed("The source's last writes have not arrived, or its slots are moving");
+            ?? throw RetryableError("The source's last writes have not arrived, or its slots are moving");
 
         bool IsLevel(ShardRestorePosition shard) => masters.Exists(master => master.Slots.Equals(shard.Slots) && master.Offset <= shard.Offset);
     }
@@ -72,7 +72,7 @@ internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, LiveCo
     private async Task<LogReplayPlan> FindPathAsync(RestorePoint from, ShardRestorePosition to) =>
         await LogReplayPlan.FindAsync(work.Reader, from, to, pause.Lost) is { } path && path.Start.Slots.Equals(to.Slots)
             ? path
-            : throw Disturbed("The source's masters or slots have changed");
+            : throw RetryableError("The source's masters or slots have changed");
 
     /// <summary>
     /// Throws if the source's replication log contains a write made during the pause. Comparing offsets is not enough, because a paused master goes on sending
@@ -83,7 +83,7 @@ internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, LiveCo
         const string Written = "The source has taken writes during the pause";
         if (path.Steps.Sum(step => step.To - step.From) > IdleLogBytesMax)
         {
-            throw Disturbed(Written);
+            throw RetryableError(Written);
         }
 
         byte[] log = [];
@@ -100,7 +100,7 @@ internal sealed class Cutover(JobEventLoop loop, CopyStagingArchive work, LiveCo
         {
             if (reader.Read(log, ref at, out var command) != ParseStatus.Ok || command.Items is not [var name, ..] || !IsHarmless(name.Text))
             {
-                throw Disturbed(Written);
+                throw RetryableError(Written);
             }
         }
 

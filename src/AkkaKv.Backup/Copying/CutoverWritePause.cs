@@ -16,10 +16,10 @@ internal sealed class CutoverWritePause(JobEventLoop loop, LiveCopyClusterReader
     private readonly List<PausedMaster> _masters = [];
     private readonly CancellationTokenSource _lost = new();
     private readonly EventLoopConditionVariable _changed = new(loop);
-    private Task _keeping = Task.CompletedTask;
+    private Task _renewal = Task.CompletedTask;
     private Task _call = Task.CompletedTask;
     private Task? _unpausing;
-    private bool _isKept = true;
+    private bool _isRenewing = true;
     private long _endMs;
 
     /// <summary>Cancelled when the source's write pause has ended early.</summary>
@@ -40,7 +40,7 @@ internal sealed class CutoverWritePause(JobEventLoop loop, LiveCopyClusterReader
         }
 
         await EachAsync(master => master.RenewAsync());
-        _keeping = KeepAsync(stop);
+        _renewal = RenewPeriodicallyAsync(stop);
     }
 
     /// <summary>Checks that the pause was not interrupted, and returns each master's current replication offset.</summary>
@@ -56,7 +56,7 @@ internal sealed class CutoverWritePause(JobEventLoop loop, LiveCopyClusterReader
     /// </summary>
     public async Task EndAfterAsync(long lengthMs)
     {
-        await StopKeepingAsync();
+        await StopRenewingAsync();
         await EachAsync(master => lengthMs > 0 ? master.EndAfterAsync(lengthMs) : master.RenewAsync());
         _endMs = loop.NowMs + lengthMs;
         if (lengthMs == 0)
@@ -67,7 +67,7 @@ internal sealed class CutoverWritePause(JobEventLoop loop, LiveCopyClusterReader
 
     public async Task EndAsync()
     {
-        await StopKeepingAsync();
+        await StopRenewingAsync();
         await UnpauseAsync();
     }
 
@@ -103,12 +103,12 @@ internal sealed class CutoverWritePause(JobEventLoop loop, LiveCopyClusterReader
         _lost.Dispose();
     }
 
-    private async Task KeepAsync(CancellationToken stop)
+    private async Task RenewPeriodicallyAsync(CancellationToken stop)
     {
         var (activity, activeAtMs) = (readActivity(), loop.NowMs);
         try
         {
-            while (_isKept && !await _changed.WaitAsync(RenewalIntervalMs, CancellationToken.None))
+            while (_isRenewing && !await _changed.WaitAsync(RenewalIntervalMs, CancellationToken.None))
             {
                 if (!IgnoresStop)
                 {
@@ -136,11 +136,11 @@ internal sealed class CutoverWritePause(JobEventLoop loop, LiveCopyClusterReader
         }
     }
 
-    private Task StopKeepingAsync()
+    private Task StopRenewingAsync()
     {
-        _isKept = false;
+        _isRenewing = false;
         _changed.Notify();
-        return _keeping;
+        return _renewal;
     }
 
     private Task UnpauseAsync()

@@ -21,7 +21,7 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
 {
     public const string Job = "copy";
 
-    private readonly RebuildMarkingReplayTarget _marking = new(target, progress);
+    private readonly CopyReloadTarget _marking = new(target, progress);
     private readonly AclUserCopier _users = new(loop, target);
     private IReadOnlyList<string> _sentUsers = [];
     private TargetClusterState? _state;

@@ -21,7 +21,7 @@ internal static class BackupJob
         CancellationToken stop)
     {
         var finder = new ClusterFinder(loop, access);
-        var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, ClusterBackupRecorder.PatienceMs, stop);
+        var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, ClusterBackupRecorder.NoProgressTimeoutMs, stop);
         var writer = await ArchiveWriter.OpenAsync(loop, store, archiveOptions with { IsContinuous = false, ClusterId = layout.ClusterId }, stop);
         try
         {

@@ -21,7 +21,7 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
     /// <summary>
     /// Why the last round of checkpoints (committed offsets requested from all masters) was not eligible to become a restore point; null if it was eligible.
     /// </summary>
-    public string? Obstacle { get; private set; }
+    public string? IneligibleReason { get; private set; }
 
     /// <summary>
     /// Returns when the backup next asks all masters for a checkpoint (their replication offset). An unresponsive master delays that request only briefly.
@@ -43,10 +43,10 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
     {
         var available = shards.FindAll(shard => shard.IsAvailable);
         var owners = available.FindAll(shard => shard.Last is { Slots.IsEmpty: false });
-        Obstacle = FindObstacle(available, owners);
+        IneligibleReason = FindIneligibleReason(available, owners);
         var wantsHold = run.Options.HoldMs > 0 && owners.Count > 1 && owners.TrueForAll(shard => shard.Last!.CanHold);
         var mayHold = run.Loop.NowMs >= _holdAt;
-        var seeksPoint = Obstacle is null && (run.IsContinuous || (points.IsEmpty && (mayHold || !wantsHold)));
+        var seeksPoint = IneligibleReason is null && (run.IsContinuous || (points.IsEmpty && (mayHold || !wantsHold)));
         var hold = seeksPoint && wantsHold && mayHold ? new CheckpointBarrier(run.Loop, owners.Count, run.Options.HoldMs) : null;
 
         var timeMs = Math.Max(run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds(), (_last?.TimeMs ?? run.Options.LastPointMs) + 1);
@@ -67,7 +67,7 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
         }
     }
 
-    private string? FindObstacle(List<ShardRecorder> available, List<ShardRecorder> owners)
+    private string? FindIneligibleReason(List<ShardRecorder> available, List<ShardRecorder> owners)
     {
         if (CheckpointRound.FindMismatch(available.Select(shard => shard.Last).OfType<MasterOffsetCheckpoint>(), cluster.Assigned) is { } mismatch)
         {

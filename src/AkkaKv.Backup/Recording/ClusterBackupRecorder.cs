@@ -13,7 +13,7 @@ internal sealed class ClusterBackupRecorder(
     JobEventLoop loop, ClusterFinder finder, ServerConnectionOptions access, IArchiveWriter writer, RecorderOptions options, JobProgress progress)
 {
     /// <summary>How long a one-time backup may go without progress before it fails.</summary>
-    public const long PatienceMs = 60_000;
+    public const long NoProgressTimeoutMs = 60_000;
 
     private const string PointsTopic = "Restore points";
     private const long QuietGapMaxMs = 10_000;
@@ -36,7 +36,7 @@ internal sealed class ClusterBackupRecorder(
 
     private async Task<RestorePoint> RunAsync(bool isContinuous, CancellationToken stop)
     {
-        var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, isContinuous ? long.MaxValue : PatienceMs, stop);
+        var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, isContinuous ? long.MaxValue : NoProgressTimeoutMs, stop);
         var run = new BackupRecorderContext(loop, access, writer, options, progress, isContinuous);
         var cluster = new ClusterLayoutMonitor(run, finder, layout);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -76,8 +76,8 @@ internal sealed class ClusterBackupRecorder(
             if (loop.NowMs >= rounds.DueAt(_shards))
             {
                 FollowLayout(run, cluster, stop);
-                WatchProgress(run, points, rounds.Obstacle);
-                if (run.LastPoint is not null && rounds.Obstacle is null)
+                WatchProgress(run, points, rounds.IneligibleReason);
+                if (run.LastPoint is not null && rounds.IneligibleReason is null)
                 {
                     RebaseOldest();
                 }
@@ -170,7 +170,7 @@ internal sealed class ClusterBackupRecorder(
 
         // A one-time backup fails if it makes no progress for too long. The timeout must cover several attempts to take a restore point. Masters may hold back
         // replies during an attempt, and the longer they may do so, the further apart the attempts are.
-        if (!run.IsContinuous && stalledMs > PatienceMs + (3L * CheckpointRoundScheduler.HoldSpacing * options.HoldMs))
+        if (!run.IsContinuous && stalledMs > NoProgressTimeoutMs + (3L * CheckpointRoundScheduler.HoldSpacing * options.HoldMs))
         {
             var detail = run.Problem is var (topic, message) ? $" {topic}: {message}." : "";
             throw new BackupException(BackupFailureKind.Unreachable,

@@ -75,7 +75,7 @@ internal sealed class UnarchivedStreamBuffer(ReplicationStreamPosition start)
         var end = new ReplicationStreamPosition(ReplicationId, _scanner.Offset, _scanner.Database);
         if (whole > 0)
         {
-            writer.AppendLog(log.Id, _buffer.AsSpan(_head, whole), end, [.. _scanner.Events.Select(found => Date(found, log.ReachedMs, next))]);
+            writer.AppendLog(log.Id, _buffer.AsSpan(_head, whole), end, [.. _scanner.Events.Select(found => WithTimestamp(found, log.ReachedMs, next))]);
             _scanner.Events.Clear();
             Discard(whole);
         }
@@ -95,7 +95,7 @@ internal sealed class UnarchivedStreamBuffer(ReplicationStreamPosition start)
     /// Sets the timestamp of a flush or SWAPDB in the backup. Operators restore to the moment before such a command, so the timestamp must be later than every
     /// restore point taken before the command, and no later than any that includes it.
     /// </summary>
-    private static FlushOrSwapEvent Date(FlushOrSwapEvent found, long lastWithoutMs, MasterOffsetCheckpoint firstWith)
+    private static FlushOrSwapEvent WithTimestamp(FlushOrSwapEvent found, long lastWithoutMs, MasterOffsetCheckpoint firstWith)
     {
         var ranMs = found.TimeMs == 0 ? firstWith.TimeMs : found.TimeMs - firstWith.ClockSkewMs;
         return found with { TimeMs = Math.Min(Math.Max(ranMs, lastWithoutMs + 1), firstWith.TimeMs) };

@@ -32,7 +32,7 @@ internal sealed class KeyDependencyFinder(ReplayKeySelection selection)
 
     private void Note(in RequestArguments command)
     {
-        if (CommandTable.Default.FindForCall(command) is not { OnlyKeyAt: 0 } row || !ReplicationCommandClassifier.WritesKeys(row)
+        if (CommandTable.Default.FindForCall(command) is not { SingleKeyPosition: 0 } row || !ReplicationCommandClassifier.WritesKeys(row)
             || ReplicationCommandClassifier.ArgumentsPerKey(row) > 0)
         {
             return;

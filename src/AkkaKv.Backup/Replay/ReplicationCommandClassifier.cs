@@ -37,9 +37,9 @@ internal static class ReplicationCommandClassifier
     public static void FindKeys(CommandRow row, in RequestArguments command, List<(int Position, KeySpec Spec)> keys)
     {
         keys.Clear();
-        if (row.OnlyKeyAt > 0)
+        if (row.SingleKeyPosition > 0)
         {
-            keys.Add((row.OnlyKeyAt, row.Keys[0]));
+            keys.Add((row.SingleKeyPosition, row.Keys[0]));
         }
         else if (!CommandKeyExtractor.TryFind(row, command, keys) || keys.Count == 0)
         {
@@ -69,7 +69,7 @@ internal static class ReplicationCommandClassifier
     /// Returns the argument position of JUSTID in an XCLAIM sent by a Redis or Valkey slot migration, the only sender that puts JUSTID before FORCE; otherwise
     /// 0. On this command those servers remove a deleted stream entry from the pending list, which AkkaKv does only without JUSTID.
     /// </summary>
-    public static int ForeignJustId(CommandRow row, in RequestArguments command) =>
+    public static int FindMigrationJustId(CommandRow row, in RequestArguments command) =>
         command.Count == 12 && row.Name == "xclaim" && command[10].SequenceEqual("JUSTID"u8) ? 10 : 0;
 
     /// <summary>Whether the command is a SORT whose patterns read keys that the command does not name.</summary>

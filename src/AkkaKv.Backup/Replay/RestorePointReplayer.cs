@@ -45,7 +45,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         }
 
         var indexes = await FindIndexesAsync(point, stop);
-        _reportedLosses.UnionWith(indexes.Losses);
+        _reportedLosses.UnionWith(indexes.SkipErrors);
         return (await FindLibrariesAsync(point, stop), indexes);
     }
 
@@ -240,7 +240,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         }
 
         var indexes = await FindIndexesAsync(point, stop);
-        foreach (var loss in indexes.Losses.Where(_reportedLosses.Add))
+        foreach (var loss in indexes.SkipErrors.Where(_reportedLosses.Add))
         {
             loop.Log.Warning("{0}", loss);
         }

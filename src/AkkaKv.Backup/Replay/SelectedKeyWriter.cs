@@ -128,7 +128,7 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, ReplayKeySelection
         var databaseAt = ReplicationCommandClassifier.DatabaseArgument(row, command);
         var isAsking = row.Name == "restore-asking";
         var (payloadAt,
-            droppedAt) = (ReplicationCommandClassifier.PayloadWithoutChecksum(row, command), ReplicationCommandClassifier.ForeignJustId(row, command));
+            droppedAt) = (ReplicationCommandClassifier.PayloadWithoutChecksum(row, command), ReplicationCommandClassifier.FindMigrationJustId(row, command));
         if ((databaseAt, payloadAt, droppedAt) == (0, 0, 0) && !isAsking && !selection.HasInputs)
         {
             target.Write(Use(database), command);

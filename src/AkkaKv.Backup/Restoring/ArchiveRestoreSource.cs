@@ -62,7 +62,7 @@ internal sealed class ArchiveRestoreSource(
             LogWrites = check.Counts.Writes,
             Libraries = libraries.Count,
             Indexes = indexes.Count,
-            Warnings = [.. warnings, .. indexes.Losses],
+            Warnings = [.. warnings, .. indexes.SkipErrors],
         };
     }
 

@@ -78,7 +78,7 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
             ExpiredKeys = expired,
             Libraries = _libraries.Count,
             Indexes = _indexes.Count,
-            Warnings = shared.IsEmpty ? _indexes.Losses : [warning, .. _indexes.Losses],
+            Warnings = shared.IsEmpty ? _indexes.SkipErrors : [warning, .. _indexes.SkipErrors],
         };
     }
 

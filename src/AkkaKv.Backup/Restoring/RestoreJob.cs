@@ -75,7 +75,7 @@ internal static class RestoreJob
                 Job = JobName,
                 Description = ScopeOf(options) + options.Description,
                 KeepsOtherIndexes = !options.Replaces,
-                PatienceMs = options.PatienceMs,
+                UnavailableTimeoutMs = options.UnreachableTimeoutMs,
             }, stop);
 
     private static IReplayTarget Limit(ClusterRestoreTarget cluster, RestoreOptions options) =>

@@ -20,5 +20,5 @@ internal sealed record RestoreOptions
     public string Description { get; init; } = "";
 
     /// <summary>How long the target may be unreachable; null: for ever.</summary>
-    public long? PatienceMs { get; init; } = 60_000;
+    public long? UnreachableTimeoutMs { get; init; } = 60_000;
 }

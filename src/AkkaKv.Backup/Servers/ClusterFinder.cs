@@ -166,7 +166,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
             });
         }
 
-        contact.NamedAtMs = loop.NowMs;
+        contact.LastMentionedAtMs = loop.NowMs;
     }
 
     private ClusterLayout? Choose(List<NodeClusterReport> views, bool isFinal, out NodeClusterReport? master)
@@ -222,7 +222,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
             }
         }
 
-        _contacts.RemoveAll(contact => contact.Address != access.Address && loop.NowMs - contact.NamedAtMs > ForgetAfterMs);
+        _contacts.RemoveAll(contact => contact.Address != access.Address && loop.NowMs - contact.LastMentionedAtMs > ForgetAfterMs);
         return layout;
     }
 
@@ -275,7 +275,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
 
         public bool IsSentinel { get; init; }
 
-        public long NamedAtMs { get; set; }
+        public long LastMentionedAtMs { get; set; }
 
         /// <summary>Whether the node failed to answer before a lookup of the cluster's layout ended, and has not answered since.</summary>
         public bool IsSlow { get; set; }

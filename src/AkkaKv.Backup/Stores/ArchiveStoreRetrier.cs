@@ -3,7 +3,7 @@ namespace AkkaKv.Backup.Stores;
 /// <summary>Retries calls to the backup archive's storage while it is unreachable or full, and logs each outage once.</summary>
 internal sealed class ArchiveStoreRetrier(JobEventLoop loop, bool isEndless)
 {
-    private const long PatienceMs = 30_000;
+    private const long RetryTimeoutMs = 30_000;
     private const long FirstPauseMs = 50;
     private const long PauseMaxMs = 2_000;
 
@@ -15,7 +15,7 @@ internal sealed class ArchiveStoreRetrier(JobEventLoop loop, bool isEndless)
     /// <summary>
     /// Whether to retry when the archive's storage denies access. That makes sense once the credentials have worked, because they may be renewed.
     /// </summary>
-    public bool RepeatsRefusals { get; set; }
+    public bool RetriesAccessDenied { get; set; }
 
     public async Task<T> RunAsync<T>(Func<Task<T>> call, CancellationToken stop, IArchiveFileUpload? upload = null)
     {
@@ -34,10 +34,10 @@ internal sealed class ArchiveStoreRetrier(JobEventLoop loop, bool isEndless)
 
                     return result;
                 }
-                catch (BackupException e) when (e.IsTransient || (RepeatsRefusals && e.Failure == BackupFailureKind.Denied))
+                catch (BackupException e) when (e.IsTransient || (RetriesAccessDenied && e.Failure == BackupFailureKind.Denied))
                 {
                     Errors++;
-                    if (upload is { IsLost: true } || (!isEndless && hasFailed && loop.NowMs - startMs >= PatienceMs))
+                    if (upload is { IsLost: true } || (!isEndless && hasFailed && loop.NowMs - startMs >= RetryTimeoutMs))
                     {
                         throw;
                     }

@@ -32,7 +32,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     private ClusterRestoreTarget(JobEventLoop loop, ServerConnectionOptions access, TargetClusterOptions options)
     {
         (_loop, _access, _options) = (loop, access, options);
-        _masters = new TargetMasters(loop, access, options.PatienceMs);
+        _masters = new TargetMasters(loop, access, options.UnavailableTimeoutMs);
         _claim = new RestoreTargetLock(loop, _masters, options);
         _sender = new TargetShardBatchSender(_masters, _claim);
     }
@@ -252,7 +252,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
 
     private async Task<TargetClusterState> ReadStateAsync(CancellationToken stop)
     {
-        var marks = await _masters.SurveyAsync(stop);
+        var marks = await _masters.ReadMarkersAndRefreshAsync(stop);
         var users = new SortedSet<string>(StringComparer.Ordinal);
         await _masters.EachAsync(async shard =>
         {
@@ -262,7 +262,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
         });
         var mark = JobMarkerKeyValue.Summarize(marks.Values, _masters.Shards);
         _claim.Inherited = mark?.SuspendedAt is not null && mark.Job == _options.Job ? marks : null;
-        var facts = _masters.Shards.Select(shard => shard.Facts).ToList();
+        var facts = _masters.Shards.Select(shard => shard.MasterInfo).ToList();
         string[] needed = ["default", _access.User, .. facts.Select(master => master.MasterUser)];
         return new TargetClusterState(
             Math.Max(0, facts.Sum(master => master.Keys) - marks.Count),

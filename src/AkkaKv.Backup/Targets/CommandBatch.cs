@@ -36,7 +36,7 @@ internal sealed class CommandBatch
     public bool IsFull => _bytes.WrittenCount >= FullBytes || Count >= FullCount;
 
     /// <summary>Whether any command in the batch uses keys of more than one hash slot, and so may move data between slots.</summary>
-    public bool LinksSlots => _slots.Count > Count;
+    public bool HasCrossSlotCommand => _slots.Count > Count;
 
     private static ReadOnlySpan<byte> SetHeader => "*3\r\n$3\r\nSET\r\n"u8;
 
@@ -127,12 +127,12 @@ internal sealed class CommandBatch
 
     private bool TryFindKeys(CommandRow row, in RequestArguments command)
     {
-        if (row.OnlyKeyAt == 0)
+        if (row.SingleKeyPosition == 0)
         {
             return CommandKeyExtractor.TryFind(row, command, _keys) && _keys.Count > 0;
         }
 
-        _keys.Add((row.OnlyKeyAt, row.Keys[0]));
+        _keys.Add((row.SingleKeyPosition, row.Keys[0]));
         return true;
     }
 

@@ -54,11 +54,11 @@ internal sealed class CrossShardCommand
 
     private bool Renames => _name is "rename" or "renamenx";
 
-    private bool NamesEnds => _name is "lmove" or "blmove";
+    private bool HasDirectionArguments => _name is "lmove" or "blmove";
 
-    private bool PopsLeft => NamesEnds && Ascii.EqualsIgnoreCase(_words[3], "LEFT"u8);
+    private bool PopsLeft => HasDirectionArguments && Ascii.EqualsIgnoreCase(_words[3], "LEFT"u8);
 
-    private bool PushesLeft => !NamesEnds || Ascii.EqualsIgnoreCase(_words[4], "LEFT"u8);
+    private bool PushesLeft => !HasDirectionArguments || Ascii.EqualsIgnoreCase(_words[4], "LEFT"u8);
 
     /// <summary>
     /// Sends the requests that read the source keys of a cross-shard command. All earlier writes to the command's keys must already have been applied.

@@ -72,8 +72,8 @@ internal sealed record JobMarkerKeyValue(string Job, string Description, string 
         }
 
         var areAllThere = marks.Count >= marks.Max(mark => mark.Marks);
-        var isUnchanged = areAllThere && shards.All(shard => shard.Facts.Imports)
-            && first.Suspension?.Keys == shards.Sum(shard => shard.Facts.Keys) - marks.Count
+        var isUnchanged = areAllThere && shards.All(shard => shard.MasterInfo.Imports)
+            && first.Suspension?.Keys == shards.Sum(shard => shard.MasterInfo.Keys) - marks.Count
             && marks.All(mark => mark.Run == first.Run && mark.Suspension == first.Suspension);
         return new UnfinishedJobMarker(
             first.Job, first.Description, isUnchanged ? first.Suspension?.Position : null, areAllThere && marks.All(mark => mark.IsComplete));

@@ -107,7 +107,7 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
 
     private async Task RecoverAsync(CancellationToken stop)
     {
-        var found = await masters.SurveyAsync(stop);
+        var found = await masters.ReadMarkersAndRefreshAsync(stop);
         if (_formerRuns is null)
         {
             TakeOver(found);
@@ -118,7 +118,7 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
         _markOf.Clear();
         foreach (var shard in masters.Shards)
         {
-            if (FindLossWithoutTrace(shard) is { } reason)
+            if (FindSilentDataLoss(shard) is { } reason)
             {
                 Lose(shard.Slots, shard, reason);
             }
@@ -193,7 +193,8 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     private void RefuseFinishedTarget(SortedDictionary<string, string> found)
     {
         if (_known is { } known && found.Count == 0
-            && masters.Shards.Any(shard => !shard.Facts.Imports && (shard.Facts.Keys > 0 || known.Any(old => old.Facts.RunId == shard.Facts.RunId))))
+            && masters.Shards.Any(shard => !shard.MasterInfo.Imports
+            && (shard.MasterInfo.Keys > 0 || known.Any(old => old.MasterInfo.RunId == shard.MasterInfo.RunId))))
         {
             throw MarksAreGone(options.Job);
         }
@@ -203,20 +204,20 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     /// Returns a reason why a shard may have lost data even though all of the job's progress marker keys have the expected values; null if there is no such
     /// reason.
     /// </summary>
-    private string? FindLossWithoutTrace(TargetShard shard)
+    private string? FindSilentDataLoss(TargetShard shard)
     {
         if (_known is null || !KeepsImportMode)
         {
             return null;
         }
 
-        var (facts, old) = (shard.Facts, _known.FirstOrDefault(old => old.Name == shard.Name));
+        var (facts, old) = (shard.MasterInfo, _known.FirstOrDefault(old => old.Name == shard.Name));
         if (!facts.Imports)
         {
             return "import-mode was off, so keys may have expired";
         }
 
-        if (facts.RunId != old?.Facts.RunId && facts.UptimeMs <= loop.NowMs - _knownSinceMs && facts.HasDroppedData)
+        if (facts.RunId != old?.MasterInfo.RunId && facts.UptimeMs <= loop.NowMs - _knownSinceMs && facts.HasDroppedData)
         {
             return "keys have expired after a restart";
         }
@@ -277,7 +278,7 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     {
         while (true)
         {
-            var found = await masters.SurveyAsync(stop);
+            var found = await masters.ReadMarkersAndRefreshAsync(stop);
             RefuseNewerRun(found);
             var surplus = found.Where(pair => !kept.Exists(mark => mark.Key == pair.Key)).ToList();
             if (surplus.Count == 0)

@@ -15,5 +15,5 @@ internal sealed record TargetClusterOptions
     public bool KeepsOtherIndexes { get; init; }
 
     /// <summary>How long the target cluster of a restore or copy may be unavailable, in milliseconds; null for no limit.</summary>
-    public long? PatienceMs { get; init; }
+    public long? UnavailableTimeoutMs { get; init; }
 }

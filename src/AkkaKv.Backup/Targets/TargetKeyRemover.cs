@@ -19,8 +19,8 @@ internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock 
         while (!slots.IsEmpty)
         {
             TargetShard? shard = null;
-            await claim.RetryAsync(() => (shard = masters.OwnerOf(slots.Ranges[0].First)).RefreshFactsAsync(stop), stop);
-            foreach (var used in shard!.Facts.UsedDatabases.Where(used => database is null || used == database))
+            await claim.RetryAsync(() => (shard = masters.OwnerOf(slots.Ranges[0].First)).RefreshMasterInfoAsync(stop), stop);
+            foreach (var used in shard!.MasterInfo.UsedDatabases.Where(used => database is null || used == database))
             {
                 await SweepAsync(shard, used, slots, glob, stop);
             }
@@ -34,7 +34,9 @@ internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock 
     }
 
     private Task FlushAsync(int? database, CancellationToken stop) => claim.RunEverywhereAsync(
-        shard => database >= shard.Facts.Databases ? new() : new ShardTransaction().With(database ?? 0, database is null ? "FLUSHALL" : "FLUSHDB", "ASYNC"),
+        shard => database >= shard.MasterInfo.Databases
+            ? new()
+            : new ShardTransaction().With(database ?? 0, database is null ? "FLUSHALL" : "FLUSHDB", "ASYNC"),
         stop);
 
     /// <summary>

@@ -77,7 +77,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
     /// <summary>
     /// Returns the values of all keys that mark an unfinished restore or copy on the target, and then refreshes each master's INFO and settings.
     /// </summary>
-    public async Task<SortedDictionary<string, string>> SurveyAsync(CancellationToken stop)
+    public async Task<SortedDictionary<string, string>> ReadMarkersAndRefreshAsync(CancellationToken stop)
     {
         var marks = new SortedDictionary<string, string>(StringComparer.Ordinal);
         await EachAsync(async shard =>
@@ -87,7 +87,7 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
                 marks[key] = value;
             }
         });
-        await EachAsync(shard => shard.RefreshFactsAsync(stop));
+        await EachAsync(shard => shard.RefreshMasterInfoAsync(stop));
         return marks;
     }
 

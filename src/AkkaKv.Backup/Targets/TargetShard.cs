@@ -21,7 +21,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
 
     public string ReplicationId => replicationId;
 
-    public TargetMasterInfo Facts { get; private set; } = facts;
+    public TargetMasterInfo MasterInfo { get; private set; } = facts;
 
     public static async Task<ServerConnection> ConnectAsync(JobEventLoop loop, ServerConnectionOptions access, HostPort address, CancellationToken stop)
     {
@@ -58,7 +58,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         }
     }
 
-    public async Task RefreshFactsAsync(CancellationToken stop) => Facts = await TargetMasterInfo.ReadAsync(connection, stop);
+    public async Task RefreshMasterInfoAsync(CancellationToken stop) => MasterInfo = await TargetMasterInfo.ReadAsync(connection, stop);
 
     /// <summary>Throws a transient exception unless the node is still the master of the same slots.</summary>
     public async Task CheckRoleAsync(CancellationToken stop)

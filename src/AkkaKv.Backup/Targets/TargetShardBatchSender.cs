@@ -16,7 +16,7 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
     /// The maximum number of cross-shard commands that are applied to the restore target at a time, because the values that they read are all in memory at
     /// once.
     /// </summary>
-    private const int CrossingsPerRoundMax = 16;
+    private const int CrossShardCommandsPerRoundMax = 16;
 
     private readonly BitArray _waitingSlots = new(KeySlot.Count);
 
@@ -28,22 +28,22 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
     private readonly List<(int Slot, BackupException Error)> _errors = [];
 
     /// <summary>Whether any applied command involved several hash slots. If so, writes lost in one slot may have affected any other slot.</summary>
-    private bool _linksSlots;
+    private bool _hasCrossSlotCommand;
 
-    private SlotSet Lost => _linksSlots && !claim.Lost.IsEmpty ? SlotSet.All : claim.Lost;
+    private SlotSet Lost => _hasCrossSlotCommand && !claim.Lost.IsEmpty ? SlotSet.All : claim.Lost;
 
     /// <summary>Returns the target cluster's hash slots that may have lost writes since the previous call.</summary>
     public SlotSet TakeLost()
     {
         var lost = Lost;
-        (claim.Lost, _linksSlots) = (SlotSet.None, false);
+        (claim.Lost, _hasCrossSlotCommand) = (SlotSet.None, false);
         return lost;
     }
 
     /// <summary>Applies a batch of commands to the target, and empties the batch once all commands are acknowledged.</summary>
     public async Task ApplyAsync(CommandBatch batch, CancellationToken stop)
     {
-        _linksSlots |= batch.LinksSlots;
+        _hasCrossSlotCommand |= batch.HasCrossSlotCommand;
         var crossings = new List<int>();
         while (batch.Count > 0)
         {
@@ -117,7 +117,7 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
                 _waitingSlots[slot] = true;
             }
 
-            if (!waits && crossings.Count < CrossingsPerRoundMax)
+            if (!waits && crossings.Count < CrossShardCommandsPerRoundMax)
             {
                 crossings.Add(index);
             }
@@ -130,20 +130,20 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
     /// </summary>
     private static void CheckLimits(TargetShard shard, CommandBatch batch, int index)
     {
-        if (batch[index].Database >= shard.Facts.Databases)
+        if (batch[index].Database >= shard.MasterInfo.Databases)
         {
             throw shard.Refusal(
                 batch.Describe(index),
-                $"it has only {Plural.Of(shard.Facts.Databases, "database")}. Raise the target's akkakv.keyspace.databases and run this again.");
+                $"it has only {Plural.Of(shard.MasterInfo.Databases, "database")}. Raise the target's akkakv.keyspace.databases and run this again.");
         }
 
         var length = batch.BytesOf(index).Length;
-        if (length >= shard.Facts.RequestBytesMax)
+        if (length >= shard.MasterInfo.RequestBytesMax)
         {
             throw shard.Refusal(batch.Describe(index), $"the command has {length} bytes. Raise the target's client-query-buffer-limit and run this again.");
         }
 
-        if (length <= shard.Facts.ArgumentBytesMax)
+        if (length <= shard.MasterInfo.ArgumentBytesMax)
         {
             return;
         }
@@ -151,7 +151,7 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
         var command = batch.Parse(index);
         for (var i = 0; i < command.Count; i++)
         {
-            if (command[i].Length > shard.Facts.ArgumentBytesMax)
+            if (command[i].Length > shard.MasterInfo.ArgumentBytesMax)
             {
                 throw shard.Refusal(batch.Describe(index), $"a value has {command[i].Length} bytes. Raise the target's proto-max-bulk-len and run this again.");
             }

@@ -38,7 +38,7 @@ internal sealed class AccessControl
     /// <exception cref="ArgumentException">The configured ACL rules are invalid; <see cref="AclFile.Check"/> reports the same errors.</exception>
     public static AccessControl Of(ServerSettings settings, CommandTable table)
     {
-        AccessControl access = new(table, () => settings.AclAllChannelsByDefault, user => settings.IsOpenToAnybody = user.NeedsNoPassword)
+        AccessControl access = new(table, () => settings.AclAllChannelsByDefault, user => settings.DefaultUserNeedsNoPassword = user.NeedsNoPassword)
         {
             RepliesAsRedis8 = settings.RepliesAsRedis8,
             DatabaseCount = settings.Databases,

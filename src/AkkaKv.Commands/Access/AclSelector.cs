@@ -12,14 +12,14 @@ internal sealed class AclSelector
     {
         Table = table;
         Commands = new AllowedCommands(table);
-        Given = new OrderedAclCommandRules();
+        CommandRules = new OrderedAclCommandRules();
     }
 
     private AclSelector(AclSelector other)
     {
         Table = other.Table;
         Commands = other.Commands.Clone();
-        Given = other.Given.Clone();
+        CommandRules = other.CommandRules.Clone();
         Databases = other.Databases;
         AllKeys = other.AllKeys;
         Keys = [.. other.Keys];
@@ -32,7 +32,7 @@ internal sealed class AclSelector
     public AllowedCommands Commands { get; }
 
     /// <summary>The ACL rules, as given, that produced <see cref="Commands"/>.</summary>
-    public OrderedAclCommandRules Given { get; }
+    public OrderedAclCommandRules CommandRules { get; }
 
     /// <summary>The allowed database numbers, sorted; null means all databases. The array is replaced, never modified.</summary>
     public int[]? Databases { get; set; }

@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Access;
 /// </summary>
 internal static class AclSelectorFormatter
 {
-    private static readonly Version FirstLater = new(7, 1);
+    private static readonly Version FirstVersionAfter70 = new(7, 1);
 
     /// <summary>Formats all ACL rules of a selector.</summary>
     public static string Of(AclSelector selector, AclRuleFormat form)
@@ -32,7 +32,7 @@ internal static class AclSelectorFormatter
     /// </summary>
     public static string Commands(AclSelector selector, AclRuleFormat form)
     {
-        if (form != AclRuleFormat.Given && !selector.Given.NamesNonCoreCommands)
+        if (form != AclRuleFormat.Given && !selector.CommandRules.NamesNonCoreCommands)
         {
             string computed = Compute(selector, out bool namesLater);
             if (form == AclRuleFormat.Computed || !namesLater)
@@ -41,7 +41,7 @@ internal static class AclSelectorFormatter
             }
         }
 
-        return string.Join(' ', selector.Given.All.Prepend(selector.Commands.IncludesFuture ? "+@all" : "-@all"));
+        return string.Join(' ', selector.CommandRules.All.Prepend(selector.Commands.IncludesFuture ? "+@all" : "-@all"));
     }
 
     private static string Compute(AclSelector selector, out bool namesLater)
@@ -90,7 +90,7 @@ internal static class AclSelectorFormatter
     /// Whether a command is unknown to Redis 7.0, and so is ignored when choosing the ACL categories that describe a user. Module commands always count as
     /// unknown, because their version numbers are not Redis versions.
     /// </summary>
-    private static bool IsNewerThanRedis70(CommandRow row) => row.Module is not null || Version.Parse(row.Since) >= FirstLater;
+    private static bool IsNewerThanRedis70(CommandRow row) => row.Module is not null || Version.Parse(row.Since) >= FirstVersionAfter70;
 
     private static string Channel(byte[] pattern) => "&" + AclByteStringConverter.Of(pattern);
 

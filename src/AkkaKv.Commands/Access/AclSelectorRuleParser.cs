@@ -37,11 +37,11 @@ internal static class AclSelectorRuleParser
                 return null;
             case "allcommands" or "+@all":
                 selector.Commands.SetAll(true);
-                selector.Given.Clear();
+                selector.CommandRules.Clear();
                 return null;
             case "nocommands" or "-@all":
                 selector.Commands.SetAll(false);
-                selector.Given.Clear();
+                selector.CommandRules.Clear();
                 return null;
             case "alldbs":
                 selector.Databases = null;
@@ -162,7 +162,7 @@ internal static class AclSelectorRuleParser
         bool isOfModule = isCategory
             ? AclCategoryNames.IsOfModule(AclCategoryNames.Find(name))
             : FindRow(selector.Table, name.Split('|')[0])?.Module is not null;
-        selector.Given.Add(rule, isAbsent || isOfModule);
+        selector.CommandRules.Add(rule, isAbsent || isOfModule);
         return null;
     }
 

@@ -15,5 +15,5 @@ public sealed class ConnectionAuthenticationState
 
     internal AclUser User { get; private set; }
 
-    internal void Become(AclUser user) => (User, IsAuthenticated) = (user, true);
+    internal void AuthenticateAs(AclUser user) => (User, IsAuthenticated) = (user, true);
 }

@@ -64,7 +64,7 @@ public sealed class LocalCommandAccessControl
         string name = AclByteStringConverter.Of(Encoding.UTF8.GetBytes(user));
         if (_access.Authenticate(name, Encoding.UTF8.GetBytes(password)) is { } account)
         {
-            login.Become(account);
+            login.AuthenticateAs(account);
             return true;
         }
 
@@ -79,7 +79,7 @@ public sealed class LocalCommandAccessControl
     {
         if (CertificateLogin.FindUser(_access, names) is { } user)
         {
-            login.Become(user);
+            login.AuthenticateAs(user);
         }
         else
         {
@@ -110,12 +110,12 @@ public sealed class LocalCommandAccessControl
     }
 
     /// <summary>Whether a connection may stay open after an ACL change: its user still exists and may use all its subscriptions.</summary>
-    public bool MayStay(ConnectionAuthenticationState login, IEnumerable<string> channels, IEnumerable<string> patterns) =>
+    public bool MayStayConnected(ConnectionAuthenticationState login, IEnumerable<string> channels, IEnumerable<string> patterns) =>
         _access.Find(login.User.Name) == login.User
         && channels.All(channel => AccessControl.MayUseChannel(login.User, Encoding.UTF8.GetBytes(channel), isPattern: false))
         && patterns.All(pattern => AccessControl.MayUseChannel(login.User, Encoding.UTF8.GetBytes(pattern), isPattern: true));
 
-    /// <summary>Runs an ACL subcommand. Afterwards the caller must close every connection for which <see cref="MayStay"/> returns false.</summary>
+    /// <summary>Runs an ACL subcommand. Afterwards the caller must close every connection for which <see cref="MayStayConnected"/> returns false.</summary>
     public void Execute(ConnectionAuthenticationState login, CommandRow row, in RequestArguments request, long nowMs, ReplyWriter reply)
     {
         switch (row.Name)

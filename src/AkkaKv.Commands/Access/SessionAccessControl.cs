@@ -77,12 +77,12 @@ internal static class SessionAccessControl
             session.IsAuthenticated = false;
             if (session == current)
             {
-                engine.Routers.Dismiss(session);
+                engine.Routers.RecordDeliberateClose(session);
                 session.IsClosing = true;
             }
             else
             {
-                engine.Closing.Dismiss(session, "its user was removed");
+                engine.Closing.AbortWithoutReconnect(session, "its user was removed");
             }
         }
     }
@@ -99,7 +99,7 @@ internal static class SessionAccessControl
         {
             if (session.Account == user && session.Subscriptions is { Count: > 0 } subscriptions && !MayKeepSubscriptions(user, subscriptions))
             {
-                engine.Closing.Dismiss(session, "its user may not listen to one of its channels any more");
+                engine.Closing.AbortWithoutReconnect(session, "its user may not listen to one of its channels any more");
             }
         }
     }

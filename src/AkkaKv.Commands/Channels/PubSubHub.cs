@@ -13,14 +13,14 @@ public sealed class PubSubHub
     private readonly Dictionary<byte[], HashSet<ClientSession>> _channels = new(ByteKeyComparer.Instance);
     private readonly Dictionary<byte[], HashSet<ClientSession>> _patterns = new(ByteKeyComparer.Instance);
     private readonly Dictionary<byte[], HashSet<ClientSession>> _shardChannels = new(ByteKeyComparer.Instance);
-    private readonly Func<ReadOnlySpan<byte>, bool> _isSilent;
+    private readonly Func<ReadOnlySpan<byte>, bool> _isForeignKey;
     private readonly OutputBuffer _held = new();
     private ClientSession? _replying;
 
     /// <param name="isSilent">
     /// Returns true for a key whose keyspace notifications this node must not publish, because another shard owns the key and publishes them.
     /// </param>
-    internal PubSubHub(Func<ReadOnlySpan<byte>, bool> isSilent) => _isSilent = isSilent;
+    internal PubSubHub(Func<ReadOnlySpan<byte>, bool> isSilent) => _isForeignKey = isSilent;
 
     /// <summary>The channels that have subscribers.</summary>
     public IReadOnlyCollection<byte[]> Channels => _channels.Keys;
@@ -46,7 +46,7 @@ public sealed class PubSubHub
     /// Delivers a pub/sub message that was published on another shard. Clients connected through a router are skipped, because they are subscribed on every
     /// shard and have already received it.
     /// </summary>
-    public void PublishFromElsewhere(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Publish(channel, message, isFromElsewhere: true);
+    public void PublishFromOtherShard(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => Publish(channel, message, isFromElsewhere: true);
 
     private long Publish(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message, bool isFromElsewhere)
     {
@@ -106,7 +106,7 @@ public sealed class PubSubHub
 
     internal void PublishKeyspaceEvent(KeyspaceEvents configured, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, int database)
     {
-        if ((_channels.Count == 0 && _patterns.Count == 0) || _isSilent(key))
+        if ((_channels.Count == 0 && _patterns.Count == 0) || _isForeignKey(key))
         {
             return;
         }
@@ -130,7 +130,7 @@ public sealed class PubSubHub
 
     internal void PublishFieldEvent(KeyspaceEvents configured, ReadOnlySpan<byte> name, ReadOnlySpan<byte> key, List<byte[]> fields, int database)
     {
-        if (!_isSilent(key))
+        if (!_isForeignKey(key))
         {
             HashFieldEventMessages.Publish(this, configured, name, key, fields, database);
         }

@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Cluster;
 /// <param name="leaseMaxMs">The maximum duration of a master's lease.</param>
 public sealed class ClusterState(string shardName, ShardNode self, long leaseMaxMs = 0)
 {
-    private readonly SlotServingPolicy _rights = new(shardName, leaseMaxMs);
+    private readonly SlotServingPolicy _servingPolicy = new(shardName, leaseMaxMs);
 
     /// <summary>The shard that this node belongs to.</summary>
     public string ShardName { get; } = shardName;
@@ -49,7 +49,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     internal bool OwnsAll { get; private set; }
 
     /// <summary>The newest known slot map, which <see cref="Owns"/> uses; null if no map is known.</summary>
-    internal SlotMap? NewestMap => _rights.Map;
+    internal SlotMap? NewestMap => _servingPolicy.Map;
 
     /// <summary>Whether this node knows the slots and nodes of all shards, and its own shard owns at least one hash slot.</summary>
     internal bool HasSlots => IsKnown && NewestMap?.SpansOf(ShardName).Count > 0;
@@ -70,7 +70,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     internal SlotImport? Import { get; private set; }
 
     /// <summary>The running measurement of each slot's load; usually null.</summary>
-    internal SlotLoadScanner? Survey { get; set; }
+    internal SlotLoadScanner? LoadScan { get; set; }
 
     /// <summary>Whether requests for any hash slot are being delayed until a slot move decides which shard owns the slot; usually false.</summary>
     public bool HoldsAny { get; private set; }
@@ -101,7 +101,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
         HasUncoveredSlots = IsKnown && view.Shards.Any(shard => shard.Master.IsDown && view.Map!.RangesOf(shard.Name).Count > 0);
         if (view.Map is { } map)
         {
-            _rights.Learn(map, nowMs);
+            _servingPolicy.Learn(map, nowMs);
         }
 
         UpdateHolds();
@@ -110,7 +110,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// <summary>Sets this master's outgoing slot move, or clears it with null.</summary>
     public void SetOwnMove(SlotMove? move)
     {
-        (OwnMove, _rights.OwnMove, IsHolding) = (move, move?.Id, false);
+        (OwnMove, _servingPolicy.OwnMove, IsHolding) = (move, move?.Id, false);
         UpdateHolds();
     }
 
@@ -134,22 +134,22 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     /// </summary>
     public bool Holds(int slot) => HoldsAny
         && ((IsHolding && OwnMove!.Has(slot)) || (Import is { IsComplete: true } import && import.Move.Has(slot) && !Owns(slot))
-            || _rights.IsMovedByAnother(slot));
+            || _servingPolicy.IsMovedByAnother(slot));
 
     /// <summary>The slot moves that a former master of this shard began and did not finish. Their hash slots are not served until these moves end.</summary>
-    public IEnumerable<SlotMove> MovesLeftBehind => View.Map?.Moves.Where(move => move.From == ShardName && move.Id != OwnMove?.Id) ?? [];
+    public IEnumerable<SlotMove> OrphanedMoves => View.Map?.Moves.Where(move => move.From == ShardName && move.Id != OwnMove?.Id) ?? [];
 
     /// <summary>Whether the slot belongs to this node's shard.</summary>
-    public bool Owns(int slot) => _rights.Owns(slot);
+    public bool Owns(int slot) => _servingPolicy.Owns(slot);
 
     /// <summary>
     /// Whether any hash slot may have been assigned to this shard so recently that its previous owner could still be serving it; see <see cref="IsAwaited"/>.
     /// Usually false, which lets callers skip reading the clock.
     /// </summary>
-    public bool MayAwaitAny => _rights.MayAwaitAny;
+    public bool MayAwaitAny => _servingPolicy.MayAwaitAny;
 
     /// <summary>Whether the hash slot was assigned to this node's shard so recently that its previous owner may still be serving it.</summary>
-    public bool IsAwaited(int slot, long nowMs) => _rights.IsAwaited(slot, nowMs);
+    public bool IsAwaited(int slot, long nowMs) => _servingPolicy.IsAwaited(slot, nowMs);
 
-    private void UpdateHolds() => HoldsAny = IsHolding || Import is { IsComplete: true } || MovesLeftBehind.Any();
+    private void UpdateHolds() => HoldsAny = IsHolding || Import is { IsComplete: true } || OrphanedMoves.Any();
 }

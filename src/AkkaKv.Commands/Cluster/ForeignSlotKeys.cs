@@ -24,7 +24,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     private long _strayKeysReported;
 
     /// <summary>Tracks which keys of other shards' slots may be deleted.</summary>
-    public ForeignSlotDeletionTracker Proofs { get; } = new();
+    public ForeignSlotDeletionTracker DeletionTracker { get; } = new();
 
     /// <summary>Whether obsolete keys of other shards' slots are still being removed.</summary>
     public bool IsRemoving => _isRemoving;
@@ -35,7 +35,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     /// </summary>
     public IEnumerable<int> StraySlots => MayHaveAny && engine.Cluster is { View.Map: { } map } cluster
         ? Enumerable.Range(0, KeySlot.Count)
-            .Where(slot => !cluster.Owns(slot) && !Proofs.AllowsRemoval(slot) && CountOf(slot) > 0 && map.MoveOf(slot)?.To != cluster.ShardName)
+            .Where(slot => !cluster.Owns(slot) && !DeletionTracker.AllowsRemoval(slot) && CountOf(slot) > 0 && map.MoveOf(slot)?.To != cluster.ShardName)
         : [];
 
     /// <summary>
@@ -52,7 +52,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     /// <summary>Schedules the removal of the keys of the given slots.</summary>
     public void Discard(IEnumerable<int> slots)
     {
-        Proofs.Allow(slots);
+        DeletionTracker.Allow(slots);
         RequestRecheck();
     }
 
@@ -63,9 +63,9 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
     public void ChangedByMaster(Database database, ReadOnlySpan<byte> key)
     {
         int slot = KeySlot.Of(key);
-        if (Proofs.AllowsRemoval(slot) && database.Find(key).Exists)
+        if (DeletionTracker.AllowsRemoval(slot) && database.Find(key).Exists)
         {
-            Proofs.Revoke(slot);
+            DeletionTracker.Revoke(slot);
         }
     }
 
@@ -158,7 +158,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
                 if (!cluster.Owns(slot) && database.CountOfGroup(slot) > 0)
                 {
                     _hasAny = true;
-                    _isRemoving = Proofs.AllowsRemoval(slot);
+                    _isRemoving = DeletionTracker.AllowsRemoval(slot);
                 }
             }
         }
@@ -185,7 +185,7 @@ internal sealed class ForeignSlotKeys(CommandEngine engine)
 
     private void Collect(KeyValueEntry entry)
     {
-        if (Proofs.AllowsRemoval(KeySlot.Of(entry.Key)))
+        if (DeletionTracker.AllowsRemoval(KeySlot.Of(entry.Key)))
         {
             _found.Add(entry.Key.ToArray());
         }

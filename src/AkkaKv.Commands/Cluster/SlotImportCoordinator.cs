@@ -76,7 +76,7 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
         }
 
         cluster.SetImport(session.Import);
-        foreign.Proofs.BeginImport(move);
+        foreign.DeletionTracker.BeginImport(move);
         foreign.RequestRecheck();
         return null;
     }

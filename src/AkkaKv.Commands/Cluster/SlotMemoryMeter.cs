@@ -11,7 +11,7 @@ internal sealed class SlotMemoryMeter(CommandEngine engine)
 
     private const long ResultKeptMs = 1_000;
 
-    private SlotLoadScanner? _survey;
+    private SlotLoadScanner? _scanner;
     private (long[] Bytes, long AtMs)? _result;
 
     /// <summary>
@@ -28,7 +28,7 @@ internal sealed class SlotMemoryMeter(CommandEngine engine)
 
         if (!isSmall && mayWait)
         {
-            _survey ??= new SlotLoadScanner(engine.Store);
+            _scanner ??= new SlotLoadScanner(engine.Store);
             return null;
         }
 
@@ -44,7 +44,7 @@ internal sealed class SlotMemoryMeter(CommandEngine engine)
     /// <summary>Continues the measurement of memory per hash slot with a few more keys. Returns false if no measurement is running.</summary>
     public bool MeasureSome(long nowMs)
     {
-        if (_survey is not { } survey)
+        if (_scanner is not { } survey)
         {
             return false;
         }
@@ -52,7 +52,7 @@ internal sealed class SlotMemoryMeter(CommandEngine engine)
         survey.MeasureSome();
         if (survey.IsComplete)
         {
-            _survey = null;
+            _scanner = null;
             _result = (survey.Bytes, nowMs);
             engine.Waiting.SlotsDecided();
         }

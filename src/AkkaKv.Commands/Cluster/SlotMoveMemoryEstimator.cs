@@ -8,14 +8,14 @@ namespace AkkaKv.Commands.Cluster;
 /// <param name="move">The slot move to measure.</param>
 public sealed class SlotMoveMemoryEstimator(KeyValueStore store, SlotMove move)
 {
-    private readonly SlotLoadScanner _survey = new(store);
+    private readonly SlotLoadScanner _scanner = new(store);
 
     /// <summary>
     /// Measures the memory of a few more keys. Once all keys are measured, returns the total bytes in the slots to be moved; until then, null.
     /// </summary>
     public long? Continue()
     {
-        _survey.MeasureSome();
-        return _survey.IsComplete ? move.Slots.Sum(range => _survey.Bytes.Skip(range.First).Take(range.Count).Sum()) : null;
+        _scanner.MeasureSome();
+        return _scanner.IsComplete ? move.Slots.Sum(range => _scanner.Bytes.Skip(range.First).Take(range.Count).Sum()) : null;
     }
 }

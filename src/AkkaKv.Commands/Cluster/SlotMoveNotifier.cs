@@ -46,7 +46,7 @@ public sealed class SlotMoveNotifier(ServerSettings settings)
     }
 
     /// <summary>Notifies clients of slot moves or of this master's replacement, after the node has learned of a change in the cluster.</summary>
-    internal void Learned(ClusterView before, ClusterState cluster, long nowMs)
+    internal void OnClusterChanged(ClusterView before, ClusterState cluster, long nowMs)
     {
         if (_listeners.Count == 0 || !cluster.IsKnown || before is not { IsComplete: true, Map: { } old } || cluster.View is not { Map: { } map } view)
         {

@@ -51,14 +51,14 @@ public sealed class SlotOwnership
     /// Starts measuring each hash slot's load. Returns false while the keys left behind by a slot move are still being removed, because during that time the
     /// sentinels overestimate the shard's memory use.
     /// </summary>
-    public bool TryBeginSurvey()
+    public bool TryBeginLoadScan()
     {
         if (_engine.ForeignKeys.IsRemoving)
         {
             return false;
         }
 
-        _engine.Cluster!.Survey = new SlotLoadScanner(_engine.Store);
+        _engine.Cluster!.LoadScan = new SlotLoadScanner(_engine.Store);
         return true;
     }
 
@@ -68,7 +68,7 @@ public sealed class SlotOwnership
     /// </summary>
     public IReadOnlyList<SlotRange>? Choose(double fraction, ShardLoadWeights weights)
     {
-        if (_engine.Cluster?.Survey is not { IsComplete: true } survey)
+        if (_engine.Cluster?.LoadScan is not { IsComplete: true } survey)
         {
             return null;
         }
@@ -78,7 +78,7 @@ public sealed class SlotOwnership
     }
 
     /// <summary>Stops measuring the load of slots.</summary>
-    public void EndSurvey() => _engine.Cluster!.Survey = null;
+    public void EndLoadScan() => _engine.Cluster!.LoadScan = null;
 
     /// <summary>Applies a cluster view with a new slot map or a new master.</summary>
     public void Learn(ClusterView view, long monotonicMs, long nowMs)
@@ -91,7 +91,7 @@ public sealed class SlotOwnership
         ClusterView before = cluster.View;
         bool isNewMap = view.Map?.Version != before.Map?.Version;
         cluster.Learn(view, monotonicMs);
-        Notices.Learned(before, cluster, nowMs);
+        Notices.OnClusterChanged(before, cluster, nowMs);
         Redirections.Update(nowMs);
         if (!isNewMap)
         {
@@ -109,11 +109,11 @@ public sealed class SlotOwnership
         ForeignSlotKeys foreign = _engine.ForeignKeys;
         if (view.Map is { } map && _engine.Server.Loading is null)
         {
-            foreign.Proofs.Learn(cluster.ShardName, before.Map, map, slot => foreign.CountOf(slot) == 0);
+            foreign.DeletionTracker.Learn(cluster.ShardName, before.Map, map, slot => foreign.CountOf(slot) == 0);
         }
         else
         {
-            foreign.Proofs.Forget();
+            foreign.DeletionTracker.Forget();
         }
 
         _engine.ForeignKeys.RequestRecheck();
@@ -124,7 +124,7 @@ public sealed class SlotOwnership
             SlotsLost(cluster);
         }
 
-        Decided(nowMs);
+        OnOwnershipDecided(nowMs);
     }
 
     /// <summary>Starts or stops delaying client requests for the hash slots that this master is moving to another shard.</summary>
@@ -142,7 +142,7 @@ public sealed class SlotOwnership
         }
         else
         {
-            Decided(nowMs);
+            OnOwnershipDecided(nowMs);
         }
     }
 
@@ -150,7 +150,7 @@ public sealed class SlotOwnership
     public void SetOwnMove(SlotMove? move, long nowMs)
     {
         _engine.Cluster?.SetOwnMove(move);
-        Decided(nowMs);
+        OnOwnershipDecided(nowMs);
     }
 
     /// <summary>
@@ -192,7 +192,7 @@ public sealed class SlotOwnership
     internal string? DiscardKeys(IReadOnlyList<int> slots)
     {
         ForeignSlotKeys foreign = _engine.ForeignKeys;
-        long unproven = slots.Where(foreign.Proofs.MayBeOnlyCopy).Sum(foreign.CountOf);
+        long unproven = slots.Where(foreign.DeletionTracker.MayBeOnlyCopy).Sum(foreign.CountOf);
         if (unproven > 0)
         {
             if (_engine.Server.KeepFilesAside() is { } problem)
@@ -224,7 +224,7 @@ public sealed class SlotOwnership
         Imports.End();
         foreach (int slot in map.Moves.Where(move => move.To == cluster.ShardName).SelectMany(ForeignSlotDeletionTracker.SlotsOf))
         {
-            _engine.ForeignKeys.Proofs.Revoke(slot);
+            _engine.ForeignKeys.DeletionTracker.Revoke(slot);
         }
     }
 
@@ -238,7 +238,7 @@ public sealed class SlotOwnership
         _engine.Waiting.HoldBack(slot => !cluster.Owns(slot));
     }
 
-    private void Decided(long nowMs)
+    private void OnOwnershipDecided(long nowMs)
     {
         _engine.Expiry.ResumeDeferred();
         _engine.Waiting.SlotsDecided();

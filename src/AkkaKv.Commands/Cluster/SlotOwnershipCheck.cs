@@ -53,7 +53,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return default;
         }
 
-        RequestSlots slots = Sum(cluster, session, row, request);
+        RequestSlots slots = CollectSlots(cluster, session, row, request);
         bool isChanging = (flags & CommandFlags.Write) != 0;
         if (slots.First < 0)
         {
@@ -111,7 +111,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return Awaited;
         }
 
-        if (cluster.Survey is { } survey)
+        if (cluster.LoadScan is { } survey)
         {
             survey.Commands[slots.First]++;
         }
@@ -131,7 +131,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return false;
         }
 
-        RequestSlots slots = Sum(cluster, session, row, request);
+        RequestSlots slots = CollectSlots(cluster, session, row, request);
         if (slots.IsHeld || (slots.First < 0 && (flags & UsesUnnamedKeys) != 0))
         {
             return true;
@@ -221,15 +221,15 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
         session is { IsRouted: true, Transaction: not null } && row != engine.ExecRow && !row.Has(CommandFlags.NeverQueued);
 
     /// <summary>A router subscribes to a shard channel at every shard, so that no message is lost when its slot moves.</summary>
-    private static bool ListensEverywhere(ClientSession session, CommandRow row) => row.Has(CommandFlags.SubscribedContext) && session.Router is not null;
+    private static bool IsRouterSubscription(ClientSession session, CommandRow row) => row.Has(CommandFlags.SubscribedContext) && session.Router is not null;
 
     /// <summary>The slots of a request's keys; for EXEC, those of the whole transaction.</summary>
-    private RequestSlots Sum(ClusterState cluster, ClientSession session, CommandRow row, in RequestArguments request)
+    private RequestSlots CollectSlots(ClusterState cluster, ClientSession session, CommandRow row, in RequestArguments request)
     {
         var slots = new RequestSlots(cluster, session.IsRouted);
         if (row != engine.ExecRow)
         {
-            if (!ListensEverywhere(session, row))
+            if (!IsRouterSubscription(session, row))
             {
                 Add(ref slots, row, request);
             }
@@ -239,7 +239,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
         foreach (QueuedCommand queued in session.Transaction?.Commands ?? [])
         {
-            if (!ListensEverywhere(session, queued.Row))
+            if (!IsRouterSubscription(session, queued.Row))
             {
                 Add(ref slots, queued.Row, queued.Arguments.View);
             }
@@ -250,9 +250,9 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
     private void Add(ref RequestSlots slots, CommandRow row, in RequestArguments request)
     {
-        if (row.OnlyKeyAt > 0)
+        if (row.SingleKeyPosition > 0)
         {
-            slots.Add(request[row.OnlyKeyAt]);
+            slots.Add(request[row.SingleKeyPosition]);
             return;
         }
 

@@ -21,24 +21,24 @@ public sealed class StartupSettingsSyncGate : ISessionHost
     /// How long to wait for the cluster's settings from a master of an earlier release, which does not answer a request for them. Such a master sends them at
     /// the start of the replication stream or of a slot import, which takes far less time.
     /// </summary>
-    private const long StreamMs = 3_000;
+    private const long OlderMasterWaitMs = 3_000;
 
     /// <summary>
     /// How long a master that has begun serving without the cluster's settings keeps requesting them. It may lack them because it replaces a lost shard, or has
     /// lost them in a restart.
     /// </summary>
-    private const long AskOnMs = 5_000;
+    private const long KeepRequestingMs = 5_000;
 
     /// <summary>
     /// How long a master keeps requesting the cluster's settings if other shards own slots. The time is long because a node that was killed can reach those
     /// shards only after rejoining the cluster, which can be slow.
     /// </summary>
-    private const long AskOthersMs = 300_000;
+    private const long KeepRequestingFromShardsMs = 300_000;
 
     private bool _isReceived;
     private bool? _wasOpen;
     private long? _streamsSince;
-    private long? _overSince;
+    private long? _servingSince;
 
     /// <summary>Whether the node still refuses clients because it lacks the cluster's users and settings.</summary>
     public bool IsOn { get; private set; } = true;
@@ -63,15 +63,15 @@ public sealed class StartupSettingsSyncGate : ISessionHost
         _wasOpen ??= engine.Access.Default.IsOpen;
         bool streams = engine.Replication.IsReplica ? engine.Replication.IsMasterLinkUp : engine.Cluster?.Import is not null;
         _streamsSince = streams ? _streamsSince ?? now : null;
-        if (IsOn && (IsSource(engine) || now - _streamsSince >= StreamMs))
+        if (IsOn && (IsSource(engine) || now - _streamsSince >= OlderMasterWaitMs))
         {
             End(engine);
         }
 
-        _overSince ??= IsOn ? null : now;
+        _servingSince ??= IsOn ? null : now;
         bool hasOthers = IsSource(engine) && engine.Cluster is { View.Map: { } map } cluster
             && map.Shards.Any(shard => shard != cluster.ShardName && map.RangesOf(shard).Count > 0);
-        return !_isReceived && !(now - _overSince >= (hasOthers ? AskOthersMs : AskOnMs));
+        return !_isReceived && !(now - _servingSince >= (hasOthers ? KeepRequestingFromShardsMs : KeepRequestingMs));
     }
 
     /// <summary>
@@ -151,7 +151,7 @@ public sealed class StartupSettingsSyncGate : ISessionHost
         foreach (ClientSession session in engine.Sessions.All.Where(one => one is { Kind: SessionKind.Normal, Import: null, IsAuthenticated: true }
             && one.Account == engine.Access.Default).ToList())
         {
-            engine.Closing.Dismiss(session, "it connected before this node knew the cluster's users");
+            engine.Closing.AbortWithoutReconnect(session, "it connected before this node knew the cluster's users");
         }
     }
 }

@@ -16,10 +16,10 @@ public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinute
     private const long LongestSaveSeconds = 24 * 3600;
 
     /// <summary>The initial LRU or LFU value for a key that comes without access information.</summary>
-    public uint NewClock => Policy.CountsUses ? LfuCounter.New(NowMs) : KeyLastAccessClock.At(NowMs);
+    public uint NewClock => Policy.IsLfu ? LfuCounter.New(NowMs) : KeyLastAccessClock.At(NowMs);
 
     /// <inheritdoc/>
-    public RdbKeyMetadata FactsOf(uint accessClock, long expireAtMs) => Policy.Order switch
+    public RdbKeyMetadata MetadataOf(uint accessClock, long expireAtMs) => Policy.Order switch
     {
         EvictionOrder.LeastRecentlyUsed or EvictionOrder.LeastRecentlyModified => new RdbKeyMetadata(expireAtMs, IdleSeconds(accessClock), RdbKeyMetadata.None),
         EvictionOrder.LeastFrequentlyUsed => new RdbKeyMetadata(expireAtMs, RdbKeyMetadata.None, LfuCounter.At(accessClock, NowMs, DecayMinutes)),
@@ -29,7 +29,7 @@ public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinute
     /// <inheritdoc/>
     public bool TryGetClock(in RdbKeyMetadata facts, out uint accessClock)
     {
-        if (Policy.CountsUses)
+        if (Policy.IsLfu)
         {
             accessClock = LfuCounter.With((byte)facts.Frequency, NowMs);
             return facts.Frequency >= 0;
@@ -47,7 +47,7 @@ public sealed record AccessClockConverter(EvictionPolicy Policy, int DecayMinute
     /// <param name="countsUses">Whether the other node's eviction policy is LFU.</param>
     internal uint Adopt(uint accessClock, bool countsUses)
     {
-        if (countsUses != Policy.CountsUses)
+        if (countsUses != Policy.IsLfu)
         {
             return NewClock;
         }

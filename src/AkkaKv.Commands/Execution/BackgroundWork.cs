@@ -31,7 +31,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
     private long _restsUntil;
     private int _firstJob;
     private bool _hasWorkLeft;
-    private bool _othersHadTurns;
+    private bool _hadClientRequests;
 
     private enum BackgroundJobKind
     {
@@ -49,7 +49,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
     public BlockedClaimReaders ClaimWaits { get; } = new(engine);
 
     /// <summary>Records that a client's request is being executed.</summary>
-    public void NoteRequest() => _othersHadTurns = true;
+    public void NoteRequest() => _hadClientRequests = true;
 
     /// <summary>Signals new background work, which begins after the current batch of requests.</summary>
     public void Wake() => _hasWorkLeft = true;
@@ -83,9 +83,9 @@ internal sealed class BackgroundWork(CommandEngine engine)
             return;
         }
 
-        if (_othersHadTurns && engine.Server.TimestampNanoseconds < _restsUntil)
+        if (_hadClientRequests && engine.Server.TimestampNanoseconds < _restsUntil)
         {
-            _othersHadTurns = false;
+            _hadClientRequests = false;
             engine.Housekeeping.RequestTurn();
             return;
         }
@@ -99,7 +99,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
         long until = started + SliceNanoseconds;
         long ended = started;
         _hasWorkLeft = false;
-        _othersHadTurns = false;
+        _hadClientRequests = false;
         for (int i = 0; i < JobCount; i++)
         {
             if (ended >= until && i > 0)
@@ -174,7 +174,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
                 return true;
             case BackgroundJobKind.RemoveForeignKeys:
                 return engine.ForeignKeys.RemoveSome(nowMs);
-            case BackgroundJobKind.SurveySlots when engine.Cluster?.Survey is { } survey:
+            case BackgroundJobKind.SurveySlots when engine.Cluster?.LoadScan is { } survey:
                 return survey.MeasureSome();
             case BackgroundJobKind.MeasureSlots:
                 return engine.Slots.Memory.MeasureSome(nowMs);

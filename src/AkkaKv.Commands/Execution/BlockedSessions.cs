@@ -131,7 +131,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
                 break;
             case BlockedOnKeys:
                 session.Reply.NullArray();
-                engine.Calls.GaveUp(session, failed: false);
+                engine.Calls.RecordAbortedWait(session, failed: false);
                 break;
         }
 

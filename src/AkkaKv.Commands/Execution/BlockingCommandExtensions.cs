@@ -66,7 +66,7 @@ public static class BlockingCommandExtensions
 
             // In Redis 7.0, a timeout that overflows 64-bit milliseconds becomes negative.
             long overflow = context.Settings.RepliesAsRedis8 && text[0] != '-' ? long.MaxValue : -1;
-            return TryAddTimeout(context, value.TryGetThousandfoldCeiling(out long ms) ? ms : overflow, out deadlineMs);
+            return TryAddTimeout(context, value.TryGetCeilingTimes1000(out long ms) ? ms : overflow, out deadlineMs);
         }
 
         return TryAddTimeout(context, seconds * 1000, out deadlineMs);

@@ -113,14 +113,14 @@ internal sealed class BlockingKeyWaitQueues
 
     private void Signal(Database database, AwaitedKey awaited)
     {
-        if (!awaited.IsReady && Concerns(awaited, database.Find(awaited.Key)))
+        if (!awaited.IsReady && ShouldWakeWaiter(awaited, database.Find(awaited.Key)))
         {
             awaited.IsReady = true;
             _ready.Enqueue(awaited);
         }
     }
 
-    private static bool Concerns(AwaitedKey awaited, KeyValueEntry entry)
+    private static bool ShouldWakeWaiter(AwaitedKey awaited, KeyValueEntry entry)
     {
         foreach (ClientSession session in awaited.Queue)
         {

@@ -63,13 +63,13 @@ internal static class CommandExceptionRecovery
         foreach ((int position, _) in keys)
         {
             KeyValueEntry entry = context.Database.Find(context.Args[position]);
-            if (entry.Exists && ValueTypeRegistry.Of(entry.Type).HoldsNothing(context.Database, entry))
+            if (entry.Exists && ValueTypeRegistry.Of(entry.Type).IsEmptyCollection(context.Database, entry))
             {
                 context.Database.Remove(context.Args[position]);
             }
 
             // Schedule the key for reindexing, because the failed command may have stored some fields without signalling the change.
-            context.Engine.Indexes.Updates.Note(context.Args[position]);
+            context.Engine.Indexes.Updates.RecordKeyChange(context.Args[position]);
         }
     }
 }

@@ -19,9 +19,9 @@ internal sealed class CommandPreconditions
 {
     private const int HugeRequest = 1024 * 1024;
 
-    private const CommandFlags Changing = CommandFlags.Write | CommandFlags.MayReplicate;
+    private const CommandFlags WriteFlags = CommandFlags.Write | CommandFlags.MayReplicate;
 
-    private const CommandFlags AboutData = Changing | CommandFlags.ReadOnly;
+    private const CommandFlags DataAccessFlags = WriteFlags | CommandFlags.ReadOnly;
 
     private readonly CommandEngine _engine;
 
@@ -102,7 +102,7 @@ internal sealed class CommandPreconditions
 
         // If the operating system would refuse the memory, reject the command before it changes anything.
         if ((any & CommandFlags.DenyOom) != 0
-            && (_engine.Store.IsShortOfMemory || (request.RawLength >= HugeRequest && !_engine.Store.CanTake(request.RawLength))))
+            && (_engine.Store.IsShortOfMemory || (request.RawLength >= HugeRequest && !_engine.Store.CanAllocate(request.RawLength))))
         {
             return CommonErrorReplies.NoMemory;
         }
@@ -128,12 +128,12 @@ internal sealed class CommandPreconditions
             return CommonErrorReplies.Fenced;
         }
 
-        if (_engine.Shard.Refusal is { } refusal && !fromMaster && (any & AboutData) != 0)
+        if (_engine.Shard.Refusal is { } refusal && !fromMaster && (any & DataAccessFlags) != 0)
         {
             return refusal;
         }
 
-        if (_engine.Shard.WriteRefusal is { } writeRefusal && !fromMaster && (any & Changing) != 0)
+        if (_engine.Shard.WriteRefusal is { } writeRefusal && !fromMaster && (any & WriteFlags) != 0)
         {
             return writeRefusal;
         }
@@ -145,7 +145,7 @@ internal sealed class CommandPreconditions
                 // Do not reject a write with READONLY during a failover: the failover may still be aborted, so the write waits for the outcome.
                 if (settings.ReplicaReadOnly && !replication.IsFailingOver && !_engine.SuccessorForwarder.CanForward(session, row))
                 {
-                    session.WantedMaster = true;
+                    session.GotReadOnlyError = true;
                     return CommonErrorReplies.ReadOnly;
                 }
             }
@@ -259,12 +259,12 @@ internal sealed class CommandPreconditions
 
         return _engine.Pause.HoldsAllCommands(nowMs)
             || MayChange(session, row, request)
-            || (_engine.Shard.ReadsWait && (FlagsWithTransaction(session, row, request) & AboutData) != 0);
+            || (_engine.Shard.ReadsWait && (FlagsWithTransaction(session, row, request) & DataAccessFlags) != 0);
     }
 
     /// <summary>Whether the command may change a key that MIGRATE is sending to another server.</summary>
     public bool IsHeldBackByMigration(ClientSession session, CommandRow row, in RequestArguments request) =>
-        session.Kind == SessionKind.Normal && MayChange(session, row, request) && _engine.MigratingKeys.HoldsBack(session, row, request);
+        session.Kind == SessionKind.Normal && MayChange(session, row, request) && _engine.MigratingKeys.BlocksWrite(session, row, request);
 
     /// <summary>Whether the command must wait because its keys are in hash slots that are being moved and whose owner is not yet decided.</summary>
     public bool IsHeldBackByMove(ClientSession session, CommandRow row, in RequestArguments request) =>
@@ -287,7 +287,7 @@ internal sealed class CommandPreconditions
 
     private bool MayChange(ClientSession session, CommandRow row, in RequestArguments request)
     {
-        return (session.IsRouted && IsForShard(row)) || (FlagsWithTransaction(session, row, request) & Changing) != 0;
+        return (session.IsRouted && IsForShard(row)) || (FlagsWithTransaction(session, row, request) & WriteFlags) != 0;
     }
 
     private CommandFlags FlagsWithTransaction(ClientSession session, CommandRow row, in RequestArguments request)

@@ -190,7 +190,7 @@ internal sealed class CommandRunner
         CallNested(session, row, request);
 
         // As in Redis, once a script reads anything, client-side caching tracks all keys that were passed to the script.
-        if (_context.Session.Tracking is { RemembersReads: true } && row.Has(CommandFlags.ReadOnly))
+        if (_context.Session.Tracking is { TracksReads: true } && row.Has(CommandFlags.ReadOnly))
         {
             _engine.Tracking.RememberKeys(_context.Session, _context.Row, _context.Args);
         }
@@ -374,7 +374,7 @@ internal sealed class CommandRunner
         }
 
         var cost = new CommandCallCost(nanoseconds, context.IsInScript ? 0 : CommandCallCost.SizeOf(request), Math.Max(0, reply.Output.Length - replied));
-        _calls.Ran(session, row, request, cost, failed, context.NowMs);
+        _calls.RecordCompletedCall(session, row, request, cost, failed, context.NowMs);
     }
 
     /// <summary>If the command has replied with an error, adds it to the error statistics (unless it is already counted) and returns true.</summary>
@@ -401,7 +401,7 @@ internal sealed class CommandRunner
     /// <summary>Records the keys read, for client-side caching. CLIENT CACHING applies to one command, or to the enclosing transaction.</summary>
     private void TrackReads(ClientSession session, SessionKeyTrackingState tracking, CommandRow row, in RequestArguments request)
     {
-        if (tracking.RemembersReads && row.Has(CommandFlags.ReadOnly) && !row.Has(CommandFlags.RunsScript))
+        if (tracking.TracksReads && row.Has(CommandFlags.ReadOnly) && !row.Has(CommandFlags.RunsScript))
         {
             _engine.Tracking.RememberKeys(session, row, request);
         }

@@ -15,7 +15,7 @@ internal sealed class Defragmentation(CommandEngine engine)
 {
     private const long NanosecondsPerSlice = 500_000;
     private const long NanosecondsPerSecond = 1_000_000_000;
-    private const int BlocksPerLook = 64;
+    private const int BlocksPerStep = 64;
 
     private int _slices;
     private int _database;
@@ -65,7 +65,7 @@ internal sealed class Defragmentation(CommandEngine engine)
         long started = engine.Server.TimestampNanoseconds;
         do
         {
-            int budget = BlocksPerLook;
+            int budget = BlocksPerStep;
             if (engine.Store[_database].Compact(ref budget))
             {
                 _database = (_database + 1) % engine.Store.DatabaseCount;

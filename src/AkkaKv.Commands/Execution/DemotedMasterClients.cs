@@ -19,15 +19,15 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
     /// <summary>A client that has sent nothing for this many milliseconds is assumed to have no request in flight.</summary>
     private const long IdleMs = 100;
 
-    private bool _hasFormer;
+    private bool _hasFormerTermClients;
     private bool _wasMaster = true;
     private bool _handsOver;
     private long _changedAtMs;
-    private long _looksUntilMs;
-    private long _lookedAtMs;
+    private long _graceEndsAtMs;
+    private long _checkedAtMs;
 
     /// <summary>The client whose command is changing this server's replication role. It is not disconnected, so that it gets its reply.</summary>
-    public ClientSession? Ordering { get; set; }
+    public ClientSession? RoleChangeClient { get; set; }
 
     /// <summary>Checks whether the server's role has changed, and if it was demoted, disconnects its clients. Called outside of any command.</summary>
     public void CheckRole(long nowMs)
@@ -51,17 +51,17 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
 
         if (ends)
         {
-            (_looksUntilMs, _lookedAtMs) = (nowMs + GracePeriodMs, nowMs);
+            (_graceEndsAtMs, _checkedAtMs) = (nowMs + GracePeriodMs, nowMs);
             if (_handsOver && engine.Cluster is null)
             {
-                engine.SuccessorForwarder.Begin(_looksUntilMs);
+                engine.SuccessorForwarder.Begin(_graceEndsAtMs);
             }
 
-            Disconnect(session => session != Ordering && !TryKeep(session));
+            Disconnect(session => session != RoleChangeClient && !TryKeep(session));
         }
 
         _handsOver = false;
-        Ordering = null;
+        RoleChangeClient = null;
     }
 
     /// <summary>
@@ -71,14 +71,14 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
     public void Cron(long nowMs)
     {
         engine.SuccessorForwarder.Cron(nowMs);
-        if (nowMs < _looksUntilMs && !_wasMaster)
+        if (nowMs < _graceEndsAtMs && !_wasMaster)
         {
             long idleSinceMs = TakeIdleLimit(nowMs);
-            Disconnect(session => session.WantedMaster || (session.IsFromFormerTerm && engine.Cluster is null && session.LastInteractionMs <= idleSinceMs));
+            Disconnect(session => session.GotReadOnlyError || (session.IsFromFormerTerm && engine.Cluster is null && session.LastInteractionMs <= idleSinceMs));
         }
-        else if (_hasFormer)
+        else if (_hasFormerTermClients)
         {
-            _hasFormer = false;
+            _hasFormerTermClients = false;
             Disconnect(session => session.IsFromFormerTerm && !_wasMaster);
         }
     }
@@ -96,13 +96,13 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
     /// </summary>
     private long TakeIdleLimit(long nowMs)
     {
-        if (nowMs - _lookedAtMs < IdleMs / 2)
+        if (nowMs - _checkedAtMs < IdleMs / 2)
         {
             return long.MinValue;
         }
 
-        long limitMs = _lookedAtMs - (IdleMs / 2);
-        _lookedAtMs = nowMs;
+        long limitMs = _checkedAtMs - (IdleMs / 2);
+        _checkedAtMs = nowMs;
         return limitMs;
     }
 
@@ -110,7 +110,7 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
     {
         foreach (ClientSession session in engine.Sessions.All)
         {
-            if (session.Kind == SessionKind.Normal && !session.FindsMasterItself && isChosen(session) && session.Blocked is not BlockedOnForwardedRequest)
+            if (session.Kind == SessionKind.Normal && !session.DetectsRoleChanges && isChosen(session) && session.Blocked is not BlockedOnForwardedRequest)
             {
                 engine.Closing.Close(session, "the server is a master no longer");
             }
@@ -130,6 +130,6 @@ internal sealed class DemotedMasterClients(CommandEngine engine)
             return false;
         }
 
-        return _hasFormer = session.IsFromFormerTerm = true;
+        return _hasFormerTermClients = session.IsFromFormerTerm = true;
     }
 }

@@ -56,7 +56,7 @@ internal sealed class ExpiredHashFieldRemover(CommandEngine engine)
         }
 
         ReadOnlySpan<byte> key = _key.Hold(database.NextExpiringHash);
-        if (!engine.Expiry.Decides(key))
+        if (!engine.Expiry.IsResponsibleFor(key))
         {
             database.DeferFieldExpiry(key);
             return true;

@@ -27,20 +27,20 @@ public sealed class ExpiredKeyRemover
     {
         _engine = engine;
         Fields = new ExpiredHashFieldRemover(engine);
-        OfReplica = new WritableReplicaKeyExpiry(engine);
+        WritableReplicaExpiry = new WritableReplicaKeyExpiry(engine);
     }
 
     /// <summary>Removes expired hash fields.</summary>
     internal ExpiredHashFieldRemover Fields { get; }
 
     /// <summary>Expires the keys that clients wrote on a writable replica.</summary>
-    internal WritableReplicaKeyExpiry OfReplica { get; }
+    internal WritableReplicaKeyExpiry WritableReplicaExpiry { get; }
 
     /// <summary>
     /// Whether this shard is responsible for expiring the key. It is not if it does not own the key's slot or is handing that slot over, because the other
     /// shard has the key and the expiry would be announced twice. Nor is it in <c>import-mode</c>, where the server being copied expires the keys.
     /// </summary>
-    internal bool Decides(ReadOnlySpan<byte> key)
+    internal bool IsResponsibleFor(ReadOnlySpan<byte> key)
     {
         if (_engine.Settings.ImportMode)
         {
@@ -90,7 +90,7 @@ public sealed class ExpiredKeyRemover
 
         if (!_engine.ExpiresKeys(nowMs))
         {
-            return _engine.Replication.IsReplica && _engine.Server.Loading is null && OfReplica.RemoveNext(nowMs);
+            return _engine.Replication.IsReplica && _engine.Server.Loading is null && WritableReplicaExpiry.RemoveNext(nowMs);
         }
 
         // Recheck the keys whose expiry was postponed during a slot move before expiring any others. That way no more expiries are postponed during the
@@ -177,7 +177,7 @@ public sealed class ExpiredKeyRemover
     {
         public void Remove(KeyValueEntry entry)
         {
-            if (!policy.Decides(entry.Key))
+            if (!policy.IsResponsibleFor(entry.Key))
             {
                 database.DeferExpiry(entry);
                 return;

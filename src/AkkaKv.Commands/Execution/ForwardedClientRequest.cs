@@ -5,24 +5,24 @@ namespace AkkaKv.Commands.Execution;
 
 /// <summary>
 /// A request forwarded to the new master for a client that still treats this server as the master. The reply comes back through
-/// <see cref="Host.EngineHostEventHandler.EndLateRequest"/>.
+/// <see cref="Host.EngineHostEventHandler.CompleteForwardedRequest"/>.
 /// </summary>
 public sealed class ForwardedClientRequest
 {
-    private readonly CancellationTokenSource _unwanted = new();
-    private readonly List<string[]> _introduction = [];
+    private readonly CancellationTokenSource _cancellation = new();
+    private readonly List<string[]> _setupCommands = [];
 
     internal ForwardedClientRequest(ClientSession session, in RequestArguments request)
     {
         Session = session;
         if (session.Reply.RespVersion == 3)
         {
-            _introduction.Add(["HELLO", "3"]);
+            _setupCommands.Add(["HELLO", "3"]);
         }
 
         if (session.DatabaseIndex > 0)
         {
-            _introduction.Add(["SELECT", $"{session.DatabaseIndex}"]);
+            _setupCommands.Add(["SELECT", $"{session.DatabaseIndex}"]);
         }
 
         if (session.Transaction is { } transaction)
@@ -40,7 +40,7 @@ public sealed class ForwardedClientRequest
     }
 
     /// <summary>The commands that give the forwarding connection the client's protocol and database. All must succeed before the request is sent.</summary>
-    public IReadOnlyList<string[]> SetupCommands => _introduction;
+    public IReadOnlyList<string[]> SetupCommands => _setupCommands;
 
     /// <summary>The client's request, encoded in RESP. An EXEC is preceded by the commands of its transaction.</summary>
     public OutputBuffer Request { get; } = new();
@@ -49,12 +49,12 @@ public sealed class ForwardedClientRequest
     public int PrecedingReplyCount { get; }
 
     /// <summary>Cancelled when the client disconnects. The request must not be started after that.</summary>
-    public CancellationToken Cancelled => _unwanted.Token;
+    public CancellationToken Cancelled => _cancellation.Token;
 
     internal ClientSession Session { get; }
 
     /// <summary>How the forwarded request, including its transaction if any, affects data, which determines whether it is safe to retry.</summary>
     internal RequestRetrySafety Effects { get; init; }
 
-    internal void GiveUp() => _unwanted.Cancel();
+    internal void GiveUp() => _cancellation.Cancel();
 }

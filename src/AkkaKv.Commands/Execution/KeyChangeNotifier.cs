@@ -22,12 +22,12 @@ public sealed class KeyChangeNotifier(CommandEngine engine)
         engine.AwaitedKeys.Signal(database, key);
         if (engine.Indexes.Updates.IsWatching && database.Index == 0)
         {
-            engine.Indexes.Updates.Note(key);
+            engine.Indexes.Updates.RecordKeyChange(key);
         }
 
         if (by is not null && engine.Replication.IsReplica)
         {
-            engine.Expiry.OfReplica.KeyChanged(by, database, key);
+            engine.Expiry.WritableReplicaExpiry.KeyChanged(by, database, key);
             if (engine.Cluster is not null)
             {
                 engine.ForeignKeys.ChangedByMaster(database, key);
@@ -99,8 +99,8 @@ public sealed class KeyChangeNotifier(CommandEngine engine)
             AllKeysChanged(engine.Store[i], replacement: null, nowMs);
         }
 
-        engine.Expiry.OfReplica.Clear();
-        engine.ForeignKeys.Proofs.Forget();
+        engine.Expiry.WritableReplicaExpiry.Clear();
+        engine.ForeignKeys.DeletionTracker.Forget();
         engine.ForeignKeys.RequestRecheck();
         engine.Tracking.InvalidateAll();
     }

@@ -41,7 +41,7 @@ internal sealed class NewMasterForwarder(CommandEngine engine)
         IsForwarding && (session.Account is null or { HasAllPermissions: true }) && !RetryingClientLibraries.Has(session.LibraryName)
         && session is
         {
-            Kind: SessionKind.Normal, FindsMasterItself: false, Import: null, IsSubscribed: false, IsMonitor: false, Tracking: null,
+            Kind: SessionKind.Normal, DetectsRoleChanges: false, Import: null, IsSubscribed: false, IsMonitor: false, Tracking: null,
             ReplyMode: ReplyMode.On, Watched.Count: 0
         };
 

@@ -21,11 +21,11 @@ public sealed class QuorumAccessState
     public static byte[] NoLease { get; } = CommonErrorReplies.Fenced.ToArray();
 
     /// <summary>The error sent when the master timed out waiting for the quorum members to report their offsets.</summary>
-    public static byte[] NoCertainty { get; } =
+    public static byte[] OffsetsUnknown { get; } =
         "NOREPLICAS Too few data nodes are connected to verify that this master has every acknowledged write. Nothing was executed."u8.ToArray();
 
     /// <summary>The error sent when the master cannot write its quorum state to disk.</summary>
-    public static byte[] NotRecorded { get; } = "NOREPLICAS This master cannot write quorum.json; see its log. Nothing was executed."u8.ToArray();
+    public static byte[] StateNotSaved { get; } = "NOREPLICAS This master cannot write quorum.json; see its log. Nothing was executed."u8.ToArray();
 
     /// <summary>The error sent when too few quorum members are connected for a write to reach a majority.</summary>
     public static byte[] NoMajority { get; } = "NOREPLICAS Fewer than a majority of the data nodes are connected. Nothing was executed."u8.ToArray();

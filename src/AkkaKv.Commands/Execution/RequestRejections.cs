@@ -14,7 +14,7 @@ internal sealed class RequestRejections(CommandEngine engine)
     /// <summary>Rejects a request whose command is unknown or not served.</summary>
     public ExecutionResult Unknown(ClientSession session, in RequestArguments request)
     {
-        if (HttpRequestDetector.Begins(request[0]))
+        if (HttpRequestDetector.IsHttpLine(request[0]))
         {
             session.IsClosing = true;
             return ExecutionResult.Close;

@@ -69,7 +69,7 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
             }
         }
 
-        if (MeansShard(by))
+        if (AppliesToWholeShard(by))
         {
             Send(Encode(["CONFIG", "SET", .. values.SelectMany(pair => (string[])[pair.Name, pair.Value])], Encoding.UTF8.GetBytes));
         }
@@ -100,7 +100,7 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
 
         _users.Add(user.Name);
         _removedUsers.Remove(user.Name);
-        if (MeansShard(by))
+        if (AppliesToWholeShard(by))
         {
             Array.ForEach(Passwords.Label(hasNewPasswords && by.IsRouted ? null : ConfiguredPasswords.SubjectOf(user.Name), Encode(user)), Send);
         }
@@ -116,7 +116,7 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
 
         _users.Remove(user.Name);
         _removedUsers.Add(user.Name);
-        if (MeansShard(by))
+        if (AppliesToWholeShard(by))
         {
             Send(Encode(["ACL", "DELUSER", user.Name], AclByteStringConverter.Bytes));
         }
@@ -132,7 +132,7 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
     }
 
     /// <summary>Sends all shard-wide settings to the replicas.</summary>
-    public void Repeat()
+    public void SendAllToReplicas()
     {
         foreach (byte[][] request in GetRequests())
         {
@@ -182,11 +182,11 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
     /// Whether a settings change applies to the whole shard. It does if it comes through a router, or from the master that is moving this shard's first hash
     /// slots to it.
     /// </summary>
-    private static bool MeansShard(ClientSession by) => by.IsRouted || by.Import is not null;
+    private static bool AppliesToWholeShard(ClientSession by) => by.IsRouted || by.Import is not null;
 
     private static bool IsNode(ClientSession by) => by.Import is not null || by.Kind == SessionKind.Master;
 
-    private static bool IsForShard(ClientSession by) => MeansShard(by) || by.Kind == SessionKind.Master;
+    private static bool IsForShard(ClientSession by) => AppliesToWholeShard(by) || by.Kind == SessionKind.Master;
 
     /// <summary>
     /// Encodes a user as an ACL SETUSER command, with hashed passwords. The ACL rules are sent as they were originally written, because rules recomputed from

@@ -18,7 +18,7 @@ public sealed class WriteCommandPropagator
     /// <summary>
     /// The largest capacity that is retained between commands for the dictionary of numeric arguments that must be rewritten in decimal before replication.
     /// </summary>
-    private const int RespelledKeptMax = 64;
+    private const int RewrittenKeptMax = 64;
 
     private readonly IReplicationStream _stream;
     private readonly IReplicationControl _replication;
@@ -31,7 +31,7 @@ public sealed class WriteCommandPropagator
 
     // The numeric arguments to rewrite in decimal before the running command is replicated, by argument position. Used only while the propagation mode is
     // Respelled.
-    private readonly Dictionary<int, double> _respelled = [];
+    private readonly Dictionary<int, double> _rewrittenArguments = [];
 
     // The number of bytes that were already buffered for the replication stream when the running command began.
     private long _lengthBefore;
@@ -39,7 +39,7 @@ public sealed class WriteCommandPropagator
     private int _selected = -1;
     private PropagationMode _mode;
     private bool _grouping;
-    private bool _areUnrelated;
+    private bool _sendsSeparately;
     private bool _isAdding;
 
     /// <param name="stream">Receives the replication stream.</param>
@@ -75,10 +75,10 @@ public sealed class WriteCommandPropagator
     /// </summary>
     public bool IsInGroup => _grouping;
 
-    private bool HasAudience => _stream.HasConsumers(_replication.IsReplica);
+    private bool HasStreamConsumers => _stream.HasConsumers(_replication.IsReplica);
 
     /// <summary>Whether a replica, the AOF or a slot move consumes the running command's writes.</summary>
-    internal bool IsEnabled => HasAudience && !IsSuspended;
+    internal bool IsEnabled => HasStreamConsumers && !IsSuspended;
 
     /// <summary>Whether a script has turned propagation off.</summary>
     internal bool IsSuspended { get; set; }
@@ -92,7 +92,7 @@ public sealed class WriteCommandPropagator
     internal void BeginCommand()
     {
         _mode = PropagationMode.IfChanged;
-        _areUnrelated = false;
+        _sendsSeparately = false;
         _lengthBefore = _pending.Length;
         _countBefore = _pendingCount;
     }
@@ -117,7 +117,7 @@ public sealed class WriteCommandPropagator
     /// Sends the running command's effects to the replication stream without wrapping them in MULTI/EXEC. For example, the expired keys that SCAN removes need
     /// not be deleted atomically. Has no effect inside a transaction or script.
     /// </summary>
-    internal void SendSeparately() => _areUnrelated = !_grouping;
+    internal void SendSeparately() => _sendsSeparately = !_grouping;
 
     /// <summary>Does not propagate the running command itself, only commands added with <see cref="Add(int, int)"/>.</summary>
     internal void Suppress() => _mode = PropagationMode.Never;
@@ -126,15 +126,15 @@ public sealed class WriteCommandPropagator
     /// Makes the running command propagate with argument <paramref name="index"/> rewritten as <paramref name="value"/> in decimal. The "(" of an exclusive
     /// bound stays.
     /// </summary>
-    internal void Respell(int index, double value)
+    internal void RewriteAsDecimal(int index, double value)
     {
         if (_mode == PropagationMode.IfChanged)
         {
             _mode = PropagationMode.Respelled;
-            _respelled.Clear();
+            _rewrittenArguments.Clear();
         }
 
-        _respelled[index] = value;
+        _rewrittenArguments[index] = value;
     }
 
     /// <summary>Propagates the running command even if it changes no key.</summary>
@@ -170,7 +170,7 @@ public sealed class WriteCommandPropagator
     /// As <see cref="Add(int, int)"/>, for removals by expiry or eviction. They are propagated even if a script has turned propagation off; otherwise replicas
     /// would keep the key forever.
     /// </summary>
-    internal void AddRemoval(int database, int argumentCount) => Add(database, argumentCount, HasAudience);
+    internal void AddRemoval(int database, int argumentCount) => Add(database, argumentCount, HasStreamConsumers);
 
     private void Add(int database, int argumentCount, bool isWanted)
     {
@@ -222,7 +222,7 @@ public sealed class WriteCommandPropagator
     private void Propagate(CommandRow row, in RequestArguments request, int database, bool changed)
     {
         bool verbatim = IsEnabled && (_mode is PropagationMode.Always or PropagationMode.ToReplicas || (_mode == PropagationMode.IfChanged && changed));
-        ReadOnlySpan<byte> otherName = verbatim && _areRenamed ? NameUnlessCalledByIt(row, request) : default;
+        ReadOnlySpan<byte> otherName = verbatim && _areRenamed ? OriginalNameIfRenamed(row, request) : default;
         if (verbatim && !_grouping && _pendingCount == 0)
         {
             if (_selected != database)
@@ -258,7 +258,7 @@ public sealed class WriteCommandPropagator
         }
         else if (_mode == PropagationMode.Respelled && changed)
         {
-            AddRespelled(row, request, database);
+            AddRewritten(row, request, database);
         }
 
         if (!_grouping)
@@ -276,7 +276,7 @@ public sealed class WriteCommandPropagator
         }
 
         AppendAndClear(_scratch);
-        bool several = _pendingCount > 1 && !_areUnrelated;
+        bool several = _pendingCount > 1 && !_sendsSeparately;
         if (several)
         {
             _stream.Append("*1\r\n$5\r\nMULTI\r\n"u8);
@@ -295,7 +295,7 @@ public sealed class WriteCommandPropagator
     }
 
     /// <summary>Returns the original name of a command that the request calls by a renamed name; empty if the request uses the original name.</summary>
-    private static ReadOnlySpan<byte> NameUnlessCalledByIt(CommandRow row, in RequestArguments request)
+    private static ReadOnlySpan<byte> OriginalNameIfRenamed(CommandRow row, in RequestArguments request)
     {
         ReadOnlySpan<byte> name = (row.Parent ?? row).NameBytes.Span;
         return Ascii.EqualsIgnoreCase(name, request[0]) ? default : name;
@@ -318,7 +318,7 @@ public sealed class WriteCommandPropagator
         }
     }
 
-    private void AddRespelled(CommandRow row, in RequestArguments request, int database)
+    private void AddRewritten(CommandRow row, in RequestArguments request, int database)
     {
         Span<byte> bound = stackalloc byte[1 + ShortestDoubleFormatter.MaxLength];
         bound[0] = (byte)'(';
@@ -326,7 +326,7 @@ public sealed class WriteCommandPropagator
         AddArgument(row.NameBytes.Span);
         for (int i = 1; i < request.Count; i++)
         {
-            if (_respelled.Remove(i, out double value))
+            if (_rewrittenArguments.Remove(i, out double value))
             {
                 int end = 1 + ShortestDoubleFormatter.Format(value, bound[1..]);
                 AddArgument(request[i].StartsWith("("u8) ? bound[..end] : bound[1..end]);
@@ -337,7 +337,7 @@ public sealed class WriteCommandPropagator
             }
         }
 
-        _respelled.TrimExcess(RespelledKeptMax);
+        _rewrittenArguments.TrimExcess(RewrittenKeptMax);
     }
 
     private void AppendToReplicas(in RequestArguments request, ReadOnlySpan<byte> otherName)

@@ -18,7 +18,7 @@ internal sealed class CollectionScanState
     // How many hash table buckets a scan may visit per element requested with COUNT. This bounds the work in a sparse table.
     private const long StepsPerElementWanted = 10;
 
-    private readonly OutputBuffer _gathered = new();
+    private readonly OutputBuffer _elementBuffer = new();
     private readonly CommandContext _context;
     private int _patternArgument;
     private long _stepsLeft;
@@ -28,7 +28,7 @@ internal sealed class CollectionScanState
     private CollectionScanState(CommandContext context)
     {
         _context = context;
-        Reply = new ReplyWriter(_gathered) { RespVersion = context.Reply.RespVersion };
+        Reply = new ReplyWriter(_elementBuffer) { RespVersion = context.Reply.RespVersion };
     }
 
     /// <summary>The temporary buffer for the scanned elements.</summary>
@@ -87,10 +87,10 @@ internal sealed class CollectionScanState
         _context.Reply.Array(_written);
         if (!_context.Reply.Muted)
         {
-            _gathered.MoveTo(_context.Reply.Output);
+            _elementBuffer.MoveTo(_context.Reply.Output);
         }
 
-        _gathered.Clear();
+        _elementBuffer.Clear();
     }
 
     private bool TryReadOptions(DataType type)

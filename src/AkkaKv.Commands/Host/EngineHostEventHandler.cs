@@ -43,7 +43,7 @@ public sealed class EngineHostEventHandler(CommandEngine engine)
         else
         {
             // This node is now a master and expires all keys itself, so stop separately tracking the expiring keys that clients wrote while it was a replica.
-            engine.Expiry.OfReplica.Clear();
+            engine.Expiry.WritableReplicaExpiry.Clear();
         }
 
         engine.Slots.RoleChanged();
@@ -53,7 +53,7 @@ public sealed class EngineHostEventHandler(CommandEngine engine)
     }
 
     /// <summary>Retries the writes that were waiting for the master's lease, after the lease was gained or lost. Each is then executed or refused.</summary>
-    public void WriteRightChanged(long nowMs) => engine.Waiting.ResumeReady(nowMs);
+    public void WritePermissionChanged(long nowMs) => engine.Waiting.ResumeReady(nowMs);
 
     /// <summary>Completes a MIGRATE with the result of its transfer.</summary>
     public void EndMigration(RunningKeyMigration migration, MigrationResult result, long nowMs)
@@ -65,13 +65,13 @@ public sealed class EngineHostEventHandler(CommandEngine engine)
     }
 
     /// <summary>Whether clients wait for replies to requests forwarded to the new master.</summary>
-    public bool AwaitsSuccessor => engine.SuccessorForwarder.Waiting > 0;
+    public bool HasForwardedRequests => engine.SuccessorForwarder.Waiting > 0;
 
     /// <summary>
     /// Completes a client request that this former master forwarded to the new master, using the new master's <paramref name="reply"/>. If there is no reply
     /// but <paramref name="wasSent"/> is true, the request may still have been executed.
     /// </summary>
-    public void EndLateRequest(ForwardedClientRequest late, ReadOnlySpan<byte> reply, bool wasSent, long nowMs)
+    public void CompleteForwardedRequest(ForwardedClientRequest late, ReadOnlySpan<byte> reply, bool wasSent, long nowMs)
     {
         engine.SuccessorForwarder.End(late, reply, wasSent);
         engine.Waiting.ResumeReady(nowMs);
@@ -84,8 +84,8 @@ public sealed class EngineHostEventHandler(CommandEngine engine)
     {
         if (engine.MaySendToReplicas)
         {
-            engine.ShardSettings.Repeat();
-            engine.Scripts.Shared.Repeat();
+            engine.ShardSettings.SendAllToReplicas();
+            engine.Scripts.Shared.ResendAll();
         }
     }
 }

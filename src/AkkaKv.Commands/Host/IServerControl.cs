@@ -132,7 +132,8 @@ public interface IServerControl
     bool CanForwardToSuccessor => false;
 
     /// <summary>
-    /// Forwards a request to the new master without blocking. Call <see cref="EngineHostEventHandler.EndLateRequest"/> when done, never from inside this call.
+    /// Forwards a request to the new master without blocking. Call <see cref="EngineHostEventHandler.CompleteForwardedRequest"/> when done, never from inside
+    /// this call.
     /// </summary>
     void ForwardToSuccessor(Execution.ForwardedClientRequest late)
     {

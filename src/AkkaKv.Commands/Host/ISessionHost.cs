@@ -22,7 +22,8 @@ public interface ISessionHost
     bool HasMoreInput => false;
 
     /// <summary>
-    /// Whether the client is known to have disconnected. The host may not have called <see cref="Sessions.ClientSessionCloser.HangUp"/> yet, but it will.
+    /// Whether the client is known to have disconnected. The host may not have called <see cref="Sessions.ClientSessionCloser.HandleHalfClose"/> yet, but it
+    /// will.
     /// </summary>
     bool HasHungUp => false;
 

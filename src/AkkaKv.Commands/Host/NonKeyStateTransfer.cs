@@ -36,7 +36,7 @@ public sealed class NonKeyStateTransfer(CommandEngine engine)
     /// <summary>Replaces the search indexes with those of loaded data, outside of any command, and logs any that could not be loaded.</summary>
     public void ReplaceIndexes(IndexDefinitionSet indexes)
     {
-        foreach (string loss in indexes.Losses.Concat(
+        foreach (string loss in indexes.SkipErrors.Concat(
             engine.Indexes.ReplaceDefinitions(indexes.Requests).Select(problem => $"A search index is left out: {problem}")))
         {
             engine.Server.Log(3, loss);

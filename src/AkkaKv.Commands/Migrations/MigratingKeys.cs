@@ -69,14 +69,14 @@ internal sealed class MigratingKeys
     }
 
     /// <summary>Whether a write command must wait because it names a key that MIGRATE is sending to another server.</summary>
-    public bool HoldsBack(ClientSession session, CommandRow row, in RequestArguments request)
+    public bool BlocksWrite(ClientSession session, CommandRow row, in RequestArguments request)
     {
         if (session.Transaction is { } transaction)
         {
-            return row == _engine.ExecRow && transaction.Commands.Any(queued => Names(session, queued.Row, queued.Arguments.View));
+            return row == _engine.ExecRow && transaction.Commands.Any(queued => HasMigratingKey(session, queued.Row, queued.Arguments.View));
         }
 
-        return Names(session, row, request);
+        return HasMigratingKey(session, row, request);
     }
 
     /// <summary>Completes a migration: removes the keys that the target accepted, propagates that, and replies to the client.</summary>
@@ -93,7 +93,7 @@ internal sealed class MigratingKeys
 
         // MIGRATE must not remove the sent keys if this server has become a replica meanwhile, or is about to become one in a failover.
         bool failsOver = !migration.KeepsKeys && (_engine.Replication.IsReplica || _engine.Pause.IsForFailover);
-        bool changed = !migration.KeepsKeys && !failsOver && RemoveArrived(migration, result);
+        bool changed = !migration.KeepsKeys && !failsOver && RemoveAcceptedKeys(migration, result);
         _engine.Waiting.EndMigration(migration, reply => Answer(reply, migration, result, changed, failsOver));
     }
 
@@ -109,7 +109,7 @@ internal sealed class MigratingKeys
         }
         else if (failsOver)
         {
-            reply.Error(MigrationErrors.FailsOver);
+            reply.Error(MigrationErrors.FailoverStarted);
         }
         else if (changed)
         {
@@ -126,13 +126,13 @@ internal sealed class MigratingKeys
     /// least one key has also arrived.
     /// </summary>
     private static string? FirstError(RunningKeyMigration migration, MigrationResult result) =>
-        result.Replies.Count <= migration.Preliminaries ? null : result.Replies.FirstOrDefault(reply => reply.StartsWith('-'));
+        result.Replies.Count <= migration.SetupReplyCount ? null : result.Replies.FirstOrDefault(reply => reply.StartsWith('-'));
 
     /// <summary>Removes the migrated keys that the target has accepted. Returns whether any key must stay because it was changed meanwhile.</summary>
-    private bool RemoveArrived(RunningKeyMigration migration, MigrationResult result)
+    private bool RemoveAcceptedKeys(RunningKeyMigration migration, MigrationResult result)
     {
         IReadOnlyList<string> replies = result.Replies;
-        if (replies.Take(migration.Preliminaries).Any(reply => reply.StartsWith('-')))
+        if (replies.Take(migration.SetupReplyCount).Any(reply => reply.StartsWith('-')))
         {
             return false;
         }
@@ -140,9 +140,9 @@ internal sealed class MigratingKeys
         bool changed = false;
         var removed = new List<byte[]>();
         Database database = _engine.Store[migration.DatabaseIndex];
-        for (int i = migration.Preliminaries; i < replies.Count; i++)
+        for (int i = migration.SetupReplyCount; i < replies.Count; i++)
         {
-            MigratingKey key = migration.Keys[i - migration.Preliminaries];
+            MigratingKey key = migration.Keys[i - migration.SetupReplyCount];
             if (replies[i].StartsWith('-') || !database.Find(key.Name).Exists)
             {
                 continue;
@@ -193,7 +193,7 @@ internal sealed class MigratingKeys
         propagation.Flush();
     }
 
-    private bool Names(ClientSession session, CommandRow row, in RequestArguments request)
+    private bool HasMigratingKey(ClientSession session, CommandRow row, in RequestArguments request)
     {
         _found.Clear();
         CommandKeyExtractor.TryFind(row, request, _found);

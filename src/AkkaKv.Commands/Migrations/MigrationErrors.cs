@@ -8,7 +8,7 @@ internal static class MigrationErrors
         "ERR a key was changed during MIGRATE by a script or a keyspace-wide command: the target has the old value, and the key was kept here"u8;
 
     /// <summary>MIGRATE's error when a failover began during the transfer.</summary>
-    public static ReadOnlySpan<byte> FailsOver => "ERR a failover began while the keys migrated: the target has them, and they are still here"u8;
+    public static ReadOnlySpan<byte> FailoverStarted => "ERR a failover began while the keys migrated: the target has them, and they are still here"u8;
 
     /// <summary>MIGRATE's error for a failed connection to the target.</summary>
     public static ReadOnlySpan<byte> Of(MigrationFailure failure) => failure switch

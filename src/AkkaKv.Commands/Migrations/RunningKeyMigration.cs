@@ -16,7 +16,7 @@ public sealed class RunningKeyMigration
         KeepsKeys = keepsKeys;
         Keys = keys;
         Request = request;
-        Preliminaries = preliminaries;
+        SetupReplyCount = preliminaries;
     }
 
     /// <summary>The server that MIGRATE sends the keys to.</summary>
@@ -26,10 +26,10 @@ public sealed class RunningKeyMigration
     public OutputBuffer Request { get; }
 
     /// <summary>The number of replies that MIGRATE expects from the target server.</summary>
-    public int ReplyCount => Preliminaries + Keys.Count;
+    public int ReplyCount => SetupReplyCount + Keys.Count;
 
     /// <summary>The number of replies from MIGRATE's target to AUTH and SELECT, which come before the replies to the RESTORE commands.</summary>
-    public int Preliminaries { get; }
+    public int SetupReplyCount { get; }
 
     /// <summary>
     /// A second MIGRATE request, sent if the target server rejects the format of hashes with expiring fields; null if no such hashes are migrated.

@@ -46,7 +46,7 @@ internal static class AtomicConfigSetApplier
             parameters.Add(parameter);
         }
 
-        Action[] restore = [.. parameters.Select(parameter => parameter.Remember(engine.Settings))];
+        Action[] restore = [.. parameters.Select(parameter => parameter.CaptureUndo(engine.Settings))];
         for (int i = 0; i < parameters.Count; i++)
         {
             if (Change(engine, parameters[i], values[i].Value, restore[i]) is { } wrong)

@@ -43,7 +43,7 @@ public abstract class ConfigParameter(string name, string? alias, string? path, 
     internal abstract void Copy(SettingValues from, ServerSettings to);
 
     /// <summary>Returns an action that restores the parameter's current value.</summary>
-    internal abstract Action Remember(ServerSettings settings);
+    internal abstract Action CaptureUndo(ServerSettings settings);
 }
 
 /// <summary>A setting's definition together with the type of its value.</summary>
@@ -104,7 +104,7 @@ public sealed class Setting<T> : ConfigParameter
 
     internal override void Copy(SettingValues from, ServerSettings to) => to.Set(this, from.Get(this));
 
-    internal override Action Remember(ServerSettings settings)
+    internal override Action CaptureUndo(ServerSettings settings)
     {
         T value = settings.Get(this);
         return () => settings.Set(this, value);
@@ -113,6 +113,6 @@ public sealed class Setting<T> : ConfigParameter
     private string? Parse(string text, ref T value, bool asRedis8)
     {
         string? wrong = _type.Parse(text, ref value);
-        return wrong is null || asRedis8 ? wrong : _type.RefusalOfRedis70 ?? wrong;
+        return wrong is null || asRedis8 ? wrong : _type.Redis70Error ?? wrong;
     }
 }

@@ -47,10 +47,10 @@ public sealed record EvictionPolicy(string Name, EvictionOrder Order, bool OnlyE
     ];
 
     /// <summary>Whether the policy is LFU, so that keys record how often they are used instead of when.</summary>
-    public bool CountsUses => Order == EvictionOrder.LeastFrequentlyUsed;
+    public bool IsLfu => Order == EvictionOrder.LeastFrequentlyUsed;
 
     /// <summary>Whether the policy is LRM, so that keys record when they were changed instead of when they were used.</summary>
-    public bool IgnoresReads => Order == EvictionOrder.LeastRecentlyModified;
+    public bool IsLrm => Order == EvictionOrder.LeastRecentlyModified;
 
     /// <summary>Finds an eviction policy by name.</summary>
     /// <exception cref="ArgumentException">No eviction policy has the given name.</exception>

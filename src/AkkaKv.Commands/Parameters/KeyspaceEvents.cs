@@ -80,7 +80,7 @@ public enum KeyspaceEvents
 /// <summary>Parses and formats the flag letters of <c>notify-keyspace-events</c>.</summary>
 public static class KeyspaceEventLetters
 {
-    private const string InAll = "g$lshzxetda";
+    private const string LettersOfAllFlag = "g$lshzxetda";
 
     private static readonly Dictionary<char, KeyspaceEvents> Letters = new()
     {
@@ -127,14 +127,14 @@ public static class KeyspaceEventLetters
 
     /// <summary>Formats keyspace event flags as CONFIG GET shows them at redis-version 7.0, where flag A is shown even if flag a is off.</summary>
     public static string Format(KeyspaceEvents events) =>
-        ((events | KeyspaceEvents.Array).HasFlag(KeyspaceEvents.All) ? "A" : Select(InAll, events)) + Select("KEmnocSTIV", events);
+        ((events | KeyspaceEvents.Array).HasFlag(KeyspaceEvents.All) ? "A" : Select(LettersOfAllFlag, events)) + Select("KEmnocSTIV", events);
 
     /// <summary>
     /// Formats keyspace event flags in Redis 8.8's order. Redis omits n, o and c when A is set; AkkaKv keeps them, because CONFIG REWRITE and the shard's other
     /// nodes use this text.
     /// </summary>
     public static string FormatAsRedis8(KeyspaceEvents events) =>
-        (events.HasFlag(KeyspaceEvents.All) ? "A" : Select(InAll, events)) + Select("nocKEmSTIV", events);
+        (events.HasFlag(KeyspaceEvents.All) ? "A" : Select(LettersOfAllFlag, events)) + Select("nocKEmSTIV", events);
 
     private static string Select(string letters, KeyspaceEvents events) => string.Concat(letters.Where(letter => (events & Letters[letter]) != 0));
 }

@@ -22,7 +22,7 @@ internal static class ParametersWithoutEffect
         Row("dynamic-hz", YesNo, true),
         Row("jemalloc-bg-thread", YesNo, true),
         Row("lazyfree-lazy-server-del", YesNo, false),
-        Row("list-compress-depth", Whole(0), 0),
+        Row("list-compress-depth", Integer(0), 0),
         Row("propagation-error-behavior", Word("ignore", "panic", "panic-on-replicas"), "ignore"),
         Row("rdb-del-sync-files", YesNo, false),
         Row("rdb-save-incremental-fsync", YesNo, true),
@@ -44,15 +44,15 @@ internal static class ParametersWithoutEffect
         Row("cluster-announce-port", PortNumber, 0),
         Row("cluster-announce-tls-port", PortNumber, 0),
         Row("cluster-link-sendbuf-limit", Size(0), 0),
-        Row("cluster-migration-barrier", Whole(0), 1),
-        Row("cluster-replica-validity-factor", Whole(0), 10, alias: "cluster-slave-validity-factor"),
+        Row("cluster-migration-barrier", Integer(0), 1),
+        Row("cluster-replica-validity-factor", Integer(0), 10, alias: "cluster-slave-validity-factor"),
 
         // Parameters that only Redis's own tests use.
-        Row("key-load-delay", Whole(int.MinValue), 0, Hidden),
+        Row("key-load-delay", Integer(int.MinValue), 0, Hidden),
         Row("loading-process-events-interval-bytes", Number(1024, int.MaxValue), 2 << 20, Hidden),
-        Row("rdb-key-save-delay", Whole(int.MinValue), 0, Hidden),
+        Row("rdb-key-save-delay", Integer(int.MinValue), 0, Hidden),
         Row("use-exit-on-panic", YesNo, false, Hidden),
-        Row("watchdog-period", Whole(0), 0, Hidden),
+        Row("watchdog-period", Integer(0), 0, Hidden),
 
         // Parameters that Redis can change but that have one fixed value in AkkaKv.
         Row("aof-disable-auto-gc", YesNo, false, OneValue),
@@ -63,8 +63,8 @@ internal static class ParametersWithoutEffect
         Row("tls-cluster", YesNo, false, OneValue),
         Row("tls-dh-params-file", AnyText, "", OneValue),
         Row("tls-prefer-server-ciphers", YesNo, false, OneValue),
-        Row("tls-session-cache-size", Whole(0), 20480, OneValue),
-        Row("tls-session-cache-timeout", Whole(0), 300, OneValue),
+        Row("tls-session-cache-size", Integer(0), 20480, OneValue),
+        Row("tls-session-cache-timeout", Integer(0), 300, OneValue),
 
         // Parameters that Redis reads only at startup.
         Row("always-show-logo", YesNo, false, Fixed),
@@ -76,7 +76,7 @@ internal static class ParametersWithoutEffect
         Row("daemonize", YesNo, false, Fixed),
         Row("disable-thp", YesNo, false, Fixed),
         Row("enable-module-command", Word("no", "yes", "local"), "no", Fixed),
-        Row("io-threads", Whole(1, 128), 1, Fixed),
+        Row("io-threads", Integer(1, 128), 1, Fixed),
         Row("io-threads-do-reads", YesNo, false, Fixed),
         Row("pidfile", AnyText, "", Fixed),
         Row("server_cpulist", AnyText, "", Fixed, alias: "server-cpulist"),
@@ -95,7 +95,7 @@ internal static class ParametersWithoutEffect
         return words with
         {
             Parse = (text, ref value) => words.Parse(text.Equals("flush-before-load", StringComparison.OrdinalIgnoreCase) ? "flushdb" : text, ref value),
-            RefusalOfRedis70 = NotOneOf("disabled", "on-empty-db", "swapdb"),
+            Redis70Error = NotOneOf("disabled", "on-empty-db", "swapdb"),
         };
     }
 

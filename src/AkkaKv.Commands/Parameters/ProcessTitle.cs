@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Parameters;
 /// </summary>
 internal static class ProcessTitle
 {
-    private const string Wrong = "template format is invalid or contains unknown variables";
+    private const string InvalidTemplateError = "template format is invalid or contains unknown variables";
 
     /// <summary>
     /// The variables allowed in <c>proc-title-template</c>. The value is true for those that expand to an empty string while Redis validates a template.
@@ -30,12 +30,12 @@ internal static class ProcessTitle
             int close = title.IndexOf('}', open);
             if (close < 0 || !Variables.TryGetValue(title[(open + 1)..close], out bool isEmpty))
             {
-                return Wrong;
+                return InvalidTemplateError;
             }
 
             title = $"{title[..open]}{(isEmpty ? "" : "x")}{title[(close + 1)..]}";
         }
 
-        return title.Trim(' ').Length == 0 ? Wrong : null;
+        return title.Trim(' ').Length == 0 ? InvalidTemplateError : null;
     }
 }

@@ -62,7 +62,7 @@ public sealed class ServerSettings : ISettingValues
     public bool ProtectedMode { get; set; } = true;
 
     /// <summary>Whether the default user currently needs no password. Safe to read from any thread.</summary>
-    public bool IsOpenToAnybody
+    public bool DefaultUserNeedsNoPassword
     {
         get => Volatile.Read(ref field);
         internal set => Volatile.Write(ref field, value);

@@ -35,7 +35,7 @@ public static class Setting
     public static readonly Setting<TimeSpan> TcpKeepalive =
         Row("tcp-keepalive", Seconds(0), s => TimeSpan.FromSeconds(s.TcpKeepaliveSeconds), (s, v) => s.TcpKeepaliveSeconds = (int)v.TotalSeconds,
             "akkakv.gateway.tcp-keepalive");
-    public static readonly Setting<int> TcpBacklog = Row("tcp-backlog", Whole(0), 511, "akkakv.gateway.backlog", Fixed);
+    public static readonly Setting<int> TcpBacklog = Row("tcp-backlog", Integer(0), 511, "akkakv.gateway.backlog", Fixed);
     public static readonly Setting<long> MaxClients =
         Row("maxclients", Number(1, uint.MaxValue), s => s.MaxClients, (s, v) => s.MaxClients = int.CreateSaturating(v), "akkakv.gateway.max-clients");
     public static readonly Setting<bool> ProtectedMode = Row(
@@ -78,11 +78,11 @@ public static class Setting
     public static readonly Setting<string> TlsCiphers = Row("tls-ciphers", AnyText, "", "akkakv.tls.ciphers");
     public static readonly Setting<string> TlsCipherSuites = Row("tls-ciphersuites", AnyText, "", "akkakv.tls.ciphersuites");
     public static readonly Setting<bool> TlsSessionCaching = Row("tls-session-caching", YesNo, true, "akkakv.tls.session-caching");
-    public static readonly Setting<int> TlsReloadSeconds = Row("tls-auto-reload-interval", Whole(0), 0, traits: NoEffect);
+    public static readonly Setting<int> TlsReloadSeconds = Row("tls-auto-reload-interval", Integer(0), 0, traits: NoEffect);
 
     // Settings for databases, memory limits and keyspace events.
     public static readonly Setting<int> Databases =
-        Row("databases", Whole(1) with { Read = (source, path) => source.Whole(path, 1, 16384) }, s => s.Databases, (s, v) => s.Databases = v,
+        Row("databases", Integer(1) with { Read = (source, path) => source.Whole(path, 1, 16384) }, s => s.Databases, (s, v) => s.Databases = v,
             "akkakv.keyspace.databases", Fixed);
     public static readonly Setting<long> MaxMemory = Row("maxmemory", MemoryLimit, s => s.MaxMemory, (s, v) => s.MaxMemory = v, "akkakv.keyspace.max-memory");
     public static readonly Setting<ClientMemoryLimit> MaxMemoryClients =
@@ -90,12 +90,12 @@ public static class Setting
     public static readonly Setting<EvictionPolicy> MaxMemoryPolicy =
         Row("maxmemory-policy", EvictionPolicies, s => s.MaxMemoryPolicy, (s, v) => s.MaxMemoryPolicy = v, "akkakv.keyspace.eviction.policy");
     public static readonly Setting<int> MaxMemorySamples = Row(
-        "maxmemory-samples", Whole(1), s => s.MaxMemorySamples, (s, v) => s.MaxMemorySamples = v, "akkakv.keyspace.eviction.samples");
+        "maxmemory-samples", Integer(1), s => s.MaxMemorySamples, (s, v) => s.MaxMemorySamples = v, "akkakv.keyspace.eviction.samples");
     public static readonly Setting<int> MaxMemoryEvictionTenacity =
-        Row("maxmemory-eviction-tenacity", Whole(0, 100), s => s.MaxMemoryEvictionTenacity, (s, v) => s.MaxMemoryEvictionTenacity = v,
+        Row("maxmemory-eviction-tenacity", Integer(0, 100), s => s.MaxMemoryEvictionTenacity, (s, v) => s.MaxMemoryEvictionTenacity = v,
             "akkakv.keyspace.eviction.tenacity");
     public static readonly Setting<int> LfuLogFactor = Row(
-        "lfu-log-factor", Whole(0), s => s.LfuLogFactor, (s, v) => s.LfuLogFactor = v, "akkakv.keyspace.eviction.lfu-log-factor");
+        "lfu-log-factor", Integer(0), s => s.LfuLogFactor, (s, v) => s.LfuLogFactor = v, "akkakv.keyspace.eviction.lfu-log-factor");
     public static readonly Setting<TimeSpan> LfuDecayTime =
         Row("lfu-decay-time", Minutes(0), s => TimeSpan.FromMinutes(s.LfuDecayMinutes), (s, v) => s.LfuDecayMinutes = (int)v.TotalMinutes,
             "akkakv.keyspace.eviction.lfu-decay-time");
@@ -104,13 +104,13 @@ public static class Setting
     public static readonly Setting<long> ActiveDefragIgnoreBytes = Row(
         "active-defrag-ignore-bytes", Size(1), s => s.ActiveDefragIgnoreBytes, (s, v) => s.ActiveDefragIgnoreBytes = v);
     public static readonly Setting<int> ActiveDefragThresholdLower =
-        Row("active-defrag-threshold-lower", Whole(0, 1000), s => s.ActiveDefragThresholdLower, (s, v) => s.ActiveDefragThresholdLower = v);
+        Row("active-defrag-threshold-lower", Integer(0, 1000), s => s.ActiveDefragThresholdLower, (s, v) => s.ActiveDefragThresholdLower = v);
     public static readonly Setting<int> ActiveDefragThresholdUpper =
-        Row("active-defrag-threshold-upper", Whole(0, 1000), s => s.ActiveDefragThresholdUpper, (s, v) => s.ActiveDefragThresholdUpper = v);
+        Row("active-defrag-threshold-upper", Integer(0, 1000), s => s.ActiveDefragThresholdUpper, (s, v) => s.ActiveDefragThresholdUpper = v);
     public static readonly Setting<int> ActiveDefragCycleMin = Row(
-        "active-defrag-cycle-min", Whole(1, 99), s => s.ActiveDefragCycleMin, (s, v) => s.ActiveDefragCycleMin = v);
+        "active-defrag-cycle-min", Integer(1, 99), s => s.ActiveDefragCycleMin, (s, v) => s.ActiveDefragCycleMin = v);
     public static readonly Setting<int> ActiveDefragCycleMax = Row(
-        "active-defrag-cycle-max", Whole(1, 99), s => s.ActiveDefragCycleMax, (s, v) => s.ActiveDefragCycleMax = v);
+        "active-defrag-cycle-max", Integer(1, 99), s => s.ActiveDefragCycleMax, (s, v) => s.ActiveDefragCycleMax = v);
     public static readonly Setting<bool> LazyFreeLazyEviction = Row(
         "lazyfree-lazy-eviction", YesNo, s => s.LazyFreeLazyEviction, (s, v) => s.LazyFreeLazyEviction = v);
     public static readonly Setting<long> HllSparseMaxBytes = Row("hll-sparse-max-bytes", Size(0), s => s.HllSparseMaxBytes, (s, v) => s.HllSparseMaxBytes = v);
@@ -122,7 +122,7 @@ public static class Setting
     public static readonly Setting<KeyspaceEvents> NotifyKeyspaceEvents =
         Row("notify-keyspace-events", EventLetters, s => s.NotifyKeyspaceEvents, (s, v) => s.NotifyKeyspaceEvents = v, traits: EmptyIsValue);
     public static readonly Setting<int> ActiveExpireEffort = Row(
-        "active-expire-effort", Whole(1, 10), s => s.ActiveExpireEffort, (s, v) => s.ActiveExpireEffort = v);
+        "active-expire-effort", Integer(1, 10), s => s.ActiveExpireEffort, (s, v) => s.ActiveExpireEffort = v);
     public static readonly Setting<long> TrackingTableMaxKeys = Row(
         "tracking-table-max-keys", Number(0), s => s.TrackingTableMaxKeys, (s, v) => s.TrackingTableMaxKeys = v);
 
@@ -146,7 +146,7 @@ public static class Setting
         Row("zset-max-listpack-value", Size(0), s => s.Encodings.ZsetMaxListpackValue, (s, v) => s.Encodings.ZsetMaxListpackValue = v,
             alias: "zset-max-ziplist-value");
     public static readonly Setting<int> ListMaxListpackSize =
-        Row("list-max-listpack-size", Whole(int.MinValue), s => s.Encodings.ListMaxListpackSize, (s, v) => s.Encodings.ListMaxListpackSize = v,
+        Row("list-max-listpack-size", Integer(int.MinValue), s => s.Encodings.ListMaxListpackSize, (s, v) => s.Encodings.ListMaxListpackSize = v,
             alias: "list-max-ziplist-size");
     public static readonly Setting<long> StreamNodeMaxBytes = Row(
         "stream-node-max-bytes", Size(0), s => s.Encodings.StreamNodeMaxBytes, (s, v) => s.Encodings.StreamNodeMaxBytes = v);
@@ -154,22 +154,22 @@ public static class Setting
         Row("stream-node-max-entries", Number(0), s => s.Encodings.StreamNodeMaxEntries, (s, v) => s.Encodings.StreamNodeMaxEntries = v);
 
     // Settings for the default idempotency limits of new streams, which XADD's IDMP option uses.
-    public static readonly Setting<int> StreamIdmpDurationSeconds = Row("stream-idmp-duration", Whole(1, 86_400), 100);
-    public static readonly Setting<int> StreamIdmpMaxSize = Row("stream-idmp-maxsize", Whole(1, 10_000), 100);
+    public static readonly Setting<int> StreamIdmpDurationSeconds = Row("stream-idmp-duration", Integer(1, 86_400), 100);
+    public static readonly Setting<int> StreamIdmpMaxSize = Row("stream-idmp-maxsize", Integer(1, 10_000), 100);
 
     // Settings for search: the query timeout (0 for none) and the default query dialect.
-    public static readonly Setting<int> SearchTimeoutMs = Row("search-timeout", Whole(0), 10_000);
-    public static readonly Setting<int> SearchDefaultDialect = Row("search-default-dialect", Whole(1, 4), 1);
+    public static readonly Setting<int> SearchTimeoutMs = Row("search-timeout", Integer(0), 10_000);
+    public static readonly Setting<int> SearchDefaultDialect = Row("search-default-dialect", Integer(1, 4), 1);
 
     // Settings for the defaults of new Bloom and cuckoo filters, and for the number of sub-filters at which a cuckoo filter accepts no more items.
     public static readonly Setting<double> BloomErrorRate = Row("bf-error-rate", Probability, 0.01);
-    public static readonly Setting<int> BloomCapacity = Row("bf-initial-size", Whole(1, BloomAndCuckooLimits.CapacityMax), 100);
-    public static readonly Setting<int> BloomExpansion = Row("bf-expansion-factor", Whole(0, BloomAndCuckooLimits.ExpansionMax), 2);
-    public static readonly Setting<int> CuckooBucketSize = Row("cf-bucket-size", Whole(1, CuckooScanDumpHeader.BucketSizeMax), 2);
-    public static readonly Setting<int> CuckooCapacity = Row("cf-initial-size", Whole(2, BloomAndCuckooLimits.CapacityMax), 1024);
-    public static readonly Setting<int> CuckooIterationsMax = Row("cf-max-iterations", Whole(1, ushort.MaxValue), 20);
-    public static readonly Setting<int> CuckooExpansion = Row("cf-expansion-factor", Whole(0, BloomAndCuckooLimits.ExpansionMax), 1);
-    public static readonly Setting<int> CuckooLayersMax = Row("cf-max-expansions", Whole(1, 65_536), 32);
+    public static readonly Setting<int> BloomCapacity = Row("bf-initial-size", Integer(1, BloomAndCuckooLimits.CapacityMax), 100);
+    public static readonly Setting<int> BloomExpansion = Row("bf-expansion-factor", Integer(0, BloomAndCuckooLimits.ExpansionMax), 2);
+    public static readonly Setting<int> CuckooBucketSize = Row("cf-bucket-size", Integer(1, CuckooScanDumpHeader.BucketSizeMax), 2);
+    public static readonly Setting<int> CuckooCapacity = Row("cf-initial-size", Integer(2, BloomAndCuckooLimits.CapacityMax), 1024);
+    public static readonly Setting<int> CuckooIterationsMax = Row("cf-max-iterations", Integer(1, ushort.MaxValue), 20);
+    public static readonly Setting<int> CuckooExpansion = Row("cf-expansion-factor", Integer(0, BloomAndCuckooLimits.ExpansionMax), 1);
+    public static readonly Setting<int> CuckooLayersMax = Row("cf-max-expansions", Integer(1, 65_536), 32);
 
     // Settings for Lua scripts.
     public static readonly Setting<long> BusyReplyThresholdMs =
@@ -192,7 +192,7 @@ public static class Setting
             "akkakv.persistence.appenddirname", Fixed | EmptyIsValue);
     public static readonly Setting<bool> NoFsyncOnRewrite = Row("no-appendfsync-on-rewrite", YesNo, false, "akkakv.persistence.no-appendfsync-on-rewrite");
     public static readonly Setting<int> AofRewritePercentage = Row(
-        "auto-aof-rewrite-percentage", Whole(0), 100, "akkakv.persistence.auto-aof-rewrite-percentage");
+        "auto-aof-rewrite-percentage", Integer(0), 100, "akkakv.persistence.auto-aof-rewrite-percentage");
     public static readonly Setting<long> AofRewriteMinSize = Row(
         "auto-aof-rewrite-min-size", Size(0), 64 << 20, "akkakv.persistence.auto-aof-rewrite-min-size");
     public static readonly Setting<bool> AofLoadTruncated = Row("aof-load-truncated", YesNo, true, "akkakv.persistence.aof-load-truncated");
@@ -220,7 +220,7 @@ public static class Setting
         Row("replica-serve-stale-data", YesNo, s => s.ReplicaServeStaleData, (s, v) => s.ReplicaServeStaleData = v, "akkakv.replication.serve-stale-data",
             alias: "slave-serve-stale-data");
     public static readonly Setting<int> ReplicaPriority =
-        Row("replica-priority", Whole(0), s => s.ReplicaPriority, (s, v) => s.ReplicaPriority = v, "akkakv.replication.priority", PerNode,
+        Row("replica-priority", Integer(0), s => s.ReplicaPriority, (s, v) => s.ReplicaPriority = v, "akkakv.replication.priority", PerNode,
             alias: "slave-priority");
     public static readonly Setting<bool> IsNeverPromoted =
         Row("cluster-replica-no-failover", YesNo, s => s.IsNeverPromoted, (s, v) => s.IsNeverPromoted = v, alias: "cluster-slave-no-failover");
@@ -244,7 +244,7 @@ public static class Setting
     public static readonly Setting<int> ReplicaAnnouncePort = Row(
         "replica-announce-port", PortNumber, 0, "akkakv.replication.announce-port", PerNode, alias: "slave-announce-port");
     public static readonly Setting<int> MinReplicasToWrite =
-        Row("min-replicas-to-write", Whole(0), s => s.MinReplicasToWrite, (s, v) => s.MinReplicasToWrite = v, "akkakv.replication.min-replicas-to-write",
+        Row("min-replicas-to-write", Integer(0), s => s.MinReplicasToWrite, (s, v) => s.MinReplicasToWrite = v, "akkakv.replication.min-replicas-to-write",
             alias: "min-slaves-to-write");
     public static readonly Setting<TimeSpan> MinReplicasMaxLag =
         Row("min-replicas-max-lag", Seconds(0), s => TimeSpan.FromSeconds(s.MinReplicasMaxLagSeconds),
@@ -261,7 +261,7 @@ public static class Setting
     public static readonly Setting<long> ReplBacklogSize = Row("repl-backlog-size", Size(1), 1 << 20, "akkakv.replication.backlog-size");
     public static readonly Setting<long> ReplBacklogTtlSeconds = Row("repl-backlog-ttl", Number(0), 3600);
     public static readonly Setting<TimeSpan> FullSyncDelay = Row("repl-diskless-sync-delay", Seconds(0), TimeSpan.Zero, "akkakv.replication.full-sync-delay");
-    public static readonly Setting<int> FullSyncReplicas = Row("repl-diskless-sync-max-replicas", Whole(0), 0, "akkakv.replication.full-sync-replicas");
+    public static readonly Setting<int> FullSyncReplicas = Row("repl-diskless-sync-max-replicas", Integer(0), 0, "akkakv.replication.full-sync-replicas");
     public static readonly Setting<bool> AssumeNewestRedis = Row("repl-assume-newest-redis", YesNo, false, "akkakv.replication.assume-newest-redis");
     public static readonly Setting<bool> ImportMode = Row("import-mode", YesNo, s => s.ImportMode, (s, v) => s.ImportMode = v);
     public static readonly Setting<string> ReplicaOf =
@@ -283,7 +283,7 @@ public static class Setting
             alias: "commandlog-execution-slower-than");
     public static readonly Setting<long> SlowLogMaxLength =
         Row("slowlog-max-len", Number(0), s => s.SlowLogMaxLength, (s, v) => s.SlowLogMaxLength = v, alias: "commandlog-slow-execution-max-len");
-    public static readonly Setting<int> SlowLogEntryMaxArguments = Row("slowlog-entry-max-argc", Whole(2), 32);
+    public static readonly Setting<int> SlowLogEntryMaxArguments = Row("slowlog-entry-max-argc", Integer(2), 32);
     public static readonly Setting<long> SlowLogEntryMaxStringLength = Row("slowlog-entry-max-string-len", Number(1), 128);
     public static readonly Setting<long> LargeRequestBytes = Row(
         "commandlog-request-larger-than", Number(-1), s => s.LargeRequestBytes, (s, v) => s.LargeRequestBytes = v);
@@ -299,7 +299,7 @@ public static class Setting
             traits: SeveralWords | AlwaysWritten);
     public static readonly Setting<string> AvailabilityZone = Row("availability-zone", ZoneName, "", "akkakv.zone", PerNode);
     public static readonly Setting<bool> ClusterEnabled = Row("cluster-enabled", YesNo, false, traits: Fixed);
-    public static readonly Setting<int> Hz = Row("hz", Whole(0), s => s.Hz, (s, v) => s.Hz = v, "akkakv.keyspace.hz");
+    public static readonly Setting<int> Hz = Row("hz", Integer(0), s => s.Hz, (s, v) => s.Hz = v, "akkakv.keyspace.hz");
 
     private static Setting<T> Row<T>(string name, SettingType<T> type, T byDefault, string? path = null, SettingTraits traits = None, string? alias = null)
         where T : notnull => Add(new Setting<T>(name, type, () => byDefault, path, traits, alias));

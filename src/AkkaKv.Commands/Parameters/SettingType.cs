@@ -24,7 +24,7 @@ public abstract record SettingType
     /// The error text for an invalid value of the setting when <c>redis-version</c> is 7.0. Needed only if the error of later Redis versions lists more allowed
     /// values.
     /// </summary>
-    public string? RefusalOfRedis70 { get; init; }
+    public string? Redis70Error { get; init; }
 }
 
 /// <summary>A <see cref="SettingType"/> together with the functions that parse and format its values.</summary>

@@ -42,7 +42,7 @@ internal static class SettingTypes
 
     public static readonly SettingType<string> Addresses = AnyText with { Read = (source, path) => source.Addresses(path) };
 
-    public static readonly SettingType<int> PortNumber = Whole(0, 65535) with { Read = (source, path) => source.Port(path, allowZero: true) };
+    public static readonly SettingType<int> PortNumber = Integer(0, 65535) with { Read = (source, path) => source.Port(path, allowZero: true) };
 
     public static readonly SettingType<ProtectedFeatureAccess> ProtectedActionChoice = OneOf(
         ("no", ProtectedFeatureAccess.No), ("yes", ProtectedFeatureAccess.Yes), ("local", ProtectedFeatureAccess.Local));
@@ -83,7 +83,7 @@ internal static class SettingTypes
             KeyspaceEventLetters.Format)
         {
             IsQuoted = true,
-            RefusalOfRedis70 = "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.",
+            Redis70Error = "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.",
             ShowAsRedis8 = KeyspaceEventLetters.FormatAsRedis8,
         };
 
@@ -110,12 +110,12 @@ internal static class SettingTypes
     {
         Read = null,
         ToHocon = text => text == "notice" ? "info" : text,
-        RefusalOfRedis70 = NotOneOf("debug", "verbose", "notice", "warning"),
+        Redis70Error = NotOneOf("debug", "verbose", "notice", "warning"),
     };
 
     public static readonly SettingType<EvictionPolicy> EvictionPolicies = OneOf([.. EvictionPolicy.All.Select(policy => (policy.Name, policy))]) with
     {
-        RefusalOfRedis70 = NotOneOf(EvictionPolicy.All.Where(policy => !policy.IgnoresReads).Select(policy => policy.Name)),
+        Redis70Error = NotOneOf(EvictionPolicy.All.Where(policy => !policy.IsLrm).Select(policy => policy.Name)),
     };
 
     public static readonly SettingType<string> ClientAuth =
@@ -157,15 +157,15 @@ internal static class SettingTypes
     /// <summary>Builds Redis's error for a setting value that is not one of the allowed words.</summary>
     public static string NotOneOf(params IEnumerable<string> words) => "argument(s) must be one of the following: " + string.Join(", ", words);
 
-    public static SettingType<int> Whole(int min, int max = int.MaxValue) => Counted(min, max, number => (int)number, value => value);
+    public static SettingType<int> Integer(int min, int max = int.MaxValue) => IntegerBacked(min, max, number => (int)number, value => value);
 
-    public static SettingType<long> Number(long min, long max = long.MaxValue) => Counted(min, max, number => number, value => value);
+    public static SettingType<long> Number(long min, long max = long.MaxValue) => IntegerBacked(min, max, number => number, value => value);
 
     /// <summary>The setting type of a size in bytes, with or without a unit. As in Redis, the empty text is 0.</summary>
     public static SettingType<long> Size(long min) => Number(min) with
     {
         Parse = (text, ref value) => MemorySize.TryParse(text.Length > 0 ? text : "0", out value)
-            ? Outside(value, min, long.MaxValue)
+            ? CheckRange(value, min, long.MaxValue)
             : "argument must be a memory value",
         Read = (source, path) => source.Bytes(path, min, long.MaxValue),
         IsSize = true,
@@ -182,7 +182,7 @@ internal static class SettingTypes
     public static SettingType<TimeSpan> Minutes(int min) => Duration(TimeSpan.TicksPerMinute, "m", min, int.MaxValue, null);
 
     private static SettingType<TimeSpan> Duration(long unitTicks, string unit, int min, int max, int? shortestMs) =>
-        Counted(min, max, number => new TimeSpan(number * unitTicks), value => value.Ticks / unitTicks) with
+        IntegerBacked(min, max, number => new TimeSpan(number * unitTicks), value => value.Ticks / unitTicks) with
         {
             Read = (source, path) => source.Duration(
                 path, new TimeSpan(shortestMs * TimeSpan.TicksPerMillisecond ?? min * unitTicks), new TimeSpan(max * unitTicks)),
@@ -190,11 +190,11 @@ internal static class SettingTypes
         };
 
     /// <summary>The setting type of a value that CONFIG represents as an integer.</summary>
-    private static SettingType<T> Counted<T>(long min, long max, Func<long, T> fromNumber, Func<T, long> toNumber) => new(
+    private static SettingType<T> IntegerBacked<T>(long min, long max, Func<long, T> fromNumber, Func<T, long> toNumber) => new(
         (text, ref value) =>
         {
             string? wrong = DecimalNumber.TryParse(Encoding.UTF8.GetBytes(text), out long number)
-                ? Outside(number, min, max)
+                ? CheckRange(number, min, max)
                 : "argument couldn't be parsed into an integer";
             if (wrong is null)
             {
@@ -209,7 +209,7 @@ internal static class SettingTypes
         Limits = (min, max),
     };
 
-    private static string? Outside(long number, long min, long max) =>
+    private static string? CheckRange(long number, long min, long max) =>
         number < min || number > max ? string.Create(CultureInfo.InvariantCulture, $"argument must be between {min} and {max} inclusive") : null;
 
     private static string? ParsePercentiles(string text, ref double[] value)

@@ -98,7 +98,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
             Remove(old);
         }
 
-        Join(library);
+        AddLibrary(library);
         return null;
     }
 
@@ -184,7 +184,7 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
         return result.Error is null ? "ERR No functions registered" : "ERR Error registering functions: " + result.Error;
     }
 
-    private void Join(FunctionLibrary library)
+    private void AddLibrary(FunctionLibrary library)
     {
         _libraries.Add(library.Name, library);
         Bytes += library.Code.Length + EntryBytes;

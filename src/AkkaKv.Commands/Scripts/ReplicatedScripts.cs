@@ -14,7 +14,7 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
     /// Scripts from EVAL are replicated only while the script cache holds at most this many. An application that generates a new script for each call never
     /// uses EVALSHA, so it does not need them replicated.
     /// </summary>
-    private const int OfEvalMax = 1_000;
+    private const int EvalScriptsMax = 1_000;
 
     private readonly CommandRow _load = engine.Table.FindServed("script|load"u8)!;
     private readonly CommandRow _flush = engine.Table.FindServed("script|flush"u8)!;
@@ -34,7 +34,7 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
     /// <summary>Sends a script that EVAL has just compiled to the replicas, if the client relies on the script still being cached after a failover.</summary>
     public void Evaluated(ClientSession by, CachedScript script)
     {
-        if (NeedsSharing(by) && engine.Scripts.Cache.Count <= OfEvalMax)
+        if (NeedsSharing(by) && engine.Scripts.Cache.Count <= EvalScriptsMax)
         {
             Share(by, script);
         }
@@ -50,7 +50,7 @@ internal sealed class ReplicatedScripts(CommandEngine engine)
     }
 
     /// <summary>Sends all Lua scripts that are marked for replication to the replicas again.</summary>
-    public void Repeat()
+    public void ResendAll()
     {
         foreach (CachedScript script in engine.Scripts.Cache.All)
         {

@@ -21,17 +21,17 @@ internal readonly record struct Shebang(ScriptFlags Flags, int Length, string? E
         int length = LengthOf(source);
         if (length < 0)
         {
-            return Wrong("ERR Invalid script shebang");
+            return FromError("ERR Invalid script shebang");
         }
 
         if (InlineArgumentQuoting.Split(source[..length]) is not { } parts)
         {
-            return Wrong("ERR Invalid engine in script shebang");
+            return FromError("ERR Invalid engine in script shebang");
         }
 
         if (parts[0] != "#!lua")
         {
-            return Wrong($"ERR Unexpected engine in script shebang: {parts[0]}");
+            return FromError($"ERR Unexpected engine in script shebang: {parts[0]}");
         }
 
         ScriptFlags flags = ScriptFlags.None;
@@ -39,7 +39,7 @@ internal readonly record struct Shebang(ScriptFlags Flags, int Length, string? E
         {
             if (!part.StartsWith("flags=", StringComparison.Ordinal))
             {
-                return Wrong($"ERR Unknown lua shebang option: {part}");
+                return FromError($"ERR Unknown lua shebang option: {part}");
             }
 
             string names = part["flags=".Length..];
@@ -47,7 +47,7 @@ internal readonly record struct Shebang(ScriptFlags Flags, int Length, string? E
             {
                 if (!ScriptFlagNames.TryRead(Encoding.Latin1.GetBytes(name), ref flags))
                 {
-                    return Wrong($"ERR Unexpected flag in script shebang: {name}");
+                    return FromError($"ERR Unexpected flag in script shebang: {name}");
                 }
             }
         }
@@ -62,5 +62,5 @@ internal readonly record struct Shebang(ScriptFlags Flags, int Length, string? E
         return end >= 0 && source[end] == '\n' ? end : -1;
     }
 
-    private static Shebang Wrong(string error) => new(ScriptFlags.Compatibility, 0, error);
+    private static Shebang FromError(string error) => new(ScriptFlags.Compatibility, 0, error);
 }

@@ -14,5 +14,5 @@ internal sealed record BlockedByQuery(RunningQuery Query, CommandRow Row, OwnedR
     public long Nanoseconds { get; set; }
 
     /// <summary>The search query's entry in the linked list from which the scheduler runs queries in round-robin order.</summary>
-    public LinkedListNode<ClientSession>? Turn { get; set; }
+    public LinkedListNode<ClientSession>? SchedulerNode { get; set; }
 }

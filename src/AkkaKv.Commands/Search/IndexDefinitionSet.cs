@@ -11,14 +11,14 @@ namespace AkkaKv.Commands.Search;
 /// <summary>An immutable set of index definitions and aliases, independent of any server, as read from a file or updated by a replication stream.</summary>
 public sealed class IndexDefinitionSet
 {
-    private const int LossesMax = 100;
+    private const int SkipErrorsMax = 100;
 
     private readonly ImmutableSortedDictionary<string, IndexDefinition> _indexes;
     private readonly ImmutableSortedDictionary<string, string> _aliases;
 
     private IndexDefinitionSet(
         ImmutableSortedDictionary<string, IndexDefinition> indexes, ImmutableSortedDictionary<string, string> aliases, ImmutableList<string> losses) =>
-        (_indexes, _aliases, Losses) = (indexes, aliases, losses);
+        (_indexes, _aliases, SkipErrors) = (indexes, aliases, losses);
 
     /// <summary>The set with no search indexes.</summary>
     public static IndexDefinitionSet Empty { get; } =
@@ -31,7 +31,7 @@ public sealed class IndexDefinitionSet
     /// <summary>
     /// An error message for each search index definition or search command from another server that could not be applied. At most 100 are kept.
     /// </summary>
-    public ImmutableList<string> Losses { get; }
+    public ImmutableList<string> SkipErrors { get; }
 
     /// <summary>
     /// The FT.CREATE and FT.ALIASADD requests that define the set's indexes, as in <see cref="IndexCatalog.GetDefinitionRequests"/>. Equal sets have equal
@@ -43,18 +43,18 @@ public sealed class IndexDefinitionSet
 
     /// <summary>
     /// Builds the set of search index definitions saved in an RDB file. A definition written by Redis that AkkaKv does not support is skipped and reported in
-    /// <see cref="Losses"/>.
+    /// <see cref="SkipErrors"/>.
     /// </summary>
     /// <exception cref="NotSupportedException">
     /// A search index definition was written by a later AkkaKv release and is not supported by this one. Skipping it would lose an acknowledged write.
     /// </exception>
     public static IndexDefinitionSet Of(SavedIndexes saved)
     {
-        IndexDefinitionSet set = saved.Losses.Aggregate(Empty, (all, loss) => all.WithLoss(loss));
+        IndexDefinitionSet set = saved.Losses.Aggregate(Empty, (all, loss) => all.WithSkipError(loss));
         try
         {
             return saved.Requests.Select(request => new OwnedRequestArguments(request))
-                .Aggregate(set, (all, request) => saved.AreForeign ? all.After(request.View) : all.Apply(request.View));
+                .Aggregate(set, (all, request) => saved.AreFromRedis ? all.After(request.View) : all.Apply(request.View));
         }
         catch (SearchException e)
         {
@@ -69,7 +69,7 @@ public sealed class IndexDefinitionSet
 
     /// <summary>
     /// Returns this set of search indexes with a master's replicated search command applied. An unsupported command is skipped and reported in
-    /// <see cref="Losses"/>.
+    /// <see cref="SkipErrors"/>.
     /// </summary>
     public IndexDefinitionSet After(in RequestArguments command)
     {
@@ -79,7 +79,7 @@ public sealed class IndexDefinitionSet
         }
         catch (SearchException e)
         {
-            return WithLoss(ReplicatedSearchCommands.DescribeLoss(command, e.Message));
+            return WithSkipError(ReplicatedSearchCommands.DescribeSkippedCommand(command, e.Message));
         }
     }
 
@@ -88,7 +88,7 @@ public sealed class IndexDefinitionSet
     {
         ImmutableSortedDictionary<string, IndexDefinition> indexes = _indexes.AddRange(other._indexes.Where(index => !Has(index.Key)));
         IEnumerable<KeyValuePair<string, string>> aliases = other._aliases.Where(alias => !Has(alias.Key) && indexes.ContainsKey(alias.Value));
-        return other.Losses.Aggregate(new IndexDefinitionSet(indexes, _aliases.AddRange(aliases), Losses), (all, loss) => all.WithLoss(loss));
+        return other.SkipErrors.Aggregate(new IndexDefinitionSet(indexes, _aliases.AddRange(aliases), SkipErrors), (all, loss) => all.WithSkipError(loss));
     }
 
     /// <summary>
@@ -130,9 +130,9 @@ public sealed class IndexDefinitionSet
             "FT.CREATE" or "FT._CREATEIFNX" when command.Count > 1 => Has(name) ? this : With(IndexDefinitionParser.Parse(command)),
             "FT.ALTER" or "FT._ALTERIFNX" => With(IndexDefinitionParser.Alter(Find(index), command)),
             "FT.DROPINDEX" or "FT._DROPINDEXIFX" or "FT.DROP" or "FT._DROPIFX" =>
-                new(_indexes.Remove(index), _aliases.RemoveRange(_aliases.Where(alias => alias.Value == index).Select(alias => alias.Key)), Losses),
+                new(_indexes.Remove(index), _aliases.RemoveRange(_aliases.Where(alias => alias.Value == index).Select(alias => alias.Key)), SkipErrors),
             "FT.ALIASADD" or "FT._ALIASADDIFNX" or "FT.ALIASUPDATE" when command.Count == 3 => WithAlias(name, Encoding.Latin1.GetString(command[2])),
-            "FT.ALIASDEL" or "FT._ALIASDELIFX" => new(_indexes, _aliases.Remove(name), Losses),
+            "FT.ALIASDEL" or "FT._ALIASDELIFX" => new(_indexes, _aliases.Remove(name), SkipErrors),
             _ => throw new SearchException(ReplicatedSearchCommands.NotServed),
         };
     }
@@ -145,12 +145,13 @@ public sealed class IndexDefinitionSet
     /// those keys.
     /// </summary>
     private IndexDefinitionSet With(IndexDefinition definition) =>
-        new(_indexes.SetItem(definition.Name, definition with { SkipsInitialScan = false }), _aliases, Losses);
+        new(_indexes.SetItem(definition.Name, definition with { SkipsInitialScan = false }), _aliases, SkipErrors);
 
     private IndexDefinitionSet WithAlias(string alias, string index) =>
         _indexes.ContainsKey(alias)
             ? throw new SearchException("Alias conflicts with an existing index name")
-            : new(_indexes, _aliases.SetItem(alias, Find(index).Name), Losses);
+            : new(_indexes, _aliases.SetItem(alias, Find(index).Name), SkipErrors);
 
-    private IndexDefinitionSet WithLoss(string loss) => Losses.Count >= LossesMax || Losses.Contains(loss) ? this : new(_indexes, _aliases, Losses.Add(loss));
+    private IndexDefinitionSet WithSkipError(string loss) =>
+        SkipErrors.Count >= SkipErrorsMax || SkipErrors.Contains(loss) ? this : new(_indexes, _aliases, SkipErrors.Add(loss));
 }

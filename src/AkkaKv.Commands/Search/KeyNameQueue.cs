@@ -5,7 +5,7 @@ namespace AkkaKv.Commands.Search;
 /// <summary>A first-in, first-out queue of key names. The names are copied into one buffer, which is reused once the queue is empty.</summary>
 internal sealed class KeyNameQueue
 {
-    private const int LargestKept = 64 * 1024;
+    private const int RetainedBytesMax = 64 * 1024;
 
     private byte[] _bytes = [];
     private int _start;
@@ -41,7 +41,7 @@ internal sealed class KeyNameQueue
     public void Clear()
     {
         (_start, _end) = (0, 0);
-        if (_bytes.Length > LargestKept)
+        if (_bytes.Length > RetainedBytesMax)
         {
             _bytes = [];
         }

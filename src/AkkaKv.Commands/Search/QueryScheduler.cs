@@ -20,7 +20,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
     private const long MemoryBytesMin = 16 * 1024 * 1024;
     private const long MemoryBytesMax = 512 * 1024 * 1024;
 
-    private const long HungUpNanoseconds = 1_000_000_000;
+    private const long HalfCloseGraceNanoseconds = 1_000_000_000;
     private const long FirstSliceNanoseconds = 500_000;
     private const long NanosecondsPerMs = 1_000_000;
 
@@ -74,7 +74,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
         engine.Block(context.Session, new BlockedByQuery(query, context.Row, new OwnedRequestArguments(context.Args))
         {
             DeadlineMs = long.MaxValue,
-            Turn = (isFull ? _queued : _running).AddLast(context.Session),
+            SchedulerNode = (isFull ? _queued : _running).AddLast(context.Session),
         });
         engine.BackgroundWork.Wake();
         engine.Housekeeping.RequestTurn();
@@ -133,14 +133,14 @@ internal sealed class QueryScheduler(CommandEngine engine)
     /// Limits a search query to one more second once its client has closed its sending side of the connection. Such a client may be gone, or may still be
     /// reading, as <c>nc</c> does.
     /// </summary>
-    public void HangUp(BlockedByQuery blocked) =>
-        blocked.Query.DeadlineNanoseconds = Math.Min(blocked.Query.DeadlineNanoseconds, engine.Server.TimestampNanoseconds + HungUpNanoseconds);
+    public void HandleHalfClose(BlockedByQuery blocked) =>
+        blocked.Query.DeadlineNanoseconds = Math.Min(blocked.Query.DeadlineNanoseconds, engine.Server.TimestampNanoseconds + HalfCloseGraceNanoseconds);
 
     /// <summary>Removes a search query from the scheduler when its client is no longer blocked on it, whether or not the query was answered.</summary>
     public void Forget(BlockedByQuery blocked)
     {
         blocked.Query.Reset();
-        blocked.Turn!.List!.Remove(blocked.Turn);
+        blocked.SchedulerNode!.List!.Remove(blocked.SchedulerNode);
         if (_running.Count < RunningMax && _queued.First is { } next)
         {
             _queued.Remove(next);
@@ -199,7 +199,8 @@ internal sealed class QueryScheduler(CommandEngine engine)
 
         RequestArguments request = blocked.Request.View;
         session.Traffic.ReplyBytes += replyBytes;
-        engine.Calls.Ran(session, blocked.Row, request, new CommandCallCost(blocked.Nanoseconds, CommandCallCost.SizeOf(request), replyBytes), failed, nowMs);
+        engine.Calls.RecordCompletedCall(
+            session, blocked.Row, request, new CommandCallCost(blocked.Nanoseconds, CommandCallCost.SizeOf(request), replyBytes), failed, nowMs);
         engine.Unblock(session);
         _hasFinished = true;
     }

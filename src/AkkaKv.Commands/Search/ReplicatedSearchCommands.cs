@@ -32,7 +32,7 @@ public sealed class ReplicatedSearchCommands
     /// Builds the log message for a replicated search command that this server has skipped. The message names the index, alias, dictionary or key that the
     /// command refers to.
     /// </summary>
-    internal static string DescribeLoss(in RequestArguments command, string reason) =>
+    internal static string DescribeSkippedCommand(in RequestArguments command, string reason) =>
         $"The search command {IncompatibleKey.Quote(command[0])} for {IncompatibleKey.Quote(command.Count > 1 ? command[1] : [])} is left out: "
             + $"{reason.ReplaceLineEndings(" ")}";
 
@@ -49,7 +49,7 @@ public sealed class ReplicatedSearchCommands
             return dispatcher.Dispatch(session, new OwnedRequestArguments(words).View, nowMs);
         }
 
-        if (_logged.Count < LinesMax && DescribeLoss(request, NotServed) is var line && _logged.Add(line))
+        if (_logged.Count < LinesMax && DescribeSkippedCommand(request, NotServed) is var line && _logged.Add(line))
         {
             _engine.Server.Log(3, _logged.Count < LinesMax ? line : $"{line}. Further such commands are not logged");
         }

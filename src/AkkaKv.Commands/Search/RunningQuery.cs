@@ -64,7 +64,7 @@ internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps st
     }
 
     public void TimeOut() => Fail(entry is { IsBuilt: false }
-        ? string.Create(CultureInfo.InvariantCulture, $"{TimeoutError}: the index is still being built ({(int)(entry.BuiltShare * 100)} % done)")
+        ? string.Create(CultureInfo.InvariantCulture, $"{TimeoutError}: the index is still being built ({(int)(entry.BuildProgress * 100)} % done)")
         : TimeoutError);
 
     /// <summary>Discards the query's progress and its buffered reply. When the query next runs, it restarts from the beginning.</summary>

@@ -33,7 +33,7 @@ public sealed class SearchIndexCatalogEntry
     public bool IsBuilt => !_isScanning && _found.IsEmpty;
 
     /// <summary>The approximate fraction of the index's initial key scan that is done, from 0 to 1; exactly 1 only at the end.</summary>
-    public double BuiltShare => IsBuilt ? 1 : Math.Min(0.99, (double)_scannedKeys / Math.Max(1, _store[0].Count));
+    public double BuildProgress => IsBuilt ? 1 : Math.Min(0.99, (double)_scannedKeys / Math.Max(1, _store[0].Count));
 
     /// <summary>Whether the search index has vector fields whose HNSW graph is built in the background.</summary>
     internal bool HasGraph { get; private set; }

@@ -11,7 +11,7 @@ internal sealed class SearchIndexUpdater(CommandEngine engine)
     // The number of index key prefixes of each length. A changed key costs one lookup per length, however many indexes there are.
     private readonly SortedList<int, int> _prefixLengths = [];
     private readonly KeyNameQueue _changed = new();
-    private readonly Queue<SearchIndexCatalogEntry> _withWork = new();
+    private readonly Queue<SearchIndexCatalogEntry> _indexesWithWork = new();
 
     /// <summary>Whether keys have changed since the last <see cref="Apply"/>.</summary>
     public bool HasChanges { get; private set; }
@@ -55,7 +55,7 @@ internal sealed class SearchIndexUpdater(CommandEngine engine)
     }
 
     /// <summary>Records that a key of database 0 has changed. A handler may call this before it has finished the value, so the key is read later.</summary>
-    public void Note(ReadOnlySpan<byte> key)
+    public void RecordKeyChange(ReadOnlySpan<byte> key)
     {
         _changed.Add(key);
         HasChanges = true;
@@ -94,7 +94,7 @@ internal sealed class SearchIndexUpdater(CommandEngine engine)
         if (!entry.IsQueued)
         {
             entry.IsQueued = true;
-            _withWork.Enqueue(entry);
+            _indexesWithWork.Enqueue(entry);
         }
 
         // Only an index's initial build and the linking of new vectors into its graph must keep pace with requests. Other index work can wait for the periodic
@@ -108,7 +108,7 @@ internal sealed class SearchIndexUpdater(CommandEngine engine)
     /// <summary>Does a small amount of background work for the next search index that has some. Returns false if no index has any.</summary>
     public bool WorkSome(long nowMs)
     {
-        if (!_withWork.TryDequeue(out SearchIndexCatalogEntry? entry))
+        if (!_indexesWithWork.TryDequeue(out SearchIndexCatalogEntry? entry))
         {
             return false;
         }
@@ -116,7 +116,7 @@ internal sealed class SearchIndexUpdater(CommandEngine engine)
         entry.IsQueued = !entry.IsDropped && TryWork(entry, nowMs);
         if (entry.IsQueued)
         {
-            _withWork.Enqueue(entry);
+            _indexesWithWork.Enqueue(entry);
         }
 
         return true;

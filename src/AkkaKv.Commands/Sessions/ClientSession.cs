@@ -84,10 +84,10 @@ public sealed class ClientSession
     /// <summary>
     /// Whether the client notices role changes without being disconnected. True for routers, and for sentinels, which are recognised by their connection names.
     /// </summary>
-    public bool FindsMasterItself => IsRouted || IsSentinel;
+    public bool DetectsRoleChanges => IsRouted || IsSentinel;
 
     /// <summary>Whether the client had a write refused with READONLY.</summary>
-    internal bool WantedMaster { get; set; }
+    internal bool GotReadOnlyError { get; set; }
 
     /// <summary>
     /// Whether the client connected while this server was still the master. Its requests are forwarded to the new master until the client becomes idle.

@@ -9,11 +9,11 @@ public sealed class ClientSessionCloser(CommandEngine engine)
     /// Handles a client that has closed its sending side of the connection. If it is blocked waiting for other clients, the connection is aborted, as in Redis;
     /// otherwise the client may still read its replies.
     /// </summary>
-    public void HangUp(ClientSession session)
+    public void HandleHalfClose(ClientSession session)
     {
         if (session.Blocked is Search.BlockedByQuery query)
         {
-            engine.Queries.HangUp(query);
+            engine.Queries.HandleHalfClose(query);
         }
         else if (session.Blocked is not null)
         {
@@ -52,9 +52,9 @@ public sealed class ClientSessionCloser(CommandEngine engine)
     /// Closes a connection like <see cref="Abort"/>. If the client came through a router, the router is told that the close is deliberate, so that it does not
     /// reconnect on the client's behalf.
     /// </summary>
-    internal void Dismiss(ClientSession session, string reason)
+    internal void AbortWithoutReconnect(ClientSession session, string reason)
     {
-        engine.Routers.Dismiss(session);
+        engine.Routers.RecordDeliberateClose(session);
         Abort(session, reason);
     }
 

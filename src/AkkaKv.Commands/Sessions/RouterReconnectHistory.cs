@@ -10,10 +10,10 @@ public sealed class RouterReconnectHistory(CommandEngine engine)
     /// How many ids of deliberately disconnected clients are remembered. A router asks about a closed connection within milliseconds, so only the newest ids
     /// are needed.
     /// </summary>
-    private const int DismissedMax = 100_000;
+    private const int ClosedIdsMax = 100_000;
 
-    private readonly HashSet<long> _dismissed = [];
-    private readonly Queue<long> _dismissedInOrder = new();
+    private readonly HashSet<long> _closedIds = [];
+    private readonly Queue<long> _closedIdsInOrder = new();
     private readonly Dictionary<string, long> _removedUsersAtMs = new(StringComparer.Ordinal);
     private long _usersChangedAtMs = engine.Server.TimestampNanoseconds / 1_000_000;
 
@@ -23,27 +23,27 @@ public sealed class RouterReconnectHistory(CommandEngine engine)
     /// Whether a connection is listed as a client for the session <paramref name="asker"/>. If that session comes through a router, each routed client is
     /// listed once, and the router's own connections are hidden.
     /// </summary>
-    internal static bool IsClientTo(ClientSession asker, ClientSession session) =>
+    internal static bool IsListedFor(ClientSession asker, ClientSession session) =>
         asker.Router is null || session.Router is null or { Role: RouterConnectionRole.Home };
 
     /// <summary>
     /// Records that this node is deliberately closing a connection that a router opened for a client, so that the router disconnects that client too.
     /// </summary>
-    public void Dismiss(ClientSession session)
+    public void RecordDeliberateClose(ClientSession session)
     {
-        if (session.Router is not { Role: not RouterConnectionRole.Shared } || !_dismissed.Add(session.Id))
+        if (session.Router is not { Role: not RouterConnectionRole.Shared } || !_closedIds.Add(session.Id))
         {
             return;
         }
 
-        _dismissedInOrder.Enqueue(session.Id);
-        if (_dismissedInOrder.Count > DismissedMax)
+        _closedIdsInOrder.Enqueue(session.Id);
+        if (_closedIdsInOrder.Count > ClosedIdsMax)
         {
-            _dismissed.Remove(_dismissedInOrder.Dequeue());
+            _closedIds.Remove(_closedIdsInOrder.Dequeue());
         }
     }
 
-    internal bool WasDismissed(long clientId) => _dismissed.Contains(clientId);
+    internal bool WasClosedDeliberately(long clientId) => _closedIds.Contains(clientId);
 
     internal void UsersChanged() => _usersChangedAtMs = MonotonicMs;
 

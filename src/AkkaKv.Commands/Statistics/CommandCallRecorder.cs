@@ -25,7 +25,7 @@ internal sealed class CommandCallRecorder(CommandEngine engine)
     /// <summary>
     /// Records a command call in the statistics and command logs. Used for a command that has replied, or that has blocked without waiting for keys.
     /// </summary>
-    public void Ran(ClientSession session, CommandRow row, in RequestArguments request, in CommandCallCost cost, bool failed, long nowMs)
+    public void RecordCompletedCall(ClientSession session, CommandRow row, in RequestArguments request, in CommandCallCost cost, bool failed, long nowMs)
     {
         _statistics.RecordCall(row, cost.Nanoseconds, failed);
         Log(session, row, request, cost, nowMs);
@@ -62,7 +62,7 @@ internal sealed class CommandCallRecorder(CommandEngine engine)
     }
 
     /// <summary>Records a blocked command whose wait was ended by a timeout or CLIENT UNBLOCK.</summary>
-    public void GaveUp(ClientSession session, bool failed)
+    public void RecordAbortedWait(ClientSession session, bool failed)
     {
         if (_settings.RepliesAsRedis8 && session.Blocked is BlockedOnKeys wait)
         {

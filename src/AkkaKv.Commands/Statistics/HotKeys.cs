@@ -132,9 +132,9 @@ internal sealed class HotKeys(CommandEngine engine, HotKeysOptions options, long
             _keys.Capacity = 0;
         }
 
-        if (row.OnlyKeyAt > 0 && !row.Has(CommandFlags.PubSub))
+        if (row.SingleKeyPosition > 0 && !row.Has(CommandFlags.PubSub))
         {
-            _keys.Add((row.OnlyKeyAt, row.Keys[0]));
+            _keys.Add((row.SingleKeyPosition, row.Keys[0]));
         }
         else if (row.Keys.Count > 0 && !CommandKeyExtractor.TryFind(row, request, _keys))
         {

@@ -24,7 +24,7 @@ internal readonly record struct NonResettableCounters(
     }
 
     /// <summary>Returns how much each INFO counter has grown since the last CONFIG RESETSTAT.</summary>
-    public static NonResettableCounters SinceReset(CommandEngine engine) => Read(engine).Since(engine.Statistics.OutsideAtReset);
+    public static NonResettableCounters SinceReset(CommandEngine engine) => Read(engine).Since(engine.Statistics.CountersAtReset);
 
     private NonResettableCounters Since(in NonResettableCounters start) => new(
         InputBytes - start.InputBytes, OutputBytes - start.OutputBytes, Reads - start.Reads, Writes - start.Writes,

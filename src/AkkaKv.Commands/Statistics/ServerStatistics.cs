@@ -60,7 +60,7 @@ public sealed class ServerStatistics
     /// The values of the network, replication and file counters at the last CONFIG RESETSTAT. These counters cannot be reset, so the values serve as a
     /// baseline.
     /// </summary>
-    internal NonResettableCounters OutsideAtReset { get; private set; }
+    internal NonResettableCounters CountersAtReset { get; private set; }
 
     /// <summary>The number of error replies sent.</summary>
     public long ErrorReplies { get; internal set; }
@@ -179,7 +179,7 @@ public sealed class ServerStatistics
 
     internal void Reset(in NonResettableCounters outside)
     {
-        OutsideAtReset = outside;
+        CountersAtReset = outside;
         foreach (RateMeter meter in (RateMeter[])[Commands, InputBytes, OutputBytes, ReplicationInputBytes, ReplicationOutputBytes, Turns, TurnMicroseconds])
         {
             meter.Reset();

@@ -160,7 +160,7 @@ internal static class ClusterCommandDefinitions
                     Tips = "nondeterministic_output",
                     Complexity = "O(1)",
                 },
-                new("keyslot", 3, "3.0.0", Stale, ClusterCommands.OfKey)
+                new("keyslot", 3, "3.0.0", Stale, ClusterCommands.GetKeySlot)
                 {
                     Routing = RoutingRules.AnyShard,
                     Summary = "Computes the hash slot of a key.",

@@ -10,7 +10,7 @@ internal static class CommandNamePacking
     /// The longest command name that fits entirely into its packed 64-bit form. Two names up to this length are equal, ignoring case, if their lengths and
     /// packed forms are equal.
     /// </summary>
-    public const int WholeLengthMax = sizeof(ulong);
+    public const int LosslessLengthMax = sizeof(ulong);
 
     private const ulong EachByte = 0x0101010101010101;
 

@@ -27,7 +27,7 @@ public sealed class CommandRow
         _flagsOfRedis8 = flags;
         Handler = handler;
         IsServed = handler is not null;
-        RepeatRule = RetrySafeWrites.Rules.GetValueOrDefault(name);
+        RetrySafetyRule = RetrySafeWrites.Rules.GetValueOrDefault(name);
         IsDataCommand = (flags & (CommandFlags.Write | CommandFlags.ReadOnly | CommandFlags.MayReplicate | CommandFlags.RunsScript)) != 0;
         MayRevealData = IsDataCommand || name == "exec";
     }
@@ -60,7 +60,7 @@ public sealed class CommandRow
     internal bool IsDataCommand { get; }
 
     /// <summary>Tells which options make this write command safe to execute twice, as a retry might do.</summary>
-    internal WriteRetrySafetyRule RepeatRule { get; }
+    internal WriteRetrySafetyRule RetrySafetyRule { get; }
 
     /// <summary>The group under which COMMAND DOCS lists the command.</summary>
     public CommandGroup Group { get; private set; }
@@ -75,7 +75,7 @@ public sealed class CommandRow
     public IReadOnlyList<KeySpec> Keys { get; init; } = [];
 
     /// <summary>The argument position of the key, if the command always has exactly one there; otherwise 0.</summary>
-    public int OnlyKeyAt { get; private set; }
+    public int SingleKeyPosition { get; private set; }
 
     /// <summary>Which elements of a value the command touches, for prefetching.</summary>
     public TouchedElements Touches { get; init; }
@@ -207,7 +207,7 @@ public sealed class CommandRow
         FullName = Module is { HasUpperCaseNames: true } ? FullName.ToUpperInvariant() : FullName;
         _flagsOfRedis8 = Redis8CommandMetadataOverrides.Flags(FullName, _flags);
         Id = nextId++;
-        OnlyKeyAt = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyArgumentRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position
+        SingleKeyPosition = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyArgumentRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position
             ? first.Position
             : 0;
         foreach (CommandRow subcommand in Subcommands)

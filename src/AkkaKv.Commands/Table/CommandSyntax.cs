@@ -55,7 +55,7 @@ internal ref struct CommandSyntax
         {
             arguments.Add(ReadArgument());
         }
-        while (Takes(separator));
+        while (TryConsume(separator));
         if (end != '\0')
         {
             Expect(end);
@@ -66,7 +66,7 @@ internal ref struct CommandSyntax
 
     private CommandArgument ReadArgument()
     {
-        if (!Takes('['))
+        if (!TryConsume('['))
         {
             return ReadPlain(isOptional: false);
         }
@@ -80,7 +80,7 @@ internal ref struct CommandSyntax
     {
         string? token = null;
         string name = ReadUntil(NameEnds);
-        if (Takes('='))
+        if (TryConsume('='))
         {
             (token, name) = (name, ReadUntil(NameEnds));
         }
@@ -88,29 +88,29 @@ internal ref struct CommandSyntax
         string type = "string";
         int keySpec = -1;
         List<CommandArgument> parts = [];
-        if (Takes('!'))
+        if (TryConsume('!'))
         {
             type = PureToken;
             token = ReadUntil(TokenEnds);
         }
-        else if (Takes('('))
+        else if (TryConsume('('))
         {
             type = Choice;
             parts = ReadList('|', ')');
         }
-        else if (Takes('{'))
+        else if (TryConsume('{'))
         {
             type = Block;
             parts = ReadList(' ', '}');
         }
-        else if (Takes('.'))
+        else if (TryConsume('.'))
         {
             type = ReadType(out keySpec);
         }
 
-        string since = Takes('^') ? ReadUntil(VersionEnds) : "";
-        string deprecated = Takes('>') ? ReadUntil(VersionEnds) : "";
-        bool isMultiple = Takes('+');
+        string since = TryConsume('^') ? ReadUntil(VersionEnds) : "";
+        string deprecated = TryConsume('>') ? ReadUntil(VersionEnds) : "";
+        bool isMultiple = TryConsume('+');
         return new CommandArgument
         {
             Name = name,
@@ -120,7 +120,7 @@ internal ref struct CommandSyntax
             Since = since,
             DeprecatedSince = deprecated,
             IsMultiple = isMultiple,
-            RepeatsToken = isMultiple && Takes('+'),
+            RepeatsToken = isMultiple && TryConsume('+'),
             IsOptional = isOptional,
             Parts = parts,
         };
@@ -147,7 +147,7 @@ internal ref struct CommandSyntax
         return read;
     }
 
-    private bool Takes(char wanted)
+    private bool TryConsume(char wanted)
     {
         if (_rest.IsEmpty || _rest[0] != wanted)
         {
@@ -160,7 +160,7 @@ internal ref struct CommandSyntax
 
     private void Expect(char wanted)
     {
-        if (!Takes(wanted))
+        if (!TryConsume(wanted))
         {
             throw new FormatException($"'{wanted}' is missing at '{_rest}'.");
         }

@@ -130,7 +130,7 @@ public sealed class CommandTable
         {
             ref readonly (ulong Word, byte[] Name, CommandRow Row) named = ref _slots[slot % SlotCount];
             if (named.Row is null || (named.Word == word && named.Name.Length == name.Length
-                && (name.Length <= CommandNamePacking.WholeLengthMax || Ascii.EqualsIgnoreCase(named.Name, name))))
+                && (name.Length <= CommandNamePacking.LosslessLengthMax || Ascii.EqualsIgnoreCase(named.Name, name))))
             {
                 return named.Row;
             }

@@ -24,7 +24,7 @@ internal static class GetKeysCommandKeyFinder
         keys.Clear();
         if (row.Keys.FirstOrDefault(spec => spec.Find is NumKeysKeyFinder) is { Begin: KeyStartAtPosition begin, Find: NumKeysKeyFinder count })
         {
-            CountLoosely(request, begin.Position + count.NumberIndex, begin.Position + count.FirstKey, keys);
+            AddKeysByLenientCount(request, begin.Position + count.NumberIndex, begin.Position + count.FirstKey, keys);
 
             // Also report the destination key, which precedes the numkeys argument in ZUNIONSTORE and similar commands.
             if (keys.Count > 0 && row.Keys[0].Find is KeyArgumentRange)
@@ -47,7 +47,7 @@ internal static class GetKeysCommandKeyFinder
         return false;
     }
 
-    private static void CountLoosely(in RequestArguments request, int numberAt, int first, List<(int Position, KeySpec Spec)> keys)
+    private static void AddKeysByLenientCount(in RequestArguments request, int numberAt, int first, List<(int Position, KeySpec Spec)> keys)
     {
         int number = numberAt < request.Count ? LeadingNumber(request[numberAt]) : 0;
         if (number < 1 || number > request.Count - first)

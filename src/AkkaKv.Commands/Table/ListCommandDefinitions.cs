@@ -138,7 +138,7 @@ internal static class ListCommandDefinitions
             Syntax = "key.key element+",
             Complexity = "O(1)",
         },
-        new("lpushx", -3, "2.2.0", Write | DenyOom | Fast, PushCommands.PushFirstIfThere)
+        new("lpushx", -3, "2.2.0", Write | DenyOom | Fast, PushCommands.PushFirstIfExists)
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW insert", 1)],
@@ -215,7 +215,7 @@ internal static class ListCommandDefinitions
             Syntax = "key.key element+",
             Complexity = "O(1)",
         },
-        new("rpushx", -3, "2.2.0", Write | DenyOom | Fast, PushCommands.PushLastIfThere)
+        new("rpushx", -3, "2.2.0", Write | DenyOom | Fast, PushCommands.PushLastIfExists)
         {
             Categories = AclCategories.List,
             Keys = [KeySpec.Range("RW insert", 1)],

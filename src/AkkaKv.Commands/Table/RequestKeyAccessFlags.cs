@@ -15,12 +15,12 @@ internal static class RequestKeyAccessFlags
         "set" => HasWord(request, 3, "GET"u8) ? "RW access update"
             : SetAndGetExOptions.TryParseSet(request, out SetAndGetExOptions options) && options.ComparedArgument != 0 ? "RW update" : "OW update",
         "delex" => request.Count > 2 ? "RW delete" : "RM delete",
-        "bitfield" => OnlyGets(request) ? "RO access" : "RW access update",
+        "bitfield" => IsReadOnlyBitfield(request) ? "RO access" : "RW access update",
         _ => spec.Flags,
     };
 
     /// <summary>Whether BITFIELD has only read operations. An unrecognised operation counts as a write.</summary>
-    private static bool OnlyGets(in RequestArguments request)
+    private static bool IsReadOnlyBitfield(in RequestArguments request)
     {
         for (int i = 2; i < request.Count; i++)
         {

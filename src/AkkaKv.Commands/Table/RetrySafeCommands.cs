@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Table;
 public static class RetrySafeCommands
 {
     /// <summary>Whether a client may safely resend the command after a lost connection, whatever its options are.</summary>
-    public static bool Has(CommandRow command) => command.Has(CommandFlags.ReadOnly) || command.RepeatRule == WriteRetrySafetyRule.Always;
+    public static bool Has(CommandRow command) => command.Has(CommandFlags.ReadOnly) || command.RetrySafetyRule == WriteRetrySafetyRule.Always;
 
     /// <summary>
     /// A request's effects on data, which decide whether it can be retried. EXEC itself has none. A blocking pop (BLPOP) counts as having none: an error reply
@@ -21,6 +21,6 @@ public static class RetrySafeCommands
 
         bool writes = command.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript)
             && (isInTransaction || !command.Has(CommandFlags.Blocking));
-        return writes ? command.RepeatRule.EffectsOf(request) : RequestRetrySafety.None;
+        return writes ? command.RetrySafetyRule.EffectsOf(request) : RequestRetrySafety.None;
     }
 }

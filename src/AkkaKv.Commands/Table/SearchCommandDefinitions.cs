@@ -10,7 +10,7 @@ internal static class SearchCommandDefinitions
 {
     public static readonly CommandRow[] Rows =
     [
-        new("ft._list", 1, "2.0.0", ReadOnly, RoutedSearchRequests.OfOwners(IndexListAndInfoCommands.List))
+        new("ft._list", 1, "2.0.0", ReadOnly, RoutedSearchRequests.OnlyOnSlotOwners(IndexListAndInfoCommands.List))
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.Owners(ReplyMergeMode.CommonElements),
@@ -116,7 +116,7 @@ internal static class SearchCommandDefinitions
             Syntax = "index [dd!DD]",
             Complexity = "O(1), or O(N) with DD",
         },
-        new("ft.info", 2, "1.0.0", ReadOnly, RoutedSearchRequests.OfOwners(IndexListAndInfoCommands.Info))
+        new("ft.info", 2, "1.0.0", ReadOnly, RoutedSearchRequests.OnlyOnSlotOwners(IndexListAndInfoCommands.Info))
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.Owners(ReplyMergeMode.IndexInfo),
@@ -141,7 +141,7 @@ internal static class SearchCommandDefinitions
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._aliasdelifx", 2, "2.0.0", Write, ShardedIndexDefinitionCommands.Of(IndexDefinitionCommands.DeleteAliasIfThere))
+        new("ft._aliasdelifx", 2, "2.0.0", Write, ShardedIndexDefinitionCommands.Of(IndexDefinitionCommands.DeleteAliasIfExists))
         {
             Categories = AclCategories.Search,
             Routing = RoutingRules.ChangeIndexes,
@@ -168,7 +168,7 @@ internal static class SearchCommandDefinitions
             Complexity = "O(N) in the background, for N keys",
             IsInternal = true,
         },
-        new("ft._dropifx", -2, "2.0.0", Write, ShardedIndexDefinitionCommands.Of(DropIndexCommands.DropIfThere))
+        new("ft._dropifx", -2, "2.0.0", Write, ShardedIndexDefinitionCommands.Of(DropIndexCommands.DropIfExists))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
             Routing = RoutingRules.ChangeIndexes,
@@ -177,7 +177,7 @@ internal static class SearchCommandDefinitions
             Complexity = "O(1)",
             IsInternal = true,
         },
-        new("ft._dropindexifx", -2, "2.0.0", Write, ShardedIndexDefinitionCommands.Of(DropIndexCommands.DropIfThere))
+        new("ft._dropindexifx", -2, "2.0.0", Write, ShardedIndexDefinitionCommands.Of(DropIndexCommands.DropIfExists))
         {
             Categories = AclCategories.Search | AclCategories.Dangerous,
             Routing = RoutingRules.ChangeIndexes,

@@ -154,7 +154,7 @@ public readonly struct ExtendedFloat
     /// <summary>
     /// Multiplies this number by 1000 in 80-bit floating point, then rounds the product up to an integer. Returns false if the result does not fit in 64 bits.
     /// </summary>
-    public bool TryGetThousandfoldCeiling(out long value)
+    public bool TryGetCeilingTimes1000(out long value)
     {
         ExtendedFloat product = Round(_negative, new BigInteger(_mantissa) * 1000, _exponent, false);
         value = 0;

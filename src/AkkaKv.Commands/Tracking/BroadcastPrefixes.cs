@@ -6,10 +6,10 @@ namespace AkkaKv.Commands.Tracking;
 /// <summary>The key prefixes of CLIENT TRACKING BCAST, with their subscribers and the keys changed since the last invalidation message.</summary>
 internal sealed class BroadcastPrefixes
 {
-    private readonly Dictionary<byte[], PrefixSubscribers> _audiences = new(ByteKeyComparer.Instance);
+    private readonly Dictionary<byte[], PrefixSubscribers> _subscribersByPrefix = new(ByteKeyComparer.Instance);
 
     /// <summary>The number of key prefixes that have CLIENT TRACKING BCAST subscribers.</summary>
-    public int Count => _audiences.Count;
+    public int Count => _subscribersByPrefix.Count;
 
     /// <summary>Whether invalidation messages are pending.</summary>
     public bool HasChanges { get; private set; }
@@ -17,9 +17,9 @@ internal sealed class BroadcastPrefixes
     /// <summary>Subscribes a connection to invalidation messages for the keys with a prefix (CLIENT TRACKING BCAST).</summary>
     public void Add(ClientSession session, byte[] prefix)
     {
-        if (!_audiences.TryGetValue(prefix, out PrefixSubscribers? audience))
+        if (!_subscribersByPrefix.TryGetValue(prefix, out PrefixSubscribers? audience))
         {
-            _audiences.Add(prefix, audience = new PrefixSubscribers());
+            _subscribersByPrefix.Add(prefix, audience = new PrefixSubscribers());
         }
 
         audience.Sessions.Add(session);
@@ -28,9 +28,9 @@ internal sealed class BroadcastPrefixes
     /// <summary>Unsubscribes a connection from invalidation messages for the keys with a prefix (CLIENT TRACKING BCAST).</summary>
     public void Remove(ClientSession session, byte[] prefix)
     {
-        if (_audiences.TryGetValue(prefix, out PrefixSubscribers? audience) && audience.Sessions.Remove(session) && audience.Sessions.Count == 0)
+        if (_subscribersByPrefix.TryGetValue(prefix, out PrefixSubscribers? audience) && audience.Sessions.Remove(session) && audience.Sessions.Count == 0)
         {
-            _audiences.Remove(prefix);
+            _subscribersByPrefix.Remove(prefix);
         }
     }
 
@@ -39,7 +39,7 @@ internal sealed class BroadcastPrefixes
     /// </summary>
     public void Changed(ClientSession? by, ReadOnlySpan<byte> key)
     {
-        foreach ((byte[] prefix, PrefixSubscribers audience) in _audiences)
+        foreach ((byte[] prefix, PrefixSubscribers audience) in _subscribersByPrefix)
         {
             if (key.StartsWith(prefix))
             {
@@ -53,7 +53,7 @@ internal sealed class BroadcastPrefixes
     public void Flush(Action<ClientSession, IReadOnlyList<byte[]>> tell)
     {
         HasChanges = false;
-        foreach (PrefixSubscribers audience in _audiences.Values)
+        foreach (PrefixSubscribers audience in _subscribersByPrefix.Values)
         {
             if (audience.Changes.Count == 0)
             {

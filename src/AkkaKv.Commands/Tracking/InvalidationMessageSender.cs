@@ -25,7 +25,7 @@ internal static class InvalidationMessageSender
         {
             if (sessions.Find(tracking.RedirectTo) is not { } redirected)
             {
-                TellBroken(session, tracking);
+                SendRedirectBroken(session, tracking);
                 return;
             }
 
@@ -66,7 +66,7 @@ internal static class InvalidationMessageSender
         });
     }
 
-    private static void TellBroken(ClientSession session, SessionKeyTrackingState tracking)
+    private static void SendRedirectBroken(ClientSession session, SessionKeyTrackingState tracking)
     {
         tracking.IsRedirectBroken = true;
         if (session.Reply.RespVersion > 2 && !session.IsClosing)

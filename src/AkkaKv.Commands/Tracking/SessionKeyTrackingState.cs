@@ -41,7 +41,7 @@ public sealed class SessionKeyTrackingState
     internal long PrefixBytes { get; set; }
 
     /// <summary>Whether client-side caching tracks the keys that the running command reads, so that this connection is told when they change.</summary>
-    internal bool RemembersReads => !IsBroadcast && Selection switch
+    internal bool TracksReads => !IsBroadcast && Selection switch
     {
         TrackingOptMode.OptIn => IsCachingGiven,
         TrackingOptMode.OptOut => !IsCachingGiven,

@@ -23,8 +23,8 @@ public sealed class TrackingTable
     private readonly SessionRegistry _sessions;
     private readonly Dictionary<byte[], HashSet<long>> _readers = new(ByteKeyComparer.Instance);
     private readonly BroadcastPrefixes _broadcasts = new();
-    private readonly List<(ClientSession Reader, byte[]? Key)> _ownKeys = [];
-    private readonly List<byte[]> _surplus = new(DropsPerRound);
+    private readonly List<(ClientSession Reader, byte[]? Key)> _deferredInvalidations = [];
+    private readonly List<byte[]> _keysToEvict = new(DropsPerRound);
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
     private long _nameBytes;
 
@@ -168,20 +168,20 @@ public sealed class TrackingTable
     internal void EndReply()
     {
         Current = null;
-        if (_ownKeys.Count > 0)
+        if (_deferredInvalidations.Count > 0)
         {
-            SendOwnKeys();
+            SendDeferredInvalidations();
         }
     }
 
-    private void SendOwnKeys()
+    private void SendDeferredInvalidations()
     {
-        foreach ((ClientSession reader, byte[]? key) in _ownKeys)
+        foreach ((ClientSession reader, byte[]? key) in _deferredInvalidations)
         {
             InvalidationMessageSender.Send(_sessions, reader, key is null ? null : [key]);
         }
 
-        _ownKeys.Clear();
+        _deferredInvalidations.Clear();
     }
 
     /// <summary>Sends deferred and broadcast invalidations, after a command has finished and blocked clients have been served.</summary>
@@ -204,27 +204,27 @@ public sealed class TrackingTable
         int surplus = (int)Math.Min(KeyCount - keysMax, DropsPerRound);
         foreach (byte[] key in _readers.Keys)
         {
-            if (_surplus.Count >= surplus)
+            if (_keysToEvict.Count >= surplus)
             {
                 break;
             }
 
-            _surplus.Add(key);
+            _keysToEvict.Add(key);
         }
 
-        foreach (byte[] key in _surplus)
+        foreach (byte[] key in _keysToEvict)
         {
             Invalidate(null, key);
         }
 
-        _surplus.Clear();
+        _keysToEvict.Clear();
     }
 
     private void SendInvalidation(ClientSession session, byte[]? key)
     {
         if (Current is { } current && (session == current || session.Tracking?.RedirectTo == current.Id))
         {
-            _ownKeys.Add((session, key));
+            _deferredInvalidations.Add((session, key));
         }
         else
         {

@@ -13,7 +13,7 @@ namespace AkkaKv.Configuration.State;
 /// </summary>
 internal static class MisplacedDataFiles
 {
-    private const string Unfinished = ".copying";
+    private const string TemporarySuffix = ".copying";
 
     /// <summary>
     /// Looks for data files outside the node's own directory, and either copies them into it or logs them. Call it before the node loads its data, while the
@@ -86,29 +86,29 @@ internal static class MisplacedDataFiles
                 string target = Path.Combine(to, name);
                 if (disk.FileExists(source))
                 {
-                    DurableFiles.Copy(disk, source, target + Unfinished);
-                    DurableFiles.Replace(disk, target + Unfinished, target);
+                    DurableFiles.Copy(disk, source, target + TemporarySuffix);
+                    DurableFiles.Replace(disk, target + TemporarySuffix, target);
                     continue;
                 }
 
-                if (disk.DirectoryExists(target + Unfinished))
+                if (disk.DirectoryExists(target + TemporarySuffix))
                 {
-                    disk.DeleteDirectory(target + Unfinished, recursive: true);
+                    disk.DeleteDirectory(target + TemporarySuffix, recursive: true);
                 }
 
-                disk.CreateDirectory(target + Unfinished);
+                disk.CreateDirectory(target + TemporarySuffix);
                 foreach (string file in disk.ListFiles(source))
                 {
-                    DurableFiles.Copy(disk, file, Path.Combine(target + Unfinished, Path.GetFileName(file)));
+                    DurableFiles.Copy(disk, file, Path.Combine(target + TemporarySuffix, Path.GetFileName(file)));
                 }
 
-                disk.SyncDirectory(target + Unfinished);
+                disk.SyncDirectory(target + TemporarySuffix);
                 if (disk.DirectoryExists(target))
                 {
                     disk.DeleteDirectory(target);
                 }
 
-                disk.MoveDirectory(target + Unfinished, target);
+                disk.MoveDirectory(target + TemporarySuffix, target);
                 disk.SyncDirectory(to);
             }
         }

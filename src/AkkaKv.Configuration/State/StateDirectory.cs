@@ -16,20 +16,20 @@ internal sealed class StateDirectory : IDisposable
     /// The name of the file that is locked while an unnamed process chooses its directory, so that two processes that start together choose different
     /// directories.
     /// </summary>
-    private const string ChoosingName = ".choosing";
+    private const string SelectionLockName = ".choosing";
 
     /// <summary>How long to wait for a lock: another process may hold it briefly just to check whether the directory is in use.</summary>
     private static readonly TimeSpan LockWaitMax = TimeSpan.FromMilliseconds(300);
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(10);
 
-    private static readonly TimeSpan ChoosingTimeMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SelectionLockWaitMax = TimeSpan.FromSeconds(30);
 
     /// <summary>
     /// How long a starting node waits before it takes over a data directory last used by a process on another port, because that process may be about to start
     /// too.
     /// </summary>
-    private static readonly TimeSpan OwnerTimeMax = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PreviousOwnerWaitMax = TimeSpan.FromSeconds(1);
 
     /// <summary>The name of the lock file in a directory that may also contain other files.</summary>
     private const string HiddenLockName = ".akkakv-lock";
@@ -63,7 +63,7 @@ internal sealed class StateDirectory : IDisposable
         try
         {
             opened._clusterFileLock = Lock(machine, $"{clusterFile}.lock", LockWaitMax);
-            DurableFiles.SyncFoundDirectory(machine.Disk, Path.GetDirectoryName(Path.GetFullPath(clusterFile))!);
+            DurableFiles.SyncExistingDirectory(machine.Disk, Path.GetDirectoryName(Path.GetFullPath(clusterFile))!);
             return opened;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -82,7 +82,7 @@ internal sealed class StateDirectory : IDisposable
             DurableFiles.CreateDirectory(machine.Disk, settings.DataDir);
             if (settings.OwnsDataDir)
             {
-                return Synced(machine.Disk, settings, TakeUnlessShared(machine, settings));
+                return Synced(machine.Disk, settings, LockUnlessShared(machine, settings));
             }
 
             if (settings.IsNamed)
@@ -92,10 +92,10 @@ internal sealed class StateDirectory : IDisposable
 
             if (StateDirectoryChoice.Of(machine.Disk, settings).HasOtherPort(settings))
             {
-                Pause(machine, OwnerTimeMax);
+                Pause(machine, PreviousOwnerWaitMax);
             }
 
-            using IDiskFile choosing = Lock(machine, Path.Combine(settings.DataDir, ChoosingName), ChoosingTimeMax);
+            using IDiskFile choosing = Lock(machine, Path.Combine(settings.DataDir, SelectionLockName), SelectionLockWaitMax);
             if (StateDirectoryChoice.Of(machine.Disk, settings).Folder != settings.StateFolder)
             {
                 return null;
@@ -128,7 +128,7 @@ internal sealed class StateDirectory : IDisposable
     {
         try
         {
-            DurableFiles.SyncFoundDirectory(disk, settings.StateDirectory);
+            DurableFiles.SyncExistingDirectory(disk, settings.StateDirectory);
             return new StateDirectory(held);
         }
         catch
@@ -167,7 +167,7 @@ internal sealed class StateDirectory : IDisposable
     /// Locks the data directory. Returns null if another process holds the lock and this node has no append-only file, because such servers may share a
     /// directory, as in Redis when <c>dir</c> is not set.
     /// </summary>
-    private static IDiskFile? TakeUnlessShared(MachineServices machine, NodeSettings settings)
+    private static IDiskFile? LockUnlessShared(MachineServices machine, NodeSettings settings)
     {
         try
         {

@@ -76,7 +76,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
             Sift(position, *At(last));
         }
 
-        GiveBackRoom();
+        ShrinkCapacity();
     }
 
     /// <summary>
@@ -298,7 +298,7 @@ internal sealed unsafe class ExpiryIndex(NativeHeap heap) : IDisposable
         }
     }
 
-    private void GiveBackRoom()
+    private void ShrinkCapacity()
     {
         // Free the expiry index's last page only when half of the page before it is empty too. This avoids repeated allocation and freeing when the entry count
         // hovers around a page boundary.

@@ -27,7 +27,7 @@ internal sealed unsafe class LargeBlockCache(NativeMemorySource source)
     /// <summary>
     /// The smallest number of bytes that the cache of freed memory blocks has held since it last released memory. That much has stayed unused the whole time.
     /// </summary>
-    private nuint _leastBytes;
+    private nuint _lowWaterBytes;
 
     /// <summary>
     /// Rounds a requested <paramref name="size"/> up to the block size that is allocated. The extra pages use no physical memory until they are touched.
@@ -62,7 +62,7 @@ internal sealed unsafe class LargeBlockCache(NativeMemorySource source)
             }
 
             _bytes -= size;
-            _leastBytes = Math.Min(_leastBytes, _bytes);
+            _lowWaterBytes = Math.Min(_lowWaterBytes, _bytes);
             return (byte*)block;
         }
     }
@@ -102,7 +102,7 @@ internal sealed unsafe class LargeBlockCache(NativeMemorySource source)
     /// </summary>
     public void Discard(byte* block, nuint size)
     {
-        if (size is >= SizeMin and < LargeBlockHeader.MappedFrom)
+        if (size is >= SizeMin and < LargeBlockHeader.MmapThreshold)
         {
             var mask = (nuint)Environment.SystemPageSize - 1;
             var (first, end) = (((nuint)block + mask) & ~mask, ((nuint)block + size) & ~mask);
@@ -128,8 +128,8 @@ internal sealed unsafe class LargeBlockCache(NativeMemorySource source)
 
         lock (_gate)
         {
-            Release((_leastBytes + 7) / 8);
-            _leastBytes = _bytes;
+            Release((_lowWaterBytes + 7) / 8);
+            _lowWaterBytes = _bytes;
         }
     }
 

@@ -16,7 +16,7 @@ internal unsafe struct LargeBlockHeader
     /// <summary>
     /// The allocation size from which malloc gives each block its own memory mapping, rounded up to whole pages; see <see cref="OperatingSystemMemorySource"/>.
     /// </summary>
-    public const int MappedFrom = 128 * 1024;
+    public const int MmapThreshold = 128 * 1024;
     private const long SystemPageSize = 4096;
 
     public LargeBlockHeader* Previous;
@@ -26,7 +26,7 @@ internal unsafe struct LargeBlockHeader
     public long Capacity;
 
     /// <summary>The number of readers (<see cref="CopyOnWriteStringReference"/>) that hold a reference to the block, not counting its owner.</summary>
-    private int _others;
+    private int _readerCount;
 
     /// <summary>Returns the header of the large memory block whose content starts at <paramref name="content"/>.</summary>
     public static LargeBlockHeader* Of(byte* content) => (LargeBlockHeader*)(content - HeaderSize);
@@ -38,7 +38,7 @@ internal unsafe struct LargeBlockHeader
     public static long CostOf(long capacity)
     {
         var size = capacity + HeaderSize + sizeof(long);
-        return size >= MappedFrom
+        return size >= MmapThreshold
             ? (size + sizeof(long) + SystemPageSize - 1) & -SystemPageSize
             : (size + 15) & -16;
     }
@@ -67,18 +67,18 @@ internal unsafe struct LargeBlockHeader
     }
 
     /// <summary>Adds a reference to a large memory block. Each holder releases its reference with <c>Free</c>, as the block's owner does.</summary>
-    public static void Share(LargeBlockHeader* block) => Interlocked.Increment(ref block->_others);
+    public static void Share(LargeBlockHeader* block) => Interlocked.Increment(ref block->_readerCount);
 
     /// <summary>
     /// Whether a reader holds a reference to the memory block, in which case the block must not be modified. Once false, this stays false until the block's
     /// owner shares it again.
     /// </summary>
-    public static bool IsShared(LargeBlockHeader* block) => Volatile.Read(ref block->_others) != 0;
+    public static bool IsShared(LargeBlockHeader* block) => Volatile.Read(ref block->_readerCount) != 0;
 
     /// <summary>Releases one reference to a large memory block that is in no heap's list, and frees the block if that was the last reference.</summary>
     public static void Free(LargeBlockHeader* block, NativeMemorySource source)
     {
-        if (IsShared(block) && Interlocked.Decrement(ref block->_others) >= 0)
+        if (IsShared(block) && Interlocked.Decrement(ref block->_readerCount) >= 0)
         {
             return;
         }

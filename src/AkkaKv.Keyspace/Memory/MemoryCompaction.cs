@@ -16,7 +16,7 @@ namespace AkkaKv.Keyspace.Memory;
 internal sealed unsafe class MemoryCompaction(Database database)
 {
     // Memory compaction handles a collection with fewer elements than this in one go, together with its key. A larger collection is compacted incrementally.
-    private const long MovedAtOnce = 256;
+    private const long IncrementalElementsMin = 256;
 
     private readonly Queue<byte[]> _largeValues = new();
     private DatabaseContents? _contents;
@@ -96,7 +96,7 @@ internal sealed unsafe class MemoryCompaction(Database database)
             return;
         }
 
-        if (table->Count >= MovedAtOnce)
+        if (table->Count >= IncrementalElementsMin)
         {
             _largeValues.Enqueue(block.Key.ToArray());
             return;

@@ -11,7 +11,7 @@ namespace AkkaKv.Keyspace.Memory;
 internal sealed unsafe class NativeHeap : IDisposable
 {
     /// <summary>Blocks of at least this capacity are slow to free, so another thread frees them if one is available.</summary>
-    private const long FreedElsewhereFrom = 16 * 1024 * 1024;
+    private const long BackgroundFreeBytesMin = 16 * 1024 * 1024;
 
     private readonly PagePool _pages;
     private readonly PartiallyFilledPages _partialPages = new();
@@ -231,7 +231,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     {
         var block = LargeBlockHeader.Of(content);
         Unlink(block);
-        if (block->Capacity >= FreedElsewhereFrom && _context.FreesElsewhere is { } free)
+        if (block->Capacity >= BackgroundFreeBytesMin && _context.BackgroundFree is { } free)
         {
             free(new MemoryPendingFree(block, _context.Source, keys: 0));
         }

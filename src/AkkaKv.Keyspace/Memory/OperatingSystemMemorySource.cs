@@ -34,7 +34,7 @@ internal sealed unsafe partial class OperatingSystemMemorySource : NativeMemoryS
 
         try
         {
-            _ = SetMallocOption(MallocMapThreshold, LargeBlockHeader.MappedFrom);
+            _ = SetMallocOption(MallocMapThreshold, LargeBlockHeader.MmapThreshold);
         }
         catch (EntryPointNotFoundException)
         {

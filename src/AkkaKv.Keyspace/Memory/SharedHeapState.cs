@@ -23,20 +23,21 @@ internal sealed class SharedHeapState(NativeMemorySource source, MemoryReserve? 
     public uint NewEntryClock { get; set; }
 
     /// <summary>
-    /// The receive buffer of a large value from a client, which the store may adopt instead of copying the value; see <see cref="KeyValueStore.Offered"/>.
+    /// The receive buffer of a large value from a client, which the store may adopt instead of copying the value; see
+    /// <see cref="KeyValueStore.AdoptableBuffer"/>.
     /// </summary>
-    public LargeValueReceiveBuffer? Offered { get; set; }
+    public LargeValueReceiveBuffer? AdoptableBuffer { get; set; }
 
     /// <summary>
     /// Disposes freed memory on another thread; if null, memory is returned at once. Unmapping 2 MB usually takes 0.1 ms, but it waits for a TLB shootdown,
     /// which took up to 14 ms when virtual processors were descheduled.
     /// </summary>
-    public Action<MemoryPendingFree>? FreesElsewhere => freesElsewhere;
+    public Action<MemoryPendingFree>? BackgroundFree => freesElsewhere;
 
     /// <summary>Returns an unused chunk of memory pages to the operating system.</summary>
     public unsafe void UnmapChunk(byte* chunk)
     {
-        if (FreesElsewhere is { } free)
+        if (BackgroundFree is { } free)
         {
             free(new MemoryPendingFree(chunk, PagePool.ChunkSize, source));
         }

@@ -18,7 +18,7 @@ internal static class SizeClasses
 
     // When fewer than this many blocks fit into a slab page, each possible number of blocks per page gets its own size class. At these sizes, which are typical
     // of vector embeddings, one more block per page saves at least 5% of the memory.
-    private const int FewBlocks = 20;
+    private const int ExactFitBlocksMax = 20;
 
     private static readonly ushort[] Sizes = BuildSizes();
     private static readonly byte[] ClassOfWords = BuildClassOfWords();
@@ -55,7 +55,7 @@ internal static class SizeClasses
         for (var blocks = SlabPage.PayloadSize / 512; blocks >= 8; blocks--)
         {
             var size = SlabPage.PayloadSize / blocks & ~7;
-            if (size >= sizes[^1] * 1.08 || blocks <= FewBlocks)
+            if (size >= sizes[^1] * 1.08 || blocks <= ExactFitBlocksMax)
             {
                 sizes.Add(size);
             }

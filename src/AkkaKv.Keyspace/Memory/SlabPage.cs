@@ -22,7 +22,7 @@ internal unsafe struct SlabPage
     private byte* _freed;
     private ushort _blockSize;
     private ushort _capacity;
-    private ushort _untouched;
+    private ushort _nextUnusedIndex;
     private ushort _used;
     private ushort _bandFloor;
 
@@ -71,7 +71,7 @@ internal unsafe struct SlabPage
         }
 
         // A slab page is always in native memory, so taking its address needs no pinning.
-        return (byte*)Unsafe.AsPointer(ref this) + HeaderSize + (_untouched++ * (nuint)_blockSize);
+        return (byte*)Unsafe.AsPointer(ref this) + HeaderSize + (_nextUnusedIndex++ * (nuint)_blockSize);
     }
 
     /// <summary>Recomputes the slab page's fullness level from the number of blocks in use.</summary>

@@ -61,7 +61,7 @@ public readonly ref struct ConsumerGroupSnapshotPart
     /// <summary>The id of the last stream entry that was delivered to the consumer group.</summary>
     public StreamId LastId { get; internal init; }
 
-    /// <summary>The number of stream entries that the consumer group has read, or <see cref="StreamGroup.UnknownRead"/> if unknown.</summary>
+    /// <summary>The number of stream entries that the consumer group has read, or <see cref="StreamGroup.UnknownEntriesRead"/> if unknown.</summary>
     public long EntriesRead { get; internal init; }
 
     /// <summary>When the consumer was last seen, Unix milliseconds.</summary>

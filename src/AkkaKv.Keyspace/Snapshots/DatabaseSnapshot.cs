@@ -20,7 +20,7 @@ internal sealed class DatabaseSnapshot : IDisposable
     private readonly byte _bit;
     private readonly bool _inParts;
     private readonly NativeHeap _heap;
-    private readonly CopyOnWriteEntries _kept;
+    private readonly CopyOnWriteEntries _copies;
     private readonly Queue<LargeValueSnapshotIterator> _walks = new();
     private LargeValueSnapshotIterator? _walk;
     private ulong _cursor;
@@ -42,7 +42,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         ExpiringCount = contents.Expiry.Count;
         _inParts = inParts;
         _heap = new NativeHeap(new SharedHeapState(contents.Heap.Context.Source), contents.IsGuarded);
-        _kept = new CopyOnWriteEntries(_heap);
+        _copies = new CopyOnWriteEntries(_heap);
         contents.Retain();
         _bit = contents.Marks.Add(this);
     }
@@ -65,16 +65,16 @@ internal sealed class DatabaseSnapshot : IDisposable
     /// <summary>
     /// Whether the snapshot has queued work: copies of keys that were saved before the keys changed, or large values that it has not finished iterating.
     /// </summary>
-    public bool HasKept => _kept.Count > 0 || _walks.Count > 0 || _walk != null;
+    public bool HasQueuedWork => _copies.Count > 0 || _walks.Count > 0 || _walk != null;
 
     /// <summary>Whether the snapshot has visited all keys, so that keys no longer need to be copied for it before they change.</summary>
     public bool IsDone { get; private set; }
 
     /// <summary>The bytes of native memory used by the copies of changed keys that were saved for the snapshot.</summary>
-    public long KeptBytes => _heap.UsedBytes;
+    public long CopyOnWriteBytes => _heap.UsedBytes;
 
     /// <summary>Saves a key's current value for the snapshot before the key is changed. The caller must mark the key as visited by the snapshot.</summary>
-    public void Keep(KeyValueMemoryBlock entry, KeyHasher hasher)
+    public void PreserveEntry(KeyValueMemoryBlock entry, KeyHasher hasher)
     {
         if (IsWalkedInParts(entry))
         {
@@ -84,7 +84,7 @@ internal sealed class DatabaseSnapshot : IDisposable
 
         if (!_isAbandoned)
         {
-            _kept.Push(entry, hasher);
+            _copies.Push(entry, hasher);
         }
 
         MarkElements(entry);
@@ -94,22 +94,22 @@ internal sealed class DatabaseSnapshot : IDisposable
     public void Abandon()
     {
         _isAbandoned = true;
-        while (_kept.Count > 0)
+        while (_copies.Count > 0)
         {
-            _kept.Pop();
+            _copies.Pop();
         }
     }
 
     /// <summary>
-    /// Passes the snapshot's visitor one copy of a key that was saved before the key changed, or else the next part of a large value. <see cref="HasKept"/>
-    /// must be true.
+    /// Passes the snapshot's visitor one copy of a key that was saved before the key changed, or else the next part of a large value.
+    /// <see cref="HasQueuedWork"/> must be true.
     /// </summary>
-    public void VisitKept<TState>(ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart)
+    public void VisitQueued<TState>(ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart)
     {
-        if (_walk == null && _kept.Count > 0)
+        if (_walk == null && _copies.Count > 0)
         {
-            visit(ref state, Index, new KeyValueEntry(_kept.Last));
-            _kept.Pop();
+            visit(ref state, Index, new KeyValueEntry(_copies.Last));
+            _copies.Pop();
             return;
         }
 
@@ -131,7 +131,8 @@ internal sealed class DatabaseSnapshot : IDisposable
         if (!_isTableWalked)
         {
             var walker = new SnapshotScanState<TState> { Part = this, State = ref state, Visit = visit };
-            _cursor = TableIteration.Scan(Contents.Table, _cursor, ref walker, static (ref SnapshotScanState<TState> it, KeyValueEntry entry) => it.See(entry));
+            _cursor = TableIteration.Scan(
+                Contents.Table, _cursor, ref walker, static (ref SnapshotScanState<TState> it, KeyValueEntry entry) => it.VisitEntry(entry));
             _isTableWalked = _cursor == 0;
         }
 
@@ -147,7 +148,7 @@ internal sealed class DatabaseSnapshot : IDisposable
     }
 
     private bool IsWalkedInParts(KeyValueMemoryBlock entry) =>
-        _inParts && entry.IsStructured && ValueTypeRegistry.HasParts(entry.Type) && ValueTypeRegistry.PartsOf(entry.Type).IsWorthWalking(entry);
+        _inParts && entry.IsStructured && ValueTypeRegistry.HasParts(entry.Type) && ValueTypeRegistry.PartsOf(entry.Type).ShouldSaveIncrementally(entry);
 
     private void BeginWalk(KeyValueMemoryBlock entry)
     {
@@ -201,7 +202,7 @@ internal sealed class DatabaseSnapshot : IDisposable
         public ref TState State;
         public SnapshotVisitor<TState> Visit;
 
-        public readonly void See(KeyValueEntry entry)
+        public readonly void VisitEntry(KeyValueEntry entry)
         {
             var block = entry.Block;
             if (((block.SnapshotMarks ^ Part.Contents.Heap.EntryMarks) & Part._bit) == 0)

@@ -51,7 +51,7 @@ internal sealed unsafe class HashTableSnapshotIterator : LargeValueSnapshotItera
             var walker = new SnapshotScanCallbackState<TState> { Walk = this, Database = database, State = ref state, Visit = visit };
             var table = new HashTable(ValueTypeRegistry.StructureOf(Block).TableOf(Block), Contents.Heap, Contents.Hasher);
             _cursor = TableIteration.Scan(
-                table, _cursor, ref walker, static (ref SnapshotScanCallbackState<TState> it, KeyValueEntry element) => it.See(element));
+                table, _cursor, ref walker, static (ref SnapshotScanCallbackState<TState> it, KeyValueEntry element) => it.VisitElement(element));
             _isWalked = _cursor == 0;
         }
 
@@ -65,7 +65,7 @@ internal sealed unsafe class HashTableSnapshotIterator : LargeValueSnapshotItera
         public ref TState State;
         public SnapshotPartVisitor<TState>? Visit;
 
-        public readonly void See(KeyValueEntry element)
+        public readonly void VisitElement(KeyValueEntry element)
         {
             var block = element.Block;
             if (!Walk.IsUnseen(block.SnapshotMarks))

@@ -52,18 +52,18 @@ internal sealed class RunningSnapshotRegistry(NativeHeap heap, KeyHasher hasher)
     {
         if (entry.SnapshotMarks != heap.EntryMarks)
         {
-            HandOver(entry);
+            PreserveForSnapshots(entry);
         }
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
-    private void HandOver(KeyValueMemoryBlock entry)
+    private void PreserveForSnapshots(KeyValueMemoryBlock entry)
     {
         // Mark the entry as visited separately for each snapshot, right after copying it for that snapshot. If a later copy runs out of memory and the write is
         // abandoned, no snapshot gets the entry twice.
         for (var unseen = (uint)(entry.SnapshotMarks ^ heap.EntryMarks); unseen != 0; unseen &= unseen - 1)
         {
-            _walking[BitOperations.TrailingZeroCount(unseen)]!.Keep(entry, hasher);
+            _walking[BitOperations.TrailingZeroCount(unseen)]!.PreserveEntry(entry, hasher);
             entry.SnapshotMarks ^= (byte)(unseen & (0 - unseen));
         }
     }

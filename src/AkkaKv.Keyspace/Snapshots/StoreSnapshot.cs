@@ -59,7 +59,7 @@ public sealed class StoreSnapshot : IDisposable
         var used = 0L;
         foreach (var part in _parts)
         {
-            used += part.KeptBytes + (isInUse(part.Contents) ? 0 : part.Contents.UsedBytes);
+            used += part.CopyOnWriteBytes + (isInUse(part.Contents) ? 0 : part.Contents.UsedBytes);
         }
 
         return used;
@@ -87,9 +87,9 @@ public sealed class StoreSnapshot : IDisposable
 
         for (; steps > 0 && !FinishIfDone(); steps--)
         {
-            if (NextWithKept() is { } part)
+            if (NextWithQueuedWork() is { } part)
             {
-                part.VisitKept(ref state, visit, visitPart);
+                part.VisitQueued(ref state, visit, visitPart);
             }
             else
             {
@@ -154,7 +154,7 @@ public sealed class StoreSnapshot : IDisposable
     /// Chooses which database's snapshot to advance next: one that is partway through a large value, otherwise one that has saved copies of changed keys. Null
     /// if there is neither.
     /// </summary>
-    private DatabaseSnapshot? NextWithKept()
+    private DatabaseSnapshot? NextWithQueuedWork()
     {
         DatabaseSnapshot? waiting = null;
         foreach (var part in _parts)
@@ -164,7 +164,7 @@ public sealed class StoreSnapshot : IDisposable
                 return part;
             }
 
-            if (part.HasKept)
+            if (part.HasQueuedWork)
             {
                 waiting ??= part;
             }
@@ -175,12 +175,12 @@ public sealed class StoreSnapshot : IDisposable
 
     private bool FinishIfDone()
     {
-        while (_walking < _parts.Count && _parts[_walking] is { IsDone: true, HasKept: false })
+        while (_walking < _parts.Count && _parts[_walking] is { IsDone: true, HasQueuedWork: false })
         {
             _walking++;
         }
 
-        if (IsFinished || _walking < _parts.Count || _parts.Exists(static part => part.HasKept))
+        if (IsFinished || _walking < _parts.Count || _parts.Exists(static part => part.HasQueuedWork))
         {
             return IsFinished;
         }

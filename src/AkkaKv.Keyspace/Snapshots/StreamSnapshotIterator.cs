@@ -12,13 +12,13 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// </summary>
 internal sealed unsafe class StreamSnapshotIterator : LargeValueSnapshotIterator
 {
-    private const int DeliveriesAtOnce = 64;
+    private const int DeliveryBatchSize = 64;
 
     private readonly (StreamId Id, nint Block)[] _nodes;
     private readonly Dictionary<nint, StreamBlock> _changed = [];
     private readonly KeyValueMemoryBlock _start;
     private readonly NestedSnapshotIterators<ConsumerGroupSnapshotIterator> _groups;
-    private readonly PendingStreamEntrySnapshot[] _deliveries = new PendingStreamEntrySnapshot[DeliveriesAtOnce];
+    private readonly PendingStreamEntrySnapshot[] _deliveries = new PendingStreamEntrySnapshot[DeliveryBatchSize];
     private readonly IdempotencyState _idempotency;
     private readonly StreamProducerSnapshotIterator _producers;
     private ConsumerGroupSnapshotIterator? _group;

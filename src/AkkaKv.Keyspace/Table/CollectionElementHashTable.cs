@@ -36,7 +36,7 @@ internal readonly unsafe struct CollectionElementHashTable(HashTableHeader* root
             table.BeforeChange(old);
         }
 
-        if (slot.Exists && StoredValueHandle.IsWorthKeeping(old, value.Length))
+        if (slot.Exists && StoredValueHandle.ShouldShrinkInPlace(old, value.Length))
         {
             value.CopyTo(old.ValueRoom(value.Length));
             old.SetValueLength(value.Length);

@@ -19,7 +19,7 @@ internal readonly unsafe struct IncrementalHashTableResizer(HashTableHeader* roo
     /// Hash tables with at least this many buckets double gradually. In a smaller table, the partly used pages of the bucket arrays would waste as much memory
     /// as gradual doubling saves.
     /// </summary>
-    public const long GradualFromBuckets = 4096;
+    public const long GradualBucketsMin = 4096;
 
     // A hash table grows at 13 entries per two buckets, or 6.5 of the 9 that a bucket can hold. At that load, about one bucket in eight has an overflow bucket.
     private const int GrowAtEntriesPer2Buckets = 13;
@@ -36,7 +36,7 @@ internal readonly unsafe struct IncrementalHashTableResizer(HashTableHeader* roo
     private const int BucketsPerStep = 2;
     private const int EmptyBucketsPerStep = 32;
 
-    private bool IsGradual => root->IsGrowing && root->Main.BucketCount >= GradualFromBuckets;
+    private bool IsGradual => root->IsGrowing && root->Main.BucketCount >= GradualBucketsMin;
 
     /// <summary>
     /// Grows the hash table if needed after an entry was added. Returns true if entries have moved, so that positions found earlier are invalid.
@@ -90,7 +90,7 @@ internal readonly unsafe struct IncrementalHashTableResizer(HashTableHeader* roo
         var buckets = (long)BitOperations.RoundUpToPowerOf2((ulong)(count * 2 / GrowAtEntriesPer2Buckets) + 1);
         var half = buckets / 2;
         var splits = (Surplus(count, half) / EntriesPerSplit) + 1;
-        var isGradual = half >= GradualFromBuckets && splits < half;
+        var isGradual = half >= GradualBucketsMin && splits < half;
         root->Main = BucketArray.Create(heap, isGradual ? half : buckets);
         if (!isGradual)
         {
@@ -208,7 +208,7 @@ internal readonly unsafe struct IncrementalHashTableResizer(HashTableHeader* roo
         }
         catch (OutOfMemoryException)
         {
-            TakeBack(first, moved);
+            UndoPartialMove(first, moved);
             return false;
         }
 
@@ -217,7 +217,7 @@ internal readonly unsafe struct IncrementalHashTableResizer(HashTableHeader* roo
     }
 
     /// <summary>Undoes a partial rehash of one bucket chain: removes the chain's first <paramref name="count"/> entries from the new bucket array.</summary>
-    private void TakeBack(HashTableBucket* first, int count)
+    private void UndoPartialMove(HashTableBucket* first, int count)
     {
         for (var number = 0; number < count; number++)
         {

@@ -6,7 +6,7 @@ namespace AkkaKv.Keyspace.Table;
 internal unsafe struct TableEnumerator
 {
     private BucketArray _array;
-    private BucketArray _further;
+    private BucketArray _nextArray;
     private ulong _index;
     private HashTableBucket* _bucket;
     private uint _left;
@@ -14,7 +14,7 @@ internal unsafe struct TableEnumerator
     public TableEnumerator(HashTableHeader* root)
     {
         _array = root->Main;
-        _further = root->Target;
+        _nextArray = root->Target;
 
         // If the hash table is being resized, skip the old buckets that are already rehashed: they are empty, and their memory may have been freed.
         _index = root->MovedBuckets;
@@ -54,8 +54,8 @@ internal unsafe struct TableEnumerator
                 continue;
             }
 
-            _array = _further;
-            _further = default;
+            _array = _nextArray;
+            _nextArray = default;
             _index = 0;
         }
 

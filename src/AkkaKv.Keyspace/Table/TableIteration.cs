@@ -16,7 +16,7 @@ internal static unsafe class TableIteration
     /// <summary>
     /// The number of random buckets that are picked and prefetched together. Rejection sampling accepts between one in two and one in five buckets.
     /// </summary>
-    private const int DrawnTogether = 4;
+    private const int RandomBatchSize = 4;
 
     /// <summary>
     /// Visits the entries in the bucket at the cursor and returns the next cursor, or 0 at the end. The cursor is incremented with its bits reversed, as in
@@ -67,11 +67,11 @@ internal static unsafe class TableIteration
         // (Buckets with more than 12 entries are rare, and their entries are slightly less likely.) Several buckets are sampled at a time, so that their cache
         // misses overlap.
         var chainLimit = table.Root->IsGrowing ? RandomChainLimitWhileGrowing : RandomChainLimit;
-        var buckets = stackalloc HashTableBucket*[DrawnTogether];
-        var numbers = stackalloc ulong[DrawnTogether];
-        for (var attempt = 0; attempt < RandomTries; attempt += DrawnTogether)
+        var buckets = stackalloc HashTableBucket*[RandomBatchSize];
+        var numbers = stackalloc ulong[RandomBatchSize];
+        for (var attempt = 0; attempt < RandomTries; attempt += RandomBatchSize)
         {
-            for (var i = 0; i < DrawnTogether; i++)
+            for (var i = 0; i < RandomBatchSize; i++)
             {
                 buckets[i] = RandomBucket(table, random = Mix(random), out _);
                 numbers[i] = Mix(random);
@@ -81,7 +81,7 @@ internal static unsafe class TableIteration
                 }
             }
 
-            for (var i = 0; i < DrawnTogether; i++)
+            for (var i = 0; i < RandomBatchSize; i++)
             {
                 var count = BucketChain.Count(buckets[i]);
                 var number = (int)Math.BigMul(numbers[i], (ulong)Math.Max(count, chainLimit), out _);
@@ -122,7 +122,7 @@ internal static unsafe class TableIteration
     /// <summary>Prefetches the hash table buckets that <see cref="Random"/> will try first when it is called with the same random number.</summary>
     public static void PrefetchRandom(HashTable table, ulong random)
     {
-        for (var i = 0; i < DrawnTogether && Sse.IsSupported; i++)
+        for (var i = 0; i < RandomBatchSize && Sse.IsSupported; i++)
         {
             Sse.Prefetch0(RandomBucket(table, random = Mix(random), out _));
         }

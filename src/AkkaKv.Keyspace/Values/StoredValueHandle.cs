@@ -18,7 +18,7 @@ internal readonly unsafe struct StoredValueHandle(DatabaseContents contents, Has
 
     // The divisor for the spare capacity of a listpack or other compactly encoded value: one that outgrows the slab allocator's largest block gets length /
     // divisor extra bytes.
-    private const int PackedHeadroomShare = 8;
+    private const int PackedHeadroomDivisor = 8;
 
     /// <summary>The memory block that currently stores the key.</summary>
     public KeyValueMemoryBlock Block => slot.Entry;
@@ -66,7 +66,7 @@ internal readonly unsafe struct StoredValueHandle(DatabaseContents contents, Has
     {
         var entry = Block;
         var oldLength = entry.ValueLength;
-        if (length == oldLength || (length <= entry.ValueCapacity && (length > oldLength || IsWorthKeeping(entry, length))))
+        if (length == oldLength || (length <= entry.ValueCapacity && (length > oldLength || ShouldShrinkInPlace(entry, length))))
         {
             entry.SetValueLength(length);
             return entry.Value;
@@ -155,7 +155,7 @@ internal readonly unsafe struct StoredValueHandle(DatabaseContents contents, Has
     }
 
     /// <summary>Whether a value that shrinks to the given length should stay in its current memory block, because little space would be wasted.</summary>
-    public static bool IsWorthKeeping(KeyValueMemoryBlock entry, int length)
+    public static bool ShouldShrinkInPlace(KeyValueMemoryBlock entry, int length)
     {
         var room = entry.ValueCapacity;
         return length <= room && (room <= NegligibleRoom || length >= room / 2);
@@ -168,6 +168,6 @@ internal readonly unsafe struct StoredValueHandle(DatabaseContents contents, Has
             return Math.Min(length, MaxHeadroom);
         }
 
-        return length <= SizeClasses.MaxSize ? 0 : length / PackedHeadroomShare;
+        return length <= SizeClasses.MaxSize ? 0 : length / PackedHeadroomDivisor;
     }
 }

@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values;
 internal sealed unsafe class ValueReclaimer(NativeHeap heap)
 {
     // A value of up to this many elements is freed at once; Redis frees that many in the foreground as well (LAZYFREE_THRESHOLD in lazyfree.c).
-    private const int AtOnce = 64;
+    private const int ImmediateFreeElementsMax = 64;
 
     private readonly Queue<nint> _waiting = new();
 
@@ -32,7 +32,7 @@ internal sealed unsafe class ValueReclaimer(NativeHeap heap)
                 return;
             }
 
-            var budget = AtOnce;
+            var budget = ImmediateFreeElementsMax;
             if (!ValueTypeRegistry.StructureOf(entry).FreeSome(entry, heap, ref budget))
             {
                 _waiting.Enqueue((nint)entry.Address);

@@ -23,10 +23,10 @@ internal unsafe struct GraphNode
     public int LinksOffset;
 
     /// <summary>How many links the graph node can have in layer 0.</summary>
-    public ushort BaseRoom;
+    public ushort BaseLinkCapacity;
 
     /// <summary>How many links the graph node can have in each layer above 0.</summary>
-    public ushort UpperRoom;
+    public ushort UpperLinkCapacity;
 
     /// <summary>The highest graph layer that contains this node.</summary>
     public byte Level;
@@ -36,7 +36,7 @@ internal unsafe struct GraphNode
     public VectorScaleFactors Scale;
 
     /// <summary>The size in bytes of the graph node with its vector and links.</summary>
-    public readonly int Bytes => LinksOffset + GraphNeighborList.BytesFor(BaseRoom) + (Level * GraphNeighborList.BytesFor(UpperRoom));
+    public readonly int Bytes => LinksOffset + GraphNeighborList.BytesFor(BaseLinkCapacity) + (Level * GraphNeighborList.BytesFor(UpperLinkCapacity));
 
     /// <summary>The address of the graph node's stored vector.</summary>
     public byte* Vector => (byte*)Unsafe.AsPointer(ref this) + sizeof(GraphNode);
@@ -47,8 +47,9 @@ internal unsafe struct GraphNode
     {
         var start = (byte*)Unsafe.AsPointer(ref this) + LinksOffset;
         return layer == 0
-            ? new GraphNeighborList((int*)start, BaseRoom)
-            : new GraphNeighborList((int*)(start + GraphNeighborList.BytesFor(BaseRoom) + ((layer - 1) * GraphNeighborList.BytesFor(UpperRoom))), UpperRoom);
+            ? new GraphNeighborList((int*)start, BaseLinkCapacity)
+            : new GraphNeighborList((int*)(start + GraphNeighborList.BytesFor(BaseLinkCapacity)
+                + ((layer - 1) * GraphNeighborList.BytesFor(UpperLinkCapacity))), UpperLinkCapacity);
     }
 }
 

@@ -9,7 +9,7 @@ namespace AkkaKv.Keyspace.Vectors;
 /// </summary>
 internal readonly unsafe struct HnswGraphEditor(HnswGraphHeader* graph, NativeHeap heap)
 {
-    private const int FirstRoom = 4;
+    private const int InitialCapacity = 4;
 
     // Each layer of the HNSW graph has about an eighth of the nodes of the layer below, because each level takes three more zero bits of the hash.
     private const int BitsPerLevel = 3;
@@ -28,8 +28,8 @@ internal readonly unsafe struct HnswGraphEditor(HnswGraphHeader* graph, NativeHe
         {
             Level = (byte)level,
             LinksOffset = sizeof(GraphNode) + ((graph->Format.Bytes + 3) & ~3),
-            BaseRoom = (ushort)Math.Clamp(baseLinks, graph->RoomIn(0), HnswGraphHeader.LinksMax),
-            UpperRoom = (ushort)Math.Clamp(upperLinks, graph->RoomIn(1), HnswGraphHeader.LinksMax),
+            BaseLinkCapacity = (ushort)Math.Clamp(baseLinks, graph->LinkCapacityIn(0), HnswGraphHeader.LinksMax),
+            UpperLinkCapacity = (ushort)Math.Clamp(upperLinks, graph->LinkCapacityIn(1), HnswGraphHeader.LinksMax),
         };
         var node = (GraphNode*)heap.Allocate((head.Bytes + 7) & ~7, out head.SizeClass);
         new Span<byte>(node, head.Bytes)[head.LinksOffset..].Clear();
@@ -40,13 +40,13 @@ internal readonly unsafe struct HnswGraphEditor(HnswGraphHeader* graph, NativeHe
     /// <summary>Ensures that the graph's node table has room for one more node.</summary>
     public void MakeRoom()
     {
-        if (graph->Count == graph->Room)
+        if (graph->Count == graph->Capacity)
         {
-            Resize(Math.Max(FirstRoom, checked(2 * graph->Room)));
+            Resize(Math.Max(InitialCapacity, checked(2 * graph->Capacity)));
         }
-        else if (graph->Room > FirstRoom && graph->Count < graph->Room / 4)
+        else if (graph->Capacity > InitialCapacity && graph->Count < graph->Capacity / 4)
         {
-            Resize(graph->Room / 2);
+            Resize(graph->Capacity / 2);
         }
     }
 
@@ -56,19 +56,19 @@ internal readonly unsafe struct HnswGraphEditor(HnswGraphHeader* graph, NativeHe
     /// <summary>Adds a node created by <see cref="Allocate"/> to the HNSW graph, without linking it to any neighbours.</summary>
     public void Append(GraphNode* node)
     {
-        Number(node);
-        OfferAsEntry(node);
+        AssignId(node);
+        UpdateEntryPoint(node);
     }
 
     /// <summary>Assigns the next id to an HNSW graph node and registers it under that id, so that other nodes can link to it.</summary>
-    public void Number(GraphNode* node)
+    public void AssignId(GraphNode* node)
     {
         node->Id = graph->Count++;
         graph->Nodes[node->Id] = node;
     }
 
     /// <summary>Makes a node the HNSW graph's entry point if there is none yet, or if its level is higher than the current entry point's.</summary>
-    public void OfferAsEntry(GraphNode* node)
+    public void UpdateEntryPoint(GraphNode* node)
     {
         if (graph->Entry == null || node->Level > graph->Entry->Level)
         {
@@ -87,16 +87,16 @@ internal readonly unsafe struct HnswGraphEditor(HnswGraphHeader* graph, NativeHe
         Append(node);
         for (var layer = top; layer >= 0; layer--)
         {
-            var nearest = search.InLayer(graph, node, start, layer, Math.Max(ef, graph->RoomIn(1)), default(AcceptAllNodesFilter), long.MaxValue);
+            var nearest = search.InLayer(graph, node, start, layer, Math.Max(ef, graph->LinkCapacityIn(1)), default(AcceptAllNodesFilter), long.MaxValue);
             start = graph->Nodes[PackedNeighborCandidate.IdOf(nearest[0])];
-            new HnswNeighborSelector(graph, layer).Link(node, nearest, graph->RoomIn(0));
+            new HnswNeighborSelector(graph, layer).Link(node, nearest, graph->LinkCapacityIn(0));
         }
     }
 
     /// <summary>Removes a node from the HNSW graph and frees it. The node with the highest id takes over the freed id.</summary>
     public void Remove(GraphNode* node)
     {
-        WithdrawAsEntry(node);
+        ReplaceIfEntryPoint(node);
 
         // Unlink the node from the HNSW graph's layers top-down, so that the searches for its neighbours' replacement links never descend through it.
         for (int layer = node->Level; layer >= 0; layer--)
@@ -108,7 +108,7 @@ internal readonly unsafe struct HnswGraphEditor(HnswGraphHeader* graph, NativeHe
     }
 
     /// <summary>If the given node is the HNSW graph's entry point, chooses another entry point. Call it before the node's links are removed.</summary>
-    public void WithdrawAsEntry(GraphNode* node)
+    public void ReplaceIfEntryPoint(GraphNode* node)
     {
         if (graph->Entry == node)
         {
@@ -135,7 +135,7 @@ internal readonly unsafe struct HnswGraphEditor(HnswGraphHeader* graph, NativeHe
     public void CopyFrom(HnswGraphHeader* source)
     {
         *graph = new HnswGraphHeader { Format = source->Format, M = source->M };
-        Resize(Math.Max(FirstRoom, source->Count));
+        Resize(Math.Max(InitialCapacity, source->Count));
         for (var id = 0; id < source->Count; id++)
         {
             var original = source->Nodes[id];
@@ -222,6 +222,6 @@ internal readonly unsafe struct HnswGraphEditor(HnswGraphHeader* graph, NativeHe
             graph->NodesSizeClass = sizeClass;
         }
 
-        graph->Room = room;
+        graph->Capacity = room;
     }
 }

@@ -36,12 +36,12 @@ internal unsafe struct HnswGraphHeader
     public int Count;
 
     /// <summary>The capacity of the <see cref="Nodes"/> array, in graph nodes.</summary>
-    public int Room;
+    public int Capacity;
 
     public byte NodesSizeClass;
 
     /// <summary>The number of links to neighbours that a new HNSW graph node can hold in a layer.</summary>
-    public readonly int RoomIn(int layer) => Math.Min(M, EffectiveMMax) * (layer == 0 ? 2 : 1);
+    public readonly int LinkCapacityIn(int layer) => Math.Min(M, EffectiveMMax) * (layer == 0 ? 2 : 1);
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public readonly float Distance(GraphNode* left, GraphNode* right) =>

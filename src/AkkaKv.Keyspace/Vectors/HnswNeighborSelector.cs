@@ -9,7 +9,7 @@ internal readonly unsafe struct HnswNeighborSelector(HnswGraphHeader* graph, int
     public const int RepairEf = 48;
 
     /// <summary>The minimum number of links for an HNSW graph node. A node with fewer also accepts neighbours that the diversity heuristic rejects.</summary>
-    private int LinksMin => Math.Max(graph->RoomIn(layer) / 4, 2);
+    private int LinksMin => Math.Max(graph->LinkCapacityIn(layer) / 4, 2);
 
     /// <summary>
     /// Chooses neighbours for an HNSW graph node and links it to them. The <see cref="PackedNeighborCandidate"/>s must be sorted by their distance from the
@@ -17,7 +17,7 @@ internal readonly unsafe struct HnswNeighborSelector(HnswGraphHeader* graph, int
     /// </summary>
     public void Link(GraphNode* node, ReadOnlySpan<long> candidates, int linksMax)
     {
-        LinkInNewDirections(node, candidates, linksMax);
+        LinkDiverseCandidates(node, candidates, linksMax);
         FillUp(node, candidates);
     }
 
@@ -26,7 +26,7 @@ internal readonly unsafe struct HnswNeighborSelector(HnswGraphHeader* graph, int
     /// spread over several calls.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    public void LinkInNewDirections(GraphNode* node, ReadOnlySpan<long> candidates, int linksMax)
+    public void LinkDiverseCandidates(GraphNode* node, ReadOnlySpan<long> candidates, int linksMax)
     {
         var links = node->Links(layer);
         foreach (var candidate in candidates)
@@ -36,7 +36,7 @@ internal readonly unsafe struct HnswNeighborSelector(HnswGraphHeader* graph, int
                 break;
             }
 
-            if (IsStranger(node, candidate) && LeadsElsewhere(node, candidate))
+            if (IsUnlinked(node, candidate) && IsDiverse(node, candidate))
             {
                 TryLink(node, candidate);
             }
@@ -57,7 +57,7 @@ internal readonly unsafe struct HnswNeighborSelector(HnswGraphHeader* graph, int
                 break;
             }
 
-            if (IsStranger(node, candidate))
+            if (IsUnlinked(node, candidate))
             {
                 TryLink(node, candidate);
             }
@@ -128,7 +128,7 @@ internal readonly unsafe struct HnswNeighborSelector(HnswGraphHeader* graph, int
     /// <summary>Whether an HNSW graph node has so few links in this layer that it is worth searching for more neighbours.</summary>
     public bool NeedsRepair(GraphNode* node) => node->Links(layer).Count < LinksMin && graph->Entry->Level >= layer;
 
-    private bool IsStranger(GraphNode* node, long candidate) =>
+    private bool IsUnlinked(GraphNode* node, long candidate) =>
         PackedNeighborCandidate.IdOf(candidate) != node->Id && !node->Links(layer).Ids.Contains(PackedNeighborCandidate.IdOf(candidate));
 
     /// <summary>
@@ -136,7 +136,7 @@ internal readonly unsafe struct HnswNeighborSelector(HnswGraphHeader* graph, int
     /// neighbours is closer to the candidate than the node is, or has the same vector as the candidate.
     /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private bool LeadsElsewhere(GraphNode* node, long candidate)
+    private bool IsDiverse(GraphNode* node, long candidate)
     {
         var links = node->Links(layer);
         var target = graph->Nodes[PackedNeighborCandidate.IdOf(candidate)];
@@ -226,7 +226,7 @@ internal readonly unsafe struct HnswNeighborSelector(HnswGraphHeader* graph, int
 
         var other = graph->Nodes[PackedNeighborCandidate.IdOf(longest)];
         HnswGraphHeader.Disconnect(target, other, layer);
-        if (IsStranger(node, longest))
+        if (IsUnlinked(node, longest))
         {
             HnswGraphHeader.Connect(node, other, layer, graph->Distance(node, other));
         }

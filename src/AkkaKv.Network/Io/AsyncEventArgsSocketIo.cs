@@ -14,7 +14,7 @@ internal sealed class AsyncEventArgsSocketIo : SocketIo
     private readonly SocketAsyncEventArgs _send = new(true);
     private readonly List<ArraySegment<byte>> _segments = [];
     private readonly ISocketIoOwner _owner;
-    private PausedConnectionDisconnectDetector? _ahead;
+    private PausedConnectionDisconnectDetector? _disconnectDetector;
 
     public AsyncEventArgsSocketIo(Socket socket, ISocketIoOwner owner)
     {
@@ -28,17 +28,17 @@ internal sealed class AsyncEventArgsSocketIo : SocketIo
 
     public override bool WaitsWithoutBuffer => false;
 
-    public override bool HasPeerEnded => _ahead is { HasEnded: true };
+    public override bool HasPeerEnded => _disconnectDetector is { HasEnded: true };
 
     public override bool Start() => true;
 
-    public override void WatchPeer() => (_ahead ??= new PausedConnectionDisconnectDetector(_socket, _owner)).Begin();
+    public override void WatchPeer() => (_disconnectDetector ??= new PausedConnectionDisconnectDetector(_socket, _owner)).Begin();
 
     public override bool TryWait() => false;
 
     public override int Receive(Memory<byte> target)
     {
-        if (_ahead is not null && _ahead.TryReceive(target, out var result))
+        if (_disconnectDetector is not null && _disconnectDetector.TryReceive(target, out var result))
         {
             return result;
         }

@@ -26,7 +26,7 @@ internal sealed unsafe class EpollIo : SocketIo
     private const int Signaled = 2;
 
     /// <summary>The maximum number of buffer segments in one send.</summary>
-    private const int RunsMax = 16;
+    private const int SegmentsMax = 16;
 
     /// <summary>
     /// The maximum bytes passed to one send call; the kernel copies this much in about half a millisecond. A lower limit of 256 KB would make sending a large
@@ -45,7 +45,7 @@ internal sealed unsafe class EpollIo : SocketIo
     private readonly EpollLoop _loop;
     private int _descriptor = -1;
     private int _state;
-    private int _waitsForRoom;
+    private int _awaitsWritable;
     private int _sentInARow;
     private bool _drained;
     private volatile bool _ending;
@@ -119,7 +119,7 @@ internal sealed unsafe class EpollIo : SocketIo
         {
             do
             {
-                received = LinuxCalls.Receive(descriptor, start, (nuint)count, LinuxCalls.AtOnce);
+                received = LinuxCalls.Receive(descriptor, start, (nuint)count, LinuxCalls.DontWaitNoSignal);
                 error = received < 0 ? Marshal.GetLastSystemError() : 0;
             }
             while (error == LinuxCalls.Interrupted);
@@ -141,7 +141,7 @@ internal sealed unsafe class EpollIo : SocketIo
         // A read that does not fill the buffer has drained the socket, and later data will raise a new epoll event. If the peer has closed its side, keep
         // reading: the event for the close may already have been delivered.
         _drained = received < 0 || (received > 0 && received < count && !_ending);
-        return received < 0 ? Nothing : (int)received;
+        return received < 0 ? NoData : (int)received;
     }
 
     public override int Send(OutputBuffer output)
@@ -155,7 +155,7 @@ internal sealed unsafe class EpollIo : SocketIo
         {
             if (_sentInARow >= SentInARowMax && EpollLoop.IsThisThread)
             {
-                return AwaitRoom(descriptor);
+                return AwaitWritable(descriptor);
             }
 
             nint sent;
@@ -173,7 +173,7 @@ internal sealed unsafe class EpollIo : SocketIo
                 return (int)sent;
             }
 
-            return error == LinuxCalls.WouldBlock ? AwaitRoom(descriptor) : Failed;
+            return error == LinuxCalls.WouldBlock ? AwaitWritable(descriptor) : Failed;
         }
         finally
         {
@@ -202,7 +202,7 @@ internal sealed unsafe class EpollIo : SocketIo
 
         if ((events & (LinuxCalls.CanRead | ended)) != 0)
         {
-            if (BecomesBusy())
+            if (TrySetBusy())
             {
                 _drained = false;
                 _owner.OnReadable();
@@ -214,13 +214,13 @@ internal sealed unsafe class EpollIo : SocketIo
         }
 
         // A half-closed peer may still read. Its shutdown flag comes with every event, and does not mean that the socket is writable.
-        if ((events & (LinuxCalls.CanWrite | broken)) != 0 && Volatile.Read(ref _waitsForRoom) != 0 && Interlocked.Exchange(ref _waitsForRoom, 0) != 0)
+        if ((events & (LinuxCalls.CanWrite | broken)) != 0 && Volatile.Read(ref _awaitsWritable) != 0 && Interlocked.Exchange(ref _awaitsWritable, 0) != 0)
         {
             _owner.OnWritable();
         }
     }
 
-    private bool BecomesBusy()
+    private bool TrySetBusy()
     {
         while (true)
         {
@@ -250,12 +250,12 @@ internal sealed unsafe class EpollIo : SocketIo
     /// Registers for an event when the socket becomes writable. If it is writable already, the event is delivered right after the pending events of other
     /// sockets.
     /// </summary>
-    private int AwaitRoom(int descriptor)
+    private int AwaitWritable(int descriptor)
     {
         _sentInARow = 0;
 
         // Set the waiting flag before registering with epoll, so that the socket's writable event cannot be missed.
-        Interlocked.Exchange(ref _waitsForRoom, 1);
+        Interlocked.Exchange(ref _awaitsWritable, 1);
         return _loop.AddWriting(descriptor) ? Pending : Failed;
     }
 
@@ -280,13 +280,13 @@ internal sealed unsafe class EpollIo : SocketIo
     {
         fixed (byte* start = bytes)
         {
-            return LinuxCalls.Send(descriptor, start, (nuint)Math.Min(bytes.Length, SentAtOnceMax), LinuxCalls.AtOnce);
+            return LinuxCalls.Send(descriptor, start, (nuint)Math.Min(bytes.Length, SentAtOnceMax), LinuxCalls.DontWaitNoSignal);
         }
     }
 
     private static nint SendMany(int descriptor, OutputBuffer output)
     {
-        var runs = stackalloc LinuxCalls.IoVector[RunsMax];
+        var runs = stackalloc LinuxCalls.IoVector[SegmentsMax];
         var count = 0;
         var left = SentAtOnceMax;
         foreach (var segment in output)
@@ -296,13 +296,13 @@ internal sealed unsafe class EpollIo : SocketIo
 
             // Taking a raw pointer is safe, because the arrays of an output buffer never move in memory.
             runs[count++] = new LinuxCalls.IoVector { Start = (byte*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(segment.Span)), Length = (nuint)length };
-            if (count == RunsMax || left == 0)
+            if (count == SegmentsMax || left == 0)
             {
                 break;
             }
         }
 
-        var message = new LinuxCalls.LinuxMsgHdr { Runs = runs, RunCount = (nuint)count };
-        return LinuxCalls.Send(descriptor, &message, LinuxCalls.AtOnce);
+        var message = new LinuxCalls.LinuxMsgHdr { Segments = runs, SegmentCount = (nuint)count };
+        return LinuxCalls.Send(descriptor, &message, LinuxCalls.DontWaitNoSignal);
     }
 }

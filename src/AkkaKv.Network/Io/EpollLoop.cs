@@ -74,10 +74,10 @@ public sealed unsafe class EpollLoop
     }
 
     /// <inheritdoc cref="INetwork.HasEventsLeft"/>
-    internal static bool HasEventsLeft => _round is { IsRelieved: false, HasUntold: true };
+    internal static bool HasEventsLeft => _round is { IsHandedOff: false, HasUndelivered: true };
 
     /// <summary>Whether the calling thread currently runs an epoll loop.</summary>
-    internal static bool IsThisThread => _round is { IsRelieved: false };
+    internal static bool IsThisThread => _round is { IsHandedOff: false };
 
     /// <summary>
     /// Call this before long-running work. If the calling thread runs an epoll loop, a new thread takes over that loop, and the calling thread exits once its
@@ -85,12 +85,12 @@ public sealed unsafe class EpollLoop
     /// </summary>
     public static void HandOffLoop()
     {
-        if (_round is not { IsRelieved: false } round)
+        if (_round is not { IsHandedOff: false } round)
         {
             return;
         }
 
-        round.IsRelieved = true;
+        round.IsHandedOff = true;
         var successor = new EpollEventBatch(round.Loop);
         successor.TakeOver(round);
         Start(successor);
@@ -101,7 +101,7 @@ public sealed unsafe class EpollLoop
     /// </summary>
     public static bool TryAtEndOfRound(Action action)
     {
-        if (_round is not { IsRelieved: false } round)
+        if (_round is not { IsHandedOff: false } round)
         {
             return false;
         }
@@ -165,9 +165,9 @@ public sealed unsafe class EpollLoop
         public EpollLoop Loop { get; } = loop;
 
         /// <summary>Whether another thread has taken over the epoll event loop.</summary>
-        public bool IsRelieved { get; set; }
+        public bool IsHandedOff { get; set; }
 
-        public bool HasUntold => _next < _count;
+        public bool HasUndelivered => _next < _count;
 
         /// <summary>The actions to run after all events have been delivered.</summary>
         public Queue<Action> AtEnd { get; } = new();
@@ -190,14 +190,14 @@ public sealed unsafe class EpollLoop
         public void Run()
         {
             _round = this;
-            while (!IsRelieved)
+            while (!IsHandedOff)
             {
                 if (_next == _count)
                 {
                     Fetch();
                 }
 
-                while (_next < _count && !IsRelieved)
+                while (_next < _count && !IsHandedOff)
                 {
                     var current = _events + (_next++ * LinuxCalls.EventSize);
                     var descriptor = (int)Unsafe.ReadUnaligned<ulong>(current + LinuxCalls.EventDataAt);
@@ -205,7 +205,7 @@ public sealed unsafe class EpollLoop
                 }
 
                 // Any action queued while the deferred actions run waits until after the next poll, so that new socket events are handled first.
-                for (var left = AtEnd.Count; left > 0 && !IsRelieved; left--)
+                for (var left = AtEnd.Count; left > 0 && !IsHandedOff; left--)
                 {
                     AtEnd.Dequeue()();
                 }

@@ -9,7 +9,7 @@ internal static unsafe partial class LinuxCalls
     public const int WouldBlock = 11;
 
     /// <summary>The socket call flags that prevent blocking and SIGPIPE (MSG_DONTWAIT, MSG_NOSIGNAL).</summary>
-    public const int AtOnce = 0x40 | 0x4000;
+    public const int DontWaitNoSignal = 0x40 | 0x4000;
 
     public const int ControlAdd = 1;
     public const int ControlModify = 3;
@@ -62,8 +62,8 @@ internal static unsafe partial class LinuxCalls
     {
         public void* Name;
         public nuint NameLength;
-        public IoVector* Runs;
-        public nuint RunCount;
+        public IoVector* Segments;
+        public nuint SegmentCount;
         public void* Control;
         public nuint ControlLength;
         public nint Flags;

@@ -36,9 +36,9 @@ internal sealed class PausedConnectionDisconnectDetector
         _owner = owner;
         _receive.Completed += (_, _) =>
         {
-            if (Take(AsyncEventArgsSocketIo.Result(_receive)))
+            if (RecordReceive(AsyncEventArgsSocketIo.Result(_receive)))
             {
-                ReceiveOn();
+                ContinueReceiving();
             }
         };
     }
@@ -68,7 +68,7 @@ internal sealed class PausedConnectionDisconnectDetector
             _isReceiving = true;
         }
 
-        ReceiveOn();
+        ContinueReceiving();
     }
 
     /// <summary>
@@ -81,7 +81,7 @@ internal sealed class PausedConnectionDisconnectDetector
     {
         lock (_lock)
         {
-            result = Give(target);
+            result = ReadBuffered(target);
             if (result != SocketIo.Pending)
             {
                 return true;
@@ -96,7 +96,7 @@ internal sealed class PausedConnectionDisconnectDetector
         }
     }
 
-    private void ReceiveOn()
+    private void ContinueReceiving()
     {
         do
         {
@@ -110,15 +110,15 @@ internal sealed class PausedConnectionDisconnectDetector
             }
             catch (ObjectDisposedException)
             {
-                Take(SocketIo.Failed);
+                RecordReceive(SocketIo.Failed);
                 return;
             }
         }
-        while (Take(AsyncEventArgsSocketIo.Result(_receive)));
+        while (RecordReceive(AsyncEventArgsSocketIo.Result(_receive)));
     }
 
     /// <summary>Records the result of a read-ahead receive on the socket. Returns true if the caller should start another receive.</summary>
-    private bool Take(int received)
+    private bool RecordReceive(int received)
     {
         int? given = null;
         lock (_lock)
@@ -134,7 +134,7 @@ internal sealed class PausedConnectionDisconnectDetector
 
             if (!_reader.IsEmpty)
             {
-                given = Give(_reader);
+                given = ReadBuffered(_reader);
                 _reader = default;
             }
 
@@ -161,7 +161,7 @@ internal sealed class PausedConnectionDisconnectDetector
     /// Copies read-ahead bytes to the caller and returns their count. If none are buffered, returns the receive result that ended the stream, or
     /// <see cref="SocketIo.Pending"/> if the stream is still open.
     /// </summary>
-    private int Give(Memory<byte> target)
+    private int ReadBuffered(Memory<byte> target)
     {
         var count = Math.Min(_end - _start, target.Length);
         if (count == 0)

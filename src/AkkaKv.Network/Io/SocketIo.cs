@@ -13,7 +13,7 @@ internal abstract class SocketIo
     public const int Pending = -1;
 
     /// <summary>The result code of a receive when the socket has no data. The caller must then call <see cref="TryWait"/>.</summary>
-    public const int Nothing = -3;
+    public const int NoData = -3;
 
     /// <summary>The result code of a send or receive on a socket that has failed permanently.</summary>
     public const int Failed = -2;
@@ -64,7 +64,7 @@ internal abstract class SocketIo
     public abstract bool TryWait();
 
     /// <summary>
-    /// Receives as many available bytes as fit. Returns their number, 0 at the end of the stream, <see cref="Nothing"/>, <see cref="Failed"/> or
+    /// Receives as many available bytes as fit. Returns their number, 0 at the end of the stream, <see cref="NoData"/>, <see cref="Failed"/> or
     /// <see cref="Pending"/>.
     /// </summary>
     public abstract int Receive(Memory<byte> target);

@@ -270,7 +270,7 @@ internal sealed class SocketIoStream : Stream, ISocketIoOwner, IValueTaskSource<
             }
 
             var received = _io.Receive(_target);
-            if (received != SocketIo.Nothing)
+            if (received != SocketIo.NoData)
             {
                 return received;
             }

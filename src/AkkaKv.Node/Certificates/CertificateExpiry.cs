@@ -36,7 +36,7 @@ internal sealed class CertificateExpiry(TlsContext tls, ILog log)
                 continue;
             }
 
-            _warned[kind] = (expiresAt, now + PauseAt(expiresAt - now));
+            _warned[kind] = (expiresAt, now + WarningInterval(expiresAt - now));
             var advice = kind == "authority"
                 ? "Replace it, or remove it from the trusted authorities if nothing uses it"
                 : "Replace its files; no restart is needed";
@@ -52,7 +52,7 @@ internal sealed class CertificateExpiry(TlsContext tls, ILog log)
         }
     }
 
-    private static TimeSpan PauseAt(TimeSpan left) => left.TotalHours switch
+    private static TimeSpan WarningInterval(TimeSpan left) => left.TotalHours switch
     {
         <= 0 or >= 48 => TimeSpan.FromDays(1),
         <= 1 => left,

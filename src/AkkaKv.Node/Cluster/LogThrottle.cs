@@ -13,7 +13,7 @@ internal sealed class LogThrottle
     private const int CountMax = 256;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, long> _saidAt = [];
+    private readonly Dictionary<string, long> _loggedAt = [];
 
     /// <summary>Whether a recurring log line should be logged now. If so, records the line as logged.</summary>
     /// <param name="line">The log line without its variable parts.</param>
@@ -22,26 +22,26 @@ internal sealed class LogThrottle
     {
         lock (_gate)
         {
-            if (_saidAt.TryGetValue(line, out var at) && now - at < SilenceMs)
+            if (_loggedAt.TryGetValue(line, out var at) && now - at < SilenceMs)
             {
                 return false;
             }
 
-            if (_saidAt.Count >= CountMax)
+            if (_loggedAt.Count >= CountMax)
             {
-                foreach (var (old, saidAt) in _saidAt.ToArray())
+                foreach (var (old, saidAt) in _loggedAt.ToArray())
                 {
                     if (now - saidAt >= SilenceMs)
                     {
-                        _saidAt.Remove(old);
+                        _loggedAt.Remove(old);
                     }
                 }
-                if (_saidAt.Count >= CountMax)
+                if (_loggedAt.Count >= CountMax)
                 {
                     return false;
                 }
             }
-            _saidAt[line] = now;
+            _loggedAt[line] = now;
             return true;
         }
     }

@@ -13,7 +13,7 @@ internal static class RejoinPolicy
     /// How many consecutive "not a member" answers a node must get before it leaves its cluster to join the other node's, when the other node may be about to
     /// switch clusters instead.
     /// </summary>
-    private const int AnswersInDoubt = 10;
+    private const int AnswersIfPeerMaySwitch = 10;
 
     /// <summary>
     /// How many "not a member" answers a newly joined node must get before it concludes that it was removed. The number is high because not every member may
@@ -48,11 +48,11 @@ internal static class RejoinPolicy
         // member of its own.
         if (other.Rank is not { } rank)
         {
-            return own.MemberCount == 1 && answers >= (other.MemberCount > 1 ? AnswersMin : AnswersInDoubt);
+            return own.MemberCount == 1 && answers >= (other.MemberCount > 1 ? AnswersMin : AnswersIfPeerMaySwitch);
         }
 
         // Wait for a larger number of "not a member" answers before switching clusters, unless this node is alone or its cluster has fewer sentinels. The
         // sentinel counts can mislead: a node that was removed and has not noticed yet still counts all sentinels as members of its cluster.
-        return own.IsBelow(rank) && answers >= (own.SentinelCount < rank.SentinelCount || own.MemberCount == 1 ? AnswersMin : AnswersInDoubt);
+        return own.IsBelow(rank) && answers >= (own.SentinelCount < rank.SentinelCount || own.MemberCount == 1 ? AnswersMin : AnswersIfPeerMaySwitch);
     }
 }

@@ -146,7 +146,7 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
 
     private void EndWhenDue(CheckpointInProgress mark)
     {
-        if (!gate.Checkpoints.LastsUpTo(mark.Hold))
+        if (!gate.Checkpoints.HasActiveUpTo(mark.Hold))
         {
             return;
         }

@@ -34,7 +34,7 @@ internal sealed class ClusterPublishForwarder(DataNodeContext context, CommandEn
         }
         else
         {
-            engine.PubSub.PublishFromElsewhere(message.Channel, message.Payload);
+            engine.PubSub.PublishFromOtherShard(message.Channel, message.Payload);
         }
     }
 }

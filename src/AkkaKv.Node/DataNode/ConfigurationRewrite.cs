@@ -28,7 +28,7 @@ internal sealed class ConfigurationRewrite
     {
         (_disk, _settings, _engine, _usersSaved) = (disk, settings, engine, usersSaved);
         _file = new ConfigRewriteFile(disk, settings.StateDirectory);
-        _atStart = Kept().ToDictionary(parameter => parameter.Name, parameter => parameter.Show(engine.Settings));
+        _atStart = RewritableParameters().ToDictionary(parameter => parameter.Name, parameter => parameter.Show(engine.Settings));
         _usersAtStart = engine.Definitions.GetUserLines();
 
         // Warm up the JIT: sentinels send CONFIG REWRITE with each role change, and a failover should not wait for compilation.
@@ -75,8 +75,8 @@ internal sealed class ConfigurationRewrite
 
     private List<ConfigRewriteEntry> FindChanges()
     {
-        var changes = Kept()
-            .Where(parameter => parameter.Show(_engine.Settings) != _atStart[parameter.Name] || WasKept(parameter))
+        var changes = RewritableParameters()
+            .Where(parameter => parameter.Show(_engine.Settings) != _atStart[parameter.Name] || WasRewritten(parameter))
             .SelectMany(parameter => RedisParameters.ToSettings(parameter, parameter.Show(_engine.Settings)))
             .Select(setting => (setting.Path, Text: (string?)setting.Text))
             .Concat(ChangedUsers())
@@ -102,10 +102,10 @@ internal sealed class ConfigurationRewrite
     }
 
     /// <summary>The parameters that can change at run time. In a cluster replicaof is left out, because the sentinels decide it.</summary>
-    private IEnumerable<ConfigParameter> Kept() =>
+    private IEnumerable<ConfigParameter> RewritableParameters() =>
         ConfigTable.All.Where(parameter => parameter == Setting.ReplicaOf ? !_settings.Cluster.Enabled : parameter.IsAdjustable && !ComesFromFile(parameter));
 
-    private bool WasKept(ConfigParameter parameter) =>
+    private bool WasRewritten(ConfigParameter parameter) =>
         RedisParameters.ToSettings(parameter, _atStart[parameter.Name]).Any(setting => _settings.Rewritten.Contains(setting.Path));
 
     /// <summary>

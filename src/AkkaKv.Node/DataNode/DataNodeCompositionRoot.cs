@@ -94,7 +94,7 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
 
     bool ISaveAndLoadHost.HasQuorum => Replication.Quorum.IsOn;
 
-    bool IReplicationListener.OwesAnswers => Aof.Commits.OwesAnswers();
+    bool IReplicationListener.OwesAnswers => Aof.Commits.HasHeldReplies();
 
     AofPosition? ISaveAndLoadHost.GetAofPosition() => Replication.GetAofPosition();
 

@@ -31,7 +31,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         var keyspace = context.Shell.Keyspace;
         if (_fence is not null)
         {
-            _fence.RightChanged += () => keyspace.Post(RecheckWriteLease.Instance);
+            _fence.PermissionChanged += () => keyspace.Post(RecheckWriteLease.Instance);
         }
     }
 
@@ -87,7 +87,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             }
 
             _aof.EndTurn(_replication.Offset);
-            _replication.SetKept(_aof.Kept);
+            _replication.SetDurable(_aof.Durable);
             _replication.SetFsynced(_aof.IsEnabled ? _aof.FsyncedReplicationOffset : null);
             _turn.End();
         }
@@ -123,7 +123,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
                 // There is nothing to do for a lease recheck message: it only wakes the actor, which checks the write lease before every message.
                 break;
             case MasterNamedBySentinel heard:
-                _parts.Role.OnMasterHeard(heard);
+                _parts.Role.OnMasterNamed(heard);
                 break;
             case QuorumNodesUpdate told:
                 _parts.Role.OnQuorumNodes(told);
@@ -135,7 +135,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
                 _parts.Publishing.Receive(published);
                 break;
             case RebalanceRequest asked:
-                _parts.Mover?.GiveAway(asked.Share, asked.Version);
+                _parts.Mover?.Rebalance(asked.Share, asked.Version);
                 break;
             case ReleaseShardAssignment request:
                 _context.Shell.Sender.Post(new ReleaseAssignmentResult(TryReleaseAssignment(request)));

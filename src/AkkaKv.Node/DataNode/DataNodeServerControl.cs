@@ -86,7 +86,7 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public void DataSetFlushed() => persistence.DataSetFlushed();
 
     /// <inheritdoc/>
-    public string? KeepFilesAside() => persistence.KeepFilesAside("keys of other shards' slots are about to be removed", keepsAppending: true);
+    public string? KeepFilesAside() => persistence.BackUpFiles("keys of other shards' slots are about to be removed", keepsAppending: true);
 
     /// <inheritdoc/>
     public AofStatusInfo GetAof() => aof.Facts;

@@ -68,7 +68,8 @@ internal sealed class DataNodeShutdownSequence(
         aof.Commits.EndCheckpoints();
 
         // During a handover, delay the shutdown until the new master has been promoted and has answered the last requests forwarded to it.
-        if ((replication.IsFailingOver || engine.Events.AwaitsSuccessor) && context.MonotonicMs < (_handoverDeadline ??= context.MonotonicMs + HandoverMaxMs))
+        if ((replication.IsFailingOver || engine.Events.HasForwardedRequests)
+            && context.MonotonicMs < (_handoverDeadline ??= context.MonotonicMs + HandoverMaxMs))
         {
             return true;
         }

@@ -17,7 +17,7 @@ internal sealed class KeyspaceQueueDelayMeter(IMailbox keyspace, IBackgroundWork
     private KeyspaceWorkContext? _turn;
     private long _turnCount;
     private long _progressAt;
-    private int _quietLooks;
+    private int _quietChecks;
     private long _askedAt;
     private volatile bool _isWaiting;
 
@@ -45,18 +45,18 @@ internal sealed class KeyspaceQueueDelayMeter(IMailbox keyspace, IBackgroundWork
         var turnCount = _turn?.Engine.Statistics.TurnCount ?? 0;
         if (turnCount != _turnCount)
         {
-            (_turnCount, _progressAt, _quietLooks) = (turnCount, now, 0);
+            (_turnCount, _progressAt, _quietChecks) = (turnCount, now, 0);
         }
         else
         {
-            _quietLooks += lateMs > 0 ? QuietChecksMax : 1;
+            _quietChecks += lateMs > 0 ? QuietChecksMax : 1;
         }
 
         // Do not send a latency probe to an idle keyspace actor, because no messages are waiting for it. But if not even its periodic cron message has been
         // handled lately, it may be starved of CPU, so probe it.
         var isBetweenTurns = _turn is { IsUnderWay: false };
-        IsIdle = isBetweenTurns && _quietLooks == 0;
-        if (isBetweenTurns && _quietLooks < QuietChecksMax)
+        IsIdle = isBetweenTurns && _quietChecks == 0;
+        if (isBetweenTurns && _quietChecks < QuietChecksMax)
         {
             return 0;
         }

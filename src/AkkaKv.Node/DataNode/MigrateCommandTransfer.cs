@@ -31,7 +31,7 @@ internal static class MigrateCommandTransfer
         RespCall.Start(machine.Network, machine.Workers, request, outcome =>
         {
             var first = ResultOf(outcome);
-            if (migration.Retry is not { } retry || !NeedsRetry(retry, first, migration.Preliminaries))
+            if (migration.Retry is not { } retry || !NeedsRetry(retry, first, migration.SetupReplyCount))
             {
                 keyspace.Post(new MigrationEnded(migration, first));
                 return;
@@ -42,8 +42,8 @@ internal static class MigrateCommandTransfer
             RespCall.Start(
                 machine.Network,
                 machine.Workers,
-                request with { Commands = commands, ReplyCount = migration.Preliminaries + retry.Replies.Count },
-                second => keyspace.Post(new MigrationEnded(migration, Merge(retry, first, ResultOf(second), migration.Preliminaries))));
+                request with { Commands = commands, ReplyCount = migration.SetupReplyCount + retry.Replies.Count },
+                second => keyspace.Post(new MigrationEnded(migration, Merge(retry, first, ResultOf(second), migration.SetupReplyCount))));
         });
     }
 

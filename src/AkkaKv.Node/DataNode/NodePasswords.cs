@@ -30,7 +30,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
 
     private bool HasAclFile => engine.Settings.AclFile.Length > 0;
 
-    private bool IsDefaultUserKept => Settings.Rewritten.Contains($"akkakv.gateway.users.{DefaultUser}.rules");
+    private bool IsDefaultUserSaved => Settings.Rewritten.Contains($"akkakv.gateway.users.{DefaultUser}.rules");
 
     /// <summary>
     /// Applies the passwords before the first client is served. Returns whether saved passwords were replaced, in which case <see cref="SaveAgain"/> must be
@@ -40,7 +40,8 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
     {
         // Record the configured passwords and ACL users, for comparison between nodes. Leave out users from an ACL file or a redis.conf: the server rewrites
         // those files, so they differ between nodes even if no operator edited them.
-        Passwords.Declare(MarkOf(Password), MarkOf(MasterPassword), HasAclFile || Settings.ConfigFile is not null ? "" : Settings.DeclaredUserLines);
+        Passwords.Declare(FingerprintOfSetting(Password), FingerprintOfSetting(MasterPassword),
+            HasAclFile || Settings.ConfigFile is not null ? "" : Settings.DeclaredUserLines);
         var isOutdated = IsSavedPasswordOutdated();
         if (isOutdated)
         {
@@ -101,11 +102,11 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
 
         try
         {
-            _record.Write(Encoding.ASCII.GetBytes($"{MarkOf(Password)} {Passwords.SavedDefaultMark}"));
+            _record.Write(Encoding.ASCII.GetBytes($"{FingerprintOfSetting(Password)} {Passwords.SavedDefaultMark}"));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            WarnOfRecord(e);
+            LogRecordFailure(e);
         }
     }
 
@@ -114,7 +115,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
 
     private bool IsSavedPasswordOutdated()
     {
-        if (Settings.ConfigFile is not null || !(HasAclFile || IsDefaultUserKept))
+        if (Settings.ConfigFile is not null || !(HasAclFile || IsDefaultUserSaved))
         {
             return false;
         }
@@ -124,17 +125,17 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
             // Keep the saved passwords if the password setting was removed from the configuration, or if the operator has edited the saved passwords by hand.
             if (Encoding.ASCII.GetString(_record.Read() ?? []).Split(' ') is [var configured, var saved])
             {
-                return MarkOf(Password) is { Length: > 0 } now && now != configured && saved == Passwords.SavedDefaultMark;
+                return FingerprintOfSetting(Password) is { Length: > 0 } now && now != configured && saved == Passwords.SavedDefaultMark;
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            WarnOfRecord(e);
+            LogRecordFailure(e);
             return false;
         }
 
         // There is no record of which password was configured, because earlier releases saved ACL users without one. Write the record now.
-        if (IsDefaultUserKept)
+        if (IsDefaultUserSaved)
         {
             Saved();
         }
@@ -142,10 +143,10 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
         return false;
     }
 
-    private void WarnOfRecord(Exception problem) =>
+    private void LogRecordFailure(Exception problem) =>
         context.Log.Warning("{0} cannot be used, so a changed {1} may not replace the saved passwords: {2}", _record.FilePath, Password, problem.Message);
 
-    private string MarkOf(string path) =>
+    private string FingerprintOfSetting(string path) =>
         Settings.SecretFileOf(path) is not null
             ? "file"
             : Settings.FingerprintOfDeclared(path) is var mark && mark != ConfigRewriteFile.FingerprintOf("") ? mark : "";

@@ -39,5 +39,5 @@ internal static class PostHandoverRequestForwarder
 /// </summary>
 internal sealed record ForwardedRequestAnswered(ForwardedClientRequest Late, byte[] Reply, bool WasSent) : IKeyspaceWorkItem
 {
-    public void Execute(KeyspaceWorkContext turn) => turn.Engine.Events.EndLateRequest(Late, Reply, WasSent, turn.NowMs);
+    public void Execute(KeyspaceWorkContext turn) => turn.Engine.Events.CompleteForwardedRequest(Late, Reply, WasSent, turn.NowMs);
 }

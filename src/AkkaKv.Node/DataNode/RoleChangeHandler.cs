@@ -15,23 +15,23 @@ namespace AkkaKv.Node.DataNode;
 internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationController replication, StartupDataLoader startup, DataNodeServerControl server)
 {
     private readonly long _createdAtMs = context.Machine.Clock.UnixMs();
-    private readonly StaleMasterPolicy _agreement = new(
+    private readonly StaleMasterPolicy _staleMasterPolicy = new(
         context.ShardName,
         startsAsMaster: context.Settings.Cluster.Enabled && context.Settings.Replication.ReplicaOf is null
             && context.Settings.Replication.RoleWait > TimeSpan.Zero,
         context.MonotonicMs + (long)context.Settings.Replication.RoleWait.TotalMilliseconds);
 
     /// <inheritdoc cref="StaleMasterPolicy.Promoted"/>
-    public void Promoted(string host, int port) => _agreement.Promoted(host, port);
+    public void Promoted(string host, int port) => _staleMasterPolicy.Promoted(host, port);
 
     /// <summary>Clients are answered LOADING while the data are loaded, after that has failed, and while the master is not known.</summary>
     public void ShowLoading() =>
-        server.Loading = startup.Facts ?? (_agreement.IsPending || startup.HasFailed ? new LoadingProgressInfo(_createdAtMs, 0, 0) : null);
+        server.Loading = startup.Facts ?? (_staleMasterPolicy.IsPending || startup.HasFailed ? new LoadingProgressInfo(_createdAtMs, 0, 0) : null);
 
     /// <summary>Called when the startup load has ended.</summary>
     public void OnLoaded()
     {
-        if (!_agreement.IsPending)
+        if (!_staleMasterPolicy.IsPending)
         {
             replication.ConfirmMaster();
         }
@@ -42,7 +42,7 @@ internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationCont
     /// <summary>Lets this node serve as master, as configured, if no sentinel has named a master in time. Called several times a second.</summary>
     public void Cron()
     {
-        if (_agreement.GiveUpWaiting(context.MonotonicMs))
+        if (_staleMasterPolicy.GiveUpWaiting(context.MonotonicMs))
         {
             context.Log.Warning("No sentinel has named a master in time: this node serves as master, as configured");
             replication.ConfirmMaster();
@@ -52,7 +52,7 @@ internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationCont
     }
 
     /// <summary>Handles a sentinel's notice that names the master.</summary>
-    public void OnMasterHeard(MasterNamedBySentinel heard)
+    public void OnMasterNamed(MasterNamedBySentinel heard)
     {
         // While this replica is still loading its data, ignore a sentinel's notice that it is the master. The sentinels repeat the notice.
         if (heard.IsSelf && replication.IsReplica && startup.Facts is not null)
@@ -61,7 +61,7 @@ internal sealed class RoleChangeHandler(DataNodeContext context, ReplicationCont
         }
 
         var change = heard.Change;
-        var verdict = _agreement.OnMasterNotice(change, heard.IsSelf, replication.IsReplica);
+        var verdict = _staleMasterPolicy.OnMasterNotice(change, heard.IsSelf, replication.IsReplica);
         if (verdict != MasterNoticeReaction.Stay)
         {
             ShowLoading();

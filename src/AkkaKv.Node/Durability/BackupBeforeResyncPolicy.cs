@@ -13,7 +13,7 @@ namespace AkkaKv.Node.Durability;
 /// </param>
 internal sealed class BackupBeforeResyncPolicy(ShardQuorum quorum, ReplicationHistory history, Func<string, string?> keepAside)
 {
-    private (ReplicationId Id, long Offset)? _keptAside;
+    private (ReplicationId Id, long Offset)? _backedUpPosition;
 
     /// <summary>
     /// Saves a backup copy of this node's data if a full resynchronisation could lose writes. Returns null if the resynchronisation may proceed, or else the
@@ -21,10 +21,10 @@ internal sealed class BackupBeforeResyncPolicy(ShardQuorum quorum, ReplicationHi
     /// </summary>
     /// <param name="masterId">The replication id of the master's snapshot.</param>
     /// <param name="masterEpoch">The master's epoch.</param>
-    public string? KeepOwnData(ReplicationId masterId, long masterEpoch)
+    public string? BackUpIfNeeded(ReplicationId masterId, long masterEpoch)
     {
         var position = (history.Id, history.Offset);
-        if (!quorum.IsOn || position == _keptAside || !quorum.HasKeys
+        if (!quorum.IsOn || position == _backedUpPosition || !quorum.HasKeys
             || !FullSyncOverwriteRules.MayLoseWrites(quorum.MemberState, masterEpoch, masterId == history.Id))
         {
             return null;
@@ -32,7 +32,7 @@ internal sealed class BackupBeforeResyncPolicy(ShardQuorum quorum, ReplicationHi
 
         var problem = keepAside($"the master of epoch {masterEpoch} replaces them, and may lack writes that this node has (epoch {quorum.MemberState.Epoch}, "
             + $"offset {history.Offset})");
-        _keptAside = problem is null ? position : null;
+        _backedUpPosition = problem is null ? position : null;
         return problem;
     }
 }

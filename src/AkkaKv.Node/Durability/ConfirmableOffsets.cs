@@ -5,7 +5,7 @@ namespace AkkaKv.Node.Durability;
 /// </summary>
 internal sealed class ConfirmableOffsets(ShardQuorum quorum)
 {
-    private long _kept = long.MaxValue;
+    private long _durable = long.MaxValue;
     private long _fsynced = -1;
     private long _fsyncAwaited = -1;
 
@@ -18,7 +18,7 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
     /// <summary>
     /// The highest offset that this node may confirm to its master: unlimited without an append-only file, -1 if it may confirm nothing. Safe from any thread.
     /// </summary>
-    public long Kept => quorum.MayConfirm ? Volatile.Read(ref _kept) : -1;
+    public long Durable => quorum.MayConfirm ? Volatile.Read(ref _durable) : -1;
 
     /// <summary>Whether the master's clients wait for this node's confirmations. Safe from any thread.</summary>
     public bool HasQuorum => quorum.IsOn;
@@ -27,15 +27,15 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
     /// Sets the replication offset up to which this quorum member has written the append-only file, and so may confirm writes. Pass null if there is no such
     /// file. Returns whether the offset has changed.
     /// </summary>
-    public bool SetKept(long? offset)
+    public bool SetDurable(long? offset)
     {
         var kept = offset ?? long.MaxValue;
-        if (kept == _kept)
+        if (kept == _durable)
         {
             return false;
         }
 
-        Volatile.Write(ref _kept, kept);
+        Volatile.Write(ref _durable, kept);
         return true;
     }
 

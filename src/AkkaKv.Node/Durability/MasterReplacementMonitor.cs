@@ -9,11 +9,11 @@ internal sealed class MasterReplacementMonitor(WriteFence? fence, ILog log)
     private const long RequestIntervalMs = 1_000;
 
     /// <summary>How long a master may be unable to serve before it logs the reason or asks to be replaced. Also the interval between repetitions.</summary>
-    private const long TroubleMs = 5_000;
+    private const long ProblemTimeoutMs = 5_000;
 
-    private long _madeRoomAt;
-    private string? _superior;
-    private long? _troubledSince;
+    private long _replacementRequestedAt;
+    private string? _memberAhead;
+    private long? _problemSince;
     private string? _loggedProblem;
 
     /// <summary>Logs why the master cannot serve, and asks for a replacement if needed; call several times a second.</summary>
@@ -24,16 +24,16 @@ internal sealed class MasterReplacementMonitor(WriteFence? fence, ILog log)
     {
         if (problem is null)
         {
-            (_troubledSince, _loggedProblem) = (null, null);
+            (_problemSince, _loggedProblem) = (null, null);
             return;
         }
 
-        if (nowMs - (_troubledSince ??= nowMs) < TroubleMs)
+        if (nowMs - (_problemSince ??= nowMs) < ProblemTimeoutMs)
         {
             return;
         }
 
-        _troubledSince = nowMs;
+        _problemSince = nowMs;
         if (problem != _loggedProblem)
         {
             log.Warning("This master {0}.{1}", problem, isBlocked ? " It asks the sentinels to promote another node." : "");
@@ -51,18 +51,18 @@ internal sealed class MasterReplacementMonitor(WriteFence? fence, ILog log)
     /// </summary>
     public void CheckForMemberAhead(QuorumLeadership? leadership, long nowMs)
     {
-        if (leadership is not { IsMarked: false, MemberAhead: { } superior } || nowMs - _madeRoomAt < RequestIntervalMs)
+        if (leadership is not { IsMarked: false, MemberAhead: { } superior } || nowMs - _replacementRequestedAt < RequestIntervalMs)
         {
             return;
         }
 
-        _madeRoomAt = nowMs;
-        if (superior != _superior)
+        _replacementRequestedAt = nowMs;
+        if (superior != _memberAhead)
         {
             log.Warning("{0} has more data than this master, which asks the sentinels to promote another node", superior);
         }
 
-        _superior = superior;
+        _memberAhead = superior;
         fence?.RequestReplacement();
     }
 }

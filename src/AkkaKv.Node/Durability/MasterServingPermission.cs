@@ -11,17 +11,17 @@ namespace AkkaKv.Node.Durability;
 /// <param name="fence">The master's write lease; null if the node needs none.</param>
 /// <param name="quorum">This node's membership in the write quorum of its shard.</param>
 /// <param name="engine">The engine that serves the clients.</param>
-/// <param name="dropReplicas">Disconnects the replicas; see <see cref="ShardQuorum.GetWriteRight"/>.</param>
+/// <param name="dropReplicas">Disconnects the replicas; see <see cref="ShardQuorum.GetWritePermission"/>.</param>
 internal sealed class MasterServingPermission(WriteFence? fence, ShardQuorum quorum, Func<CommandEngine> engine, Action dropReplicas)
 {
-    private MasterWritePermission _right;
+    private MasterWritePermission _permission;
     private bool _hasChanged;
 
     /// <summary>Whether the node may execute writes now.</summary>
-    public bool IsGranted => _right == MasterWritePermission.Granted;
+    public bool IsGranted => _permission == MasterWritePermission.Granted;
 
     /// <summary>Whether the node refuses writes now.</summary>
-    public bool IsRefused => _right == MasterWritePermission.Refused;
+    public bool IsRefused => _permission == MasterWritePermission.Refused;
 
     /// <summary>Called when the node has become a master or a replica. Any write lease that it held before is no longer valid.</summary>
     public void RoleChanged(bool isMaster)
@@ -43,18 +43,18 @@ internal sealed class MasterServingPermission(WriteFence? fence, ShardQuorum quo
             return;
         }
 
-        var right = isReplica ? MasterWritePermission.Granted : quorum.GetWriteRight(fence.GetWriteRight(), isReady, dropReplicas);
+        var right = isReplica ? MasterWritePermission.Granted : quorum.GetWritePermission(fence.GetWritePermission(), isReady, dropReplicas);
         if (quorum.IsOn)
         {
             ShowQuorum(fence, right, isReplica);
         }
 
-        if (right == _right)
+        if (right == _permission)
         {
             return;
         }
 
-        _right = right;
+        _permission = right;
         _hasChanged = true;
         engine().Pause.AwaitsLease = right == MasterWritePermission.Awaited;
     }

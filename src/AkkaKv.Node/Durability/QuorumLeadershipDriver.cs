@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Durability;
 internal sealed class QuorumLeadershipDriver
 {
     /// <summary>How long a master waits for its quorum members before it logs a warning. Members usually connect within this time.</summary>
-    private const long QuietMs = 5_000;
+    private const long WarnAfterMs = 5_000;
 
     private bool _wasCutOff;
     private long? _unprovenSince;
@@ -39,8 +39,8 @@ internal sealed class QuorumLeadershipDriver
 
         _wasCutOff = isCutOff;
 
-        _unprovenSince = leadership is { IsMarked: false, IsPastForgotten: true } ? _unprovenSince ?? now : null;
-        var isUnproven = now - _unprovenSince >= QuietMs;
+        _unprovenSince = leadership is { IsMarked: false, IsQuorumRecordLost: true } ? _unprovenSince ?? now : null;
+        var isUnproven = now - _unprovenSince >= WarnAfterMs;
         if (isUnproven && !_isUnprovenLogged)
         {
             log.Warning(

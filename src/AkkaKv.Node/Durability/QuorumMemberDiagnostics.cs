@@ -56,7 +56,7 @@ internal sealed class QuorumMemberDiagnostics
     public string? Explain(QuorumMemberState self, IReadOnlyList<string> members, bool hasPast, string acceptLoss, long nowMs)
     {
         var connected = members.Where(name => name == self.Name || IsConnected(name, nowMs)).ToList();
-        var inDoubt = connected.Where(name => hasPast && !(name == self.Name ? self.IsWhole : _byName[name].IsWhole)).ToList();
+        var inDoubt = connected.Where(name => hasPast && !(name == self.Name ? self.HasAllConfirmedWrites : _byName[name].IsWhole)).ToList();
         var majority = (members.Count / 2) + 1;
         if (connected.Count - inDoubt.Count >= majority)
         {

@@ -29,8 +29,8 @@ internal sealed class QuorumMemberStateJournal(
     /// <summary>The age at which data files are reported as old: longer than a restart or a reboot takes.</summary>
     private static readonly TimeSpan OldFilesAge = TimeSpan.FromMinutes(10);
 
-    private readonly QuorumFileContent? _memory = file.Read();
-    private readonly List<QuorumMemberStateAtEpoch> _earlier = [];
+    private readonly QuorumFileContent? _savedState = file.Read();
+    private readonly List<QuorumMemberStateAtEpoch> _earlierStates = [];
     private LoadedDataSummary _files;
     private QuorumMemberStateAtEpoch? _current;
     private ReplicationId _currentId;
@@ -39,8 +39,8 @@ internal sealed class QuorumMemberStateJournal(
     /// The replication offset from which the append-only file contains both the current replication id and the master's latest epoch announcement.
     /// </summary>
     private long _settlesAt;
-    private DurabilityLevel _keptBy;
-    private long _keptUntil;
+    private DurabilityLevel _durability;
+    private long _durableOffset;
     private (DurabilityLevel By, long At)? _upgrade;
     private (long Offset, int StreamDatabase)? _end;
     private long _retriedAt;
@@ -70,7 +70,7 @@ internal sealed class QuorumMemberStateJournal(
     public bool MayConfirm => !_isBlocked && !_hasEnded;
 
     /// <summary>Whether quorum.json was written since this machine started.</summary>
-    public bool IsSameBoot => boot.Length > 0 && _memory?.Boot == boot;
+    public bool IsSameBoot => boot.Length > 0 && _savedState?.Boot == boot;
 
     /// <summary>A message that explains why the node has stopped confirming writes; null if it has not stopped.</summary>
     public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
@@ -81,7 +81,7 @@ internal sealed class QuorumMemberStateJournal(
     /// </summary>
     public void Begin()
     {
-        if (_memory is { } memory)
+        if (_savedState is { } memory)
         {
             standing.Restore(0, memory.Members, isWhole: false);
         }
@@ -91,7 +91,7 @@ internal sealed class QuorumMemberStateJournal(
     public StartupQuorumStateDecision Examine(LoadedDataSummary files)
     {
         _files = files;
-        return StartupQuorumStateDecision.Of(_memory, files, boot);
+        return StartupQuorumStateDecision.Of(_savedState, files, boot);
     }
 
     /// <summary>
@@ -101,11 +101,12 @@ internal sealed class QuorumMemberStateJournal(
     public void Loaded()
     {
         var verdict = Examine(_files);
-        standing.Restore(verdict.MemberState?.Epoch ?? 0, verdict.MemberState?.Members ?? _memory?.Members ?? [], verdict.Kind == StartupDataCheckResult.Whole);
+        standing.Restore(
+            verdict.MemberState?.Epoch ?? 0, verdict.MemberState?.Members ?? _savedState?.Members ?? [], verdict.Kind == StartupDataCheckResult.Whole);
         standing.Loaded(history.Offset);
         if (_files.IsAppendOnly && verdict.KeepsHistory)
         {
-            (_keptBy, _keptUntil) = (_memory!.KeptBy == DurabilityLevel.Disk ? DurabilityLevel.Disk : DurabilityLevel.System, history.Offset);
+            (_durability, _durableOffset) = (_savedState!.KeptBy == DurabilityLevel.Disk ? DurabilityLevel.Disk : DurabilityLevel.System, history.Offset);
         }
 
         var line = text.Start(verdict.Kind, standing.Epoch, history.Offset);
@@ -118,7 +119,7 @@ internal sealed class QuorumMemberStateJournal(
             log.Warning("{0}", line);
         }
 
-        if (standing.IsWhole && _files.Age >= OldFilesAge)
+        if (standing.HasAllConfirmedWrites && _files.Age >= OldFilesAge)
         {
             log.Warning("{0}", text.OldFiles(_files.Age));
         }
@@ -130,7 +131,7 @@ internal sealed class QuorumMemberStateJournal(
     /// <summary>Records the durability level. Must be called before the node confirms any write at that level.</summary>
     /// <param name="offset">The replication offset that the append-only file has reached; null without such a file.</param>
     /// <param name="by">The durability level of the writes that the node confirms from now on.</param>
-    public void SetKept(long? offset, DurabilityLevel by)
+    public void SetDurable(long? offset, DurabilityLevel by)
     {
         // Record nothing while a master is still waiting to learn its role: it has no replication stream, acknowledges no writes, and leaves its data files
         // unchanged.
@@ -139,13 +140,13 @@ internal sealed class QuorumMemberStateJournal(
             return;
         }
 
-        _keptUntil = offset ?? 0;
+        _durableOffset = offset ?? 0;
         if (offset >= _settlesAt && !_hasEnded)
         {
-            _earlier.Clear();
+            _earlierStates.Clear();
         }
 
-        if (by > _keptBy)
+        if (by > _durability)
         {
             // Record a stronger durability level only after all writes that were confirmed at the weaker level have reached the stronger one.
             if (_upgrade?.By != by)
@@ -153,20 +154,20 @@ internal sealed class QuorumMemberStateJournal(
                 _upgrade = (by, history.Offset);
             }
 
-            if (_keptUntil < _upgrade.Value.At)
+            if (_durableOffset < _upgrade.Value.At)
             {
                 return;
             }
         }
 
         _upgrade = null;
-        if (by == _keptBy)
+        if (by == _durability)
         {
             return;
         }
 
-        var change = by < _keptBy ? QuorumFileChangeKind.Weakens : QuorumFileChangeKind.Strengthens;
-        _keptBy = by;
+        var change = by < _durability ? QuorumFileChangeKind.Weakens : QuorumFileChangeKind.Strengthens;
+        _durability = by;
         Write(change);
     }
 
@@ -188,8 +189,8 @@ internal sealed class QuorumMemberStateJournal(
     /// <summary>A full resynchronisation has replaced the data in memory. The files still have the old data.</summary>
     public void DataReplaced()
     {
-        _earlier.Clear();
-        (_keptBy, _keptUntil, _upgrade, _end) = (DurabilityLevel.Memory, 0, null, null);
+        _earlierStates.Clear();
+        (_durability, _durableOffset, _upgrade, _end) = (DurabilityLevel.Memory, 0, null, null);
         CaptureMemberState(history.Offset);
         Write(QuorumFileChangeKind.Weakens);
     }
@@ -226,12 +227,12 @@ internal sealed class QuorumMemberStateJournal(
             return;
         }
 
-        if (_earlier.Count == EarlierMax)
+        if (_earlierStates.Count == EarlierMax)
         {
-            _earlier.RemoveAt(0);
+            _earlierStates.RemoveAt(0);
         }
 
-        _earlier.Add(former);
+        _earlierStates.Add(former);
         _settlesAt = settlesAt;
         CaptureMemberState(markedAt);
         Write(QuorumFileChangeKind.Advances);
@@ -240,19 +241,19 @@ internal sealed class QuorumMemberStateJournal(
     private void CaptureMemberState(long markedAt)
     {
         _currentId = history.Id;
-        _current = new QuorumMemberStateAtEpoch(standing.Epoch, standing.Members, standing.IsWhole, history.Id.ToString(), markedAt);
+        _current = new QuorumMemberStateAtEpoch(standing.Epoch, standing.Members, standing.HasAllConfirmedWrites, history.Id.ToString(), markedAt);
     }
 
     private void Write(QuorumFileChangeKind change)
     {
         var (epoch, members, isWhole, id, markedAt) = _current!;
         var memory = new QuorumFileContent(
-            QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _keptBy, boot, _keptUntil,
-            [.. _earlier]);
+            QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _durability, boot, _durableOffset,
+            [.. _earlierStates]);
 
         // Skip the fsync if only the epoch or replication id has changed and quorum.json does not claim that writes survive a power loss. A failover then does
         // not wait for the disk.
-        var isDurable = change != QuorumFileChangeKind.Advances || _keptBy == DurabilityLevel.Disk || _end is not null || _problem is not null;
+        var isDurable = change != QuorumFileChangeKind.Advances || _durability == DurabilityLevel.Disk || _end is not null || _problem is not null;
         try
         {
             file.Write(memory, isDurable);
@@ -275,7 +276,7 @@ internal sealed class QuorumMemberStateJournal(
     {
         // Deleting a quorum.json that cannot be rewritten is safe, because a missing file guarantees nothing. But a node with an append-only file keeps it and
         // waits: disks often fill up together, and if all nodes of a shard deleted the file, none would count towards a majority after a restart.
-        var isBlocked = !isStillTrue && !((_keptBy == DurabilityLevel.Memory || !file.Exists) && TryRemove());
+        var isBlocked = !isStillTrue && !((_durability == DurabilityLevel.Memory || !file.Exists) && TryRemove());
         if (_problem is null || isBlocked != _isBlocked)
         {
             log.Error(

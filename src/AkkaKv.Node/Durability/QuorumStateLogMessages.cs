@@ -28,13 +28,13 @@ internal sealed class QuorumStateLogMessages(string shardName, string path)
             + "Its data begins a new replication history, and it counts in the quorum once a master has admitted it. "
             + $"If the other data nodes have the shard's data, a resynchronisation replaces this node's copy. If a backup was restored on all of them, "
             + $"send a sentinel {AcceptLoss}.",
-        StartupDataCheckResult.NoData => Doubt("it starts without its data"),
-        StartupDataCheckResult.NotReadmitted => Doubt("it had not caught up with a master when it stopped"),
-        StartupDataCheckResult.MemoryLost => Doubt("it did not shut down cleanly, and had no complete append-only file"),
+        StartupDataCheckResult.NoData => DescribePossibleLoss("it starts without its data"),
+        StartupDataCheckResult.NotReadmitted => DescribePossibleLoss("it had not caught up with a master when it stopped"),
+        StartupDataCheckResult.MemoryLost => DescribePossibleLoss("it did not shut down cleanly, and had no complete append-only file"),
         StartupDataCheckResult.MachineRestarted =>
-            Doubt("the machine has restarted, and only appendfsync always keeps the last writes through a loss of power"),
+            DescribePossibleLoss("the machine has restarted, and only appendfsync always keeps the last writes through a loss of power"),
         StartupDataCheckResult.OtherFiles =>
-            $"{Doubt("its data files are not the last ones that it wrote")} The data of a master will replace them. {RestoreSteps}",
+            $"{DescribePossibleLoss("its data files are not the last ones that it wrote")} The data of a master will replace them. {RestoreSteps}",
         _ => $"the data files are not the ones that this node stopped with, and the other data nodes of the shard would overwrite them. {RestoreSteps} "
             + $"To have this node take the shard's present data instead, delete {path}.",
     };
@@ -56,7 +56,7 @@ internal sealed class QuorumStateLogMessages(string shardName, string path)
             + $"Its directory was probably restored from an older copy. "
         + $"It catches up now, but with this master down acknowledged writes could have been lost. Always delete quorum.json after restoring a snapshot.");
 
-    private string Doubt(string reason) =>
+    private string DescribePossibleLoss(string reason) =>
         $"This node may not have every write that it ever confirmed: {reason}. It counts in the quorum again once it has caught up with a master. "
         + $"If a majority of the shard's data nodes is in this state, nothing is served until a sentinel is sent {AcceptLoss}.";
 }

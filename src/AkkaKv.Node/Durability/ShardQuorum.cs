@@ -21,12 +21,12 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <summary>How long the master may be without a majority of its quorum members before it rejects writes without executing them.</summary>
     private const long AbsenceMaxMs = 1_000;
 
-    private readonly QuorumLeadershipDriver _watch = new();
+    private readonly QuorumLeadershipDriver _leadershipDriver = new();
     private readonly QuorumSettings _settings;
     private readonly string _shardName;
     private readonly ReplicationHistory _history;
     private readonly QuorumFile _file;
-    private readonly QuorumStateLogMessages _text;
+    private readonly QuorumStateLogMessages _logMessages;
     private readonly MachineServices _machine;
     private readonly ILog _log;
     private readonly WriteFence? _fence;
@@ -42,11 +42,11 @@ internal sealed class ShardQuorum : IWriteQuorumState
 
     private QuorumLeadership? _leadership;
     private QuorumLease? _lease;
-    private QuorumEpochMarker? _passing;
+    private QuorumEpochMarker? _pendingMark;
     private long? _unmarkedSince;
     private long? _incompleteSince;
-    private long? _kept;
-    private QuorumMemberDiagnostics _roll = new();
+    private long? _durableOffset;
+    private QuorumMemberDiagnostics _diagnostics = new();
     private bool _isLoaded;
 
     public ShardQuorum(NodeSettings settings, ReplicationHistory history, WriteFence? fence, IQuorumHost host, MachineServices machine, ILog log)
@@ -55,12 +55,12 @@ internal sealed class ShardQuorum : IWriteQuorumState
         _keepsMembers = settings.AutoShards is not null;
         _file = new QuorumFile(machine.Disk, settings.StateDirectory);
         _shardName = settings.Replication.MasterName;
-        _text = new QuorumStateLogMessages(_shardName, _file.FilePath);
+        _logMessages = new QuorumStateLogMessages(_shardName, _file.FilePath);
         _declared = new ConfiguredQuorumMembers(_settings);
         _replacement = new MasterReplacementMonitor(fence, log);
         ReplyTimeout = _settings.ReplyTimeout;
         MemberState = new QuorumMemberState(new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort).ToString());
-        _journal = IsOn ? new QuorumMemberStateJournal(MemberState, history, _file, machine.Disk.BootId, _text, log) : null;
+        _journal = IsOn ? new QuorumMemberStateJournal(MemberState, history, _file, machine.Disk.BootId, _logMessages, log) : null;
     }
 
     /// <summary>This node's state as a member of the quorum.</summary>
@@ -73,7 +73,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     public bool MayConfirm => _journal is not { MayConfirm: false };
 
     /// <summary>The error returned to clients when the master holds its lease but is still not allowed to serve.</summary>
-    public byte[] Refusal => IsBlocked ? QuorumAccessState.NotRecorded : QuorumAccessState.NoCertainty;
+    public byte[] Refusal => IsBlocked ? QuorumAccessState.StateNotSaved : QuorumAccessState.OffsetsUnknown;
 
     /// <summary>Whether this master may append to its replication stream.</summary>
     public bool MayAppend => _leadership is null or { IsMarked: true };
@@ -112,7 +112,8 @@ internal sealed class ShardQuorum : IWriteQuorumState
 
     /// <summary>This node's state as a quorum member, as reported to the sentinels; null if the shard has no quorum.</summary>
     public QuorumReport? Report =>
-        !IsOn ? null : new QuorumReport(MemberState.Name, MemberState.Epoch, MemberState.IsWhole, MemberState.IsOn ? MemberState.Members : _declared.Names)
+        !IsOn ? null : new QuorumReport(
+            MemberState.Name, MemberState.Epoch, MemberState.HasAllConfirmedWrites, MemberState.IsQuorumEnabled ? MemberState.Members : _declared.Names)
         {
             IsLoading = !_isLoaded,
             HasUnmarkedKeys = MemberState.Epoch == 0 && HasKeys,
@@ -137,7 +138,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
 
     /// <summary>Describes the quorum problem that blocks this node until an operator intervenes; null if none is known.</summary>
     private string? Problem => _journal?.Problem ?? (_leadership is { IsMarked: false } leadership && _lease is { } lease
-        ? _roll.Explain(MemberState, leadership.Members, lease.HasPast, _text.AcceptLoss, Now)
+        ? _diagnostics.Explain(MemberState, leadership.Members, lease.HasPast, _logMessages.AcceptLoss, Now)
         : null);
 
     /// <summary>
@@ -164,7 +165,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
             return problem;
         }
 
-        _leadership?.Declare(_declared.Names);
+        _leadership?.SetConfiguredMembers(_declared.Names);
         return null;
     }
 
@@ -193,7 +194,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     {
         var verdict = _journal?.Examine(files);
         keepsHistory = verdict?.KeepsHistory ?? true;
-        return verdict is { Kind: StartupDataCheckResult.Replaced } ? _text.Start(verdict.Kind, epoch: 0, files.Offset) : null;
+        return verdict is { Kind: StartupDataCheckResult.Replaced } ? _logMessages.Start(verdict.Kind, epoch: 0, files.Offset) : null;
     }
 
     /// <summary>Called when the node has loaded its data.</summary>
@@ -206,10 +207,10 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <summary>Records the progress of the append-only file after each keyspace message.</summary>
     /// <param name="offset">The replication offset that the append-only file has reached; null without such a file.</param>
     /// <param name="by">How durable the writes in the append-only file are: in memory only, written, or fsynced.</param>
-    public void SetKept(long? offset, DurabilityLevel by)
+    public void SetDurable(long? offset, DurabilityLevel by)
     {
-        _kept = offset;
-        _journal?.SetKept(offset, by);
+        _durableOffset = offset;
+        _journal?.SetDurable(offset, by);
     }
 
     /// <summary>Called when the node has become a master or a replica.</summary>
@@ -217,7 +218,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     {
         if (!IsBlocked)
         {
-            _leadership?.Count(_kept ?? _history.Offset);
+            _leadership?.UpdateCommittedOffset(_durableOffset ?? _history.Offset);
         }
 
         if (_leadership is not null)
@@ -227,7 +228,9 @@ internal sealed class ShardQuorum : IWriteQuorumState
 
         (_lease, _unmarkedSince, _incompleteSince, ServesByLease) = (null, null, null, false);
         _leadership = IsOn && isMaster
-            ? new QuorumLeadership(MemberState, _keepsMembers && MemberState.IsOn ? MemberState.Members : _declared.Names) { KeepsMembers = _keepsMembers }
+            ? new QuorumLeadership(MemberState,
+                _keepsMembers && MemberState.IsQuorumEnabled ? MemberState.Members : _declared.Names)
+            { KeepsMembers = _keepsMembers }
             : null;
         if (isMaster)
         {
@@ -241,7 +244,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <param name="dropReplicas">
     /// A callback that disconnects the replicas, because those that connected before the master got its current lease must reconnect.
     /// </param>
-    public MasterWritePermission GetWriteRight(MasterWritePermission byLease, bool isReady, Action dropReplicas)
+    public MasterWritePermission GetWritePermission(MasterWritePermission byLease, bool isReady, Action dropReplicas)
     {
         var right = CheckLease(byLease, isReady, dropReplicas);
         ServesByLease = _leadership is not null && right == MasterWritePermission.Granted;
@@ -269,11 +272,11 @@ internal sealed class ShardQuorum : IWriteQuorumState
         {
             if (lease.Epoch != _lease?.Epoch)
             {
-                _roll = new QuorumMemberDiagnostics();
+                _diagnostics = new QuorumMemberDiagnostics();
             }
 
             _lease = lease;
-            if (leadership.Lead(lease.Epoch, lease.HasPast, lease.IsEstablished))
+            if (leadership.RecordLease(lease.Epoch, lease.HasPast, lease.IsEstablished))
             {
                 dropReplicas();
             }
@@ -295,7 +298,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// Records the epoch of this master's lease in a replica's handshake, or 0 without a valid lease. Called before the replica's REPLCONF is answered.
     /// </summary>
     public void StampHandshake(ReplicaHandshake handshake) =>
-        handshake.HeardInEpoch = _leadership is { } leadership && _fence is { } fence && fence.Holds() ? leadership.Epoch : 0;
+        handshake.LeaseEpochAtHandshake = _leadership is { } leadership && _fence is { } fence && fence.Holds() ? leadership.Epoch : 0;
 
     /// <summary>
     /// Decides whether the quorum's rules allow a replica to start replicating from this node. Returns the error text if it is refused, or null.
@@ -312,7 +315,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
             return QuorumLeadership.ReplicaAdmits(handshake, decision) ? null : QuorumLeadership.NotReadyError;
         }
 
-        if (handshake.Member is { } member && leadership.Members.Contains(member.Name) && _roll.RecordRequest(member, Now) is { } confirmed)
+        if (handshake.Member is { } member && leadership.Members.Contains(member.Name) && _diagnostics.RecordRequest(member, Now) is { } confirmed)
         {
             _log.Warning("{0}", QuorumStateLogMessages.Regressed(member.Name, confirmed, member.Position.Offset));
         }
@@ -329,7 +332,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
         _leadership?.Attach(number, handshake);
         if (handshake.Member is { } member)
         {
-            _roll.Attach(number, member.Name);
+            _diagnostics.Attach(number, member.Name);
         }
     }
 
@@ -337,36 +340,36 @@ internal sealed class ShardQuorum : IWriteQuorumState
     public void Detached(long number)
     {
         _leadership?.Detach(number);
-        _roll.Detach(number);
+        _diagnostics.Detach(number);
     }
 
     /// <summary>Records that a replica has confirmed the replication stream up to an offset.</summary>
     public void Acknowledged(long number, long offset)
     {
         _leadership?.Acknowledge(number, offset);
-        _roll.Acknowledge(number, offset);
+        _diagnostics.Acknowledge(number, offset);
     }
 
     /// <summary>The member state that this node reports to the master it connects to; null without a quorum.</summary>
-    public QuorumMemberHello? Introduce() => IsOn ? MemberState.Introduce(_machine.Random.NextHex(16), _history.Offset) : null;
+    public QuorumMemberHello? CreateHello() => IsOn ? MemberState.CreateHello(_machine.Random.NextHex(16), _history.Offset) : null;
 
     /// <summary>
     /// Remembers the epoch and quorum members announced by the replicated command that is being executed. They take effect once that command has been appended
     /// to this node's replication stream.
     /// </summary>
-    public void BeginMark(QuorumEpochMarker mark) => _passing = mark;
+    public void BeginMark(QuorumEpochMarker mark) => _pendingMark = mark;
 
     /// <summary>
     /// Called after a command from the master has been appended to this node's replication stream. Applies the pending epoch announcement, if any.
     /// </summary>
     public void ApplyPendingMark()
     {
-        if (_passing is not { } mark)
+        if (_pendingMark is not { } mark)
         {
             return;
         }
 
-        _passing = null;
+        _pendingMark = null;
         if (_journal is not { } journal)
         {
             return;
@@ -412,8 +415,8 @@ internal sealed class ShardQuorum : IWriteQuorumState
             return;
         }
 
-        leadership.Count(_kept ?? _history.Offset);
-        if (leadership.IsToBeEstablished)
+        leadership.UpdateCommittedOffset(_durableOffset ?? _history.Offset);
+        if (leadership.NeedsQuorumRecord)
         {
             _fence?.Establish();
         }
@@ -427,7 +430,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
         _journal?.Retry(Now);
         _file.SyncInBackground(_machine.Workers);
         _replacement.CheckProblem(_leadership is null ? null : Problem, IsBlocked, Now);
-        _watch.Tick(_isLoaded ? _leadership : null, _fence, _log, Now);
+        _leadershipDriver.Tick(_isLoaded ? _leadership : null, _fence, _log, Now);
         _replacement.CheckForMemberAhead(_leadership, Now);
     }
 
@@ -449,6 +452,6 @@ internal sealed class ShardQuorum : IWriteQuorumState
         _log.Info("This master is up to date with a majority of the {0} data nodes, and leads epoch {1}", mark.Members.Count, mark.Epoch);
 
         // Signal that the master may now write, so that the keyspace resumes the requests that were waiting for the master to announce its epoch.
-        _fence?.NotifyRightChanged();
+        _fence?.NotifyPermissionChanged();
     }
 }

@@ -12,7 +12,7 @@ namespace AkkaKv.Node.Durability;
 internal sealed class WriteFence(IClock clock)
 {
     private readonly Lock _gate = new();
-    private MasterTerm _reign = new("", 0, IsMaster: false, Epoch: 0);
+    private MasterTerm _term = new("", 0, IsMaster: false, Epoch: 0);
     private QuorumLease? _quorum;
     private long _heldUntil = long.MinValue;
     private long _refusesFrom = long.MaxValue;
@@ -28,8 +28,8 @@ internal sealed class WriteFence(IClock clock)
     /// <summary>Raised when <see cref="Current"/> has changed, inside the keyspace actor.</summary>
     public event Action? TermChanged;
 
-    /// <summary>Raised by <see cref="NotifyRightChanged"/> when waiting writes may proceed, or are refused from now on.</summary>
-    public event Action? RightChanged;
+    /// <summary>Raised by <see cref="NotifyPermissionChanged"/> when waiting writes may proceed, or are refused from now on.</summary>
+    public event Action? PermissionChanged;
 
     /// <summary>Raised by <see cref="Establish"/> to have the sentinels record that the shard uses a quorum.</summary>
     public event Action? EstablishRequested;
@@ -44,7 +44,7 @@ internal sealed class WriteFence(IClock clock)
         {
             lock (_gate)
             {
-                return _reign;
+                return _term;
             }
         }
     }
@@ -85,7 +85,7 @@ internal sealed class WriteFence(IClock clock)
     public void RequestReplacement() => ReplacementRequested?.Invoke();
 
     /// <summary>Notifies the keyspace that the master's permission to write has changed: waiting writes can now either proceed or be refused.</summary>
-    public void NotifyRightChanged() => RightChanged?.Invoke();
+    public void NotifyPermissionChanged() => PermissionChanged?.Invoke();
 
     /// <summary>Begins a new term after a role change. Any earlier lease is void from this moment on.</summary>
     /// <param name="runId">The run id of the node's process.</param>
@@ -97,7 +97,7 @@ internal sealed class WriteFence(IClock clock)
     {
         lock (_gate)
         {
-            _reign = new MasterTerm(runId, _reign.Term + 1, isMaster, epoch);
+            _term = new MasterTerm(runId, _term.Term + 1, isMaster, epoch);
             Volatile.Write(ref _quorum, null);
             Volatile.Write(ref _heldUntil, long.MinValue);
             Volatile.Write(ref _formerHeldUntil, long.MinValue);
@@ -112,7 +112,7 @@ internal sealed class WriteFence(IClock clock)
     {
         lock (_gate)
         {
-            if (_reign.Term != term)
+            if (_term.Term != term)
             {
                 return;
             }
@@ -146,7 +146,7 @@ internal sealed class WriteFence(IClock clock)
     }
 
     /// <summary>Whether writes are executed, delayed or refused at this moment.</summary>
-    public MasterWritePermission GetWriteRight() =>
+    public MasterWritePermission GetWritePermission() =>
         Holds() ? MasterWritePermission.Granted : clock.LeaseMs < Volatile.Read(ref _refusesFrom)
             ? MasterWritePermission.Awaited
             : MasterWritePermission.Refused;

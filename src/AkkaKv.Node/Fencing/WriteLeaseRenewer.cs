@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Fencing;
 internal sealed class WriteLeaseRenewer(
     NodeSettings settings, WriteFence fence, SentinelMailboxes sentinels, IActorWorkScheduler turns, MachineServices machine, ILog log)
 {
-    private readonly HandoverRequester _successor = new(sentinels, turns);
+    private readonly HandoverRequester _handover = new(sentinels, turns);
     private readonly string _beacon = machine.Beacons?.Own ?? "";
     private WriteLease? _lease;
     private int _term;
@@ -57,7 +57,7 @@ internal sealed class WriteLeaseRenewer(
         _term = reign.Term;
         _right = MasterWritePermission.Granted;
         _lease = null;
-        _successor.End();
+        _handover.End();
         if (!reign.IsMaster)
         {
             return;
@@ -107,14 +107,14 @@ internal sealed class WriteLeaseRenewer(
     {
         if (_lease is { } lease)
         {
-            _successor.RequestReplacement(lease);
+            _handover.RequestReplacement(lease);
         }
     }
 
     /// <summary>
     /// Asks the sentinels to fail this master over to a replica. Calls <paramref name="done"/> when the failover has completed or has proved impossible.
     /// </summary>
-    public void HandOver(Action done) => _successor.Begin(_lease, done);
+    public void HandOver(Action done) => _handover.Begin(_lease, done);
 
     private void Ask()
     {
@@ -143,7 +143,7 @@ internal sealed class WriteLeaseRenewer(
             : fence.Quorum;
         var isNews = quorum != fence.Quorum;
         fence.Renew(_term, lease.HeldUntil, lease.RefusesFrom, lease.CountGrants(now), quorum, lease.SlotMap);
-        var right = fence.GetWriteRight();
+        var right = fence.GetWritePermission();
         if (right == MasterWritePermission.Granted && _firstAwaitedSince is { } since)
         {
             _firstAwaitedSince = null;
@@ -172,7 +172,7 @@ internal sealed class WriteLeaseRenewer(
 
         // Notify the keyspace on a worker thread. Otherwise the keyspace would run inline on this thread, including all messages that reach it meanwhile, and
         // the lease would not be renewed.
-        machine.Workers.Run(fence.NotifyRightChanged);
+        machine.Workers.Run(fence.NotifyPermissionChanged);
     }
 
     /// <summary>Checks whether the address that this node announces leads directly to this process, rather than through a proxy or NAT.</summary>

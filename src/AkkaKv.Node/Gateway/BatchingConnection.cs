@@ -12,8 +12,8 @@ namespace AkkaKv.Node.Gateway;
 /// message, unless it joins a <see cref="RequestBatchGroup"/>. The next bytes are read when the batch is done.
 /// </summary>
 /// <remarks>
-/// <see cref="_baton"/> decides which thread resumes reading from the socket. If the keyspace executed the request batch inline, during Post, the socket's
-/// thread resumes; otherwise the thread that finishes the batch does.
+/// <see cref="_handoffState"/> decides which thread resumes reading from the socket. If the keyspace executed the request batch inline, during Post, the
+/// socket's thread resumes; otherwise the thread that finishes the batch does.
 /// </remarks>
 internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounters traffic, IMailbox keyspace, RequestBatchGroup round)
     : TcpConnection(socket, traffic)
@@ -33,7 +33,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
 
     private readonly RequestParser _parser = new();
     private LargeValueReceiveBuffer? _large;
-    private int _baton;
+    private int _handoffState;
     private bool _isFirstBatch = true;
 
     /// <summary>1 while a request batch waits to be executed, otherwise 0. The thread that changes it from 1 to 0 executes the batch.</summary>
@@ -87,19 +87,19 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         }
 
         var mayWait = session.Kind == SessionKind.Normal && _large is null && InputEnd <= GatheredBytesMax;
-        if (round.Takes(mayWait))
+        if (round.ShouldGroup(mayWait))
         {
             // Leave it to the thread that finishes the request batch to resume reading from the socket. The current thread may first have to run another
             // client's long script.
-            Volatile.Write(ref _baton, LeftToActor);
+            Volatile.Write(ref _handoffState, LeftToActor);
             Volatile.Write(ref _hasBatch, 1);
             JoinRound(mayWait);
             return false;
         }
 
-        Volatile.Write(ref _baton, Posted);
+        Volatile.Write(ref _handoffState, Posted);
         PostBatch();
-        return Interlocked.CompareExchange(ref _baton, LeftToActor, Posted) == DoneDuringPost;
+        return Interlocked.CompareExchange(ref _handoffState, LeftToActor, Posted) == DoneDuringPost;
     }
 
     /// <summary>
@@ -162,7 +162,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     /// </summary>
     public void FinishBatch()
     {
-        if (Interlocked.CompareExchange(ref _baton, DoneDuringPost, Posted) != Posted)
+        if (Interlocked.CompareExchange(ref _handoffState, DoneDuringPost, Posted) != Posted)
         {
             ContinueReceiving();
         }
@@ -179,19 +179,19 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
             return;
         }
 
-        ForgetElsewhere();
+        ReleaseDirectBuffer();
         Interlocked.Exchange(ref _large, null)?.Release();
     }
 
     /// <inheritdoc/>
-    protected override bool OnReceivedElsewhere()
+    protected override bool OnReceivedDirect()
     {
         if (_large is not { } large)
         {
             return false;
         }
 
-        _parser.ReceivedElsewhere(large.Address);
+        _parser.SetExternalArgument(large.Address);
         return OnInput();
     }
 
@@ -202,7 +202,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     private bool TakeLarge(CommandEngine engine)
     {
         var length = _parser.AwaitedLength;
-        if (length < LargeValueReceiveBuffer.LengthMin || InputEnd - InputStart < LargePrefixBytesMin || !_parser.MayReceiveElsewhere)
+        if (length < LargeValueReceiveBuffer.LengthMin || InputEnd - InputStart < LargePrefixBytesMin || !_parser.MayUseExternalBuffer)
         {
             return true;
         }
@@ -216,7 +216,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         {
             var large = engine.Store.CreateLargeValue(length);
             Interlocked.Exchange(ref _large, large);
-            ReceiveElsewhere(large.Memory, InputStart + _parser.AwaitedOffset);
+            ReceiveDirect(large.Memory, InputStart + _parser.AwaitedOffset);
         }
         catch (Exception e) when (e is OutOfMemoryException or ObjectDisposedException)
         {

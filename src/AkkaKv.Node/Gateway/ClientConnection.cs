@@ -69,7 +69,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             }
 
             var received = InputEnd - (_executedFrom < 0 ? InputStart : _executedFrom);
-            return new(received + ElsewhereBytes, Buffer.Length - received, UnsentBytes + (_held?.Output.Length ?? 0));
+            return new(received + DirectBytes, Buffer.Length - received, UnsentBytes + (_held?.Output.Length ?? 0));
         }
     }
 
@@ -161,7 +161,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             // Release the receive buffer while the replies wait: thousands of clients may be waiting for one fsync or confirmation, and the pool holds only a
             // few buffers.
             ReleaseInput();
-            held.Then = RepliesAwaitingDurability.ConnectionActionAfterReplies.Receive;
+            held.NextAction = RepliesAwaitingDurability.ConnectionActionAfterReplies.Receive;
             return;
         }
 
@@ -202,7 +202,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         SendOutput(isAfterWrite, isAboutData);
         if (_held is { IsWaiting: true } held)
         {
-            held.Then = RepliesAwaitingDurability.ConnectionActionAfterReplies.Close;
+            held.NextAction = RepliesAwaitingDurability.ConnectionActionAfterReplies.Close;
         }
         else
         {
@@ -300,7 +300,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
 
         if (held.IsWaiting)
         {
-            held.Then = then;
+            held.NextAction = then;
         }
         else
         {
@@ -444,7 +444,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         turn.Engine.Statistics.OutputLimitDisconnections++;
         turn.Engine.Server.Log(3,
             $"Client {Session.Id} ({Session.ShownAddress}) is disconnected: it does not read its output, which is more than client-output-buffer-limit allows");
-        turn.Engine.Routers.Dismiss(Session);
+        turn.Engine.Routers.RecordDeliberateClose(Session);
         Close();
     }
 
@@ -468,7 +468,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         Deferred.Send();
         if (_held is { IsWaiting: true } held)
         {
-            held.Then = RepliesAwaitingDurability.ConnectionActionAfterReplies.Close;
+            held.NextAction = RepliesAwaitingDurability.ConnectionActionAfterReplies.Close;
             return;
         }
 
@@ -478,7 +478,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             return;
         }
 
-        HoldForEnd();
+        HoldOutputUntilClose();
         SendAndClose(isAfterWrite: true, isAboutData: true);
     }
 
@@ -497,10 +497,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
 
         LogInByCertificate(turn.Engine, Session, turn.NowMs);
         _executedFrom = NextRequest == 0 ? BatchStart : -1;
-        turn.Engine.Store.Offered = Large;
+        turn.Engine.Store.AdoptableBuffer = Large;
         _changesBefore = turn.Engine.Propagation.Changes;
         ExecuteBatch(turn);
-        turn.Engine.Store.Offered = null;
+        turn.Engine.Store.AdoptableBuffer = null;
         _executedFrom = -1;
     }
 
@@ -558,7 +558,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
                     WatchPeer();
                     if (HasPeerEnded)
                     {
-                        turn.Engine.Closing.HangUp(session);
+                        turn.Engine.Closing.HandleHalfClose(session);
                     }
 
                     return;

@@ -105,7 +105,7 @@ internal sealed class ClientPorts(
     }
 
     private bool IsRefusedByProtectedMode(ConnectedSocket socket) =>
-        inForce.ProtectedMode && inForce.IsOpenToAnybody && !socket.IsUnix && ProtectedMode.Refuses(settings.Host, socket.RemoteEndPoint.Address);
+        inForce.ProtectedMode && inForce.DefaultUserNeedsNoPassword && !socket.IsUnix && ProtectedMode.Refuses(settings.Host, socket.RemoteEndPoint.Address);
 
     private void RefuseByProtectedMode(ConnectedSocket socket)
     {

@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Gateway;
 internal sealed class ClientsOverSoftOutputLimit
 {
     private readonly HashSet<ClientConnection> _clients = [];
-    private readonly List<ClientConnection> _looked = [];
+    private readonly List<ClientConnection> _clientsToCheck = [];
 
     /// <summary>Tracks a client that exceeds, or may exceed, its soft output buffer limit.</summary>
     public void Add(ClientConnection client) => _clients.Add(client);
@@ -38,8 +38,8 @@ internal sealed class ClientsOverSoftOutputLimit
             return;
         }
 
-        _looked.AddRange(_clients);
-        foreach (var client in _looked)
+        _clientsToCheck.AddRange(_clients);
+        foreach (var client in _clientsToCheck)
         {
             if (!client.IsStillLagging(turn))
             {
@@ -47,6 +47,6 @@ internal sealed class ClientsOverSoftOutputLimit
             }
         }
 
-        _looked.Clear();
+        _clientsToCheck.Clear();
     }
 }

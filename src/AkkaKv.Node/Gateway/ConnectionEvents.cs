@@ -11,7 +11,7 @@ internal sealed record ConnectionOpened(ClientConnection Connection) : IKeyspace
 /// <summary>A client has closed its side of the connection. Detected even while the server is not reading from it.</summary>
 internal sealed record ClientHungUp(ClientConnection Connection) : IKeyspaceWorkItem
 {
-    public void Execute(KeyspaceWorkContext turn) => turn.Engine.Closing.HangUp(Connection.Session);
+    public void Execute(KeyspaceWorkContext turn) => turn.Engine.Closing.HandleHalfClose(Connection.Session);
 }
 
 /// <summary>Notifies the keyspace that a client's connection has closed.</summary>

@@ -22,6 +22,6 @@ internal static class ProtectedMode
     public static bool Refuses(string hosts, IPAddress client)
     {
         var address = client.IsIPv4MappedToIPv6 ? client.MapToIPv4() : client;
-        return !IPAddress.IsLoopback(address) && ListenAddress.ParseAll(hosts).Any(host => host.IsEveryAddress);
+        return !IPAddress.IsLoopback(address) && ListenAddress.ParseAll(hosts).Any(host => host.IsWildcard);
     }
 }

@@ -28,27 +28,27 @@ internal sealed class RepliesAwaitingDurability
     public bool IsWaiting { get; private set; }
 
     /// <summary>What the connection does next, once the replies that wait for durability have been sent.</summary>
-    public ConnectionActionAfterReplies Then { get; set; }
+    public ConnectionActionAfterReplies NextAction { get; set; }
 
     /// <summary>Starts holding the given replies until their writes are durable.</summary>
     public void Begin(OutputBuffer output)
     {
         output.MoveTo(Output);
         IsWaiting = true;
-        Then = ConnectionActionAfterReplies.GoOn;
+        NextAction = ConnectionActionAfterReplies.GoOn;
     }
 
     /// <summary>Stops holding the replies, and returns the connection's next step.</summary>
     public ConnectionActionAfterReplies End()
     {
         IsWaiting = false;
-        return Then;
+        return NextAction;
     }
 
     /// <summary>Discards the replies that wait for durability, and makes closing the connection its next action.</summary>
     public void Drop()
     {
         Output.Clear();
-        Then = ConnectionActionAfterReplies.Close;
+        NextAction = ConnectionActionAfterReplies.Close;
     }
 }

@@ -52,7 +52,7 @@ internal sealed class RequestBatchGroup
     /// wait in a group.
     /// </summary>
     /// <param name="mayWait">Whether executing the request batch may be delayed until other clients' sockets have been read.</param>
-    public bool Takes(bool mayWait) => _unpostedRequests > 0 || (mayWait && _network.HasEventsLeft);
+    public bool ShouldGroup(bool mayWait) => _unpostedRequests > 0 || (mayWait && _network.HasEventsLeft);
 
     /// <summary>
     /// Adds a connection's request batch to the group of batches that run together, from any thread. The batch may be executed before this method returns.
@@ -86,7 +86,7 @@ internal sealed class RequestBatchGroup
 
         try
         {
-            LookAhead(turn.Engine);
+            PrefetchKeys(turn.Engine);
         }
         catch (Exception e)
         {
@@ -140,7 +140,7 @@ internal sealed class RequestBatchGroup
     }
 
     /// <summary>Prefetches the keys of single-request batches. A longer batch prefetches its own keys.</summary>
-    private void LookAhead(CommandEngine engine)
+    private void PrefetchKeys(CommandEngine engine)
     {
         var requests = new RequestPrefetchBuffer();
         var count = 0;

@@ -17,7 +17,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
     public IEnumerable<HealthFinding> Run() =>
         from finding in new[]
         {
-            node.Answers ? FindBadReplication() : DescribeSilence(),
+            node.IsResponding ? FindBadReplication() : DescribeSilence(),
             FindLoginMismatch(),
             FindDiskError(),
             FindFullMemory(),
@@ -29,7 +29,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
 
     private HealthFinding DescribeSilence()
     {
-        if (node.Seen.RefusesLogin)
+        if (node.Outlook.RefusesLogin)
         {
             return new("login_refused", ProblemSeverity.Degraded, "A data node refuses the sentinels' login",
                 "Give the sentinels its password in sentinel.master-defaults.password.");
@@ -50,7 +50,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             };
         }
 
-        if (node.Seen.IsConnected && !node.CountsAsDown)
+        if (node.Outlook.IsConnected && !node.CountsAsDown)
         {
             return new("node_silent", ProblemSeverity.Degraded, "A data node does not answer INFO",
                 "It may be starting, busy or cut off, or the sentinels' user may lack the permission.");
@@ -179,7 +179,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
     /// because otherwise the master's own check reports the problem.
     /// </summary>
     private HealthFinding? FindSmallReplica(double limit) =>
-        (shard.HasQuorum ? shard.IsMember(node) : node.Seen.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster
+        (shard.HasQuorum ? shard.IsMember(node) : node.Outlook.IsPromotable) && shard.Master.Info.Integer("maxmemory") is { } ofMaster
             && (ofMaster == 0 || ofMaster > limit)
             ? new("memory_full", ProblemSeverity.Degraded, "A replica holds more than its max-memory, and would refuse writes as the master",
                 "Give it as much memory as its master has.")

@@ -18,7 +18,7 @@ internal sealed class ObservedCluster
             : facts.Views;
         Newest = Views.MaxBy(view => (view.MapVersion, view.Masters.Length));
         Shards = Newest is null && facts is { Own.Data: { } data, ShardName: { } name }
-            ? [ObservedShard.OfOwn(name, facts.Address.ToString(), data.Info)]
+            ? [ObservedShard.FromNodeInfo(name, facts.Address.ToString(), data.Info)]
             : [.. Views.SelectMany(view => view.Masters).GroupBy(master => master.Name).Select(Choose).OrderBy(shard => shard.Name.Length)
                 .ThenBy(shard => shard.Name, StringComparer.Ordinal)];
         Sentinels = FindSentinels();
@@ -42,7 +42,7 @@ internal sealed class ObservedCluster
     /// <summary>The sentinels that vote on a shard, including those that are down.</summary>
     public List<ObservedSentinel> VotersOf(ObservedShard shard) => Sentinels.Any(sentinel => sentinel.IsDeclared)
         ? [.. Sentinels.Where(sentinel => sentinel.IsDeclared)]
-        : [.. Sentinels.Where(sentinel => shard.Seen.Sentinels.Any(peer => KeyOf(peer) == sentinel.Process.Id))];
+        : [.. Sentinels.Where(sentinel => shard.Outlook.Sentinels.Any(peer => KeyOf(peer) == sentinel.Process.Id))];
 
     /// <summary>
     /// How many running sentinels could still fail without making a failover impossible. Sentinels for which <paramref name="isLost"/> returns true count as
@@ -51,7 +51,7 @@ internal sealed class ObservedCluster
     public int CountSpareVotes(ObservedShard shard, Func<ObservedSentinel, bool>? isLost = null)
     {
         var voters = VotersOf(shard);
-        return voters.Count(voter => voter.IsUp && isLost?.Invoke(voter) != true) - Math.Max(shard.Seen.Quorum, (voters.Count / 2) + 1);
+        return voters.Count(voter => voter.IsUp && isLost?.Invoke(voter) != true) - Math.Max(shard.Outlook.Quorum, (voters.Count / 2) + 1);
     }
 
     private static string KeyOf(PeerOutlook peer) => peer.Id ?? peer.Address;
@@ -65,7 +65,7 @@ internal sealed class ObservedCluster
         var ranked = views.GroupBy(view => view.Epoch).MaxBy(group => group.Key)!.Select(view => new ObservedShard(view))
             .OrderByDescending(shard => (shard.Master.State == ProcessState.Ok, shard.Nodes.Count(node => node.State == ProcessState.Ok))).ToList();
         var chosen = ranked[ranked.Count / 2];
-        var slots = (Array.Find(Newest!.Masters, master => master.Name == chosen.Name) ?? chosen.Seen).Slots;
+        var slots = (Array.Find(Newest!.Masters, master => master.Name == chosen.Name) ?? chosen.Outlook).Slots;
         chosen.Slots = slots is null ? null : ObservedShard.ParseSlots(slots);
         return chosen;
     }

@@ -17,9 +17,9 @@ internal sealed class ObservedNode
     /// A node that is marked as down, such as a deposed master or one with a failing disk, still counts as responsive if its last INFO reply is at most this
     /// many milliseconds old.
     /// </summary>
-    private const long JustHeardMs = 1_000;
+    private const long InfoAgeMaxWhenDownMs = 1_000;
 
-    private static readonly ParsedInfoReply Nothing = new("");
+    private static readonly ParsedInfoReply EmptyInfo = new("");
 
     private static readonly FrozenSet<string> Fields = (
         "availability_zone role loading connected_clients maxclients used_memory maxmemory maxmemory_policy mem_not_counted_for_evict rdb_last_bgsave_status "
@@ -34,24 +34,24 @@ internal sealed class ObservedNode
     public ObservedNode(InstanceOutlook seen)
     {
         var last = new ParsedInfoReply(seen.Info ?? "");
-        Seen = seen;
-        Answers = seen.Info is null
+        Outlook = seen;
+        IsResponding = seen.Info is null
             ? !CountsAsDown
-            : seen is { IsConnected: true, RefusesLogin: false, Info.Length: > 0 } && seen.InfoAgeMs <= (CountsAsDown ? JustHeardMs : InfoAgeMaxMs);
-        Info = Answers ? last : Nothing;
+            : seen is { IsConnected: true, RefusesLogin: false, Info.Length: > 0 } && seen.InfoAgeMs <= (CountsAsDown ? InfoAgeMaxWhenDownMs : InfoAgeMaxMs);
+        Info = IsResponding ? last : EmptyInfo;
         Zone = last["availability_zone"];
         Quorum = QuorumReport.TryRead(last["quorum_standing"]);
     }
 
-    public InstanceOutlook Seen { get; }
+    public InstanceOutlook Outlook { get; }
 
-    public string Address => Seen.Address;
+    public string Address => Outlook.Address;
 
-    public bool IsMaster => Seen.IsMaster;
+    public bool IsMaster => Outlook.IsMaster;
 
-    public bool Answers { get; }
+    public bool IsResponding { get; }
 
-    public bool CountsAsDown => Seen.State == "down";
+    public bool CountsAsDown => Outlook.State == "down";
 
     /// <summary>The node's INFO; empty unless it is recent.</summary>
     public ParsedInfoReply Info { get; }
@@ -74,8 +74,8 @@ internal sealed class ObservedNode
     public long MinReplicas => Info.Integer("min_replicas_to_write") ?? (Info["min_slaves_good_slaves"].Length > 0 ? 1 : 0);
 
     public ProcessState State =>
-        !Answers || CountsAsDown ? ProcessState.Down
-        : Seen.State != "ok" || IsLoading || Quorum is { IsWhole: false } || Info["master_link_status"] == "down" || (!IsMaster && Info["role"] == "master")
+        !IsResponding || CountsAsDown ? ProcessState.Down
+        : Outlook.State != "ok" || IsLoading || Quorum is { IsWhole: false } || Info["master_link_status"] == "down" || (!IsMaster && Info["role"] == "master")
             ? ProcessState.Syncing
         : ProcessState.Ok;
 

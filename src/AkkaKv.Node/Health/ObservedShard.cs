@@ -11,7 +11,7 @@ internal sealed class ObservedShard
     public ObservedShard(MasterOutlook seen)
     {
         List<ObservedNode> nodes = [.. seen.Nodes.Select(node => new ObservedNode(node))];
-        Seen = seen;
+        Outlook = seen;
         Master = nodes.Find(node => node.IsMaster) ?? new ObservedNode(new InstanceOutlook(seen.Address, IsMaster: true, "down", 0));
         _attached = [.. ObservedNode.ReplicasIn(Master.Info)];
 
@@ -27,9 +27,9 @@ internal sealed class ObservedShard
         Nodes = [Master, .. replicas.OrderBy(node => node.Address, StringComparer.Ordinal)];
     }
 
-    public MasterOutlook Seen { get; }
+    public MasterOutlook Outlook { get; }
 
-    public string Name => Seen.Name;
+    public string Name => Outlook.Name;
 
     public ObservedNode Master { get; }
 
@@ -44,10 +44,10 @@ internal sealed class ObservedShard
     public int Majority => (Members.Count / 2) + 1;
 
     /// <summary>Whether this view of the shard comes from a sentinel, not from the data node itself.</summary>
-    public bool IsWatched => Seen.Sentinels.Length > 0;
+    public bool IsWatched => Outlook.Sentinels.Length > 0;
 
     /// <summary>Whether the report on this shard includes its nodes' INFO output. Sentinels of earlier releases do not send it.</summary>
-    public bool IsDetailed => Nodes.Any(node => node.Seen.Info is not null);
+    public bool IsDetailed => Nodes.Any(node => node.Outlook.Info is not null);
 
     /// <summary>The shard's slots in the newest map; null in a cluster without shards.</summary>
     public int[][]? Slots { get; set; }
@@ -63,7 +63,7 @@ internal sealed class ObservedShard
         [.. text.Split(' ').Select(word => SlotRange.TryParse(word, out var range) ? new[] { range.First, range.Last } : null).OfType<int[]>()];
 
     /// <summary>Describes a shard from the INFO output of one of its data nodes, which names that node's master or its replicas.</summary>
-    public static ObservedShard OfOwn(string name, string address, string infoText)
+    public static ObservedShard FromNodeInfo(string name, string address, string infoText)
     {
         var info = new ParsedInfoReply(infoText);
         var isMaster = info["role"] != "slave";
@@ -87,14 +87,14 @@ internal sealed class ObservedShard
     public bool Survives(Func<ObservedNode, bool> isLost)
     {
         var left = Nodes.Where(node => node.State == ProcessState.Ok && IsMember(node) && !isLost(node));
-        return HasQuorum ? left.DistinctBy(node => node.MemberName).Count() >= Majority : left.Any(node => node.IsMaster || node.Seen.IsPromotable);
+        return HasQuorum ? left.DistinctBy(node => node.MemberName).Count() >= Majority : left.Any(node => node.IsMaster || node.Outlook.IsPromotable);
     }
 
     /// <summary>Whether <c>min-replicas-to-write</c> is still met after losing the selected nodes, whichever node is master then.</summary>
     public bool KeepsMinReplicas(Func<ObservedNode, bool> isLost)
     {
         var left = Nodes.Where(node => node.State == ProcessState.Ok && !isLost(node)).ToList();
-        return left.Where(node => left.Contains(Master) ? node.IsMaster : HasQuorum ? IsMember(node) : node.Seen.IsPromotable)
+        return left.Where(node => left.Contains(Master) ? node.IsMaster : HasQuorum ? IsMember(node) : node.Outlook.IsPromotable)
             .All(master => master.MinReplicas < left.Count);
     }
 
@@ -107,7 +107,8 @@ internal sealed class ObservedShard
             [.. Nodes.Select(node => new NodeSummary(
                 node.Address, zones.Of(node), node.IsMaster ? "master" : "replica", node.State, LagOf(node), node.Info.Integer("used_memory")))];
         return new ShardStatus(
-            Name, health, Slots ?? [], HasQuorum ? Members.Count : Seen.DataNodesCounting, IsWatched ? Seen.Epoch : null, IsWatched ? Seen.Quorum : null, nodes,
+            Name, health, Slots ?? [], HasQuorum ? Members.Count : Outlook.DataNodesCounting, IsWatched ? Outlook.Epoch : null,
+            IsWatched ? Outlook.Quorum : null, nodes,
             keys, memory, maxMemory, requests, latency, clients);
     }
 

@@ -15,13 +15,13 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
     private string? LossPlan => HealthFinding.RedisCli(cluster.SentinelAddress, "sentinel", "accept-data-loss", shard.Name, "dryrun");
 
     public IEnumerable<HealthFinding> Run() =>
-        from finding in new[] { FindOutage() ?? FindWeakness(), FindFailedElections(), FindMissingQuorum() }.OfType<HealthFinding>()
+        from finding in new[] { FindOutage() ?? FindLowRedundancy(), FindFailedElections(), FindMissingQuorum() }.OfType<HealthFinding>()
         select finding with { Shard = shard.Name, Subject = finding.Subject is { } detail ? $"{shard.Name} ({detail})" : shard.Name };
 
     /// <summary>Finds the most fundamental reason why the shard refuses clients, by checking root causes before their consequences.</summary>
     private HealthFinding? FindOutage()
     {
-        if (Master.Seen.RefusesLogin)
+        if (Master.Outlook.RefusesLogin)
         {
             return new("master_unknown", ProblemSeverity.Down, "The sentinels cannot watch the master", "Correct their login first.");
         }
@@ -69,7 +69,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
             return null;
         }
 
-        var running = shard.Nodes.Where(node => node.Answers && shard.IsMember(node)).ToList();
+        var running = shard.Nodes.Where(node => node.IsResponding && shard.IsMember(node)).ToList();
         if (running.Count < shard.Majority)
         {
             return new("no_majority", ProblemSeverity.Down, "Fewer than a majority of the data nodes are running",
@@ -83,7 +83,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
         // Do not report data loss while the master is serving, because it brings the other quorum members up to date. A node that is still loading counts as
         // having all writes, because it may turn out to have them.
         var whole = running.Count(node => node.Quorum is { IsWhole: true } or { IsLoading: true });
-        if (!shard.Seen.HasPast || whole >= shard.Majority || Master.Info["quorum_serving"] == "1")
+        if (!shard.Outlook.HasPast || whole >= shard.Majority || Master.Info["quorum_serving"] == "1")
         {
             return null;
         }
@@ -101,13 +101,13 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
             "Start the master, or check the network and replication.master-password.")
         : cluster.CountSpareVotes(shard) < 0
             ? new("master_down", ProblemSeverity.Down, "The master is down, and too few sentinels run to replace it", "Start the master or the sentinels.")
-        : shard.Nodes.Any(node => !node.IsMaster && node.Answers && (shard.HasQuorum || node.Seen.IsPromotable || !shard.IsDetailed))
+        : shard.Nodes.Any(node => !node.IsMaster && node.IsResponding && (shard.HasQuorum || node.Outlook.IsPromotable || !shard.IsDetailed))
             ? new("master_down", ProblemSeverity.Down, "The master is down or does not answer",
                 "The sentinels replace it after down-after. If they do not, their logs say why.")
         : new("master_down", ProblemSeverity.Down, "The master is down, and no replica can take over",
             $"Start the shard's nodes with their files. {EmptyShardAdvice}");
 
-    private HealthFinding? FindWeakness()
+    private HealthFinding? FindLowRedundancy()
     {
         if (!shard.IsWatched || !shard.IsDetailed)
         {
@@ -116,7 +116,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
 
         if (!shard.Survives(node => node.IsMaster))
         {
-            return shard.HasQuorum ? DescribeThinQuorum() : DescribeMissingReplica();
+            return shard.HasQuorum ? DescribeDegradedQuorum() : DescribeMissingReplica();
         }
 
         if (!shard.KeepsMinReplicasWithoutAnyOne())
@@ -132,7 +132,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
 
         // Report a problem if enough sentinels are running but one of them says that a failover would not get enough votes. This happens, for example, when
         // they all answer this node but cannot reach each other.
-        return shard.Seen.QuorumProblem.Length > 0 && cluster.CountSpareVotes(shard) >= 0
+        return shard.Outlook.QuorumProblem.Length > 0 && cluster.CountSpareVotes(shard) >= 0
             ? new("no_failover", ProblemSeverity.Degraded, "The sentinels say that they could not replace the master",
                 "Check the network between them. The command shows their reason.")
             {
@@ -141,7 +141,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
             : null;
     }
 
-    private HealthFinding DescribeThinQuorum() => new(
+    private HealthFinding DescribeDegradedQuorum() => new(
         "no_failover", ProblemSeverity.Degraded, "The loss of one more data node would stop a shard",
         shard.Members.Count > shard.Majority ? "Stop no other node there until all are back."
         : cluster.Newest is { NodesPerShard: > 2 }
@@ -163,7 +163,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
             from master in view.Masters
             where master.Name == shard.Name && Master.State == ProcessState.Down
             from attempt in master.Failovers
-            where attempt.Epoch > shard.Seen.Epoch && attempt.Outcome != FailoverHistory.Switched
+            where attempt.Epoch > shard.Outlook.Epoch && attempt.Outcome != FailoverHistory.Switched
             orderby attempt.Epoch descending
             select (view.Self.Address, attempt.Outcome)).ToList();
         return failed.Count < 2 ? null : new(

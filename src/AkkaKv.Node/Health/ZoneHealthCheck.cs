@@ -19,7 +19,7 @@ internal sealed class ZoneHealthCheck
         [
             .. from shard in cluster.Shards
                where shard is { IsWatched: true, IsDetailed: true, IsInUse: true }
-               from zone in shard.Nodes.Where(node => node.Answers).Select(Of).Union(cluster.VotersOf(shard).Where(voter => voter.IsUp).Select(Of))
+               from zone in shard.Nodes.Where(node => node.IsResponding).Select(Of).Union(cluster.VotersOf(shard).Where(voter => voter.IsUp).Select(Of))
                let byData = !shard.Survives(node => Of(node) == zone) || !shard.KeepsMinReplicas(node => Of(node) == zone)
                let bySentinels = LacksSentinels(shard, zone)
                where byData || bySentinels
@@ -34,7 +34,7 @@ internal sealed class ZoneHealthCheck
 
     public ZoneStatus[] Zones { get; }
 
-    public string Of(ObservedNode node) => Of(node.Zone, node.Address, isHeard: node.Seen.Info is { Length: > 0 });
+    public string Of(ObservedNode node) => Of(node.Zone, node.Address, isHeard: node.Outlook.Info is { Length: > 0 });
 
     public string Of(ObservedSentinel sentinel) => Of(sentinel.Process.Zone, sentinel.Process.Address, sentinel.IsUp);
 

@@ -17,10 +17,10 @@ internal sealed class PersistedClusterState
 {
     private readonly MachineServices _machine;
     private readonly ClusterRecordFile _file;
-    private readonly NodeBootstrapReport? _witness;
-    private readonly ClusterIdSelector? _choice;
+    private readonly NodeBootstrapReport? _bootstrapReport;
+    private readonly ClusterIdSelector? _idSelector;
     private readonly bool _hasShards;
-    private readonly IActorWorkScheduler _turns;
+    private readonly IActorWorkScheduler _scheduler;
     private readonly ILog _log;
     private ClusterRecord _durable;
     private bool _isWriting;
@@ -32,19 +32,19 @@ internal sealed class PersistedClusterState
     /// <exception cref="Composition.NodeStartException">The file cluster.json is damaged or cannot be read.</exception>
     public PersistedClusterState(NodeSettings settings, IActorWorkScheduler turns, MachineServices machine, ILog log)
     {
-        (_turns, _machine, _log) = (turns, machine, log);
+        (_scheduler, _machine, _log) = (turns, machine, log);
         _file = new ClusterRecordFile(machine.Disk, settings.StateDirectory);
         _durable = Record = _file.Read(settings.Membership);
         _hasShards = settings.HasShards;
         if (settings.Has(RoleSet.Data))
         {
-            _witness = WitnessOf(settings);
+            _bootstrapReport = BootstrapReportOf(settings);
         }
 
         if (settings.Has(RoleSet.Sentinel))
         {
             var cluster = settings.Cluster.Name;
-            _choice = new ClusterIdSelector(
+            _idSelector = new ClusterIdSelector(
                 SentinelIds.Of(cluster, settings.Name),
                 [.. settings.Sentinel.Voters.Where(name => !SentinelIds.Is(name)).Select(name => SentinelIds.Of(cluster, name))]);
         }
@@ -79,7 +79,7 @@ internal sealed class PersistedClusterState
 
     /// <summary>Adds the recorded cluster id and slot map version to an announcement.</summary>
     public NodeAnnouncement Describe(NodeAnnouncement self) =>
-        self with { ClusterId = Record.ClusterId, Witness = _witness is null ? null : _witness with { MapVersion = Record.Map?.Version ?? 0 } };
+        self with { ClusterId = Record.ClusterId, Witness = _bootstrapReport is null ? null : _bootstrapReport with { MapVersion = Record.Map?.Version ?? 0 } };
 
     /// <summary>
     /// Handles another node's announcement: uses it to learn the cluster id if that is still unknown, and records whether the sender belongs to a different
@@ -118,9 +118,9 @@ internal sealed class PersistedClusterState
     /// <param name="now">The current monotonic time in milliseconds.</param>
     public void Tick(bool knowsSlots, long now)
     {
-        if (IsPending && _choice is { } choice)
+        if (IsPending && _idSelector is { } choice)
         {
-            if (choice.Recall(now) is { } recalled)
+            if (choice.MostReportedId(now) is { } recalled)
             {
                 Adopt(recalled, "the data nodes");
             }
@@ -136,7 +136,7 @@ internal sealed class PersistedClusterState
     /// <summary>Records a slot map from a sentinel. Returns false if this node has seen a newer map, or one from a different history.</summary>
     public bool Accept(SlotMap map)
     {
-        if (_witness is null)
+        if (_bootstrapReport is null)
         {
             return true;
         }
@@ -166,7 +166,7 @@ internal sealed class PersistedClusterState
         return true;
     }
 
-    private static NodeBootstrapReport WitnessOf(NodeSettings settings)
+    private static NodeBootstrapReport BootstrapReportOf(NodeSettings settings)
     {
         var (name, quorum) = (settings.HasShards ? settings.Replication.MasterName : "", settings.Replication.Quorum);
         var size = settings.Membership?.Cluster.Shards.FirstOrDefault(shard => shard.Name == name)?.Nodes.Count
@@ -186,12 +186,12 @@ internal sealed class PersistedClusterState
 
         if (isSentinel)
         {
-            _choice?.HearSentinel(other.Id, other.ClusterId, now);
+            _idSelector?.RecordSentinel(other.Id, other.ClusterId, now);
         }
 
         if (other.EffectiveWitness is { } witness)
         {
-            _choice?.HearDataNode(new ShardNode(other.Host, other.Port), other.ClusterId, witness, now);
+            _idSelector?.RecordDataNode(new ShardNode(other.Host, other.Port), other.ClusterId, witness, now);
         }
     }
 
@@ -228,7 +228,7 @@ internal sealed class PersistedClusterState
         {
             var problem = _file.Write(record);
             _isFileBusy = false;
-            _turns.Post(() => OnWritten(record, problem));
+            _scheduler.Post(() => OnWritten(record, problem));
         });
     }
 

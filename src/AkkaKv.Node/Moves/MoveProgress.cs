@@ -13,7 +13,7 @@ internal sealed class MoveProgress(long startedAt)
     private const long RetryDelayMinMs = 100;
     private const long RetryDelayMaxMs = 3_200;
 
-    private (int Stage, long Amount) _ofAttempt;
+    private (int Stage, long Amount) _attemptProgress;
     private (int Stage, long Amount) _furthest;
     private long _furthestAt = startedAt;
     private long _retryDelayMs = RetryDelayMinMs;
@@ -25,7 +25,7 @@ internal sealed class MoveProgress(long startedAt)
     public bool IsStalled(long now) => now - ActiveAt >= StallTimeoutMs;
 
     /// <summary>Records that the slot transfer attempt has done work that cannot be counted, such as scanning keys of other slots.</summary>
-    public void Worked(long now) => ActiveAt = now;
+    public void NoteActivity(long now) => ActiveAt = now;
 
     /// <summary>
     /// Records how far the current attempt at a slot move has got. Reaching a later stage counts as progress, and so does a larger <paramref name="amount"/>
@@ -34,9 +34,9 @@ internal sealed class MoveProgress(long startedAt)
     public void Reached(int stage, long amount, long now)
     {
         var point = (stage, amount);
-        if (point.CompareTo(_ofAttempt) > 0)
+        if (point.CompareTo(_attemptProgress) > 0)
         {
-            (_ofAttempt, ActiveAt) = (point, now);
+            (_attemptProgress, ActiveAt) = (point, now);
         }
 
         if (point.CompareTo(_furthest) > 0)
@@ -54,7 +54,7 @@ internal sealed class MoveProgress(long startedAt)
         }
 
         var delayMs = _retryDelayMs;
-        (_ofAttempt, _retryDelayMs) = (default, Math.Min(2 * delayMs, RetryDelayMaxMs));
+        (_attemptProgress, _retryDelayMs) = (default, Math.Min(2 * delayMs, RetryDelayMaxMs));
         return delayMs;
     }
 }

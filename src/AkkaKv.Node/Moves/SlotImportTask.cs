@@ -21,7 +21,7 @@ internal sealed class SlotImportTask
     private SlotMigrationTask _task;
     private (string State, string Error)? _verdict;
     private bool _isCalling;
-    private bool _isCancelWanted;
+    private bool _isCancelRequested;
     private long _askAt;
 
     /// <summary>
@@ -45,12 +45,12 @@ internal sealed class SlotImportTask
     /// <summary>Asks the source shard to cancel the slot move. Returns false if it is too late to cancel, or if cancellation was already requested.</summary>
     public bool Cancel()
     {
-        if (IsOver || _isCancelWanted || _verdict is not null)
+        if (IsOver || _isCancelRequested || _verdict is not null)
         {
             return false;
         }
 
-        (_isCancelWanted, _askAt) = (true, 0);
+        (_isCancelRequested, _askAt) = (true, 0);
         Poll();
         return true;
     }
@@ -89,7 +89,7 @@ internal sealed class SlotImportTask
     private void AskForStatus()
     {
         string[] status = ["CLUSTER", "MIGRATION", "STATUS", "ID", _task.Id];
-        Call(OnStatus, _isCancelWanted ? [["CLUSTER", "MIGRATION", "CANCEL", "ID", _task.Id], status] : [status]);
+        Call(OnStatus, _isCancelRequested ? [["CLUSTER", "MIGRATION", "CANCEL", "ID", _task.Id], status] : [status]);
     }
 
     private void Call(Action<RespCallResult> answered, string[][] commands)
@@ -129,7 +129,7 @@ internal sealed class SlotImportTask
 
         if (answer.Items is not [var status, ..])
         {
-            _verdict = _isCancelWanted
+            _verdict = _isCancelRequested
                 ? (SlotMigrationTask.Canceled, "")
                 : (SlotMigrationTask.Failed, "the source has dropped the move, or is no longer the master of its shard");
             return;

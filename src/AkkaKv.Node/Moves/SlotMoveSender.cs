@@ -141,8 +141,8 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         var expiredAtMs = host.Engine.Settings.ImportMode ? long.MinValue : host.NowMs;
         _dump = new SnapshotCommandDump(snapshot, key => isMoving[KeySlot.Of(key)], expiredAtMs, host.Machine.Clock, host.Machine.Workers)
         {
-            GathersStrings = gathersStrings,
-            CountsUses = host.Engine.Settings.MaxMemoryPolicy.CountsUses,
+            BatchesStrings = gathersStrings,
+            UsesLfu = host.Engine.Settings.MaxMemoryPolicy.IsLfu,
         };
         return true;
     }

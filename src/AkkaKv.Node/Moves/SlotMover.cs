@@ -12,7 +12,7 @@ internal sealed class SlotMover
     private const long LoadReportIntervalMs = 2_000;
 
     private readonly SlotMoveServices _host;
-    private readonly SourceShardRebalancer _giver;
+    private readonly SourceShardRebalancer _rebalancer;
     private readonly SlotMoveTargetBackOff _backOff = new();
     private readonly List<PendingSlotMove> _waiting = [];
     private readonly List<SlotTransfer> _transfers = [];
@@ -24,7 +24,7 @@ internal sealed class SlotMover
     public SlotMover(SlotMoveServices host)
     {
         _host = host;
-        _giver = new SourceShardRebalancer(host, (slots, shardName) => Move([(slots, shardName)]));
+        _rebalancer = new SourceShardRebalancer(host, (slots, shardName) => Move([(slots, shardName)]));
         Tasks = new SlotMigrationTaskList(host, this);
     }
 
@@ -121,11 +121,11 @@ internal sealed class SlotMover
     public void AskForRole(ShardNode master) => ReplicaPromotionRequest.Send(_host, master, Cluster.Self);
 
     /// <summary>Moves some of this master's slots to another shard, as the sentinels request for rebalancing.</summary>
-    public void GiveAway(RebalanceMove share, long mapVersion)
+    public void Rebalance(RebalanceMove share, long mapVersion)
     {
         if (share.From == Cluster.ShardName && mapVersion == IdleMapVersion && _backOff.Allows(share.To, Now))
         {
-            _giver.Give(share, mapVersion);
+            _rebalancer.Rebalance(share, mapVersion);
         }
     }
 
@@ -178,7 +178,7 @@ internal sealed class SlotMover
     /// <summary>Advances the outgoing slot moves, and periodically reports the shard's load. Called several times a second.</summary>
     public void Cron()
     {
-        _giver.Cron(IdleMapVersion);
+        _rebalancer.Cron(IdleMapVersion);
         Tasks.Poll();
         if (_host.Engine.Replication.IsReplica)
         {
@@ -193,7 +193,7 @@ internal sealed class SlotMover
             _loadAt = Now + LoadReportIntervalMs;
             _host.ReportLoad(new ShardLoad(Cluster.ShardName, _host.Engine.Store.UsedMemory,
                 _host.Engine.Statistics.Commands.PerSecond)
-            { Leaves = _isLeaving, IsIndivisible = _giver.IsIndivisible });
+            { Leaves = _isLeaving, IsIndivisible = _rebalancer.IsIndivisible });
         }
 
         Current?.Tick();
@@ -244,7 +244,7 @@ internal sealed class SlotMover
         }
 
         _askAt = Now + SlotChangeRequester.RepeatAfterMs;
-        if (Cluster.MovesLeftBehind.FirstOrDefault() is { } left)
+        if (Cluster.OrphanedMoves.FirstOrDefault() is { } left)
         {
             _host.Ask(new SlotMapChangeRequest(map.Version, SlotChangeKind.Cancel, left), _attempt++);
         }

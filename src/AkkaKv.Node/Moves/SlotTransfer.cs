@@ -38,7 +38,7 @@ internal sealed class SlotTransfer
     private SlotTransferAttempt? _attempt;
     private long? _connectAt;
     private long _pauseMs;
-    private bool _isCancelWanted;
+    private bool _isCancelRequested;
 
     /// <summary>Creates a slot move, which starts running once the command that requested it has finished.</summary>
     /// <param name="host">The data node's services for slot moves.</param>
@@ -81,14 +81,14 @@ internal sealed class SlotTransfer
     /// </summary>
     public bool Cancel()
     {
-        if (Stage >= Deciding || _isCancelWanted)
+        if (Stage >= Deciding || _isCancelRequested)
         {
             return false;
         }
 
         // Cancel the slot move later, not here: cancelling resumes the client requests that were paused for the move, and they must not run inside the
         // operator's cancel command.
-        _isCancelWanted = true;
+        _isCancelRequested = true;
         _pacer.TickAfter(0);
         return true;
     }
@@ -172,7 +172,7 @@ internal sealed class SlotTransfer
     /// <summary>Whether the slot move may take a step now. Abandons the move if it can never continue.</summary>
     private bool MayContinue()
     {
-        if (_isCancelWanted)
+        if (_isCancelRequested)
         {
             GiveUp(new MoveOutcome.MoveCancelled());
             return false;

@@ -18,7 +18,7 @@ internal sealed class SlotTransferAttempt
     /// If no replica of a slot move's target shard confirms the keys in time, client writes resume for this long before they are paused for another attempt at
     /// the handover.
     /// </summary>
-    private const long ReplicaRestMs = 1_000;
+    private const long ReplicaRetryDelayMs = 1_000;
 
     /// <summary>How long the target gets to catch up before writers are throttled, so that the slot move ends however fast the writers are.</summary>
     private const long CatchUpMs = 200;
@@ -79,7 +79,7 @@ internal sealed class SlotTransferAttempt
         var isAnswered = _feed.Unanswered == 0;
         return _state.Stage switch
         {
-            Clearing when isAnswered && !_isStartRefused => AskForFacts(),
+            Clearing when isAnswered && !_isStartRefused => RequestTargetInfo(),
             Checking when isAnswered => Check(),
             Measuring => Measure(),
             Copying or Following when _feed.IsOverrun =>
@@ -154,7 +154,7 @@ internal sealed class SlotTransferAttempt
             : new TransferAttemptResult.RetryableTransferFailure(reason);
     }
 
-    private TransferAttemptResult? AskForFacts()
+    private TransferAttemptResult? RequestTargetInfo()
     {
         _feed.SendProbe();
         _feed.Ask("INFO", "memory", "replication", "keyspace");
@@ -183,7 +183,7 @@ internal sealed class SlotTransferAttempt
         _size ??= new SlotMoveMemoryEstimator(_host.Engine.Store, _move);
         if (_size.Continue() is not { } bytes)
         {
-            _state.Progress.Worked(Now);
+            _state.Progress.NoteActivity(Now);
             _pacer.RequestTurn();
             return null;
         }
@@ -224,7 +224,7 @@ internal sealed class SlotTransferAttempt
 
         var isComplete = _feed.CopySome();
         _history.KeysSent = _feed.KeyCount;
-        _state.Progress.Worked(Now);
+        _state.Progress.NoteActivity(Now);
         _state.Progress.Reached((int)Copying, _feed.KeyCount, Now);
         if (isComplete)
         {
@@ -294,7 +294,7 @@ internal sealed class SlotTransferAttempt
 
         if (answer == ":0")
         {
-            (_state.Problem, _history.HandOverFrom) = ("no replica of the target has confirmed the keys", Now + ReplicaRestMs);
+            (_state.Problem, _history.HandOverFrom) = ("no replica of the target has confirmed the keys", Now + ReplicaRetryDelayMs);
             BeginFollowing();
             _host.HoldRequests(false);
         }

@@ -10,12 +10,12 @@ namespace AkkaKv.Node.Moves;
 internal sealed class SourceShardRebalancer(SlotMoveServices host, Action<IReadOnlyList<SlotRange>, string> move)
 {
     /// <summary>The minimum period over which commands are counted per hash slot, to measure each slot's load before choosing slots to move.</summary>
-    private const long SurveyMs = 2_000;
+    private const long LoadSampleMs = 2_000;
 
     /// <summary>How long rebalancing skips a shard after its master found no hash slots that it could move.</summary>
     private const long IndivisibleMs = 300_000;
 
-    private (RebalanceMove Share, ShardLoadWeights Weights, long MapVersion, long DueAt)? _surveyed;
+    private (RebalanceMove Share, ShardLoadWeights Weights, long MapVersion, long DueAt)? _pendingMove;
     private long _indivisibleUntil;
 
     /// <summary>Whether this master recently found no slots that it could move; see <see cref="ShardLoad.IsIndivisible"/>.</summary>
@@ -27,7 +27,7 @@ internal sealed class SourceShardRebalancer(SlotMoveServices host, Action<IReadO
     /// Handles the sentinels' request to move slots that carry a fraction of this master's load to another shard. The request must be based on the slot map
     /// that this master has now.
     /// </summary>
-    public void Give(RebalanceMove share, long mapVersion)
+    public void Rebalance(RebalanceMove share, long mapVersion)
     {
         if (share.Weights is not { } weights)
         {
@@ -36,9 +36,9 @@ internal sealed class SourceShardRebalancer(SlotMoveServices host, Action<IReadO
                 move(slots, share.To);
             }
         }
-        else if (_surveyed is null && host.Engine.Slots.TryBeginSurvey())
+        else if (_pendingMove is null && host.Engine.Slots.TryBeginLoadScan())
         {
-            _surveyed = (share, weights, mapVersion, Now + SurveyMs);
+            _pendingMove = (share, weights, mapVersion, Now + LoadSampleMs);
         }
     }
 
@@ -48,7 +48,7 @@ internal sealed class SourceShardRebalancer(SlotMoveServices host, Action<IReadO
     /// <param name="mapVersion">The current slot map version; null if no slots may move now.</param>
     public void Cron(long? mapVersion)
     {
-        if (_surveyed is not var (share, weights, askedBy, dueAt))
+        if (_pendingMove is not var (share, weights, askedBy, dueAt))
         {
             return;
         }
@@ -77,7 +77,7 @@ internal sealed class SourceShardRebalancer(SlotMoveServices host, Action<IReadO
 
     private void EndSurvey()
     {
-        _surveyed = null;
-        host.Engine.Slots.EndSurvey();
+        _pendingMove = null;
+        host.Engine.Slots.EndLoadScan();
     }
 }

@@ -13,12 +13,12 @@ internal sealed class TransferPacer(SlotMoveServices host, SlotExportStateMachin
     /// The pause between two chunks of keys that a slot move copies, about as long as one chunk takes. Without it, two masters copying at full speed would
     /// leave a small machine no CPU time for clients.
     /// </summary>
-    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan PauseDuration = TimeSpan.FromMilliseconds(1);
 
     private int _isRequested;
     private long _commandsSeen;
     private long _latestTickRequest;
-    private volatile bool _rests;
+    private volatile bool _shouldPause;
 
     /// <summary>Asks the keyspace to run the slot move's next step. Safe from any thread.</summary>
     /// <remarks>
@@ -32,9 +32,9 @@ internal sealed class TransferPacer(SlotMoveServices host, SlotExportStateMachin
             return;
         }
 
-        if (_rests)
+        if (_shouldPause)
         {
-            host.Machine.Workers.RunAfter(Rest, Post);
+            host.Machine.Workers.RunAfter(PauseDuration, Post);
         }
         else
         {
@@ -66,7 +66,7 @@ internal sealed class TransferPacer(SlotMoveServices host, SlotExportStateMachin
     void IKeyspaceWorkItem.Execute(KeyspaceWorkContext turn)
     {
         var commands = host.Engine.Statistics.CommandsProcessed;
-        (_rests, _commandsSeen) = (state.Stage is SlotExportStage.Measuring or SlotExportStage.Copying && commands != _commandsSeen, commands);
+        (_shouldPause, _commandsSeen) = (state.Stage is SlotExportStage.Measuring or SlotExportStage.Copying && commands != _commandsSeen, commands);
         Volatile.Write(ref _isRequested, 0);
         step();
     }

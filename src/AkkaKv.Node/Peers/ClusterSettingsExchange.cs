@@ -23,7 +23,7 @@ internal sealed class ClusterSettingsExchange(
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Asks other nodes for the cluster's settings repeatedly, until the keyspace no longer needs them.</summary>
-    public void Fetch() => keyspace.Post(new PollClusterSettingsWait(machine.Clock, () => turns.Post(AskOthers)));
+    public void Fetch() => keyspace.Post(new CheckWhetherSettingsAreNeeded(machine.Clock, () => turns.Post(AskOthers)));
 
     /// <summary>Handles another node's request for the settings.</summary>
     public void OnRequest(IMailbox asker) => keyspace.Post(new AnswerClusterSettingsRequest(asker));
@@ -48,7 +48,7 @@ internal sealed class ClusterSettingsExchange(
         }
     }
 
-    private sealed record PollClusterSettingsWait(IClock Clock, Action WhenWanted) : IKeyspaceWorkItem
+    private sealed record CheckWhetherSettingsAreNeeded(IClock Clock, Action WhenWanted) : IKeyspaceWorkItem
     {
         public void Execute(KeyspaceWorkContext turn)
         {

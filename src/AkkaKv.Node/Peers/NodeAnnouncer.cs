@@ -52,7 +52,7 @@ internal sealed class NodeAnnouncer(
     public void OnOwnStatus(ClusterMemberStatus status) => IsLeaving |= status is not (ClusterMemberStatus.Joining or ClusterMemberStatus.Up);
 
     /// <summary>Announces this node to a sentinel that has joined the cluster.</summary>
-    public void Greet(HostPort sentinel)
+    public void AnnounceTo(HostPort sentinel)
     {
         messenger.Tell(sentinel, Announcement);
         if (_status is not null)
@@ -71,7 +71,7 @@ internal sealed class NodeAnnouncer(
     }
 
     /// <summary>Handles another node's announcement. Returns false if that node belongs to another cluster.</summary>
-    public bool Hear(NodeAnnouncement announcement, HostPort node, IMailbox sender)
+    public bool HandleAnnouncement(NodeAnnouncement announcement, HostPort node, IMailbox sender)
     {
         if (memory is not null)
         {

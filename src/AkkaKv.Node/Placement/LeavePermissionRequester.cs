@@ -16,7 +16,7 @@ internal sealed class LeavePermissionRequester(
     MachineServices machine, ILog log)
 {
     /// <summary>A wait shorter than this is not logged, because a sentinel always waits briefly to learn which other nodes are stopping.</summary>
-    private const long GatherMs = 2_000;
+    private const long LogAfterMs = 2_000;
 
     /// <summary>The number of randomly chosen data nodes asked at a time. It is limited because all nodes ask when a large cluster stops.</summary>
     private const int AskedNodesMax = 8;
@@ -27,13 +27,13 @@ internal sealed class LeavePermissionRequester(
     /// </summary>
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(300);
 
-    private IMailbox? _asker;
+    private IMailbox? _replyTo;
     private ShutdownPermissionWaitPolicy? _wait;
     private bool _hasWarned;
     private bool _hasLoggedWait;
 
     /// <summary>Whether this data node is shutting down and still waits for the sentinels' permission to stop.</summary>
-    public bool IsWaiting => _asker is not null;
+    public bool IsWaiting => _replyTo is not null;
 
     private long Now => machine.Clock.MonotonicMs;
 
@@ -47,7 +47,7 @@ internal sealed class LeavePermissionRequester(
             return;
         }
 
-        _asker = asker;
+        _replyTo = asker;
         turns.StartPeriodicTimer(nameof(LeavePermissionRequester), TimeSpan.Zero, AskInterval, () => Ask(wait));
     }
 
@@ -55,8 +55,8 @@ internal sealed class LeavePermissionRequester(
     public void End(NodeStopDecision verdict)
     {
         turns.CancelTimer(nameof(LeavePermissionRequester));
-        _asker?.Post(verdict);
-        _asker = null;
+        _replyTo?.Post(verdict);
+        _replyTo = null;
     }
 
     /// <summary>
@@ -72,7 +72,7 @@ internal sealed class LeavePermissionRequester(
     }
 
     /// <summary>Called when a data node of another shard answers this stopping node that it will keep running.</summary>
-    public void OnDataNodeAnswered() => _wait?.HearOtherShard(Now);
+    public void OnDataNodeAnswered() => _wait?.OnOtherShardReply(Now);
 
     /// <summary>Handles a sentinel's verdict on whether this node may stop.</summary>
     public void OnSentinelAnswered(NodeStopDecision verdict)
@@ -82,7 +82,7 @@ internal sealed class LeavePermissionRequester(
             return;
         }
 
-        wait.HearSentinel(Now);
+        wait.OnSentinelReply(Now);
         if (verdict == NodeStopDecision.GoAndRelease)
         {
             // Ask the keyspace to confirm that no data is lost if this node leaves its shard. The keyspace sends its answer to ShardAssignment.
@@ -92,7 +92,7 @@ internal sealed class LeavePermissionRequester(
         {
             End(verdict);
         }
-        else if (!_hasLoggedWait && IsWaiting && wait.WaitedMs(Now) > GatherMs)
+        else if (!_hasLoggedWait && IsWaiting && wait.WaitedMs(Now) > LogAfterMs)
         {
             log.Info("This node waits for the sentinels before it stops: other shards may have to take over its keys first");
             _hasLoggedWait = true;

@@ -21,7 +21,7 @@ internal sealed class ShardAssignment(
     private static readonly TimeSpan ReplyTime = TimeSpan.FromMilliseconds(200);
 
     private ShardAssignmentNotice? _assignment;
-    private bool _isWanted;
+    private bool _isByOperator;
 
     /// <summary>Handles a sentinel's notice that gives a spare node a shard, or releases a node from its shard.</summary>
     public void OnNotice(ShardAssignmentNotice told)
@@ -33,7 +33,8 @@ internal sealed class ShardAssignment(
     }
 
     /// <summary>Handles an operator's command that assigns the node to a shard or releases it.</summary>
-    public void OnChosen(ManualShardAssignment chosen) => turns.StartTimer(nameof(ShardAssignment), ReplyTime, () => Take(chosen.Assignment, isWanted: true));
+    public void OnManualAssignment(ManualShardAssignment chosen) =>
+        turns.StartTimer(nameof(ShardAssignment), ReplyTime, () => Take(chosen.Assignment, isWanted: true));
 
     /// <summary>Handles the keyspace's answer to <see cref="ReleaseShardAssignment"/>.</summary>
     public void OnReleased(ReleaseAssignmentResult answer)
@@ -59,7 +60,7 @@ internal sealed class ShardAssignment(
             return;
         }
 
-        (_assignment, _isWanted) = (told, isWanted);
+        (_assignment, _isByOperator) = (told, isWanted);
         if (isSpare)
         {
             Change(told);
@@ -73,6 +74,6 @@ internal sealed class ShardAssignment(
     private void Change(ShardAssignmentNotice told) =>
         changed(new ShardAssignmentChange(told.ShardName.Length == 0 ? null : new DeclaredShard(told.ShardName, [.. told.Nodes.Select(node => node.Address)]))
         {
-            IsByOperator = _isWanted,
+            IsByOperator = _isByOperator,
         });
 }

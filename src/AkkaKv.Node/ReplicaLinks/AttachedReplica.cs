@@ -9,7 +9,7 @@ internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailb
     /// The most stream bytes that a socket thread sends to a replica itself, which takes about as long as waking the replica's actor. The actor sends larger
     /// amounts, so that the socket thread can serve its clients.
     /// </summary>
-    private const int SentHereBytesMax = 16 * 1024;
+    private const int InlineSendBytesMax = 16 * 1024;
 
     private Action? _send;
     private int _isSendPlanned;
@@ -33,7 +33,7 @@ internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailb
     /// </summary>
     public void SendSoon(INetwork network, long endOffset)
     {
-        if (feed.Cursor is not { } cursor || endOffset - cursor.Offset > SentHereBytesMax)
+        if (feed.Cursor is not { } cursor || endOffset - cursor.Offset > InlineSendBytesMax)
         {
             Wake();
         }
@@ -51,7 +51,7 @@ internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailb
     private void Send()
     {
         Interlocked.Exchange(ref _isSendPlanned, 0);
-        if (feed.Streamer?.TrySendHere(SentHereBytesMax) != true)
+        if (feed.Streamer?.TrySendInline(InlineSendBytesMax) != true)
         {
             Wake();
         }

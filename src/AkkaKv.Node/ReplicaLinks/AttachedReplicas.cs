@@ -87,10 +87,10 @@ internal sealed class AttachedReplicas
     public bool WasObserved { get; private set; }
 
     /// <summary>How many observers of the replication stream are attached.</summary>
-    public int ObserverCount => _replicas.Count - Roster.Count;
+    public int ObserverCount => _replicas.Count - ListedReplicas.Count;
 
     /// <summary>The attached replicas that INFO lists. Clients that only observe the replication stream are left out.</summary>
-    public AttachedReplicaList Roster { get; } = new();
+    public AttachedReplicaList ListedReplicas { get; } = new();
 
     /// <summary>The number of full resynchronisations that replicas have requested.</summary>
     public long FullSyncCount { get; private set; }
@@ -108,7 +108,7 @@ internal sealed class AttachedReplicas
 
     private bool AssumesNewestRedis => _context.Engine.Settings.Get(Setting.AssumeNewestRedis);
 
-    private string SeedMark => HashSeedFingerprint.Of(_context.Engine.Store.HashSeed);
+    private string SeedFingerprint => HashSeedFingerprint.Of(_context.Engine.Store.HashSeed);
 
     /// <summary>The REPLCONF options that the session's client has sent as a replica.</summary>
     public ReplicaHandshake Handshake(ClientSession session) => _handshakes.GetOrCreateValue(session);
@@ -163,7 +163,7 @@ internal sealed class AttachedReplicas
         if (!handshake.IsObserver)
         {
             _quorum?.Attached(session.Id, handshake);
-            Roster.Add(session.Id, Address(handshake, connection), handshake.ListeningPort, Now);
+            ListedReplicas.Add(session.Id, Address(handshake, connection), handshake.ListeningPort, Now);
         }
 
         if (dialect is null)
@@ -235,7 +235,7 @@ internal sealed class AttachedReplicas
         }
 
         var now = Now;
-        Roster.Acknowledge(session.Id, offset, now);
+        ListedReplicas.Acknowledge(session.Id, offset, now);
         _quorum?.Acknowledged(session.Id, offset);
         if (replica.Feed.Streamer is null)
         {
@@ -248,12 +248,12 @@ internal sealed class AttachedReplicas
     }
 
     /// <summary>Handles REPLCONF ACK … FACK, by which a replica confirms the offset that it has fsynced.</summary>
-    public void AcknowledgeFsync(ClientSession session, long offset) => Roster.AcknowledgeFsync(session.Id, offset);
+    public void AcknowledgeFsync(ClientSession session, long offset) => ListedReplicas.AcknowledgeFsync(session.Id, offset);
 
     /// <summary>Updates a replica's state for INFO, and logs when it goes online.</summary>
     public void ChangeState(SharedReplicaLinkState feed, ReplicaState state)
     {
-        Roster.Change(feed.Number, state, Now);
+        ListedReplicas.Change(feed.Number, state, Now);
         if (state == ReplicaState.Online)
         {
             _context.Engine.Events.ReplicaAttached();
@@ -273,7 +273,7 @@ internal sealed class AttachedReplicas
     /// <summary>Removes a replica whose connection has ended.</summary>
     public void End(ClientSession session)
     {
-        Roster.Remove(session.Id);
+        ListedReplicas.Remove(session.Id);
         _quorum?.Detached(session.Id);
         FullSyncs.Leave(session.Id);
         ObserverSyncs.Leave(session.Id);
@@ -363,7 +363,7 @@ internal sealed class AttachedReplicas
     }
 
     private PsyncDecision Decide(string name, ReplicaHandshake handshake, ReceiverFormatSupport dialect, ReplicationId asked, long offset) =>
-        Refusals.Decide(name, dialect, handshake.Decide(_history.Decide(asked, offset), SeedMark));
+        Refusals.Decide(name, dialect, handshake.Decide(_history.Decide(asked, offset), SeedFingerprint));
 
     private void AskForDialect(SharedReplicaLinkState feed, ReplicationId asked, long offset, bool isTakeover)
     {

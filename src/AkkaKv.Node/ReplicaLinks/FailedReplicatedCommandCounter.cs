@@ -15,8 +15,8 @@ internal sealed class FailedReplicatedCommandCounter(ReplicationContext context)
     private const int NameLengthMax = 64;
 
     private long _count;
-    private long _unsaid;
-    private long _saidAtMs = long.MinValue / 2;
+    private long _unloggedCount;
+    private long _loggedAtMs = long.MinValue / 2;
 
     /// <summary>Whether a command replicated from the master has failed on this replica since the last full resynchronisation.</summary>
     public bool Any => _count > 0;
@@ -25,9 +25,9 @@ internal sealed class FailedReplicatedCommandCounter(ReplicationContext context)
     public void Add(in RequestArguments request, ReplyWriter reply, long nowMs)
     {
         _count++;
-        _unsaid++;
+        _unloggedCount++;
         context.Engine.Statistics.UnexpectedErrorReplies++;
-        if (Math.Abs(nowMs - _saidAtMs) < LineIntervalMs)
+        if (Math.Abs(nowMs - _loggedAtMs) < LineIntervalMs)
         {
             return;
         }
@@ -38,8 +38,8 @@ internal sealed class FailedReplicatedCommandCounter(ReplicationContext context)
                 + "resynchronisation",
             name,
             context.Engine.Table.FindForCall(request) is null ? "is not known here" : $"has failed here ({Encoding.Latin1.GetString(reply.LastErrorCode)})",
-            _unsaid);
-        (_saidAtMs, _unsaid) = (nowMs, 0);
+            _unloggedCount);
+        (_loggedAtMs, _unloggedCount) = (nowMs, 0);
     }
 
     /// <summary>Resets the count of failed commands from the master, after a full resynchronisation or this node's promotion.</summary>

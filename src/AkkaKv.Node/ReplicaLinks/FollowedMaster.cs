@@ -16,7 +16,7 @@ internal sealed class FollowedMaster
     private readonly AttachedReplicas _replicas;
     private readonly ShardQuorum _quorum;
     private readonly IReplicationListener _listener;
-    private readonly BackupBeforeResyncPolicy _overwrite;
+    private readonly BackupBeforeResyncPolicy _backupPolicy;
     private readonly IMailbox _upstream;
 
     private UpstreamSettings? _settings;
@@ -33,7 +33,7 @@ internal sealed class FollowedMaster
         TrafficCounters traffic, IReplicationListener listener)
     {
         (_context, _history, _replicas, _quorum, _listener) = (context, history, replicas, quorum, listener);
-        _overwrite = new BackupBeforeResyncPolicy(quorum, history, listener.KeepAside);
+        _backupPolicy = new BackupBeforeResyncPolicy(quorum, history, listener.KeepAside);
         Offsets = new ConfirmableOffsets(quorum);
         Session = new ReplicationStreamSession(context, history, quorum, Offsets, GiveUp);
         _upstream = context.Actors.StartUpstream(shell => new UpstreamClient(this, access, traffic, context, shell));
@@ -69,9 +69,9 @@ internal sealed class FollowedMaster
     /// On a quorum replica, records the replication offset stored in the append-only file (null if there is no file) and confirms it to the master, which
     /// delays its replies until a majority has confirmed.
     /// </summary>
-    public void SetKept(long? offset)
+    public void SetDurable(long? offset)
     {
-        if (Offsets.SetKept(offset) && offset is { } reached && IsLinkUp)
+        if (Offsets.SetDurable(offset) && offset is { } reached && IsLinkUp)
         {
             _upstream.Post(new UpstreamMessage.OffsetFsynced(_generation, reached));
         }
@@ -192,7 +192,7 @@ internal sealed class FollowedMaster
         if (generation == _generation)
         {
             _upstream.Post(new UpstreamMessage.ResyncPosition(
-                generation, _history.Id, _history.Offset, _quorum.Introduce() is { } member ? member with { HasKeys = _quorum.HasKeys } : null));
+                generation, _history.Id, _history.Offset, _quorum.CreateHello() is { } member ? member with { HasKeys = _quorum.HasKeys } : null));
         }
     }
 
@@ -243,7 +243,7 @@ internal sealed class FollowedMaster
             return;
         }
 
-        if (_overwrite.KeepOwnData(load.Id, load.MasterEpoch) is { } problem)
+        if (_backupPolicy.BackUpIfNeeded(load.Id, load.MasterEpoch) is { } problem)
         {
             load.Dispose();
             GiveUp($"The master's data is not loaded, because this node cannot first move its own data files aside: {problem}");

@@ -35,7 +35,7 @@ internal sealed class FullSyncCoordinator(
     public void Ask(SharedReplicaLinkState feed)
     {
         var handshake = feed.Session.Handshake;
-        _queue.Ask(
+        _queue.Enqueue(
             Now, feed.Number, isAlone: !handshake.UnderstandsEndMark || handshake.ExcludesData, _outbox,
             format: feed.Dialect == ReceiverFormatSupport.Valkey9 ? 1 : 0);
         Perform();
@@ -58,7 +58,7 @@ internal sealed class FullSyncCoordinator(
     /// <summary>Advances the queue of full resynchronisations; call several times a second.</summary>
     public void Cron()
     {
-        if (_queue.WaitingCount == 0 && _queue.TakingCount == 0)
+        if (_queue.WaitingCount == 0 && _queue.ReceiverCount == 0)
         {
             return;
         }
@@ -207,7 +207,7 @@ internal sealed class FullSyncCoordinator(
     /// </summary>
     private bool DropIfUnable(long number, ChunkedRdbSnapshotWriter snapshot)
     {
-        if (replicas.Find(number)?.Feed is not { } feed || snapshot.NewerKeys.FirstOrDefault(key => !feed.Dialect.Holds(key.Feature)) is not { } obstacle)
+        if (replicas.Find(number)?.Feed is not { } feed || snapshot.NewerKeys.FirstOrDefault(key => !feed.Dialect.Supports(key.Feature)) is not { } obstacle)
         {
             return false;
         }

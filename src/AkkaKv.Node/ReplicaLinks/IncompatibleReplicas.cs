@@ -34,7 +34,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
             (incident.History, incident.StreamEnd) = (history.Id, end);
         }
 
-        incident.SaidAtMs = Now;
+        incident.LoggedAtMs = Now;
         context.Log.Warning(
             "Replica {0} is disconnected: {1}. It needs a full resynchronisation, and gets one when it can hold every key", feed.Name, obstacle.Reason);
     }
@@ -45,7 +45,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     /// </summary>
     public void LogAssumedDialect(SharedReplicaLinkState feed)
     {
-        if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.SaidAtMs < LineIntervalMs)
+        if (_incidents.TryGetValue((feed.Name, feed.Dialect), out var incident) && Now - incident.LoggedAtMs < LineIntervalMs)
         {
             return;
         }
@@ -95,12 +95,12 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         }
 
         _incidents.TryGetValue((replica, dialect), out var incident);
-        if (FindObstacle(dialect, incident?.Obstacle) is { } obstacle)
+        if (FindIncompatibleKey(dialect, incident?.Cause) is { } obstacle)
         {
             incident = Note(replica, dialect, obstacle);
-            if (Now - incident.SaidAtMs >= LineIntervalMs)
+            if (Now - incident.LoggedAtMs >= LineIntervalMs)
             {
-                incident.SaidAtMs = Now;
+                incident.LoggedAtMs = Now;
                 var remedy = obstacle.Feature == PostRedis70ValueFeature.SearchIndex ? "drop all indexes" : "change or delete such keys";
                 context.Log.Warning("Replica {0} is refused: {1}. Upgrade the replica, or {2}", replica, obstacle.Reason, remedy);
             }
@@ -109,8 +109,8 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         }
 
         return incident is not null && Now < incident.NoSnapshotBeforeMs
-            ? $"NOMASTERLINK This replica was disconnected because of {NameOf(incident.Obstacle)}, and gets at most one snapshot in a minute: "
-                + $"{incident.Obstacle.Reason}"
+            ? $"NOMASTERLINK This replica was disconnected because of {NameOf(incident.Cause)}, and gets at most one snapshot in a minute: "
+                + $"{incident.Cause.Reason}"
             : null;
     }
 
@@ -118,14 +118,14 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
     /// Finds a key that the replica's server version cannot store. Hashes with expiring fields are looked up in the database's expiry index. Other unsupported
     /// keys, such as streams, are discovered only while a snapshot is written, so this only checks whether the last one discovered still exists.
     /// </summary>
-    private IncompatibleKey? FindObstacle(ReceiverFormatSupport dialect, IncompatibleKey? last)
+    private IncompatibleKey? FindIncompatibleKey(ReceiverFormatSupport dialect, IncompatibleKey? last)
     {
         if (IncompatibleKey.OfIndexes(context.Engine.Indexes.GetDefinitionRequests()) is { } definition)
         {
             return definition;
         }
 
-        if (!dialect.Holds(PostRedis70ValueFeature.ValkeyLibrary)
+        if (!dialect.Supports(PostRedis70ValueFeature.ValkeyLibrary)
             && IncompatibleKey.OfLibraries(context.Engine.Definitions.GetFunctionLibraries()) is { } library)
         {
             return library;
@@ -135,12 +135,12 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
         for (var index = 0; index < store.DatabaseCount; index++)
         {
             var database = store[index];
-            if (!dialect.Holds(PostRedis70ValueFeature.FieldExpiry) && database.ExpiringHashCount > 0)
+            if (!dialect.Supports(PostRedis70ValueFeature.FieldExpiry) && database.ExpiringHashCount > 0)
             {
                 return new IncompatibleKey(database.NextExpiringHash.ToArray(), PostRedis70ValueFeature.FieldExpiry);
             }
 
-            if (last is not null && !dialect.Holds(last.Feature) && Has(database, last))
+            if (last is not null && !dialect.Supports(last.Feature) && Has(database, last))
             {
                 return last;
             }
@@ -170,13 +170,13 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
             _incidents[(replica, dialect)] = incident = new IncompatibleReplicaIncident(obstacle);
         }
 
-        (incident.Obstacle, incident.NotedAtMs) = (obstacle, Now);
+        (incident.Cause, incident.NotedAtMs) = (obstacle, Now);
         return incident;
     }
 
     private sealed class IncompatibleReplicaIncident(IncompatibleKey obstacle)
     {
-        public IncompatibleKey Obstacle { get; set; } = obstacle;
+        public IncompatibleKey Cause { get; set; } = obstacle;
 
         public ReplicationId History { get; set; }
 
@@ -184,7 +184,7 @@ internal sealed class IncompatibleReplicas(ReplicationContext context, Replicati
 
         public long NotedAtMs { get; set; }
 
-        public long SaidAtMs { get; set; } = long.MinValue / 2;
+        public long LoggedAtMs { get; set; } = long.MinValue / 2;
 
         public long NoSnapshotBeforeMs { get; set; } = long.MinValue;
     }

@@ -56,7 +56,7 @@ internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings
             ChosenByOperator = null;
         }
 
-        return Introduce(new UpstreamSettings(
+        return WithIdentity(new UpstreamSettings(
             host,
             port,
             _gateway.ReachablePort,
@@ -69,7 +69,7 @@ internal sealed class MasterConnectOptions(NodeSettings settings, ServerSettings
     /// Returns the settings for a connection to a master with this replica's details added: credentials, source address, cluster id, and the address that it
     /// announces.
     /// </summary>
-    public UpstreamSettings Introduce(UpstreamSettings link) => link.With(Credentials) with
+    public UpstreamSettings WithIdentity(UpstreamSettings link) => link.With(Credentials) with
     {
         ClusterId = ChosenByOperator is null ? guard.ClusterId : "",
         SourceAddress = inForce.Get(Setting.SourceAddress),

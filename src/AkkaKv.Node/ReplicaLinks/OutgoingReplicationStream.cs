@@ -18,13 +18,13 @@ internal sealed class OutgoingReplicationStream(
     private bool _acksWanted;
     private bool _hasDiverged;
     private long? _end;
-    private long _upkeptAt;
+    private long _lastCronAt;
 
     /// <summary>Whether a REPLCONF GETACK is waiting to be appended to the replication stream.</summary>
     public bool WantsAcknowledgements => _acksWanted && _end is null;
 
     /// <summary>Whether this master has ended its replication stream for a shutdown, and some replica has not yet confirmed all of it.</summary>
-    public bool HasLaggingReplica => _end is { } end && !master.IsFollowing && !replicas.Roster.HaveAll(end);
+    public bool HasLaggingReplica => _end is { } end && !master.IsFollowing && !replicas.ListedReplicas.HaveAll(end);
 
     /// <summary>Schedules a REPLCONF GETACK, to be sent to the replicas when the keyspace actor has finished handling its current message.</summary>
     public void RequestAcknowledgements() => _acksWanted = true;
@@ -93,15 +93,15 @@ internal sealed class OutgoingReplicationStream(
     public void Cron()
     {
         var now = context.MonotonicMs;
-        if (now - _upkeptAt < CronPeriodMs || _end is not null)
+        if (now - _lastCronAt < CronPeriodMs || _end is not null)
         {
             return;
         }
 
-        _upkeptAt = now;
+        _lastCronAt = now;
         history.Buffer.Trim();
         _effects.Clear();
-        upkeep.Step(now, !master.IsFollowing, replicas.Roster.Count + replicas.ObserverCount, history.Buffer.IsActive, _effects);
+        upkeep.Step(now, !master.IsFollowing, replicas.ListedReplicas.Count + replicas.ObserverCount, history.Buffer.IsActive, _effects);
         foreach (var effect in _effects)
         {
             if (effect == StreamMaintenanceEffect.AppendPing)

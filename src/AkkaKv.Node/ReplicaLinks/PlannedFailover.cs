@@ -57,7 +57,7 @@ internal sealed class PlannedFailover(ReplicationContext context, ReplicationHis
             return;
         }
 
-        _core.Watch(Now, history.Offset, roster, listener.OwesAnswers, _outbox);
+        _core.CheckProgress(Now, history.Offset, roster, listener.OwesAnswers, _outbox);
         Perform();
     }
 

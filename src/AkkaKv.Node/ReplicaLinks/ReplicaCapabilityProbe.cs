@@ -23,7 +23,7 @@ internal static class ReplicaCapabilityProbe
 
     private static readonly BuiltInModule[] LoadedModules = [.. BuiltInModule.All.Except([BuiltInModule.VectorSets, BuiltInModule.Search])];
 
-    private static readonly string[][] Questions =
+    private static readonly string[][] ProbeCommands =
     [
         ["HPERSIST"], ["XNACK"], ["DELIFEQ"], ["WAIT", "0", "1"], [BuiltInModule.VectorSets.NewestCommand],
         .. LoadedModules.Select(module => new[] { module.NewestCommand }),
@@ -65,7 +65,7 @@ internal static class ReplicaCapabilityProbe
     /// </summary>
     public static void Ask(MachineServices machine, string host, int port, TlsContext? tls, Action<ReceiverFormatSupport?> answered)
     {
-        var request = RespRequest.Of(new ConnectRequest(host, port, tls) { Timeout = Timeout }, Timeout, Questions) with
+        var request = RespRequest.Of(new ConnectRequest(host, port, tls) { Timeout = Timeout }, Timeout, ProbeCommands) with
         {
             TimeoutKind = RequestTimeoutScope.WholeCall,
             LineLengthMax = ReplyLengthMax,
@@ -75,7 +75,8 @@ internal static class ReplicaCapabilityProbe
 
     /// <summary>The commands and data types that a Redis supports, judged by its replies to <see cref="Ask"/>; null if the replies are not usable.</summary>
     public static ReceiverFormatSupport? OfReplies(IReadOnlyList<byte[]> replies) =>
-        replies.Count == Questions.Length && replies is [var fields, var streams, var foreign, var wait, var vectors, ..] && MayBeRedisReplica(foreign, wait)
+        replies.Count == ProbeCommands.Length && replies is [var fields, var streams, var foreign, var wait, var vectors, ..]
+            && MayBeRedisReplica(foreign, wait)
             ? Of(Knows(fields), Knows(streams), KnowsModuleCommand(vectors), replies.TakeLast(LoadedModules.Length).All(reply => KnowsModuleCommand(reply)))
             : null;
 

@@ -22,7 +22,7 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
     private const int LineEndLength = 2;
     private const int FooterLength = 10;
 
-    private readonly ReplicaUnsupportedCommandDetector _forms = new(dialect);
+    private readonly ReplicaUnsupportedCommandDetector _detector = new(dialect);
     private readonly byte[] _name = new byte[ReplicaUnsupportedCommandDetector.WordLengthMax];
     private readonly byte[] _word = new byte[ReplicaUnsupportedCommandDetector.WordLengthMax];
     private readonly byte[] _key = new byte[KeyLengthMax];
@@ -45,18 +45,18 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
     /// The key in the first replicated command that the replica cannot understand; null if there was no such command. The replica's stream must end before that
     /// command.
     /// </summary>
-    public IncompatibleKey? Obstacle { get; private set; }
+    public IncompatibleKey? Incompatibility { get; private set; }
 
     private ReadOnlySpan<byte> Name => _name.AsSpan(0, _nameLength);
 
     /// <summary>
     /// Inspects the next bytes of the replication stream and returns how many of them may be sent to the replica. That is all of them, unless an unsupported
-    /// command (<see cref="Obstacle"/>) was found.
+    /// command (<see cref="Incompatibility"/>) was found.
     /// </summary>
-    public int Pass(ReadOnlySpan<byte> bytes)
+    public int Scan(ReadOnlySpan<byte> bytes)
     {
         var commandAt = 0;
-        for (var at = 0; at < bytes.Length && Obstacle is null;)
+        for (var at = 0; at < bytes.Length && Incompatibility is null;)
         {
             if (_left > 0)
             {
@@ -72,7 +72,7 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
             ReadLine(bytes[at++]);
         }
 
-        return Obstacle is null ? bytes.Length : commandAt;
+        return Incompatibility is null ? bytes.Length : commandAt;
     }
 
     private void ReadLine(byte next)
@@ -108,11 +108,11 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
         {
             _nameLength += Keep(content, _name.AsSpan(_nameLength));
         }
-        else if (_index == _forms.KeyIndex)
+        else if (_index == _detector.KeyIndex)
         {
             _keyLength += Keep(content, _key.AsSpan(_keyLength));
         }
-        else if (_forms.Wants(_index))
+        else if (_detector.MayBeOption(_index))
         {
             _wordLength += Keep(content, _word.AsSpan(_wordLength));
         }
@@ -139,18 +139,18 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
     {
         if (_index == 0)
         {
-            _forms.Begin(Name);
+            _detector.Begin(Name);
         }
-        else if (_forms.Wants(_index))
+        else if (_detector.MayBeOption(_index))
         {
-            _forms.Read(_word.AsSpan(0, _wordLength));
+            _detector.Read(_word.AsSpan(0, _wordLength));
         }
 
-        if (_index == 1 && FeatureOfCommand() is var feature && !dialect.Holds(feature))
+        if (_index == 1 && FeatureOfCommand() is var feature && !dialect.Supports(feature))
         {
             Stop(feature);
         }
-        else if (_index >= _forms.KeyIndex && _forms.UnknownOption is { } option)
+        else if (_index >= _detector.KeyIndex && _detector.UnknownOption is { } option)
         {
             Stop(PostRedis70ValueFeature.None, $"{Encoding.ASCII.GetString(Name).ToUpperInvariant()} {option}".TrimEnd());
         }
@@ -166,10 +166,10 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
         var versionAt = _length - FooterLength - offset;
         var head = _head.AsSpan(0, (int)Math.Min(_length, _head.Length));
         var completesHead = offset < head.Length && offset + Keep(content, head[(int)offset..]) == head.Length;
-        if (completesHead && !dialect.Reads(head))
+        if (completesHead && !dialect.CanLoadPayload(head))
         {
             var feature = ReceiverFormatCapabilities.FeatureOfPayload(head);
-            Stop(feature, dialect.Holds(feature) ? $"RESTORE with RDB type {head[0]}" : null);
+            Stop(feature, dialect.Supports(feature) ? $"RESTORE with RDB type {head[0]}" : null);
         }
         else if (versionAt >= 0 && versionAt < content.Length && !dialect.ReadsVersion(content[(int)versionAt]))
         {
@@ -195,15 +195,15 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
         }
         else if (!dialect.ReadsVersion(argument[^FooterLength]))
         {
-            Obstacle = new IncompatibleKey([.. "functions"u8], PostRedis70ValueFeature.None)
+            Incompatibility = new IncompatibleKey([.. "functions"u8], PostRedis70ValueFeature.None)
             {
                 Form = $"FUNCTION RESTORE with RDB version {argument[^FooterLength]}",
             };
         }
 
-        if (!dialect.Holds(PostRedis70ValueFeature.ValkeyLibrary))
+        if (!dialect.Supports(PostRedis70ValueFeature.ValkeyLibrary))
         {
-            Obstacle ??= IncompatibleKey.OfLibraries(sources);
+            Incompatibility ??= IncompatibleKey.OfLibraries(sources);
         }
     }
 
@@ -229,7 +229,8 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
 
     private bool Is(ReadOnlySpan<byte> name) => Ascii.EqualsIgnoreCase(Name, name);
 
-    private void Stop(PostRedis70ValueFeature feature, string? form = null) => Obstacle = new IncompatibleKey(_key[.._keyLength], feature) { Form = form };
+    private void Stop(PostRedis70ValueFeature feature, string? form = null) =>
+        Incompatibility = new IncompatibleKey(_key[.._keyLength], feature) { Form = form };
 
     private static int Keep(ReadOnlySpan<byte> content, Span<byte> room)
     {

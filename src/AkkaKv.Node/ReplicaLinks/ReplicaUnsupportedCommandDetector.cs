@@ -77,16 +77,16 @@ internal sealed class ReplicaUnsupportedCommandDetector(ReceiverFormatSupport di
     }
 
     /// <summary>Whether the argument at this index can be an option. Keys, members and values are skipped, whatever they look like.</summary>
-    public bool Wants(int index) => _expected != NextCommandArgumentKind.Nothing && index == _nextIndex;
+    public bool MayBeOption(int index) => _expected != NextCommandArgumentKind.Nothing && index == _nextIndex;
 
     /// <summary>
     /// Checks whether an argument is an option that the replica does not support, looking only at its first bytes. Call it only for arguments for which
-    /// <see cref="Wants"/> is true.
+    /// <see cref="MayBeOption"/> is true.
     /// </summary>
     public void Read(ReadOnlySpan<byte> argument)
     {
         var word = Upper(argument, stackalloc char[WordLengthMax]);
-        if (!Knows(word))
+        if (!IsSupported(word))
         {
             UnknownOption = _expected == NextCommandArgumentKind.OptionAfterFields ? "with an option after its fields" : word.ToString();
         }
@@ -109,7 +109,7 @@ internal sealed class ReplicaUnsupportedCommandDetector(ReceiverFormatSupport di
         _nextIndex += 1 + skipped;
     }
 
-    private bool Knows(ReadOnlySpan<char> word) => _expected switch
+    private bool IsSupported(ReadOnlySpan<char> word) => _expected switch
     {
         NextCommandArgumentKind.SetOption when word is "IFEQ" => _isRedis8 || _isValkey9,
         NextCommandArgumentKind.SetOption when word is "IFNE" or "IFDEQ" or "IFDNE" => _isRedis8,

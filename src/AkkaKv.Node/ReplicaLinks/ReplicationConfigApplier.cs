@@ -24,9 +24,9 @@ internal sealed class ReplicationConfigApplier(
         effects.On(Setting.FullSyncReplicas, count => replicas.FullSyncs.Settings = replicas.FullSyncs.Settings with { ReplicasMax = count });
         effects.On(Setting.MasterPassword, _ => master.ChangeAccess(link => link.With(access.Credentials)));
         effects.On(Setting.MasterUser, user => master.ChangeAccess(link => link with { User = user }));
-        effects.On(Setting.SourceAddress, _ => master.Change(access.Introduce));
-        effects.On(Setting.ReplicaAnnounceHost, _ => master.Change(access.Introduce));
-        effects.On(Setting.ReplicaAnnouncePort, _ => master.Change(access.Introduce));
+        effects.On(Setting.SourceAddress, _ => master.Change(access.WithIdentity));
+        effects.On(Setting.ReplicaAnnounceHost, _ => master.Change(access.WithIdentity));
+        effects.On(Setting.ReplicaAnnouncePort, _ => master.Change(access.WithIdentity));
         effects.On(Setting.QuorumReplyTimeout, timeout => quorum.ReplyTimeout = timeout);
         effects.OnOrRefuse(Setting.QuorumNodes, quorum.Declare);
         effects.OnOrRefuse(Setting.TlsReplication, isOn =>
@@ -34,7 +34,7 @@ internal sealed class ReplicationConfigApplier(
             var problem = access.UseTls(isOn);
             if (problem is null)
             {
-                master.ChangeAccess(access.Introduce);
+                master.ChangeAccess(access.WithIdentity);
             }
 
             return problem;

@@ -30,7 +30,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     private readonly MasterConnectOptions _access;
     private readonly AttachedReplicas _replicas;
     private readonly FollowedMaster _master;
-    private readonly MasterServingPermission _right;
+    private readonly MasterServingPermission _permission;
     private readonly ReplicationRole _role;
     private readonly OutgoingReplicationStream _stream;
     private readonly PlannedFailover _failover;
@@ -61,10 +61,10 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         Quorum = new ShardQuorum(settings, _history, fence, this, context.Machine, context.Log);
         _replicas = new AttachedReplicas(context, _history, Quorum, links, fullSync, settings.StateDirectory, DatabaseAfterSnapshot) { Access = _access };
         _master = new FollowedMaster(context, _history, _replicas, Quorum, _access, _fromMaster, listener);
-        _right = new MasterServingPermission(fence, Quorum, () => context.Engine, _replicas.DropAll);
-        _role = new ReplicationRole(context, _history, _master, _replicas, _access, _right, listener);
+        _permission = new MasterServingPermission(fence, Quorum, () => context.Engine, _replicas.DropAll);
+        _role = new ReplicationRole(context, _history, _master, _replicas, _access, _permission, listener);
         _stream = new OutgoingReplicationStream(context, _history, _master, _replicas, Quorum, upkeep);
-        _failover = new PlannedFailover(context, _history, _replicas.Roster, _role, _stream, listener);
+        _failover = new PlannedFailover(context, _history, _replicas.ListedReplicas, _role, _stream, listener);
         _requests = new ReplicaCommandHandler(context, _history, _replicas, _master, Quorum, _guard, _role, _failover);
         _parameters = new ReplicationConfigApplier(_history, upkeep, _replicas, _master, _access, Quorum);
         _master.FailoverAnswered += _failover.Answered;
@@ -88,7 +88,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
             _fence?.ClusterId = value;
             if (IsReplica)
             {
-                _master.ChangeAccess(_access.Introduce);
+                _master.ChangeAccess(_access.WithIdentity);
             }
         }
     }
@@ -100,7 +100,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public bool IsMasterLinkUp => _master.IsLinkUp;
 
     /// <inheritdoc/>
-    public bool IsFenced => _right.IsRefused;
+    public bool IsFenced => _permission.IsRefused;
 
     /// <inheritdoc/>
     public bool IsFailingOver => _failover.IsUnderWay;
@@ -142,14 +142,14 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public string HistoryId => _history.Id.ToString();
 
     /// <inheritdoc cref="MasterServingPermission.IsGranted"/>
-    public bool MayServe => _right.IsGranted;
+    public bool MayServe => _permission.IsGranted;
 
     /// <summary>Whether the replication stream is kept for replicas that are attached or may come back.</summary>
     public bool IsStreamKept => _history.Buffer.IsActive;
 
     /// <summary>Whether this master has an online replica that could replace it.</summary>
     public bool HasSuccessor =>
-        !IsReplica && !_failover.IsUnderWay && _replicas.Roster.Views(_context.MonotonicMs).Any(replica => replica.State == ReplicaState.Online);
+        !IsReplica && !_failover.IsUnderWay && _replicas.ListedReplicas.Views(_context.MonotonicMs).Any(replica => replica.State == ReplicaState.Online);
 
     bool IQuorumHost.HasKeys
     {
@@ -198,7 +198,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void ConfirmMaster() => _role.ConfirmMaster();
 
     /// <summary>Before each keyspace message, checks whether this master may write while handling it.</summary>
-    public void BeginTurn() => _role.RefreshWriteRight();
+    public void BeginTurn() => _role.RefreshWritePermission();
 
     /// <summary>After each keyspace message, delivers the replication events and sends the new bytes of the replication stream.</summary>
     public void EndTurn(long nowMs)
@@ -215,9 +215,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
             _context.Engine.Events.RoleChanged(nowMs);
         }
 
-        if (_right.TakeChange())
+        if (_permission.TakeChange())
         {
-            _context.Engine.Events.WriteRightChanged(nowMs);
+            _context.Engine.Events.WritePermissionChanged(nowMs);
         }
 
         if (_requests.TakeAcknowledgements())
@@ -236,15 +236,15 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// Records the replication offset that the append-only file has reached (null without such a file), and how durably it is stored. Called after each
     /// keyspace message.
     /// </summary>
-    public void SetKept((long? Offset, DurabilityLevel By) kept)
+    public void SetDurable((long? Offset, DurabilityLevel By) kept)
     {
         if (!Quorum.IsOn)
         {
             return;
         }
 
-        Quorum.SetKept(kept.Offset, kept.By);
-        _master.SetKept(kept.Offset);
+        Quorum.SetDurable(kept.Offset, kept.By);
+        _master.SetDurable(kept.Offset);
     }
 
     /// <summary>
@@ -260,7 +260,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         Quorum.Cron();
 
         // Send no replication PING during a failover. It would advance the offset, and the replica being promoted could not catch up.
-        if (!_failover.IsUnderWay && _right.IsGranted)
+        if (!_failover.IsUnderWay && _permission.IsGranted)
         {
             _stream.Cron();
         }
@@ -273,7 +273,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void ResumeStream() => _stream.Resume();
 
     /// <inheritdoc cref="MasterServingPermission.ReturnLease"/>
-    public void GiveLeaseBack() => _right.ReturnLease();
+    public void GiveLeaseBack() => _permission.ReturnLease();
 
     /// <summary>Records a clean shutdown. All data are on the disk.</summary>
     public void Ended() => Quorum.Ended(HasPosition ? StreamDatabase : 0);
@@ -296,13 +296,13 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void Append(ReadOnlySpan<byte> bytes) => _history.Buffer.Append(bytes);
 
     /// <inheritdoc/>
-    public int CountReplicasWithin(int maxLagSeconds) => _replicas.Roster.CountGood(maxLagSeconds, _context.MonotonicMs);
+    public int CountReplicasWithin(int maxLagSeconds) => _replicas.ListedReplicas.CountGood(maxLagSeconds, _context.MonotonicMs);
 
     /// <inheritdoc/>
-    public int CountReplicasFsyncedAt(long offset) => _replicas.Roster.CountFsynced(offset);
+    public int CountReplicasFsyncedAt(long offset) => _replicas.ListedReplicas.CountFsynced(offset);
 
     /// <inheritdoc/>
-    public int CountReplicasAt(long offset) => _replicas.Roster.CountAcked(offset);
+    public int CountReplicasAt(long offset) => _replicas.ListedReplicas.CountAcked(offset);
 
     /// <inheritdoc/>
     public void RequestAcknowledgements() => _stream.RequestAcknowledgements();

@@ -22,14 +22,14 @@ internal static class ReplicationInfoBuilder
         var view = ReplicationHistoryView.Of(history);
         return new ReplicationStatusInfo
         {
-            Master = master is null ? null : MasterFacts(master, view, mayDiffer, now),
+            Master = master is null ? null : CreateMasterLinkInfo(master, view, mayDiffer, now),
             Replicas =
             [
-                .. replicas.Roster.Views(now)
+                .. replicas.ListedReplicas.Views(now)
                     .Select(replica => new ConnectedReplicaInfo(replica.Address, replica.Port, replica.State.InfoName(), replica.Offset, replica.LagSeconds)),
             ],
             Observers = replicas.ObserverCount,
-            Lease = fence is null ? null : new WriteLeaseInfo(fence.GetWriteRight(), fence.RemainingMs(), fence.Grants),
+            Lease = fence is null ? null : new WriteLeaseInfo(fence.GetWritePermission(), fence.RemainingMs(), fence.Grants),
             FailoverState = failover.InfoName(),
             ReplicationId = view.Id.ToString(),
             ReplicationId2 = view.SecondId.ToString(),
@@ -46,7 +46,7 @@ internal static class ReplicationInfoBuilder
         };
     }
 
-    private static MasterLinkInfo MasterFacts(MasterLinkStatus view, ReplicationHistoryView history, bool mayDiffer, long now) => new()
+    private static MasterLinkInfo CreateMasterLinkInfo(MasterLinkStatus view, ReplicationHistoryView history, bool mayDiffer, long now) => new()
     {
         Host = view.Host,
         Port = view.Port,

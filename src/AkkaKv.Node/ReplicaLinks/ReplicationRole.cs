@@ -80,7 +80,7 @@ internal sealed class ReplicationRole(
     }
 
     /// <summary>Re-evaluates whether this node may currently accept writes as a master.</summary>
-    public void RefreshWriteRight() => right.Refresh(IsReplica, _isReleased && !_isRestored);
+    public void RefreshWritePermission() => right.Refresh(IsReplica, _isReleased && !_isRestored);
 
     /// <summary>
     /// Implements REPLICAOF: follows the given address, or becomes a master when the host is null. Does nothing if the node has that role already.
@@ -167,7 +167,7 @@ internal sealed class ReplicationRole(
         NoteChange();
         context.Engine.Settings.Set(Setting.ReplicaOf, master.Settings is { } link ? $"{link.Host} {link.Port}" : "");
         right.RoleChanged(!IsReplica);
-        RefreshWriteRight();
+        RefreshWritePermission();
         LogRoleLetter.Current = IsReplica ? 'S' : 'M';
     }
 }

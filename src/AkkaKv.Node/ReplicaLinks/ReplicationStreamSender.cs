@@ -17,7 +17,7 @@ internal sealed class ReplicationStreamSender
     /// <summary>No more snapshot chunks are requested while the replica's connection has at least this many unsent bytes.</summary>
     private const int UnsentMax = 4 * 1024 * 1024;
 
-    /// <summary>The lock that keeps <see cref="TrySendHere"/> from running while the actor that feeds the replica is handling a message.</summary>
+    /// <summary>The lock that keeps <see cref="TrySendInline"/> from running while the actor that feeds the replica is handling a message.</summary>
     private readonly Lock _gate = new();
     private readonly MachineServices _machine;
     private readonly SharedReplicaLinkState _feed;
@@ -28,7 +28,7 @@ internal sealed class ReplicationStreamSender
     private readonly OutputBuffer _output = new();
     private readonly List<ReadOnlyMemory<byte>> _segments = [];
     private ReplicationCursor? _cursor;
-    private ReplicaCommandCompatibilityScanner? _screen;
+    private ReplicaCommandCompatibilityScanner? _compatibilityScanner;
     private int _awaitsDrain;
     private SnapshotSpool? _spool;
     private bool _sendsSnapshot;
@@ -37,7 +37,7 @@ internal sealed class ReplicationStreamSender
     private bool _streams;
     private bool _isRefused;
     private long _snapshotBytes;
-    private long _takenBefore;
+    private long _lastSentBytes;
 
     /// <param name="feed">The replica's state, shared with the keyspace.</param>
     /// <param name="replicas">
@@ -76,7 +76,7 @@ internal sealed class ReplicationStreamSender
     /// Tries to send the unsent part of the replication stream to the replica directly from the calling thread. Returns false if it exceeds
     /// <paramref name="bytesMax"/> bytes, or if the replica's actor must send it for another reason.
     /// </summary>
-    public bool TrySendHere(int bytesMax)
+    public bool TrySendInline(int bytesMax)
     {
         if (!_gate.TryEnter())
         {
@@ -85,7 +85,7 @@ internal sealed class ReplicationStreamSender
 
         try
         {
-            if (!_streams || _screen is not null || _cursor is not { IsOverrun: false } cursor || _feed.Connection.UnsentBytes > 0
+            if (!_streams || _compatibilityScanner is not null || _cursor is not { IsOverrun: false } cursor || _feed.Connection.UnsentBytes > 0
                 || cursor.CountUnread() > bytesMax)
             {
                 return false;
@@ -143,7 +143,7 @@ internal sealed class ReplicationStreamSender
     private void OnBegin(ReplicaActorMessage.BeginReplicaSync begin)
     {
         _cursor = begin.Cursor;
-        _screen = _feed.Dialect == ReceiverFormatSupport.Current ? null : new ReplicaCommandCompatibilityScanner(_feed.Dialect);
+        _compatibilityScanner = _feed.Dialect == ReceiverFormatSupport.Current ? null : new ReplicaCommandCompatibilityScanner(_feed.Dialect);
         Step(begin.Decided);
         if (!begin.Decided.Decision.IsContinue)
         {
@@ -224,7 +224,7 @@ internal sealed class ReplicationStreamSender
 
         if (!_hasLastPiece)
         {
-            if (TakesMore())
+            if (CanSendMore())
             {
                 AskForPiece();
             }
@@ -234,7 +234,7 @@ internal sealed class ReplicationStreamSender
 
         while (_spool is { IsAtEnd: false } spool)
         {
-            if (!TakesMore() || !TrySpool(() => spool.ReadTo(_output)))
+            if (!CanSendMore() || !TrySpool(() => spool.ReadTo(_output)))
             {
                 return;
             }
@@ -252,7 +252,7 @@ internal sealed class ReplicationStreamSender
     }
 
     /// <summary>Whether the connection can take more of the snapshot. If not, <see cref="ReplicaActorMessage.SendQueueDrained"/> follows when it can.</summary>
-    private bool TakesMore() => _feed.Connection.UnsentBytes < UnsentMax || !WaitsForNetwork();
+    private bool CanSendMore() => _feed.Connection.UnsentBytes < UnsentMax || !WaitsForNetwork();
 
     /// <summary>
     /// Runs an operation on the temporary file that buffers a replica's snapshot. On a disk error, closes the connection and returns false; the replica must
@@ -292,12 +292,12 @@ internal sealed class ReplicationStreamSender
         }
 
         var taken = _snapshotBytes - _feed.Connection.UnsentBytes;
-        if (_sendsSnapshot && taken > _takenBefore)
+        if (_sendsSnapshot && taken > _lastSentBytes)
         {
             Step(ReplicaSessionInput.SnapshotProgressed.Instance);
         }
 
-        _takenBefore = taken;
+        _lastSentBytes = taken;
         Step(new ReplicaSessionInput.ReplicaSessionTick(_cursor?.CountUnread() ?? 0, _cursor is { IsOverrun: true }));
         Pump();
         ArmTimer();
@@ -386,7 +386,7 @@ internal sealed class ReplicationStreamSender
                 return;
             }
 
-            if (_screen?.Obstacle is { } obstacle)
+            if (_compatibilityScanner?.Incompatibility is { } obstacle)
             {
                 _keyspace.Post(new ReplicaKeyspaceWork.UnsupportedCommandFound(_replicas, _feed, obstacle, cursor.Offset));
                 Step(ReplicaSessionInput.UnsupportedCommandReached.Instance);
@@ -406,7 +406,7 @@ internal sealed class ReplicationStreamSender
 
         foreach (var segment in _segments)
         {
-            _output.Write(segment.Span[..(_screen?.Pass(segment.Span) ?? segment.Length)]);
+            _output.Write(segment.Span[..(_compatibilityScanner?.Scan(segment.Span) ?? segment.Length)]);
         }
 
         cursor.Advance((int)_output.Length);

@@ -35,7 +35,7 @@ internal sealed class UpstreamClient(
     private bool _keyspaceHasBuffer;
     private SnapshotLoadInProgress? _load;
     private long _timerAt = long.MaxValue;
-    private long _viewedAt;
+    private long _statusPublishedAt;
 
     private long Now => _machine.Clock.MonotonicMs;
 
@@ -229,7 +229,7 @@ internal sealed class UpstreamClient(
                 return;
             }
 
-            if (!GiveCommands(connection))
+            if (!PostCommands(connection))
             {
                 break;
             }
@@ -256,7 +256,7 @@ internal sealed class UpstreamClient(
     /// Passes the complete commands received from the master to the keyspace. Returns false if no command is complete yet, or if the replication stream is
     /// corrupt.
     /// </summary>
-    private bool GiveCommands(MasterConnection connection)
+    private bool PostCommands(MasterConnection connection)
     {
         if (connection.ParseCommands() is { } problem)
         {
@@ -283,8 +283,8 @@ internal sealed class UpstreamClient(
 
         var outbox = TakeOutbox();
         _link.FsyncedOffset = master.Offsets.Fsynced;
-        _link.KeptOffset = master.Offsets.Kept;
-        _link.ConfirmsAtOnce = master.Offsets.HasQuorum && _link.KeptOffset == long.MaxValue;
+        _link.ConfirmableOffset = master.Offsets.Durable;
+        _link.ConfirmsAtOnce = master.Offsets.HasQuorum && _link.ConfirmableOffset == long.MaxValue;
         _link.Step(Now, input, outbox);
         Perform(outbox);
     }
@@ -316,7 +316,7 @@ internal sealed class UpstreamClient(
         }
 
         ArmTimer();
-        ShowView(hasChanged);
+        PublishStatus(hasChanged);
     }
 
     private void Perform(UpstreamLinkEffect effect)
@@ -434,14 +434,14 @@ internal sealed class UpstreamClient(
     }
 
     /// <summary>Publishes the state of the replica's link to its master for INFO: at once after a change, otherwise only periodically.</summary>
-    private void ShowView(bool hasChanged)
+    private void PublishStatus(bool hasChanged)
     {
-        if (!hasChanged && Now - _viewedAt < ViewPeriod.TotalMilliseconds)
+        if (!hasChanged && Now - _statusPublishedAt < ViewPeriod.TotalMilliseconds)
         {
             return;
         }
 
-        _viewedAt = Now;
+        _statusPublishedAt = Now;
         master.PublishView(_generation, _link!.View());
     }
 }

@@ -27,7 +27,7 @@ internal sealed class RouterCore
     private readonly ILog _log;
     private readonly RouterContext _context;
     private readonly RouterLoopHost[] _loops;
-    private readonly MasterTracker _choice = new();
+    private readonly MasterTracker _masterTracker = new();
     private ClusterView _shards = ClusterView.Unknown;
     private IListener? _listener;
     private int _clientCount;
@@ -156,36 +156,36 @@ internal sealed class RouterCore
 
         // The same master may be reported by host name (over Akka.Cluster) and by IP address (over RESP). If only the host differs from the known master's
         // address, check whether both refer to the same host.
-        if (_choice.Current is { } known && known != named && known with { Host = named.Host } == named)
+        if (_masterTracker.Current is { } known && known != named && known with { Host = named.Host } == named)
         {
             _context.Machine.Network.AreSameHost(
                 known.Host, named.Host, retryFor: TimeSpan.Zero, areSame => _self.Post(new MasterAddressComparisonResult(known, named, areSame)));
         }
         else
         {
-            Hear(named);
+            OnMasterReport(named);
         }
     }
 
     /// <summary>Handles the result of the host name lookup that <see cref="OnMasterChanged"/> began.</summary>
-    public void OnHostsCompared(MasterAddressComparisonResult compared) => Hear(compared.AreSame ? compared.Known : compared.Heard);
+    public void OnHostsCompared(MasterAddressComparisonResult compared) => OnMasterReport(compared.AreSame ? compared.Known : compared.Heard);
 
     /// <summary>Handles a sentinel's notice that a master is about to give up its role.</summary>
     public void OnMasterLeaves(UpcomingHandoverAnnouncement leaves)
     {
         if (HasShards || leaves.MasterName == _settings.MasterName)
         {
-            OnEachLoop(loop => loop.MasterLeaves(leaves.MasterName));
+            OnEachLoop(loop => loop.OnHandoverAnnounced(leaves.MasterName));
         }
     }
 
     /// <summary>The router's state, for operators.</summary>
     public RouterReport Describe()
     {
-        HostPort? address = _choice.Current is { } master ? new HostPort(master.Host, master.Port) : null;
+        HostPort? address = _masterTracker.Current is { } master ? new HostPort(master.Host, master.Port) : null;
         var (traffic, statistics) = (_context.Traffic, new RouterStatistics());
         OnEachLoop(loop => loop.AddStatisticsTo(statistics));
-        return new(_settings.MasterName, address, _choice.Current?.ConfigEpoch ?? 0, Volatile.Read(ref _clientCount), _settings.MaxClients,
+        return new(_settings.MasterName, address, _masterTracker.Current?.ConfigEpoch ?? 0, Volatile.Read(ref _clientCount), _settings.MaxClients,
             traffic.Received, traffic.Sent)
         {
             Masters = HasShards ? MastersOf(_shards) : [(_settings.MasterName, address)],
@@ -228,9 +228,9 @@ internal sealed class RouterCore
         Interlocked.Increment(ref _clientCount);
     }
 
-    private void Hear(MasterAddress named)
+    private void OnMasterReport(MasterAddress named)
     {
-        if (!_choice.OnReport(named, _context.Machine.Clock.MonotonicMs))
+        if (!_masterTracker.OnReport(named, _context.Machine.Clock.MonotonicMs))
         {
             return;
         }

@@ -43,7 +43,7 @@ internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traff
             return;
         }
 
-        HoldForEnd();
+        HoldOutputUntilClose();
         Send(bytes);
         CloseWhenSent();
     }

@@ -47,7 +47,7 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
             }
             else
             {
-                Hear(reply);
+                OnReply(reply);
             }
         }
         InputStart += position;
@@ -79,7 +79,7 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     /// Handles a sentinel's reply. The master's epoch comes from the reply to SENTINEL MASTER, and its address from the following reply to
     /// GET-MASTER-ADDR-BY-NAME.
     /// </summary>
-    private void Hear(RespValue reply)
+    private void OnReply(RespValue reply)
     {
         if (reply.Items.Count > 2)
         {

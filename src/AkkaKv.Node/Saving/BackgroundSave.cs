@@ -30,7 +30,7 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
     {
         (_dump, _keyspace, Changes, _finished) = (dump, keyspace, changes, finished);
         (_clock, _startedAt) = (machine.Clock, machine.Clock.Nanoseconds);
-        _writer = new RdbFileWriter(machine.Workers, file, GoOn, error => keyspace.Post(new SnapshotWriteFinished(this, error)));
+        _writer = new RdbFileWriter(machine.Workers, file, Continue, error => keyspace.Post(new SnapshotWriteFinished(this, error)));
     }
 
     /// <summary>The keyspace's change count when the snapshot began.</summary>
@@ -52,7 +52,7 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
     public void Start()
     {
         _writer.Start();
-        GoOn();
+        Continue();
     }
 
     /// <summary>Discards a background save that was created but never started.</summary>
@@ -94,7 +94,7 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
             _isCleared = _dump.Clear();
             if (!_isCleared)
             {
-                GoOn();
+                Continue();
             }
 
             return;
@@ -103,17 +103,17 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
         var piece = _dump.WritePiece();
         if (_writer.Add(piece, _dump.IsComplete, _dump.NeedsNewestVersion) || _dump.IsComplete)
         {
-            GoOn();
+            Continue();
         }
     }
 
-    private void GoOn() => _keyspace.Post(this);
+    private void Continue() => _keyspace.Post(this);
 
     private void Abandon()
     {
         _isAbandoned = true;
         _dump.Abandon();
-        GoOn();
+        Continue();
     }
 
     private sealed class SnapshotWriteFinished(BackgroundSave save, string? error) : IKeyspaceWorkItem

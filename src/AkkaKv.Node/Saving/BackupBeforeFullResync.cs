@@ -20,12 +20,12 @@ internal static class BackupBeforeFullResync
     {
         if (aof.IsComplete && aof.Flush() is null)
         {
-            return persistence.KeepFilesAside(reason);
+            return persistence.BackUpFiles(reason);
         }
 
         var path = persistence.File.FilePath;
         var hadSnapshot = disk.FileExists(path);
-        if ((persistence.Save(SaveKind.Foreground).Error ?? persistence.KeepFilesAside(reason)) is { } problem)
+        if ((persistence.Save(SaveKind.Foreground).Error ?? persistence.BackUpFiles(reason)) is { } problem)
         {
             return problem;
         }

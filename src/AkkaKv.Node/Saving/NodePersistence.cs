@@ -67,7 +67,7 @@ internal sealed class NodePersistence
     public (long Keys, long Expired) Loaded { get; set; }
 
     /// <summary>Converts between the keys' in-memory access clocks and the RDB's LRU or LFU data, relative to the current time.</summary>
-    public AccessClockConverter KeyUse => Engine.KeyUseAt(_context.UnixMs);
+    public AccessClockConverter AccessClocks => Engine.KeyUseAt(_context.UnixMs);
 
     /// <summary>Whether writes are refused because the last save failed and <c>stop-writes-on-bgsave-error</c> is on.</summary>
     public bool RefusesWrites => !_lastSaveOk && _stopWritesOnError && _savePoints.Count > 0;
@@ -152,7 +152,7 @@ internal sealed class NodePersistence
     /// Whether commands that must not reach the preserved copy (deletions, for example) will be appended to the current append-only file. If so, its last
     /// incremental file is copied instead of hard-linked.
     /// </param>
-    public string? KeepFilesAside(string reason, bool keepsAppending = false)
+    public string? BackUpFiles(string reason, bool keepsAppending = false)
     {
         try
         {
@@ -210,7 +210,7 @@ internal sealed class NodePersistence
             return $"ERR saving failed: {error}";
         }
 
-        using var load = new RdbFileLoad(_context.Machine, _file, NewStore(), KeyUse, _checksum, dropExpired: false);
+        using var load = new RdbFileLoad(_context.Machine, _file, NewStore(), AccessClocks, _checksum, dropExpired: false);
         return RdbReload.Run(load, Engine, options);
     }
 
@@ -219,7 +219,11 @@ internal sealed class NodePersistence
     /// </summary>
     public KeyValueStore NewStore()
     {
-        var store = new KeyValueStore(Engine.Store.DatabaseCount, Engine.Store.HashSeed) { NewEntryClock = KeyUse.NewClock, Grouping = Engine.Store.Grouping };
+        var store = new KeyValueStore(Engine.Store.DatabaseCount, Engine.Store.HashSeed)
+        {
+            NewEntryClock = AccessClocks.NewClock,
+            Grouping = Engine.Store.Grouping,
+        };
         store.Limits.CopyFrom(Engine.Store.Limits);
         return store;
     }
@@ -378,7 +382,7 @@ internal sealed class NodePersistence
             FunctionLibraries = Engine.Definitions.GetFunctionLibraries(),
             IndexDefinitions = Engine.Indexes.GetDefinitionRequests(),
         };
-        return new ChunkedRdbSnapshotWriter(snapshot, preamble, new RdbFormat(_compress, _checksum, KeyUse), _clock, _context.Machine.Workers);
+        return new ChunkedRdbSnapshotWriter(snapshot, preamble, new RdbFormat(_compress, _checksum, AccessClocks), _clock, _context.Machine.Workers);
     }
 
     private void Saved(long changes)

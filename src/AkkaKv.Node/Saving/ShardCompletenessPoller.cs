@@ -42,7 +42,7 @@ internal sealed class ShardCompletenessPoller(
         var missing = asked.Count;
         if (missing == 0)
         {
-            Judge(known, answers, members.Count);
+            Evaluate(known, answers, members.Count);
         }
 
         foreach (var (index, member) in asked.Index())
@@ -52,13 +52,13 @@ internal sealed class ShardCompletenessPoller(
                 answers[index] = answer;
                 if (Interlocked.Decrement(ref missing) == 0)
                 {
-                    Judge(known, answers, members.Count);
+                    Evaluate(known, answers, members.Count);
                 }
             });
         }
     }
 
-    private void Judge(StartingNodeShardIdentity known, string[] answers, int fromMembers)
+    private void Evaluate(StartingNodeShardIdentity known, string[] answers, int fromMembers)
     {
         var isComplete = ShardCompletenessCheck.IsComplete(own.Name, own.Members.Count, answers.Take(fromMembers))
             || answers.Any(answer => ShardCompletenessCheck.IsServedBy(known, answer));

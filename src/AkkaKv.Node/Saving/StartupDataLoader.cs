@@ -56,7 +56,7 @@ internal sealed class StartupDataLoader(
 
         var store = persistence.NewStore();
         var rdb = _disk.FileExists(persistence.File.FilePath)
-            ? new RdbFileLoad(context.Machine, persistence.File, store, persistence.KeyUse, persistence.VerifiesChecksum, dropExpired)
+            ? new RdbFileLoad(context.Machine, persistence.File, store, persistence.AccessClocks, persistence.VerifiesChecksum, dropExpired)
             : null;
         _load = isAofWanted ? LoadOfAof(store, rdb, isLive: false) : rdb!;
         (_rdb, _filesAge) = (rdb, replication.Quorum.IsOn ? AgeOfFiles() : default);
@@ -100,7 +100,7 @@ internal sealed class StartupDataLoader(
             return "ERR the append-only file is off, or not complete yet";
         }
 
-        if (replication.Quorum.IsOn && aof.Kept.By == DurabilityLevel.Memory)
+        if (replication.Quorum.IsOn && aof.Durable.By == DurabilityLevel.Memory)
         {
             return "ERR the append-only file may lack writes that this node has confirmed to its quorum";
         }
@@ -231,7 +231,7 @@ internal sealed class StartupDataLoader(
         .With(Setting.RdbCompression, context.Engine.Settings.Get(Setting.RdbCompression));
 
     private AofStartupLoader LoadOfAof(KeyValueStore store, RdbFileLoad? rdb, bool isLive) =>
-        new(context.Machine, aof.Directory, store, persistence.KeyUse, PersistenceNow, EngineConfiguration.Of(settings), rdb,
+        new(context.Machine, aof.Directory, store, persistence.AccessClocks, PersistenceNow, EngineConfiguration.Of(settings), rdb,
             _log)
         { IsLive = isLive, IsSameBoot = replication.Quorum.IsSameBoot };
 

@@ -28,8 +28,8 @@ internal sealed class ClusterScaleOutCoordinator(
     private readonly Dictionary<string, (long Since, HostPort Followed)> _masterless = new(StringComparer.Ordinal);
     private readonly HashSet<string> _declared = [.. settings.Shards.Select(shard => shard.Name)];
     private readonly HashSet<string> _joined = new(StringComparer.Ordinal);
-    private readonly LogThrottle _repeated = new();
-    private readonly RebalanceScheduler _sharing = new((name, now) => assignments?.IsEmptied(name, now) == true, name => masters.Find(name) is not null,
+    private readonly LogThrottle _logThrottle = new();
+    private readonly RebalanceScheduler _rebalancer = new((name, now) => assignments?.IsDraining(name, now) == true, name => masters.Find(name) is not null,
         (shard, now) => assignments?.CanServe(shard, now) != false);
 
     /// <summary>Whether this sentinel knows the given master name as the name of a shard.</summary>
@@ -40,7 +40,7 @@ internal sealed class ClusterScaleOutCoordinator(
     /// which are). These are the master that the node names and, unless the configuration lists the shards, the masters of shards that the sentinels created.
     /// The latter are included because a shard that has since been removed would otherwise be watched forever.
     /// </summary>
-    public IReadOnlyList<MasterSummary> Hear(NodeAnnouncement announcement, ClusterView view)
+    public IReadOnlyList<MasterSummary> Handle(NodeAnnouncement announcement, ClusterView view)
     {
         var name = announcement.MasterName;
 
@@ -51,7 +51,7 @@ internal sealed class ClusterScaleOutCoordinator(
         }
 
         var isNamed = announcement.ViewDigest is not null && name.Length > 0 && announcement.Roles.Contains(RoleNames.Data)
-            && !(assignments is not null && ShardAssigner.IsOver(name, view));
+            && !(assignments is not null && ShardAssigner.IsDissolved(name, view));
         var candidates = assignments is not null ? masters.Masters : masters.SummaryOf(name) is { } named ? [named] : [];
         List<MasterSummary> joining =
             [.. candidates.Where(master => !HasShard(master.Name)
@@ -70,11 +70,11 @@ internal sealed class ClusterScaleOutCoordinator(
     }
 
     /// <summary>Handles a data node's status report.</summary>
-    public void Hear(DataNodeStatus status, ClusterView view, long now)
+    public void Handle(DataNodeStatus status, ClusterView view, long now)
     {
         if (!status.IsMaster)
         {
-            HearReplica(status, view, now);
+            HandleReplicaStatus(status, view, now);
             return;
         }
 
@@ -95,16 +95,16 @@ internal sealed class ClusterScaleOutCoordinator(
     }
 
     /// <summary>Handles a master's load report. Returns the move to request now, or null.</summary>
-    public RebalanceRequest? Hear(ShardLoad load, ClusterView view, long now)
+    public RebalanceRequest? Handle(ShardLoad load, ClusterView view, long now)
     {
         TakeOptions();
-        if (_sharing.Hear(load, view, now) is not { } share)
+        if (_rebalancer.OnLoadReport(load, view, now) is not { } share)
         {
             return null;
         }
 
         // Throttle this log line, because a master that cannot move the slots gets the same request after each of its load reports.
-        if (_repeated.IsDue($"{share.From} {share.To} {view.Map!.Version}", now))
+        if (_logThrottle.IsDue($"{share.From} {share.To} {view.Map!.Version}", now))
         {
             log.Info("{0} is asked to give {1:P0} of its {2} to {3}", share.From, share.Fraction, share.Weights is null ? "slots" : "load", share.To);
         }
@@ -116,7 +116,7 @@ internal sealed class ClusterScaleOutCoordinator(
     public IEnumerable<string> Explain(ClusterView view, long now)
     {
         TakeOptions();
-        return _sharing.Explain(view, now);
+        return _rebalancer.Explain(view, now);
     }
 
     /// <summary>
@@ -132,8 +132,8 @@ internal sealed class ClusterScaleOutCoordinator(
 
     private void TakeOptions()
     {
-        _sharing.IsOn = profile.Options.Balance != false;
-        _sharing.Except = profile.Options.BalanceExcept.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        _rebalancer.IsOn = profile.Options.Balance != false;
+        _rebalancer.Except = profile.Options.BalanceExcept.Split(' ', StringSplitOptions.RemoveEmptyEntries);
     }
 
     /// <summary>
@@ -141,7 +141,7 @@ internal sealed class ClusterScaleOutCoordinator(
     /// replicas follow a dead master or each other. Of the nodes that the replicas follow, every sentinel then watches the one with the smallest address as the
     /// master, so that a failover can replace it.
     /// </summary>
-    private void HearReplica(DataNodeStatus status, ClusterView view, long now)
+    private void HandleReplicaStatus(DataNodeStatus status, ClusterView view, long now)
     {
         if (!_newcomers.TryGetValue((status.Host, status.Port), out var name) || status.MasterHost.Length == 0)
         {

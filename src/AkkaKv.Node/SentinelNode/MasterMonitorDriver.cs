@@ -50,7 +50,7 @@ internal sealed class MasterMonitorDriver(
         var isChange = _outbox.Any(effect => effect is PersistMasterState);
         TakeOver();
         var isVote = SentinelSubcommand.Find(command.Request[1]) is { Target: SentinelSubcommandHandlerKind.MasterByAddress };
-        PerformOrKeep(new QueuedCommandReply(new MonitorCommandReply(command.Ticket, monitor.Name, output.ToArray()), isChange, isVote));
+        PerformOrDefer(new QueuedCommandReply(new MonitorCommandReply(command.Ticket, monitor.Name, output.ToArray()), isChange, isVote));
         output.Clear();
         Perform();
         ScheduleDeadline();
@@ -99,7 +99,7 @@ internal sealed class MasterMonitorDriver(
             }
             else
             {
-                PerformOrKeep(effect);
+                PerformOrDefer(effect);
             }
         }
     }
@@ -119,18 +119,18 @@ internal sealed class MasterMonitorDriver(
             // Process already queued effects before new ones, so that a new PING cannot overtake a queued AUTH and be refused.
             for (var count = _todo.Count; count > 0; count--)
             {
-                PerformOrKeep(_todo.Dequeue());
+                PerformOrDefer(_todo.Dequeue());
             }
         }
         foreach (var effect in _outbox)
         {
-            PerformOrKeep(effect);
+            PerformOrDefer(effect);
         }
 
         _outbox.Clear();
     }
 
-    private void PerformOrKeep(object effect)
+    private void PerformOrDefer(object effect)
     {
         if (_isDiskLate && IsSafeBeforeSave(effect))
         {

@@ -20,8 +20,8 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
     /// </summary>
     public void OnAnnouncement(NodeAnnouncement announcement, HostPort node, IMailbox sender)
     {
-        shards?.Hear(announcement, node, sender);
-        if (peers.Meet(announcement, node) is { } found)
+        shards?.Handle(announcement, node, sender);
+        if (peers.OnAnnouncement(announcement, node) is { } found)
         {
             masters.TellAll(found);
         }
@@ -47,13 +47,13 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
     /// <summary>Handles a data node's status report.</summary>
     public void OnStatus(DataNodeStatus status)
     {
-        shards?.Hear(status);
+        shards?.Handle(status);
         var news = Translate(status);
         masters.TellAbout(news.Address, news.MasterAddress, new NodeStatusArrived(news));
     }
 
     /// <summary>Handles a report from a data node or router that knows of newer failovers than this sentinel does.</summary>
-    public void OnShardsRecalled(ShardLayoutUpdate told)
+    public void OnNewerShardLayout(ShardLayoutUpdate told)
     {
         foreach (var shard in told.Shards)
         {
@@ -71,7 +71,7 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
     /// <summary>Handles a master's load report.</summary>
     public void OnLoad(ShardLoadReport told)
     {
-        if (shards?.Hear(told) is { } share)
+        if (shards?.Handle(told) is { } share)
         {
             ownNode.Post(share);
         }
@@ -81,7 +81,7 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
     public void OnSummary(MasterSummaryChanged changed)
     {
         masters.Update(changed.Summary);
-        shards?.Hear(changed.Summary);
+        shards?.Handle(changed.Summary);
     }
 
     /// <summary>Announces the new master that a monitor has reported.</summary>

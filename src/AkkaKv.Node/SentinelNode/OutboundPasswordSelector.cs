@@ -10,7 +10,7 @@ namespace AkkaKv.Node.SentinelNode;
 internal sealed class OutboundPasswordSelector(NodeSettings settings)
 {
     /// <summary>The configured login for a master and its replicas.</summary>
-    public ConfiguredMasterCredentials AtMaster(string name)
+    public ConfiguredMasterCredentials ForMaster(string name)
     {
         var declared = settings.Sentinel.Masters.FirstOrDefault(master => master.Name == name);
         var master = declared ?? settings.Sentinel.MasterDefaults;
@@ -19,7 +19,7 @@ internal sealed class OutboundPasswordSelector(NodeSettings settings)
     }
 
     /// <summary>The login for Redis Sentinel peers. As in Redis, a sentinel uses its own password if no other is given.</summary>
-    public Credentials AtPeers(SentinelOptions options)
+    public Credentials ForPeers(SentinelOptions options)
     {
         if (options.SentinelPassword.Length > 0)
         {
@@ -58,7 +58,7 @@ internal sealed class OutboundPasswordSelector(NodeSettings settings)
             return master;
         }
 
-        var current = AtMaster(master.Name).ApplyTo(remembered);
+        var current = ForMaster(master.Name).ApplyTo(remembered);
         if (!remembered.IsPasswordFromFile && current.AuthPassword != remembered.AuthPassword)
         {
             log.Info("The password for the master {0} was changed in the configuration, and replaces the remembered one", master.Name);

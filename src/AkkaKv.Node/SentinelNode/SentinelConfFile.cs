@@ -26,7 +26,7 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
     private bool _hasFailed;
 
     /// <summary>Schedules writing the sentinel's state to sentinel.conf, on another thread.</summary>
-    public void Keep(SentinelState state)
+    public void ScheduleWrite(SentinelState state)
     {
         if (Interlocked.Exchange(ref _latest, state) is null)
         {
@@ -72,7 +72,7 @@ internal sealed class SentinelConfFile(IDisk disk, NodeSettings settings, string
         foreach (var declared in SentinelConfiguration.WatchedAtStart(settings, state))
         {
             var known = state.Find(declared.Name);
-            Add(lines, known?.RunTimeSettings ?? new OutboundPasswordSelector(settings).AtMaster(declared.Name).ApplyTo(declared), known);
+            Add(lines, known?.RunTimeSettings ?? new OutboundPasswordSelector(settings).ForMaster(declared.Name).ApplyTo(declared), known);
         }
         foreach (var (option, of) in lines)
         {

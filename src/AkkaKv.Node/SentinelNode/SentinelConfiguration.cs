@@ -34,7 +34,7 @@ internal static class SentinelConfiguration
     }
 
     /// <summary>Creates this sentinel's participant in the consensus on the slot map; null if the cluster has no shards.</summary>
-    public static SlotMapConsensus? Agreement(NodeSettings settings, SentinelIdentityAndSettings profile, SentinelState state, MachineServices machine)
+    public static SlotMapConsensus? CreateConsensus(NodeSettings settings, SentinelIdentityAndSettings profile, SentinelState state, MachineServices machine)
     {
         if (!settings.HasShards || profile.Voters is not { } voters)
         {
@@ -45,12 +45,12 @@ internal static class SentinelConfiguration
         return new SlotMapConsensus(
             profile.MyId, voters, state.Slots ?? SlotConsensusState.Empty, [.. settings.Shards.Select(shard => shard.Name)], machine.Clock.SentinelMs(), seed)
         {
-            Witnesses = new ExistingClusterDetector(),
+            DataNodeReports = new ExistingClusterDetector(),
         };
     }
 
     /// <summary>A master's initial state from the configuration, used until the sentinel has saved its own; null if none is configured.</summary>
-    public static PersistedMasterState? Known(SentinelSettings settings, string masterName)
+    public static PersistedMasterState? InitialMasterState(SentinelSettings settings, string masterName)
     {
         if (settings.Masters.FirstOrDefault(declared => declared.Name == masterName) is not { } master || (!master.Known.IsAny && settings.CurrentEpoch == 0))
         {

@@ -70,8 +70,8 @@ internal sealed class SentinelIdentityAndSettings
             return new SentinelIdentity(MyId, new HostPort(host, port))
             {
                 ClusterId = ClusterId,
-                TellsAddresses = Options is { ResolveHostnames: true, AnnounceHostnames: false },
-                Credentials = Logins.AtPeers(Options),
+                ReportsIpAddresses = Options is { ResolveHostnames: true, AnnounceHostnames: false },
+                Credentials = Logins.ForPeers(Options),
             };
         }
     }

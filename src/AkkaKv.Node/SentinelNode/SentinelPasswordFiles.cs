@@ -53,7 +53,7 @@ internal sealed class SentinelPasswordFiles(
         masters.TellAll(new SentinelIdentityChanged(profile.Identity));
         foreach (var master in masters.Masters)
         {
-            masters.Find(master.Name)?.Post(profile.Logins.AtMaster(master.Name));
+            masters.Find(master.Name)?.Post(profile.Logins.ForMaster(master.Name));
         }
     }
 }

@@ -17,7 +17,7 @@ internal sealed class SentinelPeers(string myId, IClusterLinks links)
     /// <summary>
     /// Handles another node's announcement of its roles and address. Returns the sentinel that runs on that node if its address is new; otherwise null.
     /// </summary>
-    public PeerFound? Meet(NodeAnnouncement announcement, HostPort node)
+    public PeerFound? OnAnnouncement(NodeAnnouncement announcement, HostPort node)
     {
         if (!announcement.Roles.Contains(RoleNames.Sentinel) || announcement.Id == myId)
         {
@@ -43,7 +43,7 @@ internal sealed class SentinelPeers(string myId, IClusterLinks links)
     }
 
     /// <summary>Records the mailbox of a sentinel that has sent a message, for later answers.</summary>
-    public void Heard(string id, IMailbox sentinel)
+    public void RecordMailbox(string id, IMailbox sentinel)
     {
         if (id != myId)
         {

@@ -15,8 +15,8 @@ internal sealed class SentinelShardCoordinator
 {
     private readonly SentinelIdentityAndSettings _profile;
     private readonly ShardAssignerHost? _assignments;
-    private readonly ClusterScaleOutCoordinator _growth;
-    private readonly IActorWorkScheduler _turns;
+    private readonly ClusterScaleOutCoordinator _scaleOut;
+    private readonly IActorWorkScheduler _scheduler;
     private readonly IClock _clock;
 
     /// <summary>
@@ -27,13 +27,13 @@ internal sealed class SentinelShardCoordinator
         NodeSettings settings, SentinelIdentityAndSettings profile, WatchedMasters masters, SentinelSlotMapCoordinator slots, IClusterLinks links,
         IActorWorkScheduler turns, IClock clock, ILog log)
     {
-        (_profile, Slots, _turns, _clock) = (profile, slots, turns, clock);
+        (_profile, Slots, _scheduler, _clock) = (profile, slots, turns, clock);
         if (settings.AutoShards is { } found)
         {
             _assignments = new ShardAssignerHost(settings, found, profile, masters, slots, links, log);
         }
 
-        _growth = new ClusterScaleOutCoordinator(settings, profile, masters, _assignments, log);
+        _scaleOut = new ClusterScaleOutCoordinator(settings, profile, masters, _assignments, log);
     }
 
     /// <summary>The sentinel's component that maintains the slot map and its view of the shards.</summary>
@@ -45,7 +45,7 @@ internal sealed class SentinelShardCoordinator
     private long Now => _clock.SentinelMs();
 
     /// <summary>Describes the planned moves and assignments for an operator.</summary>
-    public IReadOnlyList<string> Explain() => [.. _growth.Explain(Slots.View, Now), .. _assignments?.Explain(Slots.View, Now) ?? []];
+    public IReadOnlyList<string> Explain() => [.. _scaleOut.Explain(Slots.View, Now), .. _assignments?.Explain(Slots.View, Now) ?? []];
 
     /// <summary>Handles another sentinel's message about the slot map, or a timer if the message is null.</summary>
     public void Step(SlotMessage? message)
@@ -55,57 +55,57 @@ internal sealed class SentinelShardCoordinator
     }
 
     /// <summary>Handles a data node's request to change the slot map.</summary>
-    public void Hear(SlotChangeRequest asked)
+    public void Handle(SlotChangeRequest asked)
     {
         Slots.Change(asked.Change);
         ScheduleStep();
     }
 
     /// <summary>Handles the saved slot map that a data node has sent.</summary>
-    public void Hear(SlotMapResponse recalled)
+    public void Handle(SlotMapResponse recalled)
     {
-        Slots.Hear(recalled);
+        Slots.Handle(recalled);
         Step(null);
     }
 
     /// <summary>Handles a node's announcement of its roles and shard.</summary>
-    public void Hear(NodeAnnouncement announcement, HostPort node, IMailbox sender)
+    public void Handle(NodeAnnouncement announcement, HostPort node, IMailbox sender)
     {
-        Slots.Hear(announcement, sender, _profile.ClusterId);
-        foreach (var master in _growth.Hear(announcement, Slots.View))
+        Slots.Handle(announcement, sender, _profile.ClusterId);
+        foreach (var master in _scaleOut.Handle(announcement, Slots.View))
         {
             Slots.Learn(master);
         }
 
-        _assignments?.Hear(announcement, node, Now);
+        _assignments?.Handle(announcement, node, Now);
         ScheduleStep();
     }
 
     /// <summary>Handles a data node's status report.</summary>
-    public void Hear(DataNodeStatus status)
+    public void Handle(DataNodeStatus status)
     {
-        _growth.Hear(status, Slots.View, Now);
+        _scaleOut.Handle(status, Slots.View, Now);
         Slots.Learn(status);
-        _assignments?.Hear(status, Slots.View, Now);
+        _assignments?.Handle(status, Slots.View, Now);
     }
 
     /// <summary>Handles a master monitor's report that the state of its master has changed.</summary>
-    public void Hear(MasterSummary summary)
+    public void Handle(MasterSummary summary)
     {
-        if (_growth.HasShard(summary.Name))
+        if (_scaleOut.HasShard(summary.Name))
         {
             Slots.Learn(summary);
         }
     }
 
     /// <summary>Handles a master's load report. Returns the move to request now, if any.</summary>
-    public RebalanceRequest? Hear(ShardLoadReport told) => _growth.Hear(told.Load, Slots.View, Now);
+    public RebalanceRequest? Handle(ShardLoadReport told) => _scaleOut.Handle(told.Load, Slots.View, Now);
 
     /// <summary>
     /// Answers a data node's request for permission to shut down. Returns null if the configuration lists the shards, or if this sentinel cannot decide.
     /// </summary>
-    public ShutdownPermissionResponse? Hear(ShutdownPermissionRequest asked) =>
-        _assignments?.Hear(asked, Slots.View, Now) is { } verdict ? new ShutdownPermissionResponse(verdict) : null;
+    public ShutdownPermissionResponse? Handle(ShutdownPermissionRequest asked) =>
+        _assignments?.Handle(asked, Slots.View, Now) is { } verdict ? new ShutdownPermissionResponse(verdict) : null;
 
-    private void ScheduleStep() => _turns.SetDeadline(nameof(SentinelShardCoordinator), Slots.NextDeadline, Now, () => Step(null));
+    private void ScheduleStep() => _scheduler.SetDeadline(nameof(SentinelShardCoordinator), Slots.NextDeadline, Now, () => Step(null));
 }

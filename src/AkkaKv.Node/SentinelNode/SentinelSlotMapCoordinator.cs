@@ -70,33 +70,33 @@ internal sealed class SentinelSlotMapCoordinator(
     /// <param name="announcement">The message in which another node announces its identity and roles.</param>
     /// <param name="node">The announcing node's actor.</param>
     /// <param name="clusterId">The cluster id that this sentinel reports as its own.</param>
-    public void Hear(NodeAnnouncement announcement, IMailbox node, string clusterId)
+    public void Handle(NodeAnnouncement announcement, IMailbox node, string clusterId)
     {
-        if (announcement.EffectiveWitness is not { } witness || agreement.Witnesses is not { } witnesses)
+        if (announcement.EffectiveWitness is not { } witness || agreement.DataNodeReports is not { } witnesses)
         {
             return;
         }
 
-        witnesses.Hear(new ShardNode(announcement.Host, announcement.Port), witness, clock.SentinelMs());
+        witnesses.Record(new ShardNode(announcement.Host, announcement.Port), witness, clock.SentinelMs());
         var isOwn = announcement.ClusterId == clusterId || announcement.ClusterId == ClusterIds.Pending;
         if (isOwn && witness.MapVersion > Math.Max(agreement.AcceptedVersion, witnesses.Newest?.Version ?? 0))
         {
             node.Post(new SlotMapRequest());
         }
 
-        agreement.WitnessesChanged(clock.SentinelMs());
+        agreement.OnDataNodeReportsChanged(clock.SentinelMs());
     }
 
     /// <summary>Handles a data node's reply with its saved slot map, which may be newer than any that this sentinel has.</summary>
-    public void Hear(SlotMapResponse recalled)
+    public void Handle(SlotMapResponse recalled)
     {
-        if (agreement.Chosen is null && recalled.Map.Version > Math.Max(agreement.AcceptedVersion, agreement.Witnesses?.Newest?.Version ?? 0))
+        if (agreement.Chosen is null && recalled.Map.Version > Math.Max(agreement.AcceptedVersion, agreement.DataNodeReports?.Newest?.Version ?? 0))
         {
             log.Info("A data node remembers slot map version {0}, which this sentinel does not have", recalled.Map.Version);
         }
 
-        agreement.Witnesses?.Hear(recalled.Map);
-        agreement.WitnessesChanged(clock.SentinelMs());
+        agreement.DataNodeReports?.Record(recalled.Map);
+        agreement.OnDataNodeReportsChanged(clock.SentinelMs());
     }
 
     /// <summary>
@@ -140,12 +140,12 @@ internal sealed class SentinelSlotMapCoordinator(
     public ShardLayoutUpdate? UpdateFor(long knows) => knows == View.Digest ? null : new ShardLayoutUpdate(View.Map, View.Shards) { IsWhole = true };
 
     /// <summary>Whether the cluster has never had a slot map.</summary>
-    public bool HasNone => agreement.HasNone;
+    public bool HasNoMap => agreement.HasNoSlotMap;
 
     /// <summary>Proposes the cluster's first slot map. Does nothing if there already is one.</summary>
     public void Bootstrap(SlotMap first)
     {
-        if (!agreement.MayPropose || !agreement.HasNone || agreement.IsProposing)
+        if (!agreement.MayPropose || !agreement.HasNoSlotMap || agreement.IsProposing)
         {
             return;
         }

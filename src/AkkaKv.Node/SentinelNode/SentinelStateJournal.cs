@@ -30,7 +30,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
         var confFile = settings is { ConfigFile: { Length: > 0 } path, Membership: null }
             ? new SentinelConfFile(machine.Disk, settings, path, machine.Workers, log)
             : null;
-        confFile?.Keep(state);
+        confFile?.ScheduleWrite(state);
         return new SentinelStateJournal(file, confFile, state, machine.Workers, log);
     }
 
@@ -99,7 +99,7 @@ internal sealed class SentinelStateJournal(SentinelStateFile file, SentinelConfF
             tell();
         }
 
-        confFile?.Keep(write.State);
+        confFile?.ScheduleWrite(write.State);
         return null;
     }
 

@@ -13,7 +13,7 @@ internal sealed class SentinelViewBuilder(NodeSettings settings, SentinelIdentit
     private readonly Dictionary<string, NodeAnnouncement> _voters = new(StringComparer.Ordinal);
 
     /// <summary>Remembers each voting sentinel's announcement, so that its zone can still be shown when it is down.</summary>
-    public void Hear(NodeAnnouncement node)
+    public void OnAnnouncement(NodeAnnouncement node)
     {
         if (profile.Voters?.Includes(node.Id) == true)
         {

@@ -27,7 +27,7 @@ internal sealed class ShardAssignerHost(
         Math.Max(0, settings.Sentinel.Voters.ToList().IndexOf(settings.Name)));
 
     /// <summary>Whether a shard is being drained of its slots because its nodes are stopping.</summary>
-    public bool IsEmptied(string shardName, long now) => Assigner.IsEmptied(shardName, now);
+    public bool IsDraining(string shardName, long now) => Assigner.IsEmptied(shardName, now);
 
     /// <inheritdoc cref="ShardAssigner.CanServe"/>
     public bool CanServe(Shard shard, long now) => Assigner.CanServe(shard, now);
@@ -36,47 +36,47 @@ internal sealed class ShardAssignerHost(
     public IReadOnlyList<NodeWithZone> GetSpares(long now) => Assigner.GetSpares(now);
 
     /// <summary>Handles the message in which a node announces its address, roles and shard to the sentinel every second.</summary>
-    public void Hear(NodeAnnouncement announcement, HostPort address, long now)
+    public void Handle(NodeAnnouncement announcement, HostPort address, long now)
     {
         if (announcement.Roles.Contains(RoleNames.Data))
         {
             var node = new ShardNode(announcement.Host, announcement.Port);
             masters.RecordShard(new HostPort(announcement.Host, announcement.Port), announcement.MasterName, slots.View);
             _nodes[node] = address;
-            Assigner.Hear(node, announcement.MasterName, now);
+            Assigner.RecordReport(node, announcement.MasterName, now);
         }
 
         // Do not move replicas between zones in a cluster that was created with redis-cli, because there the operator chose each shard's replicas.
         Assigner.RepairsZones = profile.Options.Balance != false && settings.Membership is null;
-        Assigner.Tick(slots.View, slots.HasNone, now);
+        Assigner.Tick(slots.View, slots.HasNoMap, now);
     }
 
     /// <summary>Handles a data node's status report.</summary>
-    public void Hear(DataNodeStatus status, ClusterView view, long now)
+    public void Handle(DataNodeStatus status, ClusterView view, long now)
     {
         var node = new ShardNode(status.Host, status.Port);
         var quorum = QuorumReport.TryRead(status.Quorum);
         var source = status.IsMaster ? node : status is { LinkUp: true, MayDiffer: false } ? new ShardNode(status.MasterHost, status.MasterPort) : null;
-        Assigner.HearCondition(node, new NodeReplicationStatus(status.Zone, source, quorum?.Members ?? []));
+        Assigner.RecordCondition(node, new NodeReplicationStatus(status.Zone, source, quorum?.Members ?? []));
         if (quorum is null)
         {
             return;
         }
 
-        Assigner.HearMemberState(node, quorum.IsWhole, quorum.Epoch > 0 ? quorum.Members : []);
+        Assigner.RecordMemberState(node, quorum.IsWhole, quorum.Epoch > 0 ? quorum.Members : []);
         if (quorum.Epoch == 0)
         {
-            Assigner.HearConfiguredMembers(node, quorum.Members);
+            Assigner.RecordConfiguredMembers(node, quorum.Members);
         }
 
         if (status.IsMaster)
         {
-            Assigner.Hear(node, quorum.Members, view, now);
+            Assigner.RecordReport(node, quorum.Members, view, now);
         }
     }
 
     /// <summary>Decides whether a data node that is shutting down may leave its shard; null if this sentinel cannot decide.</summary>
-    public NodeStopDecision? Hear(ShutdownPermissionRequest asked, ClusterView view, long now) =>
+    public NodeStopDecision? Handle(ShutdownPermissionRequest asked, ClusterView view, long now) =>
         Assigner.MayLeave(new ShardNode(asked.Host, asked.Port), asked.ShardName, asked.WaitedMs, view, now);
 
     /// <summary>Describes, for an operator, the spare nodes that wait for a shard and the shards that lack nodes.</summary>

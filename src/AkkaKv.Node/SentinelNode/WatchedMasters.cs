@@ -60,7 +60,7 @@ internal sealed class WatchedMasters(
     public void Watch(MasterSettings settings)
     {
         var defaults = profile.MasterDefaults;
-        var complete = profile.Logins.AtMaster(settings.Name).ApplyTo(settings with
+        var complete = profile.Logins.ForMaster(settings.Name).ApplyTo(settings with
         {
             ParallelSyncs = defaults.ParallelSyncs,
             MasterRebootDownAfterMs = defaults.MasterRebootDownAfterMs,
@@ -214,8 +214,8 @@ internal sealed class WatchedMasters(
     {
         // The master's monitor is constructed on another thread, so copy all the mutable state that it needs now.
         var (identity, timings) = (profile.Identity, profile.Timings);
-        var remembered = journal.State.Find(master.Name) ?? SentinelConfiguration.Known(profile.Settings, master.Name);
-        var login = profile.Logins.AtMaster(master.Name);
+        var remembered = journal.State.Find(master.Name) ?? SentinelConfiguration.InitialMasterState(profile.Settings, master.Name);
+        var login = profile.Logins.ForMaster(master.Name);
         master = login.ApplyTo(master);
         if (remembered?.RunTimeSettings is { } changed)
         {

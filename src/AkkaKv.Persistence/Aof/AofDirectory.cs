@@ -60,10 +60,10 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     {
         lock (_gate)
         {
-            DurableFiles.SyncFoundDirectory(disk, DirectoryPath);
+            DurableFiles.SyncExistingDirectory(disk, DirectoryPath);
             _manifest = disk.FileExists(ManifestPath) ? AofManifest.Parse(disk.ReadAllBytes(ManifestPath)) : AofManifest.Empty;
             Upgrade();
-            foreach (var file in _manifest.Loaded)
+            foreach (var file in _manifest.FilesToLoad)
             {
                 if (!disk.FileExists(PathOf(file.Name)))
                 {
@@ -193,7 +193,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     {
         var manifest = Manifest;
         var last = manifest.Increments.Count > 0 ? manifest.Increments[^1] : null;
-        return manifest.Loaded.Where(file => file != last).Sum(file => disk.GetStatus(PathOf(file.Name))?.Length ?? 0);
+        return manifest.FilesToLoad.Where(file => file != last).Sum(file => disk.GetStatus(PathOf(file.Name))?.Length ?? 0);
     }
 
     private AofFile AddIncrement()
@@ -227,7 +227,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         // may not be on disk yet.
         var last = _manifest.Increments is [.., var increment] ? increment : null;
         DurableFiles.Sync(disk, ManifestPath);
-        foreach (var file in _manifest.Loaded.Where(file => file != last))
+        foreach (var file in _manifest.FilesToLoad.Where(file => file != last))
         {
             DurableFiles.Sync(disk, PathOf(file.Name));
         }
@@ -238,7 +238,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
 
         using var appended = disk.Open(PathOf(last.Name), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-        DurableFiles.SyncFound(appended);
+        DurableFiles.SyncExisting(appended);
     }
 
     private void Upgrade()
@@ -291,7 +291,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
                 RestoreManifest();
             }
 
-            foreach (var file in failed.Loaded.Except(_manifest.Loaded))
+            foreach (var file in failed.FilesToLoad.Except(_manifest.FilesToLoad))
             {
                 DurableFiles.TryDelete(disk, PathOf(file.Name));
             }

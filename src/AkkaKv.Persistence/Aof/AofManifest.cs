@@ -35,7 +35,7 @@ public sealed record AofManifest
     public bool IsEmpty => Base is null && Increments.Count == 0;
 
     /// <summary>The base and increment files, in loading order.</summary>
-    public IEnumerable<AofFileInfo> Loaded => Base is { } first ? Increments.Prepend(first) : Increments;
+    public IEnumerable<AofFileInfo> FilesToLoad => Base is { } first ? Increments.Prepend(first) : Increments;
 
     /// <summary>Returns a copy of the manifest with one more increment at the end.</summary>
     public AofManifest WithIncrement(AofFileNames names)
@@ -63,7 +63,7 @@ public sealed record AofManifest
     /// </summary>
     public AofManifest Abandoning(AofManifest failed) => this with
     {
-        History = [.. History, .. failed.Loaded.Except(Loaded).Select(file => file with { Kind = AofFileKind.History })],
+        History = [.. History, .. failed.FilesToLoad.Except(FilesToLoad).Select(file => file with { Kind = AofFileKind.History })],
         LastBaseSequence = failed.LastBaseSequence,
         LastIncrementSequence = failed.LastIncrementSequence,
     };
@@ -92,7 +92,7 @@ public sealed record AofManifest
             var end = text.IndexOf((byte)'\n');
             if (end < 0 || end >= LineMax - 1)
             {
-                throw Wrong(number, end < 0 && text.Length < LineMax ? "it has no end" : "it is too long");
+                throw FormatError(number, end < 0 && text.Length < LineMax ? "it has no end" : "it is too long");
             }
 
             var line = Encoding.UTF8.GetString(text[..end]);
@@ -106,12 +106,12 @@ public sealed record AofManifest
             switch (file.Kind)
             {
                 case AofFileKind.Base when found is not null:
-                    throw Wrong(number, "there is a base already");
+                    throw FormatError(number, "there is a base already");
                 case AofFileKind.Base:
                     found = file;
                     break;
                 case AofFileKind.Increment when increments.Count > 0 && file.Sequence <= increments[^1].Sequence:
-                    throw Wrong(number, "the sequence numbers of increments must grow");
+                    throw FormatError(number, "the sequence numbers of increments must grow");
                 case AofFileKind.Increment:
                     increments.Add(file);
                     break;
@@ -186,7 +186,7 @@ public sealed record AofManifest
     {
         if (!ManifestTokenizer.TrySplit(line, out var words) || words.Count < 6 || words.Count % 2 != 0)
         {
-            throw Wrong(number, "expected 'file NAME seq NUMBER type b|i|h'");
+            throw FormatError(number, "expected 'file NAME seq NUMBER type b|i|h'");
         }
 
         string? name = null;
@@ -200,7 +200,7 @@ public sealed record AofManifest
                 case "file":
                     if (value.Contains('/') || value.Contains('\\') || value.Contains('\0') || value is "." or "..")
                     {
-                        throw Wrong(number, "a file is named without a path");
+                        throw FormatError(number, "a file is named without a path");
                     }
 
                     name = value;
@@ -208,7 +208,7 @@ public sealed record AofManifest
                 case "seq":
                     if (!long.TryParse(value, NumberStyles.None, CultureInfo.InvariantCulture, out sequence) || sequence == long.MaxValue)
                     {
-                        throw Wrong(number, $"'{value}' is not a sequence number");
+                        throw FormatError(number, $"'{value}' is not a sequence number");
                     }
 
                     break;
@@ -220,7 +220,7 @@ public sealed record AofManifest
 
         if (string.IsNullOrEmpty(name) || sequence == 0 || letter is null)
         {
-            throw Wrong(number, "expected 'file NAME seq NUMBER type b|i|h'");
+            throw FormatError(number, "expected 'file NAME seq NUMBER type b|i|h'");
         }
 
         return new AofFileInfo(name, sequence, letter switch
@@ -228,9 +228,9 @@ public sealed record AofManifest
             'b' => AofFileKind.Base,
             'i' => AofFileKind.Increment,
             'h' => AofFileKind.History,
-            _ => throw Wrong(number, "unknown type of file"),
+            _ => throw FormatError(number, "unknown type of file"),
         });
     }
 
-    private static AofFormatException Wrong(int line, string what) => new($"line {line} of the manifest: {what}");
+    private static AofFormatException FormatError(int line, string what) => new($"line {line} of the manifest: {what}");
 }

@@ -15,16 +15,16 @@ public readonly record struct AofPosition(string History, long Offset, int Datab
     /// <summary>The maximum length of a replication position line in the append-only file.</summary>
     public const int LineLengthMax = 96;
 
-    private static ReadOnlySpan<byte> Whole => "#PLACE:"u8;
+    private static ReadOnlySpan<byte> FullPrefix => "#PLACE:"u8;
 
-    private static ReadOnlySpan<byte> Short => "#AT:"u8;
+    private static ReadOnlySpan<byte> ShortPrefix => "#AT:"u8;
 
     /// <summary>Writes the replication position as an annotation line and returns its length.</summary>
     /// <param name="line">The destination buffer, of at least <see cref="LineLengthMax"/> bytes.</param>
     /// <param name="isShort">Whether to omit the replication id and the database, which equal those of the previous line.</param>
     public int Write(Span<byte> line, bool isShort)
     {
-        var prefix = isShort ? Short : Whole;
+        var prefix = isShort ? ShortPrefix : FullPrefix;
         prefix.CopyTo(line);
         Utf8Formatter.TryFormat(Offset, line[prefix.Length..], out var length);
         length += prefix.Length;
@@ -51,19 +51,19 @@ public readonly record struct AofPosition(string History, long Offset, int Datab
     {
         position = default;
         line = line.TrimEnd("\r\n"u8);
-        if (line.StartsWith(Short) && before is { } known && Utf8Parser.TryParse(line[Short.Length..], out long offset, out var used)
-            && used == line.Length - Short.Length)
+        if (line.StartsWith(ShortPrefix) && before is { } known && Utf8Parser.TryParse(line[ShortPrefix.Length..], out long offset, out var used)
+            && used == line.Length - ShortPrefix.Length)
         {
             position = known with { Offset = offset };
             return true;
         }
 
-        if (!line.StartsWith(Whole))
+        if (!line.StartsWith(FullPrefix))
         {
             return false;
         }
 
-        var words = Encoding.ASCII.GetString(line[Whole.Length..]).Split(':');
+        var words = Encoding.ASCII.GetString(line[FullPrefix.Length..]).Split(':');
         if (words.Length != 3 || !long.TryParse(words[0], out offset) || !int.TryParse(words[1], out var database))
         {
             return false;

@@ -83,7 +83,7 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
 
         DurableFiles.Write(disk, Path.Combine(unfinished, ReasonName), Encoding.UTF8.GetBytes($"Kept because {reason}.\n"));
 
-        var kept = FreeName(root, now);
+        var kept = FindUnusedName(root, now);
         disk.MoveDirectory(unfinished, kept);
         disk.SyncDirectory(root);
         return kept;
@@ -115,7 +115,7 @@ public sealed class DataFiles(IDisk disk, string nodeDirectory, string rdbPath, 
         return kept;
     }
 
-    private string FreeName(string root, DateTimeOffset now)
+    private string FindUnusedName(string root, DateTimeOffset now)
     {
         var first = Path.Combine(root, now.UtcDateTime.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture));
         var name = first;

@@ -26,7 +26,7 @@ public static class DurableFiles
     }
 
     /// <summary>Syncs a file that an earlier process may have written without syncing it. It must be open for reading and writing.</summary>
-    public static void SyncFound(IDiskFile file)
+    public static void SyncExisting(IDiskFile file)
     {
         try
         {
@@ -36,7 +36,7 @@ public static class DurableFiles
         {
             // After a failed fsync, rewrite the file's contents. Linux has marked the unwritten pages as clean, so the fsync at the node's next start would
             // otherwise succeed without writing them.
-            WriteAgain(file);
+            RewriteInPlace(file);
             throw;
         }
     }
@@ -44,7 +44,7 @@ public static class DurableFiles
     /// <summary>
     /// Fsyncs a directory, if it exists, and its entry in its parent directory. An earlier process may have ended between a rename and its fsync.
     /// </summary>
-    public static void SyncFoundDirectory(IDisk disk, string path)
+    public static void SyncExistingDirectory(IDisk disk, string path)
     {
         if (!disk.DirectoryExists(path))
         {
@@ -134,7 +134,7 @@ public static class DurableFiles
         }
     }
 
-    private static void WriteAgain(IDiskFile file)
+    private static void RewriteInPlace(IDiskFile file)
     {
         var buffer = new byte[64 * 1024];
         for (long at = 0; file.Read(buffer, at) is > 0 and var length; at += length)

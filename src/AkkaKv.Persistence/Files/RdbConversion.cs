@@ -57,12 +57,12 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
                 return $"{source}: {loss}. Add --without-indexes to accept that";
             }
 
-            if (FindObstacle(store, dialect) is { } obstacle)
+            if (FindIncompatibility(store, dialect) is { } obstacle)
             {
                 return obstacle;
             }
 
-            if (!dialect.Holds(PostRedis70ValueFeature.ValkeyLibrary) && IncompatibleKey.OfLibraries(loader.FunctionLibraries) is { } library)
+            if (!dialect.Supports(PostRedis70ValueFeature.ValkeyLibrary) && IncompatibleKey.OfLibraries(loader.FunctionLibraries) is { } library)
             {
                 return library.Reason;
             }
@@ -88,7 +88,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
         }
     }
 
-    private static string? FindObstacle(KeyValueStore store, ReceiverFormatSupport dialect)
+    private static string? FindIncompatibility(KeyValueStore store, ReceiverFormatSupport dialect)
     {
         for (var index = 0; index < store.DatabaseCount; index++)
         {
@@ -96,7 +96,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
             {
                 var entry = new KeyValueEntry(entries.Current);
                 var feature = ReceiverFormatCapabilities.FeatureOf(entry);
-                if (!dialect.Holds(feature))
+                if (!dialect.Supports(feature))
                 {
                     return $"database {index}: {new IncompatibleKey(entry.Key.ToArray(), feature).Reason}";
                 }

@@ -26,13 +26,13 @@ public sealed class SnapshotCommandDump(
 
     private readonly OutputBuffer _output = new();
     private KeyCommandWriter? _commands;
-    private bool _isInside;
+    private bool _includesCurrentKey;
 
     /// <summary>Whether keys with short string values are written in batches, as MSET commands.</summary>
-    public bool GathersStrings { get; init; } = true;
+    public bool BatchesStrings { get; init; } = true;
 
     /// <summary>Whether the access clocks of the keys are LFU counters.</summary>
-    public bool CountsUses { get; init; }
+    public bool UsesLfu { get; init; }
 
     /// <summary>Whether all keys have been written.</summary>
     public bool IsComplete { get; private set; }
@@ -82,27 +82,27 @@ public sealed class SnapshotCommandDump(
 
         KeyCount++;
         _commands!.Select(database);
-        if (GathersStrings)
+        if (BatchesStrings)
         {
-            _commands.Gather(entry);
+            _commands.WriteBatched(entry);
         }
         else
         {
             _commands.Write(entry);
         }
 
-        _commands.Attributes.AddKey(entry, ValueTypeRegistry.Of(entry.Type).IsExpanded(entry), CountsUses);
+        _commands.Attributes.AddKey(entry, ValueTypeRegistry.Of(entry.Type).IsExpanded(entry), UsesLfu);
     }
 
     private void Write(int database, in LargeValueSnapshotPart part)
     {
         if (part.Kind == SnapshotPartKind.Start)
         {
-            _isInside = isWanted(part.Key.Key) && !part.Key.IsExpired(nowMs);
-            KeyCount += _isInside ? 1 : 0;
+            _includesCurrentKey = isWanted(part.Key.Key) && !part.Key.IsExpired(nowMs);
+            KeyCount += _includesCurrentKey ? 1 : 0;
         }
 
-        if (!_isInside)
+        if (!_includesCurrentKey)
         {
             return;
         }
@@ -111,7 +111,7 @@ public sealed class SnapshotCommandDump(
         _commands.Write(part);
         if (part.Kind == SnapshotPartKind.End)
         {
-            _commands.Attributes.AddKey(part.Key, isExpanded: true, CountsUses);
+            _commands.Attributes.AddKey(part.Key, isExpanded: true, UsesLfu);
         }
     }
 }

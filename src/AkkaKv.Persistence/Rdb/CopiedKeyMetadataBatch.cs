@@ -21,7 +21,7 @@ public sealed class CopiedKeyMetadataBatch
     private const byte KeyRecord = 1;
     private const byte ConsumerRecord = 2;
     private const byte IsExpanded = 1;
-    private const byte CountsUses = 2;
+    private const byte LfuFlag = 2;
     private const int KeyTailSize = 2 + sizeof(uint);
 
     private readonly ArrayBufferWriter<byte> _batch = new();
@@ -80,7 +80,7 @@ public sealed class CopiedKeyMetadataBatch
     {
         Begin(KeyRecord, entry.Key);
         var tail = _batch.GetSpan(KeyTailSize);
-        tail[0] = (byte)((isExpanded ? IsExpanded : 0) | (countsUses ? CountsUses : 0));
+        tail[0] = (byte)((isExpanded ? IsExpanded : 0) | (countsUses ? LfuFlag : 0));
         tail[1] = (byte)(entry.Type == DataType.String ? entry.Form : StringEncodingHint.Plain);
         BinaryPrimitives.WriteUInt32LittleEndian(tail[2..], entry.AccessClock);
         _batch.Advance(KeyTailSize);
@@ -107,7 +107,7 @@ public sealed class CopiedKeyMetadataBatch
             return;
         }
 
-        entry.AccessClock = adoptClock(BinaryPrimitives.ReadUInt32LittleEndian(tail[2..]), (tail[0] & CountsUses) != 0);
+        entry.AccessClock = adoptClock(BinaryPrimitives.ReadUInt32LittleEndian(tail[2..]), (tail[0] & LfuFlag) != 0);
         if (entry.Type == DataType.String && (StringEncodingHint)tail[1] is StringEncodingHint.Raw or StringEncodingHint.Text)
         {
             entry.Form = (StringEncodingHint)tail[1];

@@ -112,7 +112,7 @@ public static class DumpPayload
         };
         try
         {
-            if (cursor.TryByte(out var type) && reader.TryBegin(type, key, RdbKeyMetadata.Plain, ref cursor) && TryRest(reader, ref cursor)
+            if (cursor.TryByte(out var type) && reader.TryBegin(type, key, RdbKeyMetadata.Plain, ref cursor) && TryReadRemainder(reader, ref cursor)
                 && cursor.Position == payload.Length - FooterSize && database.Find(key).Exists)
             {
                 return true;
@@ -130,7 +130,7 @@ public static class DumpPayload
     private static RdbValueWriter WriterOf(RdbOutput output, EncodingLimits? limits) =>
         new(output, limits?.ListPlainLength ?? EncodingLimits.ListPlainLengthDefault);
 
-    private static bool TryRest(RdbValueReader reader, ref RdbCursor cursor)
+    private static bool TryReadRemainder(RdbValueReader reader, ref RdbCursor cursor)
     {
         while (reader.IsInside)
         {

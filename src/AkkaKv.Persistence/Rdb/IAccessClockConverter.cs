@@ -7,7 +7,7 @@ namespace AkkaKv.Persistence.Rdb;
 public interface IAccessClockConverter
 {
     /// <summary>Builds the RDB metadata of a key from its access clock and expiry.</summary>
-    RdbKeyMetadata FactsOf(uint accessClock, long expireAtMs);
+    RdbKeyMetadata MetadataOf(uint accessClock, long expireAtMs);
 
     /// <summary>
     /// Converts a key's idle time or LFU counter from an RDB into the value that eviction keeps per key. Returns false if the saved data do not apply to the

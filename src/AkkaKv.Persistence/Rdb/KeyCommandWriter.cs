@@ -21,7 +21,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IRecreateValueComman
 
     private const int GatheredBytesMax = 1024;
 
-    private const int PayloadKept = 1024 * 1024;
+    private const int PayloadRetainedBytesMax = 1024 * 1024;
 
     private readonly OutputBuffer _elements = new();
     private readonly BufferedCommandWriter _commands = new(output);
@@ -89,7 +89,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IRecreateValueComman
     /// Writes the commands that recreate a key on another server. Short strings are batched into one MSET, which halves that server's processing time. No other
     /// command may touch the key until <see cref="FlushStrings"/> is called.
     /// </summary>
-    public void Gather(KeyValueEntry entry)
+    public void WriteBatched(KeyValueEntry entry)
     {
         if (entry.Type != DataType.String || entry.ExpireAtMs != Database.NoExpiry || entry.Block.Value.Length > GatheredBytesMax)
         {
@@ -106,7 +106,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IRecreateValueComman
     }
 
     /// <summary>
-    /// Writes the MSET for the strings batched by <see cref="Gather"/>, followed by the pending attributes (such as access time and encoding) of the keys
+    /// Writes the MSET for the strings batched by <see cref="WriteBatched"/>, followed by the pending attributes (such as access time and encoding) of the keys
     /// written so far.
     /// </summary>
     public void FlushStrings()
@@ -189,7 +189,7 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IRecreateValueComman
 
     private void BeginPayload()
     {
-        if (_payload.Capacity > PayloadKept)
+        if (_payload.Capacity > PayloadRetainedBytesMax)
         {
             _rdb = null;
         }

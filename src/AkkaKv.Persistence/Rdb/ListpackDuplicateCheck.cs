@@ -14,16 +14,16 @@ internal sealed class ListpackDuplicateCheck
     private int[] _buckets = new int[64];
 
     /// <summary>Whether a sorted set's listpack is valid: no member is repeated or too long.</summary>
-    public bool AreSoundMembers(ReadOnlySpan<byte> pack, long longest) => IsSound(pack, longest, int.MaxValue, behindPair: 0);
+    public bool AreValidMembers(ReadOnlySpan<byte> pack, long longest) => IsValid(pack, longest, int.MaxValue, behindPair: 0);
 
     /// <summary>Whether a hash's listpack is valid: no field is repeated, and no field or value is too long.</summary>
-    public bool AreSoundFields(ReadOnlySpan<byte> pack, long longest) => IsSound(pack, longest, longest, behindPair: 0);
+    public bool AreValidFields(ReadOnlySpan<byte> pack, long longest) => IsValid(pack, longest, longest, behindPair: 0);
 
-    /// <summary>Like <see cref="AreSoundFields"/>, for a hash's listpack of fields, values and expiries.</summary>
-    public bool AreSoundExpiringFields(ReadOnlySpan<byte> pack, long longest) => IsSound(pack, longest, longest, behindPair: 1);
+    /// <summary>Like <see cref="AreValidFields"/>, for a hash's listpack of fields, values and expiries.</summary>
+    public bool AreValidExpiringFields(ReadOnlySpan<byte> pack, long longest) => IsValid(pack, longest, longest, behindPair: 1);
 
     /// <summary>Checks a well-formed listpack of pairs. An integer must not be encoded as text, because lookups would not find it.</summary>
-    private bool IsSound(ReadOnlySpan<byte> pack, long longestFirst, long longestSecond, int behindPair)
+    private bool IsValid(ReadOnlySpan<byte> pack, long longestFirst, long longestSecond, int behindPair)
     {
         var size = (int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(64, Listpack.Count(pack)));
         if (_buckets.Length < size)
@@ -36,13 +36,13 @@ internal sealed class ListpackDuplicateCheck
         for (var at = Listpack.First(pack); at >= 0; at = Listpack.Next(pack, at))
         {
             var first = Listpack.Get(pack, at);
-            if (!IsSound(first, longestFirst) || !TryAdd(buckets, pack, at, first))
+            if (!IsValid(first, longestFirst) || !TryAdd(buckets, pack, at, first))
             {
                 return false;
             }
 
             at = Listpack.Next(pack, at);
-            if (!IsSound(Listpack.Get(pack, at), longestSecond))
+            if (!IsValid(Listpack.Get(pack, at), longestSecond))
             {
                 return false;
             }
@@ -56,7 +56,7 @@ internal sealed class ListpackDuplicateCheck
         return true;
     }
 
-    private static bool IsSound(CollectionElement element, long longest) => element.Length <= longest && (element.IsInteger || !element.TryGetInteger(out _));
+    private static bool IsValid(CollectionElement element, long longest) => element.Length <= longest && (element.IsInteger || !element.TryGetInteger(out _));
 
     private static bool TryAdd(Span<int> buckets, ReadOnlySpan<byte> pack, int at, CollectionElement element)
     {

@@ -27,7 +27,7 @@ internal sealed class RdbKeyPrefetcher(IRdbSink sink)
         var cursor = new RdbCursor(records);
         try
         {
-            for (_seen = 0; _seen < RecordsMax && TryPass(ref cursor);)
+            for (_seen = 0; _seen < RecordsMax && TrySkipRecord(ref cursor);)
             {
                 _seen++;
             }
@@ -38,7 +38,7 @@ internal sealed class RdbKeyPrefetcher(IRdbSink sink)
         }
     }
 
-    private bool TryPass(ref RdbCursor cursor)
+    private bool TrySkipRecord(ref RdbCursor cursor)
     {
         if (!cursor.TryByte(out var kind))
         {
@@ -54,7 +54,7 @@ internal sealed class RdbKeyPrefetcher(IRdbSink sink)
             case RdbOpcode.Frequency:
                 return cursor.TryByte(out _);
             case RdbValueType.String or RdbValueType.SetIntset or RdbValueType.HashListpack or RdbValueType.SortedSetListpack or RdbValueType.SetListpack:
-                if (!TryPassString(ref cursor, out var key))
+                if (!TrySkipString(ref cursor, out var key))
                 {
                     return false;
                 }
@@ -64,7 +64,7 @@ internal sealed class RdbKeyPrefetcher(IRdbSink sink)
                     sink.OnKeyAhead(key);
                 }
 
-                return TryPassString(ref cursor, out _);
+                return TrySkipString(ref cursor, out _);
             default:
                 return false;
         }
@@ -73,7 +73,7 @@ internal sealed class RdbKeyPrefetcher(IRdbSink sink)
     /// <summary>
     /// Skips a string in an RDB file. <paramref name="text"/> receives its bytes, or is empty if the string is compressed or encoded as an integer.
     /// </summary>
-    private static bool TryPassString(ref RdbCursor cursor, out ReadOnlySpan<byte> text)
+    private static bool TrySkipString(ref RdbCursor cursor, out ReadOnlySpan<byte> text)
     {
         text = default;
         if (!cursor.TryLength(out var length, out var isEncoding))

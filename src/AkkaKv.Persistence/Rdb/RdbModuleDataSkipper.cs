@@ -18,7 +18,7 @@ internal sealed class RdbModuleDataSkipper(RdbLimits limits)
     /// If not null, this buffer receives the fields of a Redis module's RDB data, which are otherwise discarded. Set it after the module's data have been
     /// opened for reading.
     /// </summary>
-    public RdbModuleFieldBuffer? Kept { get; set; }
+    public RdbModuleFieldBuffer? CapturedFields { get; set; }
 
     /// <summary>
     /// Reads the header of a module's auxiliary data in an RDB: the module id, and the field that says whether the data were saved before or after the keys.
@@ -77,7 +77,7 @@ internal sealed class RdbModuleDataSkipper(RdbLimits limits)
 
         if (kind != ModuleFieldKind.End)
         {
-            Kept?.Add(kind, bits, text);
+            CapturedFields?.Add(kind, bits, text);
             return true;
         }
 

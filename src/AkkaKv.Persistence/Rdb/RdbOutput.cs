@@ -47,7 +47,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
     /// <summary>Writes the buffered bytes to the output.</summary>
     public void Flush()
     {
-        HandOver(_gathered.AsSpan(0, _count));
+        WriteToOutput(_gathered.AsSpan(0, _count));
         _count = 0;
     }
 
@@ -61,7 +61,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
             Flush();
             if (bytes.Length >= GatheredMax / 2)
             {
-                HandOver(bytes);
+                WriteToOutput(bytes);
                 return;
             }
         }
@@ -133,7 +133,7 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
         String(text[..length]);
     }
 
-    private void HandOver(ReadOnlySpan<byte> bytes)
+    private void WriteToOutput(ReadOnlySpan<byte> bytes)
     {
         if (bytes.IsEmpty)
         {

@@ -37,7 +37,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private int _version;
     private string _writer = "";
     private RdbReadStage _stage = RdbReadStage.Header;
-    private RdbKeyMetadata _facts = RdbKeyMetadata.Plain;
+    private RdbKeyMetadata _keyMetadata = RdbKeyMetadata.Plain;
     private string _moduleType = "";
 
     private enum RdbReadStage
@@ -53,7 +53,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     private static ReadOnlySpan<byte> ValkeyName => "VALKEY"u8;
 
     /// <summary>Whether the bytes begin an RDB rather than a file of commands.</summary>
-    public static bool IsBegunBy(ReadOnlySpan<byte> bytes) => bytes.StartsWith(RedisName) || bytes.StartsWith(ValkeyName);
+    public static bool StartsWithMagic(ReadOnlySpan<byte> bytes) => bytes.StartsWith(RedisName) || bytes.StartsWith(ValkeyName);
 
     /// <summary>True once the end of the file was read and its checksum found right.</summary>
     public bool IsFinished => _stage == RdbReadStage.Finished;
@@ -115,7 +115,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 
             if (isSummed)
             {
-                Sum(_carry.AsSpan(0, _carryLength));
+                UpdateChecksum(_carry.AsSpan(0, _carryLength));
             }
 
             DropCarry();
@@ -142,7 +142,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         {
             if (_stage == RdbReadStage.Checksum)
             {
-                Sum(bytes[summed..consumed]);
+                UpdateChecksum(bytes[summed..consumed]);
                 summed = consumed;
             }
 
@@ -161,7 +161,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 
         if (!IsFinished)
         {
-            Sum(bytes[summed..consumed]);
+            UpdateChecksum(bytes[summed..consumed]);
         }
 
         return consumed;
@@ -212,7 +212,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
 
         var isValkey = magic.StartsWith(ValkeyName);
         var number = isValkey ? magic[ValkeyName.Length..] : magic[RedisName.Length..];
-        if (!IsBegunBy(magic) || !Utf8Parser.TryParse(number, out int version, out var used) || used != number.Length || version == 0)
+        if (!StartsWithMagic(magic) || !Utf8Parser.TryParse(number, out int version, out var used) || used != number.Length || version == 0)
         {
             throw Damaged("wrong signature, this is not an RDB file");
         }
@@ -273,7 +273,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                 throw new RdbRefusedException(
                     "slots were being moved to the server that wrote the file, so their keys are incomplete: save it again after the move");
             default:
-                return TryKeyFact(kind, ref cursor) ?? TryKey(kind, ref cursor);
+                return TryKeyAttribute(kind, ref cursor) ?? TryKey(kind, ref cursor);
         }
     }
 
@@ -289,12 +289,12 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             return true;
         }
 
-        if (!_values.TryBegin(type, key, _facts, ref cursor))
+        if (!_values.TryBegin(type, key, _keyMetadata, ref cursor))
         {
             return false;
         }
 
-        _facts = RdbKeyMetadata.Plain;
+        _keyMetadata = RdbKeyMetadata.Plain;
         KeyCount++;
         return true;
     }
@@ -313,7 +313,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         cursor = ahead;
         indexes.SkipSuggestions(key);
         _module.BeginValue();
-        _facts = RdbKeyMetadata.Plain;
+        _keyMetadata = RdbKeyMetadata.Plain;
         return true;
     }
 
@@ -354,7 +354,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         _moduleType = RdbModuleTypeId.NameOf(id);
         if (sink.Indexes is { } indexes && indexes.TryBeginModule(_moduleType, RdbModuleTypeId.VersionOf(id), out var fields))
         {
-            _module.Kept = fields;
+            _module.CapturedFields = fields;
         }
         else
         {
@@ -371,9 +371,9 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
             return false;
         }
 
-        if (_module is { IsInside: false, Kept: { } fields })
+        if (_module is { IsInside: false, CapturedFields: { } fields })
         {
-            _module.Kept = null;
+            _module.CapturedFields = null;
             sink.Indexes!.ReadModule(_moduleType, fields);
         }
 
@@ -408,7 +408,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
     }
 
     /// <summary>Reads an RDB record that holds the next key's expiry, idle time or access frequency. Returns null if the record is of another kind.</summary>
-    private bool? TryKeyFact(byte kind, ref RdbCursor cursor)
+    private bool? TryKeyAttribute(byte kind, ref RdbCursor cursor)
     {
         switch (kind)
         {
@@ -418,7 +418,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                     return false;
                 }
 
-                _facts = _facts with { ExpireAtMs = Math.Max(0, milliseconds) };
+                _keyMetadata = _keyMetadata with { ExpireAtMs = Math.Max(0, milliseconds) };
                 return true;
             case RdbOpcode.ExpireTime:
                 if (!cursor.TryBytes(sizeof(int), out var seconds))
@@ -426,7 +426,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                     return false;
                 }
 
-                _facts = _facts with { ExpireAtMs = Math.Max(0, BinaryPrimitives.ReadInt32LittleEndian(seconds)) * 1000L };
+                _keyMetadata = _keyMetadata with { ExpireAtMs = Math.Max(0, BinaryPrimitives.ReadInt32LittleEndian(seconds)) * 1000L };
                 return true;
             case RdbOpcode.Idle:
                 if (!cursor.TryNumber(out var idleSeconds))
@@ -434,7 +434,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                     return false;
                 }
 
-                _facts = _facts with { IdleSeconds = (long)Math.Min(idleSeconds, long.MaxValue) };
+                _keyMetadata = _keyMetadata with { IdleSeconds = (long)Math.Min(idleSeconds, long.MaxValue) };
                 return true;
             case RdbOpcode.Frequency:
                 if (!cursor.TryByte(out var frequency))
@@ -442,7 +442,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                     return false;
                 }
 
-                _facts = _facts with { Frequency = frequency };
+                _keyMetadata = _keyMetadata with { Frequency = frequency };
                 return true;
             default:
                 return null;
@@ -466,7 +466,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         return true;
     }
 
-    private void Sum(ReadOnlySpan<byte> bytes)
+    private void UpdateChecksum(ReadOnlySpan<byte> bytes)
     {
         if (_limits.VerifyChecksum)
         {

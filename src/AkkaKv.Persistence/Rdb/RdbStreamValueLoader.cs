@@ -50,7 +50,7 @@ internal sealed class RdbStreamValueLoader
     {
         CheckAssigned();
         var last = Id(lastId);
-        if (!Editor.Groups.TryCreate(name, last, Math.Max(entriesRead ?? Editor.View.AddedUpTo(last), StreamGroup.UnknownRead), out _group))
+        if (!Editor.Groups.TryCreate(name, last, Math.Max(entriesRead ?? Editor.View.AddedUpTo(last), StreamGroup.UnknownEntriesRead), out _group))
         {
             throw new RdbRefusedException("a group of a stream that occurs twice");
         }

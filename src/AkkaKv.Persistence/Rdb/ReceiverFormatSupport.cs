@@ -136,7 +136,7 @@ public static class ReceiverFormatCapabilities
     public const int PayloadHeadLength = 10;
 
     /// <summary>Whether the given kind of server can store a value that needs <paramref name="feature"/>.</summary>
-    public static bool Holds(this ReceiverFormatSupport dialect, PostRedis70ValueFeature feature) => feature switch
+    public static bool Supports(this ReceiverFormatSupport dialect, PostRedis70ValueFeature feature) => feature switch
     {
         PostRedis70ValueFeature.SearchIndex => dialect == ReceiverFormatSupport.Current,
         _ when dialect == ReceiverFormatSupport.CurrentWithoutSearch => true,
@@ -145,7 +145,7 @@ public static class ReceiverFormatCapabilities
                 or ReceiverFormatSupport.Redis74WithModules or ReceiverFormatSupport.Redis70WithModules,
         PostRedis70ValueFeature.VectorSet => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.Redis88
             or ReceiverFormatSupport.Redis88WithModules or ReceiverFormatSupport.Redis80 or ReceiverFormatSupport.Redis80WithModules,
-        _ => CoreHolds(dialect.Core(), feature),
+        _ => CoreSupports(dialect.Core(), feature),
     };
 
     /// <summary>Maps a kind of server to the base kind that supports the same core data types. Modules, vector sets and search are ignored.</summary>
@@ -181,9 +181,9 @@ public static class ReceiverFormatCapabilities
             : FeatureOf(head[0]);
 
     /// <summary>Whether the given kind of server can load a DUMP payload, judging by the payload's first <see cref="PayloadHeadLength"/> bytes.</summary>
-    public static bool Reads(this ReceiverFormatSupport dialect, ReadOnlySpan<byte> head) => dialect == ReceiverFormatSupport.Valkey9
+    public static bool CanLoadPayload(this ReceiverFormatSupport dialect, ReadOnlySpan<byte> head) => dialect == ReceiverFormatSupport.Valkey9
         ? head[0] is <= ExpiringHashWriter.ValkeyType and not RdbValueType.Module
-        : dialect.Holds(FeatureOfPayload(head));
+        : dialect.Supports(FeatureOfPayload(head));
 
     /// <summary>Whether this kind of server can read a DUMP payload with this RDB version in its footer. Valkey's version numbers jump from 11 to 80.</summary>
     public static bool ReadsVersion(this ReceiverFormatSupport dialect, int rdbVersion) => dialect.Core() switch
@@ -199,7 +199,7 @@ public static class ReceiverFormatCapabilities
     public static PostRedis70ValueFeature FeatureOf(KeyValueEntry entry) =>
         entry.Type == DataType.VectorSet ? PostRedis70ValueFeature.VectorSet : FeatureOf(RdbValueWriter.TypeOf(entry));
 
-    private static bool CoreHolds(ReceiverFormatSupport dialect, PostRedis70ValueFeature feature) => feature switch
+    private static bool CoreSupports(ReceiverFormatSupport dialect, PostRedis70ValueFeature feature) => feature switch
     {
         PostRedis70ValueFeature.FieldExpiry => dialect != ReceiverFormatSupport.Redis70,
         PostRedis70ValueFeature.StreamState => dialect is ReceiverFormatSupport.Current or ReceiverFormatSupport.Redis88,

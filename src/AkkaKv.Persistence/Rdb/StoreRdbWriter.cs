@@ -16,8 +16,8 @@ public sealed class StoreRdbWriter
     private readonly StoreSnapshot _snapshot;
     private readonly RdbWriter _writer;
     private readonly RdbValueWriter _values;
-    private readonly IAccessClockConverter? _use;
-    private readonly HashSet<int> _begun = [];
+    private readonly IAccessClockConverter? _accessClockConverter;
+    private readonly HashSet<int> _startedDatabases = [];
     private readonly List<IncompatibleKey> _newerKeys = [];
     private readonly bool _isForValkey;
 
@@ -35,7 +35,7 @@ public sealed class StoreRdbWriter
     {
         _snapshot = snapshot;
         format ??= RdbFormat.Stream;
-        (_use, _isForValkey) = (format.Use, format.IsForValkey);
+        (_accessClockConverter, _isForValkey) = (format.Use, format.IsForValkey);
         _writer = new RdbWriter(output, format.Checksum, format.Compress);
         _values = new RdbValueWriter(_writer.Output);
         preamble.WriteTo(_writer, snapshot.HashSeed, _isForValkey);
@@ -140,7 +140,7 @@ public sealed class StoreRdbWriter
         {
             _database = database;
             _writer.SelectDatabase(database);
-            if (_begun.Add(database))
+            if (_startedDatabases.Add(database))
             {
                 _writer.ResizeDatabase(_snapshot.KeyCount(database), _snapshot.ExpiringCount(database));
             }
@@ -160,6 +160,7 @@ public sealed class StoreRdbWriter
 
         KeyCount++;
         _writer.Key(
-            type, key.Key, _use?.FactsOf(key.AccessClock, key.ExpireAtMs) ?? new RdbKeyMetadata(key.ExpireAtMs, RdbKeyMetadata.None, RdbKeyMetadata.None));
+            type, key.Key,
+            _accessClockConverter?.MetadataOf(key.AccessClock, key.ExpireAtMs) ?? new RdbKeyMetadata(key.ExpireAtMs, RdbKeyMetadata.None, RdbKeyMetadata.None));
     }
 }

@@ -16,7 +16,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private readonly RdbStringReader _second = new(limits);
 
     private byte[] _producer = [];
-    private RdbStreamValueSection _unit;
+    private RdbStreamValueSection _section;
     private bool _hasCounters;
     private bool _hasActiveTime;
     private bool _hasNacked;
@@ -28,7 +28,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     private ulong _consumerPending;
     private ulong _nacked;
     private ulong _producers;
-    private ulong _sent;
+    private ulong _idempotentIds;
     private RdbStreamId? _lastNode;
     private RdbStreamId? _lastEntry;
 
@@ -52,7 +52,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     }
 
     /// <summary>True when the whole stream has been read.</summary>
-    public bool IsComplete => _unit == RdbStreamValueSection.Nothing;
+    public bool IsComplete => _section == RdbStreamValueSection.Nothing;
 
     public bool TryBegin(byte type, scoped ReadOnlySpan<byte> key, in RdbKeyMetadata facts, ref RdbCursor cursor)
     {
@@ -65,13 +65,13 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         _hasActiveTime = type >= RdbValueType.StreamListpacks3;
         _hasProducers = type >= RdbValueType.StreamListpacks4;
         _hasNacked = type >= RdbValueType.StreamListpacks5;
-        _unit = _nodes > 0 ? RdbStreamValueSection.Node : RdbStreamValueSection.State;
+        _section = _nodes > 0 ? RdbStreamValueSection.Node : RdbStreamValueSection.State;
         _lastNode = _lastEntry = null;
         sink.BeginStream(key, facts);
         return true;
     }
 
-    public bool TryContinue(ref RdbCursor cursor) => _unit switch
+    public bool TryContinue(ref RdbCursor cursor) => _section switch
     {
         RdbStreamValueSection.Node => TryNode(ref cursor),
         RdbStreamValueSection.State => TryState(ref cursor),
@@ -118,7 +118,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         _lastNode = master;
         if (--_nodes == 0)
         {
-            _unit = RdbStreamValueSection.State;
+            _section = RdbStreamValueSection.State;
         }
 
         return true;
@@ -168,7 +168,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
         _groups--;
         _pending = pending;
-        _unit = pending > 0 ? RdbStreamValueSection.Pending : RdbStreamValueSection.ConsumerCount;
+        _section = pending > 0 ? RdbStreamValueSection.Pending : RdbStreamValueSection.ConsumerCount;
         sink.OnStreamGroup(name, last, _hasCounters ? (long)read : null);
         return true;
     }
@@ -183,7 +183,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         sink.OnStreamPending(Id(id), deliveredAtMs, deliveries);
         if (--_pending == 0)
         {
-            _unit = RdbStreamValueSection.ConsumerCount;
+            _section = RdbStreamValueSection.ConsumerCount;
         }
 
         return true;
@@ -216,7 +216,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
         _consumers--;
         _consumerPending = pending;
-        _unit = RdbStreamValueSection.ConsumerPending;
+        _section = RdbStreamValueSection.ConsumerPending;
         sink.OnStreamConsumer(name, seenAtMs, _hasActiveTime ? activeAtMs : null);
         if (pending == 0)
         {
@@ -246,11 +246,11 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         if (_consumers > 0)
         {
-            _unit = RdbStreamValueSection.Consumer;
+            _section = RdbStreamValueSection.Consumer;
         }
         else if (_hasNacked)
         {
-            _unit = RdbStreamValueSection.NackedCount;
+            _section = RdbStreamValueSection.NackedCount;
         }
         else
         {
@@ -259,7 +259,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     }
 
     private void NextGroup() =>
-        _unit = _groups > 0 ? RdbStreamValueSection.Group : _hasProducers ? RdbStreamValueSection.ProducerCount : RdbStreamValueSection.Nothing;
+        _section = _groups > 0 ? RdbStreamValueSection.Group : _hasProducers ? RdbStreamValueSection.ProducerCount : RdbStreamValueSection.Nothing;
 
     private bool TryNackedCount(ref RdbCursor cursor)
     {
@@ -289,7 +289,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     {
         if (_nacked > 0)
         {
-            _unit = RdbStreamValueSection.Nacked;
+            _section = RdbStreamValueSection.Nacked;
         }
         else
         {
@@ -300,7 +300,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
     /// <summary>Reads a stream's idempotency data: the limits, each producer with its ids, and the counters.</summary>
     private bool TryProducers(ref RdbCursor cursor)
     {
-        switch (_unit)
+        switch (_section)
         {
             case RdbStreamValueSection.ProducerCount:
                 if (!cursor.TryNumber(out var durationSeconds) || !cursor.TryNumber(out var maxSize) || !cursor.TryNumber(out _producers))
@@ -312,14 +312,14 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
                 NextProducer();
                 return true;
             case RdbStreamValueSection.Producer:
-                if (!_first.TryRead(ref cursor, out var producer) || !cursor.TryNumber(out _sent))
+                if (!_first.TryRead(ref cursor, out var producer) || !cursor.TryNumber(out _idempotentIds))
                 {
                     return false;
                 }
 
                 _producer = producer.ToArray();
                 _producers--;
-                NextSent();
+                NextIdempotentId();
                 return true;
             case RdbStreamValueSection.Sent:
                 if (!_first.TryRead(ref cursor, out var name) || !TryId(ref cursor, out var entryId))
@@ -328,8 +328,8 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
                 }
 
                 sink.OnStreamIdempotentId(_producer, name, entryId);
-                _sent--;
-                NextSent();
+                _idempotentIds--;
+                NextIdempotentId();
                 return true;
             default:
                 if (!cursor.TryNumber(out var added) || !cursor.TryNumber(out var duplicates))
@@ -339,18 +339,18 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
 
                 sink.OnStreamIdempotencyCounters(added, duplicates);
                 _producer = [];
-                _unit = RdbStreamValueSection.Nothing;
+                _section = RdbStreamValueSection.Nothing;
                 return true;
         }
     }
 
-    private void NextProducer() => _unit = _producers > 0 ? RdbStreamValueSection.Producer : RdbStreamValueSection.ProducerTotals;
+    private void NextProducer() => _section = _producers > 0 ? RdbStreamValueSection.Producer : RdbStreamValueSection.ProducerTotals;
 
-    private void NextSent()
+    private void NextIdempotentId()
     {
-        if (_sent > 0)
+        if (_idempotentIds > 0)
         {
-            _unit = RdbStreamValueSection.Sent;
+            _section = RdbStreamValueSection.Sent;
         }
         else
         {

@@ -27,7 +27,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     private readonly RdbStreamValueLoader _stream = new();
     private byte[] _key = [];
     private int _keyLength;
-    private RdbKeyMetadata _facts;
+    private RdbKeyMetadata _keyMetadata;
     private DataType _type;
     private long _count;
     private bool _isCreated;
@@ -53,7 +53,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         var entry = Database.SetString(key, value, facts.ExpireAtMs);
         if (Database.Count == before)
         {
-            throw Twice("key");
+            throw DuplicateError("key");
         }
 
         OnLoaded(entry, facts);
@@ -100,7 +100,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         Create();
         if (!new SetEditor(_location).Add(member))
         {
-            throw Twice("member of a set");
+            throw DuplicateError("member of a set");
         }
     }
 
@@ -149,7 +149,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         Create();
         if (!new HashEditor(_location).Set(field, value))
         {
-            throw Twice("field of a hash");
+            throw DuplicateError("field of a hash");
         }
     }
 
@@ -161,7 +161,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
             return;
         }
 
-        if (_count <= Limits.HashMaxListpackEntries && _duplicates.AreSoundFields(listpack, Limits.HashMaxListpackValue))
+        if (_count <= Limits.HashMaxListpackEntries && _duplicates.AreValidFields(listpack, Limits.HashMaxListpackValue))
         {
             Create(ValueLayout.Packed, listpack);
             return;
@@ -198,7 +198,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         }
 
         if (_count <= Limits.HashMaxListpackEntries && ExpiringListpack.IsInOrder(listpack)
-            && _duplicates.AreSoundExpiringFields(listpack, Limits.HashMaxListpackValue))
+            && _duplicates.AreValidExpiringFields(listpack, Limits.HashMaxListpackValue))
         {
             Create(ValueLayout.ExpiringPacked, listpack);
             return;
@@ -209,7 +209,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         for (var at = Listpack.First(listpack); at >= 0;)
         {
             var field = Listpack.Get(listpack, at).AsBytes(fieldScratch);
-            var valueAt = Listpack.Behind(listpack, at);
+            var valueAt = Listpack.OffsetAfter(listpack, at);
             OnField(field, Listpack.Get(listpack, valueAt).AsBytes(valueScratch));
             var expireAtMs = ExpiringListpack.ExpiryOf(listpack, at);
             if (expireAtMs != Database.NoExpiry)
@@ -217,7 +217,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
                 new HashEditor(_location).SetExpiry(field, expireAtMs);
             }
 
-            at = Listpack.Next(listpack, Listpack.Behind(listpack, valueAt));
+            at = Listpack.Next(listpack, Listpack.OffsetAfter(listpack, valueAt));
         }
     }
 
@@ -236,7 +236,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         var editor = new SortedSetEditor(_location);
         if (editor.Find(member).Exists)
         {
-            throw Twice("member of a sorted set");
+            throw DuplicateError("member of a sorted set");
         }
 
         editor.Add(member, score);
@@ -255,7 +255,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         }
 
         if (_count <= Limits.ZsetMaxListpackEntries && ScoreOrderCheck.IsSorted(listpack)
-            && _duplicates.AreSoundMembers(listpack, Limits.ZsetMaxListpackValue))
+            && _duplicates.AreValidMembers(listpack, Limits.ZsetMaxListpackValue))
         {
             Create(ValueLayout.Packed, listpack);
             return;
@@ -384,7 +384,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
 
         if (_isCreated)
         {
-            OnLoaded(_location.Entry, _facts);
+            OnLoaded(_location.Entry, _keyMetadata);
         }
 
         _location = default;
@@ -432,7 +432,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     {
     }
 
-    private static RdbRefusedException Twice(string what) => new($"a {what} that occurs twice");
+    private static RdbRefusedException DuplicateError(string what) => new($"a {what} that occurs twice");
 
     /// <summary>Begins loading a value from the RDB. Its key is not created until the value's first data arrive and its encoding is known.</summary>
     private void Begin(DataType type, ReadOnlySpan<byte> key, long count, in RdbKeyMetadata facts)
@@ -449,7 +449,7 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
         }
 
         key.CopyTo(_key);
-        (_keyLength, _type, _count, _facts) = (key.Length, type, count, facts);
+        (_keyLength, _type, _count, _keyMetadata) = (key.Length, type, count, facts);
     }
 
     private void Create(ValueLayout layout, ReadOnlySpan<byte> content)
@@ -463,19 +463,19 @@ public class ValueLoader(Database database) : IRdbValueSink, IModuleValueSink
     {
         if (Database.Find(Key).Exists)
         {
-            throw Twice("key");
+            throw DuplicateError("key");
         }
     }
 
     private void OnCreated()
     {
         _isCreated = true;
-        if (_facts.ExpireAtMs == RdbKeyMetadata.None)
+        if (_keyMetadata.ExpireAtMs == RdbKeyMetadata.None)
         {
             return;
         }
 
-        Database.SetExpiry(Key, _facts.ExpireAtMs);
+        Database.SetExpiry(Key, _keyMetadata.ExpireAtMs);
         _location = Database.LocationOf(Database.Find(Key));
     }
 

@@ -44,7 +44,7 @@ public static class FullSyncOverwriteRules
         // not know of any quorum members either.
         if (own.Epoch == 0)
         {
-            return !own.IsOn;
+            return !own.IsQuorumEnabled;
         }
 
         // If the master's epoch is not newer and its replication id differs, the shard's quorum may have been initialised from scratch a second time, so the

@@ -29,7 +29,7 @@ internal sealed class MemberLastHeardTimes
         _tickedAt = now;
     }
 
-    public void Hear(string name) => _heardAt[name] = ElapsedMs;
+    public void RecordContact(string name) => _heardAt[name] = ElapsedMs;
 
     public bool IsSilent(string name) => ElapsedMs - _heardAt.GetValueOrDefault(name) > SilenceMaxMs;
 }

@@ -30,23 +30,23 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>
     /// How long a master that initialises the shard's quorum waits for the sentinels to promote a node that has more data but is not a quorum member yet.
     /// </summary>
-    private const long NewcomerWaitMs = 15_000;
+    private const long NewMemberWaitMs = 15_000;
 
     /// <summary>
     /// The number of epochs that a master skips when the sentinels have lost their state, because they may have granted epochs that only unreachable quorum
     /// members have seen.
     /// </summary>
-    private const long ForgottenEpochs = 1_000;
+    private const long EpochSkipAfterStateLoss = 1_000;
 
     private readonly MemberLastHeardTimes _contact = new();
-    private readonly SortedSet<string> _superiors = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _membersAhead = new(StringComparer.Ordinal);
     private readonly Dictionary<long, QuorumFollower> _followers = [];
     private readonly Dictionary<string, bool> _votes = new(StringComparer.Ordinal);
     private long _markedAt = -1;
     private long _changedAt;
     private bool _isEstablished;
-    private bool _hasPast;
-    private long _newestHeard;
+    private bool _hadQuorum;
+    private long _newestReportedEpoch;
     private long? _majoritySince;
 
     /// <summary>The epoch of this master's lease; 0 before the first lease.</summary>
@@ -61,7 +61,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public bool IsServing => _isEstablished && IsMarked && CommittedOffset >= _markedAt;
 
     /// <summary>Whether the sentinels must still record that the shard has a quorum before the first client is answered.</summary>
-    public bool IsToBeEstablished => !_isEstablished && IsMarked && CommittedOffset >= _markedAt;
+    public bool NeedsQuorumRecord => !_isEstablished && IsMarked && CommittedOffset >= _markedAt;
 
     /// <summary>
     /// The replication offset that a majority of the quorum has reached; -1 until a majority has received the record that announces this master's epoch.
@@ -74,7 +74,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public bool HasCommitted(long offset) => CommittedOffset >= offset && IsServing;
 
     /// <summary>A member that has more data than this master and may have to replace it; null if none is known.</summary>
-    public string? MemberAhead => _superiors.Min;
+    public string? MemberAhead => _membersAhead.Min;
 
     /// <summary>Whether this node holds any key. That decides which of two nodes has more data when neither has an epoch in its replication history.</summary>
     public bool HasKeys { get; set; }
@@ -86,7 +86,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// Whether the sentinels have forgotten that the shard had a quorum: they know of none, yet a member's data carry a master's epoch, and no user has
     /// accepted a data loss since that epoch.
     /// </summary>
-    public bool IsPastForgotten => Epoch > 0 && !_hasPast && NewestEpoch > 0 && !EpochGeneration.IsLossAcceptedBetween(NewestEpoch, Epoch);
+    public bool IsQuorumRecordLost => Epoch > 0 && !_hadQuorum && NewestEpoch > 0 && !EpochGeneration.IsLossAcceptedBetween(NewestEpoch, Epoch);
 
     /// <summary>
     /// If this master could lead the quorum but its epoch may have been used before, the lowest new epoch that it must request from the sentinels; otherwise 0.
@@ -101,7 +101,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public bool KeepsMembers { get; init; }
 
     /// <summary>The current members of the quorum.</summary>
-    public IReadOnlyList<string> Members => standing.IsOn && (KeepsMembers || IsMarked || !IsBootstrapping) ? standing.Members : declared;
+    public IReadOnlyList<string> Members => standing.IsQuorumEnabled && (KeepsMembers || IsMarked || !IsBootstrapping) ? standing.Members : declared;
 
     /// <summary>The number of members that form a majority.</summary>
     public int Majority => (Members.Count / 2) + 1;
@@ -122,27 +122,27 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     }
 
     /// <summary>Whether this master initialises the shard's quorum from scratch, which it does when there is no acknowledged write to preserve.</summary>
-    private bool IsBootstrapping => !_hasPast && !IsPastForgotten;
+    private bool IsBootstrapping => !_hadQuorum && !IsQuorumRecordLost;
 
-    private long NewestEpoch => Math.Max(standing.Epoch, _newestHeard);
+    private long NewestEpoch => Math.Max(standing.Epoch, _newestReportedEpoch);
 
-    private long EpochMin => NewestEpoch + (IsPastForgotten ? ForgottenEpochs : 1);
+    private long EpochMin => NewestEpoch + (IsQuorumRecordLost ? EpochSkipAfterStateLoss : 1);
 
     /// <summary>Updates which quorum members are reachable. Call it several times a second.</summary>
     /// <param name="now">The current time in monotonic milliseconds.</param>
     public void Tick(long now)
     {
         _contact.Tick(now);
-        _contact.Hear(standing.Name);
+        _contact.RecordContact(standing.Name);
         foreach (var follower in _followers.Values)
         {
             // A replica confirms nothing during a full resynchronisation, which has its own timeout.
-            if (follower.HasSpoken || follower.Acked < 0)
+            if (follower.HasAckedSinceTick || follower.Acked < 0)
             {
-                _contact.Hear(follower.Name);
+                _contact.RecordContact(follower.Name);
             }
 
-            follower.HasSpoken = false;
+            follower.HasAckedSinceTick = false;
         }
 
         IsCutOff = Members.Count(name => !_contact.IsSilent(name)) < Majority;
@@ -153,7 +153,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     }
 
     /// <summary>Sets the configured list of quorum members after a configuration change.</summary>
-    public void Declare(IReadOnlyList<string> members) => declared = members;
+    public void SetConfiguredMembers(IReadOnlyList<string> members) => declared = members;
 
     /// <summary>
     /// Records the master's lease. Returns true if the lease has a new epoch; attached replicas must then reconnect, because another node may have been master
@@ -162,21 +162,21 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <param name="epoch">The lease's epoch.</param>
     /// <param name="hasPast">Whether any sentinel knows that the shard has already acknowledged writes under its quorum.</param>
     /// <param name="isEstablished">Whether a majority of the sentinels has recorded that the shard uses a quorum.</param>
-    public bool Lead(long epoch, bool hasPast, bool isEstablished)
+    public bool RecordLease(long epoch, bool hasPast, bool isEstablished)
     {
         if (epoch == Epoch)
         {
-            _hasPast |= hasPast;
+            _hadQuorum |= hasPast;
             _isEstablished |= isEstablished;
             return false;
         }
 
-        (Epoch, _hasPast, _isEstablished) = (epoch, hasPast, isEstablished);
+        (Epoch, _hadQuorum, _isEstablished) = (epoch, hasPast, isEstablished);
         (_markedAt, CommittedOffset, _majoritySince) = (-1, -1, null);
-        _superiors.Clear();
+        _membersAhead.Clear();
         _followers.Clear();
         _votes.Clear();
-        _votes[standing.Name] = standing.IsWhole;
+        _votes[standing.Name] = standing.HasAllConfirmedWrites;
         return true;
     }
 
@@ -196,28 +196,28 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         var isKnown = declared.Contains(member.Name) || standing.Members.Contains(member.Name);
         if (isKnown)
         {
-            _contact.Hear(member.Name);
+            _contact.RecordContact(member.Name);
         }
 
-        if (IsMarked || Epoch == 0 || handshake.HeardInEpoch != Epoch)
+        if (IsMarked || Epoch == 0 || handshake.LeaseEpochAtHandshake != Epoch)
         {
             return;
         }
 
         if (isKnown)
         {
-            _newestHeard = Math.Max(_newestHeard, member.Position.Epoch);
+            _newestReportedEpoch = Math.Max(_newestReportedEpoch, member.Position.Epoch);
         }
 
         // A replica that can resync partially has a prefix of our log.
         if (decision.IsContinue || !HasMore(member, standing.At(offset)))
         {
             _votes[member.Name] = member.IsWhole;
-            _superiors.Remove(member.Name);
+            _membersAhead.Remove(member.Name);
         }
         else
         {
-            _superiors.Add(member.Name);
+            _membersAhead.Add(member.Name);
         }
     }
 
@@ -247,7 +247,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// </summary>
     public bool Admits(ReplicaHandshake handshake, PsyncDecision decision) => handshake.Member is null
         ? IsMarked
-        : Epoch > 0 && handshake.HeardInEpoch == Epoch && (IsMarked || decision.IsContinue);
+        : Epoch > 0 && handshake.LeaseEpochAtHandshake == Epoch && (IsMarked || decision.IsContinue);
 
     /// <summary>
     /// Like <see cref="Admits"/>, but for a replica that has replicas of its own: whether one of them may get the chosen resynchronisation. A replica may lag
@@ -276,7 +276,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
 
         _followers[number] = new QuorumFollower(member.Name,
             member.Token)
-        { CountsFrom = member.IsWhole && handshake.HeardInEpoch == Epoch ? 0 : long.MaxValue };
+        { CountsFrom = member.IsWhole && handshake.LeaseEpochAtHandshake == Epoch ? 0 : long.MaxValue };
     }
 
     /// <summary>Forgets a replica whose connection has closed.</summary>
@@ -287,7 +287,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     {
         if (_followers.TryGetValue(number, out var follower))
         {
-            (follower.Acked, follower.HasSpoken) = (Math.Max(follower.Acked, offset), true);
+            (follower.Acked, follower.HasAckedSinceTick) = (Math.Max(follower.Acked, offset), true);
         }
     }
 
@@ -307,7 +307,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
             return Epoch >= EpochMin && IsElected() ? new QuorumEpochMarker(Epoch, Members) : null;
         }
 
-        if (FindNewcomer() is { } newcomer)
+        if (FindFollowerToReadmit() is { } newcomer)
         {
             return new QuorumEpochMarker(Epoch, Members, newcomer.Token);
         }
@@ -321,7 +321,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// </summary>
     private List<string>? NextMembers()
     {
-        if (AreMembersAsDeclared())
+        if (AreMembersAsConfigured())
         {
             return null;
         }
@@ -345,7 +345,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         return null;
     }
 
-    private bool AreMembersAsDeclared()
+    private bool AreMembersAsConfigured()
     {
         for (var index = 0; index < declared.Count; index++)
         {
@@ -361,12 +361,12 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>Records that an announcement of the epoch and members was appended to the replication stream, which now ends at the given offset.</summary>
     public void Marked(QuorumEpochMarker mark, long offset)
     {
-        standing.Lead(mark);
+        standing.ApplyOwnMark(mark);
         if (!IsMarked)
         {
             _markedAt = offset;
         }
-        else if (mark.Readmitted.Length > 0 && FindNewcomer() is { } newcomer)
+        else if (mark.Readmitted.Length > 0 && FindFollowerToReadmit() is { } newcomer)
         {
             newcomer.CountsFrom = offset;
         }
@@ -376,7 +376,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
 
     /// <summary>Recomputes the committed offset from the members' confirmations.</summary>
     /// <param name="ownOffset">The offset that this node has reached itself, at the required durability level.</param>
-    public void Count(long ownOffset)
+    public void UpdateCommittedOffset(long ownOffset)
     {
         if (!IsMarked)
         {
@@ -417,7 +417,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
             return true;
         }
 
-        if (_hasPast || _superiors.Any(IsAwaited))
+        if (_hadQuorum || _membersAhead.Any(ShouldAwaitPromotion))
         {
             return false;
         }
@@ -433,8 +433,8 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// announced as a quorum member yet: the sentinels promote only announced members, so unless another node holds a later announcement, that wait would never
     /// end.
     /// </summary>
-    private bool IsAwaited(string superior) =>
-        IsMember(superior) && (!standing.IsOn || standing.Members.Contains(superior) || !(_contact.ElapsedMs - _majoritySince >= NewcomerWaitMs));
+    private bool ShouldAwaitPromotion(string superior) =>
+        IsMember(superior) && (!standing.IsQuorumEnabled || standing.Members.Contains(superior) || !(_contact.ElapsedMs - _majoritySince >= NewMemberWaitMs));
 
     private int CountVotes(bool needsWhole)
     {
@@ -454,7 +454,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// Finds a replica that has caught up but whose confirmations do not count towards a majority yet. They count only after the master has readmitted the
     /// replica by appending a record to the replication stream.
     /// </summary>
-    private QuorumFollower? FindNewcomer()
+    private QuorumFollower? FindFollowerToReadmit()
     {
         foreach (var follower in _followers.Values)
         {
@@ -495,6 +495,6 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         public long Acked { get; set; } = -1;
 
         /// <summary>Whether this replica has confirmed a replication offset since the master's last periodic reachability check.</summary>
-        public bool HasSpoken { get; set; }
+        public bool HasAckedSinceTick { get; set; }
     }
 }

@@ -6,7 +6,7 @@ namespace AkkaKv.Replication;
 /// <summary>The quorum member state that a data node reports to a master before PSYNC (<c>REPLCONF capa quorum-member:…</c>).</summary>
 /// <param name="Name">The node's name in the list of members: <c>host:port</c>.</param>
 /// <param name="Position">The epoch and offset of the node's data.</param>
-/// <param name="IsWhole">Whether the node has every write that it ever acknowledged; see <see cref="QuorumMemberState.IsWhole"/>.</param>
+/// <param name="IsWhole">Whether the node has every write that it ever acknowledged; see <see cref="QuorumMemberState.HasAllConfirmedWrites"/>.</param>
 /// <param name="Token">
 /// A random id of this connection. If the node may have lost writes, the master readmits it to the quorum by writing this id to the replication stream.
 /// </param>

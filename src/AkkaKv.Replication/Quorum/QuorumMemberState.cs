@@ -23,7 +23,7 @@ public sealed class QuorumMemberState(string name)
     public IReadOnlyList<string> Members { get; private set; } = [];
 
     /// <summary>Whether the node has every write that it ever confirmed.</summary>
-    public bool IsWhole { get; private set; }
+    public bool HasAllConfirmedWrites { get; private set; }
 
     /// <summary>
     /// A random id of the node's current link to a master. A record in the replication stream that contains this id must have been written after the link was
@@ -32,7 +32,7 @@ public sealed class QuorumMemberState(string name)
     public string Token { get; private set; } = "";
 
     /// <summary>Whether the shard has a quorum at all, as far as this node knows.</summary>
-    public bool IsOn => Members.Count > 0;
+    public bool IsQuorumEnabled => Members.Count > 0;
 
     /// <summary>
     /// Returns the node's epoch paired with a replication offset, for comparing which node has the most data. The offset is capped at the one that was frozen
@@ -68,29 +68,29 @@ public sealed class QuorumMemberState(string name)
     /// <param name="epoch">The epoch of the loaded data; 0 if unknown.</param>
     /// <param name="members">The quorum's members as saved before the restart.</param>
     /// <param name="isWhole">Whether the loaded data include every write that the node confirmed.</param>
-    public void Restore(long epoch, IReadOnlyList<string> members, bool isWhole) => (Epoch, Members, IsWhole) = (epoch, members, isWhole);
+    public void Restore(long epoch, IReadOnlyList<string> members, bool isWhole) => (Epoch, Members, HasAllConfirmedWrites) = (epoch, members, isWhole);
 
     /// <summary>Stores the random id of a new link to a master, and returns the quorum member state to report to that master.</summary>
-    public QuorumMemberHello Introduce(string token, long offset)
+    public QuorumMemberHello CreateHello(string token, long offset)
     {
         Token = token;
-        return new QuorumMemberHello(Name, At(offset), IsWhole, token);
+        return new QuorumMemberHello(Name, At(offset), HasAllConfirmedWrites, token);
     }
 
     /// <summary>Applies a master's announcement of its epoch and the quorum's members, received in the replication stream.</summary>
     public void ApplyMark(QuorumEpochMarker mark)
     {
         (Epoch, Members) = (mark.Epoch, mark.Members);
-        IsWhole |= mark.Readmitted.Length > 0 && mark.Readmitted == Token;
+        HasAllConfirmedWrites |= mark.Readmitted.Length > 0 && mark.Readmitted == Token;
     }
 
     /// <summary>
     /// Applies the epoch announcement that this node, as master, has appended to the replication stream. A master may announce an epoch only if it has every
     /// acknowledged write, so the node now counts as having lost none.
     /// </summary>
-    public void Lead(QuorumEpochMarker mark)
+    public void ApplyOwnMark(QuorumEpochMarker mark)
     {
-        (Epoch, Members, IsWhole) = (mark.Epoch, mark.Members, true);
+        (Epoch, Members, HasAllConfirmedWrites) = (mark.Epoch, mark.Members, true);
         Continue();
     }
 
@@ -106,7 +106,7 @@ public sealed class QuorumMemberState(string name)
             Members = members;
         }
 
-        (Epoch, IsWhole) = (masterEpoch, IsWhole && masterEpoch > 0);
+        (Epoch, HasAllConfirmedWrites) = (masterEpoch, HasAllConfirmedWrites && masterEpoch > 0);
         Continue();
     }
 }

@@ -15,11 +15,11 @@ internal sealed class ClientFailoverNotifier(RoutedClient client)
     public void FlushCache()
     {
         var state = client.State;
-        if (state.IsResp3 && (state is { IsTracking: true, RedirectsTracking: false } || state.HearsRedirectedInvalidations))
+        if (state.IsResp3 && (state is { IsTracking: true, RedirectsTracking: false } || state.IsSubscribedToInvalidations))
         {
             client.Replies.PushLast(">2\r\n$10\r\ninvalidate\r\n_\r\n"u8);
         }
-        else if (state.HearsRedirectedInvalidations)
+        else if (state.IsSubscribedToInvalidations)
         {
             client.Replies.PushLast("*3\r\n$7\r\nmessage\r\n$20\r\n__redis__:invalidate\r\n$-1\r\n"u8);
         }
@@ -30,23 +30,23 @@ internal sealed class ClientFailoverNotifier(RoutedClient client)
     /// </summary>
     public void BeginFailover(RoutedShard shard)
     {
-        if (_failingOver is not null || client.State is not { WantsNotices: true, IsResp3: true })
+        if (_failingOver is not null || client.State is not { WantsMaintenanceNotifications: true, IsResp3: true })
         {
             return;
         }
 
         _failingOver = shard;
-        Tell($">3\r\n$12\r\nFAILING_OVER\r\n:{++_lastNumber}\r\n:{client.Loop.Limits.ParkTimeoutMs / 1000}\r\n");
+        SendNotice($">3\r\n$12\r\nFAILING_OVER\r\n:{++_lastNumber}\r\n:{client.Loop.Limits.ParkTimeoutMs / 1000}\r\n");
     }
 
     public void Review()
     {
-        if (!client.State.WantsNotices)
+        if (!client.State.WantsMaintenanceNotifications)
         {
             return;
         }
 
-        if (client.Lanes.All.Find(lane => lane.Shard.IsHandingOver) is { } leaving)
+        if (client.Routes.All.Find(lane => lane.Shard.IsHandingOver) is { } leaving)
         {
             BeginFailover(leaving.Shard);
         }
@@ -56,7 +56,7 @@ internal sealed class ClientFailoverNotifier(RoutedClient client)
             return;
         }
 
-        if (shard.IsInUse && (shard is not { IsUp: true, IsHandingOver: false, Control.IsUsable: true } || !client.Lanes.IsAdmitted))
+        if (shard.IsInUse && (shard is not { IsUp: true, IsHandingOver: false, Control.IsUsable: true } || !client.Routes.IsAdmitted))
         {
             if (shard.IsUp)
             {
@@ -69,9 +69,9 @@ internal sealed class ClientFailoverNotifier(RoutedClient client)
         _failingOver = null;
         if (client.State.IsResp3)
         {
-            Tell($">2\r\n$11\r\nFAILED_OVER\r\n:{++_lastNumber}\r\n");
+            SendNotice($">2\r\n$11\r\nFAILED_OVER\r\n:{++_lastNumber}\r\n");
         }
     }
 
-    private void Tell(string notice) => client.Replies.OnPush(null, Encoding.ASCII.GetBytes(notice));
+    private void SendNotice(string notice) => client.Replies.OnPush(null, Encoding.ASCII.GetBytes(notice));
 }

@@ -51,7 +51,7 @@ internal sealed class ClientLimits(RoutedClient client)
         }
     }
 
-    public bool HasRoomOnShared(RoutedRequest request) => client.Lanes.InFlight + request.Count <= _window;
+    public bool HasRoomOnShared(RoutedRequest request) => client.Routes.InFlight + request.Count <= _window;
 
     /// <summary>
     /// Adjusts the client's use of shared connections to masters according to the length of a reply. For a group of requests, the length is that of the longest
@@ -81,7 +81,7 @@ internal sealed class ClientLimits(RoutedClient client)
     {
         // Do not pause reading replies for a client that is changing search index definitions on all shards. The reply is short, and other clients are waiting
         // for the change to finish.
-        if (client.Turn.IsInLine)
+        if (client.IndexChangeEntry.IsQueued)
         {
             return false;
         }

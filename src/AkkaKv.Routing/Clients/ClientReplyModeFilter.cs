@@ -13,7 +13,7 @@ internal sealed class ClientReplyModeFilter
     public bool PassesAll => !_isOff && !_skipsNext;
 
     /// <summary>Applies a CLIENT REPLY command. Returns the command's reply; empty if it has none.</summary>
-    public ReadOnlySpan<byte> Obey(in RequestArguments request)
+    public ReadOnlySpan<byte> Apply(in RequestArguments request)
     {
         if (Ascii.EqualsIgnoreCase(request[2], "ON"u8))
         {

@@ -30,7 +30,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
 
     public RoutedShard Shard => shard;
 
-    public bool IsHome => client.Lanes.Home == this;
+    public bool IsHome => client.Routes.Home == this;
 
     public DedicatedConnection? Own { get; private set; }
 
@@ -48,18 +48,18 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     public bool HasWrites => _writtenOn is not null;
 
     /// <summary>The error with which the master has just refused the client's connection.</summary>
-    public string? Refusal => IsPausing ? _refusal : null;
+    public string? Refusal => IsBackingOff ? _refusal : null;
 
     private RouterLoop Loop => shard.Loop;
 
     /// <summary>Whether the back-off after a failed connection attempt is still running. It does not apply to a new master.</summary>
-    private bool IsPausing => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
+    private bool IsBackingOff => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
 
     /// <summary>
     /// Whether the client's next request to this shard must wait for the replies to requests in flight: either the client's own requests, or those that the
     /// router sent to restore the client's connection state on the master.
     /// </summary>
-    public bool MustDrain(RoutedRequest request, bool mayShare) => Own is { IsChanging: true } || (InFlight > 0 && Current switch
+    public bool MustDrain(RoutedRequest request, bool mayShare) => Own is { HasPendingStateChange: true } || (InFlight > 0 && Current switch
     {
         { IsUsable: false } => true,
         SharedConnection shared => !mayShare || (request.Command.MayWrite && !shared.CarriesWrites) || !client.Limits.HasRoomOnShared(request),
@@ -105,7 +105,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
             return;
         }
 
-        if (IsPausing)
+        if (IsBackingOff)
         {
             Loop.ReviewAtTick(client);
             return;
@@ -123,9 +123,9 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
 
     public void OnSent(MasterConnection connection, RoutedRequest request)
     {
-        (Current, WaitingSinceMs, request.Lane, request.State) = (connection, null, this, RequestState.Sent);
+        (Current, WaitingSinceMs, request.ShardRoute, request.State) = (connection, null, this, RequestState.Sent);
         InFlight += request.Count;
-        client.Lanes.InFlight += request.Count;
+        client.Routes.InFlight += request.Count;
         if (connection is SharedConnection shared)
         {
             shared.UsedAtMs = Loop.NowMs;
@@ -138,7 +138,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     public void OnSettled(RoutedRequest request)
     {
         InFlight -= request.Count;
-        client.Lanes.InFlight -= request.Count;
+        client.Routes.InFlight -= request.Count;
     }
 
     /// <summary>Records that a master has executed a write, which a later WAIT must cover.</summary>
@@ -200,7 +200,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         }
 
         _lostRunId = null;
-        if (client.State.KnowsId && !connection.HasItsId && client.Lanes.WasAdmitted)
+        if (client.State.KnowsId && !connection.HasItsId && client.Routes.WasAdmitted)
         {
             client.Dismiss(RouterErrorKind.StateLost);
         }
@@ -229,7 +229,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
             _lostRunId = connection.RetiredUntilMs is null ? connection.RunId ?? "" : "";
         }
 
-        client.Lanes.OnEnded(connection);
+        client.Routes.OnEnded(connection);
     }
 
     /// <summary>Closes the client's dedicated connection to this shard, whose state is not needed any more.</summary>

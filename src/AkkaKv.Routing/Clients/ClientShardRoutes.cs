@@ -9,7 +9,7 @@ namespace AkkaKv.Routing.Clients;
 /// </summary>
 internal sealed class ClientShardRoutes(RoutedClient client)
 {
-    private readonly List<ClientShardRoute> _lanes = [];
+    private readonly List<ClientShardRoute> _routes = [];
     private readonly Dictionary<int, ClientShardRoute> _byShard = [];
 
     /// <summary>The route to the client's home shard, which runs its commands without keys; null until a shard is known.</summary>
@@ -26,7 +26,7 @@ internal sealed class ClientShardRoutes(RoutedClient client)
     /// <summary>The number of the client's requests that masters have not answered yet.</summary>
     public int InFlight { get; set; }
 
-    public List<ClientShardRoute> All => _lanes;
+    public List<ClientShardRoute> All => _routes;
 
     private ShardRoutingTable Shards => client.Loop.Shards;
 
@@ -39,7 +39,7 @@ internal sealed class ClientShardRoutes(RoutedClient client)
 
         if (!_byShard.TryGetValue(shard.Index, out var lane))
         {
-            _lanes.Add(_byShard[shard.Index] = lane = new ClientShardRoute(client, shard));
+            _routes.Add(_byShard[shard.Index] = lane = new ClientShardRoute(client, shard));
         }
 
         return lane;
@@ -94,7 +94,7 @@ internal sealed class ClientShardRoutes(RoutedClient client)
             return;
         }
 
-        IsAdmitted &= !connection.Lane.IsHome;
+        IsAdmitted &= !connection.ShardRoute.IsHome;
         client.Notices.FlushCache();
         if (!connection.Shard.IsInUse)
         {
@@ -115,7 +115,7 @@ internal sealed class ClientShardRoutes(RoutedClient client)
     /// <summary>Closes the client's dedicated connections to masters, except the given connection.</summary>
     public void Disconnect(DedicatedConnection? except = null)
     {
-        foreach (var lane in _lanes)
+        foreach (var lane in _routes)
         {
             if (except is null || lane.Own != except)
             {

@@ -50,7 +50,7 @@ internal sealed class ClientState
 
     public bool IsResp3 { get; private set; }
 
-    public bool WantsNotices { get; private set; }
+    public bool WantsMaintenanceNotifications { get; private set; }
 
     public bool KnowsId { get; private set; }
 
@@ -63,7 +63,7 @@ internal sealed class ClientState
     public bool RedirectsTracking { get; private set; }
 
     /// <summary>The argument (YES or NO) that CLIENT CACHING accepts in the client's current tracking mode; null if the mode allows neither.</summary>
-    public string? CachingWord { get; private set; }
+    public string? CachingArgument { get; private set; }
 
     public bool IsSubscribed { get; private set; }
 
@@ -79,7 +79,7 @@ internal sealed class ClientState
     /// </summary>
     public bool NeedsAllShards => Listens || KnowsId;
 
-    public bool HearsRedirectedInvalidations => _subscriptions[0].Contains(InvalidationChannel);
+    public bool IsSubscribedToInvalidations => _subscriptions[0].Contains(InvalidationChannel);
 
     /// <summary>
     /// The connection state (user, protocol, database and CLIENT NO-TOUCH) that other clients must have too in order to share a connection to a master with
@@ -128,7 +128,7 @@ internal sealed class ClientState
                 KnowsId = true;
                 return [];
             case "client|maint_notifications":
-                WantsNotices = request.Is(2, "ON"u8);
+                WantsMaintenanceNotifications = request.Is(2, "ON"u8);
                 return [];
             case "monitor":
                 IsMonitor = true;
@@ -188,12 +188,12 @@ internal sealed class ClientState
     private void ApplyTracking(OwnedRequestArguments request)
     {
         var words = request.View;
-        (_isBroadcast, RedirectsTracking, CachingWord) = (false, false, null);
+        (_isBroadcast, RedirectsTracking, CachingArgument) = (false, false, null);
         for (var i = 3; i < words.Count && words.Is(2, "ON"u8); i++)
         {
             _isBroadcast |= words.Is(i, "BCAST"u8);
             RedirectsTracking |= words.Is(i, "REDIRECT"u8);
-            CachingWord = words.Is(i, "OPTIN"u8) ? "YES" : words.Is(i, "OPTOUT"u8) ? "NO" : CachingWord;
+            CachingArgument = words.Is(i, "OPTIN"u8) ? "YES" : words.Is(i, "OPTOUT"u8) ? "NO" : CachingArgument;
             i += words.Is(i, "REDIRECT"u8) || words.Is(i, "PREFIX"u8) ? 1 : 0;
         }
 
@@ -245,7 +245,7 @@ internal sealed class ClientState
 
         _tracking.Clear();
         Array.ForEach(_subscriptions, names => names.Clear());
-        (Auth, CachingWord, Bytes) = (null, null, 0);
-        IsResp3 = WantsNotices = IsMonitor = IsSubscribed = RedirectsTracking = _isBroadcast = false;
+        (Auth, CachingArgument, Bytes) = (null, null, 0);
+        IsResp3 = WantsMaintenanceNotifications = IsMonitor = IsSubscribed = RedirectsTracking = _isBroadcast = false;
     }
 }

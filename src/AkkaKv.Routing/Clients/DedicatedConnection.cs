@@ -20,7 +20,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     private bool _isHome;
     private int _requiredCount;
 
-    public ClientShardRoute Lane => lane;
+    public ClientShardRoute ShardRoute => lane;
 
     /// <summary>
     /// The client's transaction that is open on this connection to the master, and how many bytes of its commands were already sent to the master.
@@ -46,7 +46,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     /// Whether the master has not yet answered a change of the connection's state, or a <see cref="Probe"/>. The client's later requests must wait, because if
     /// sent now they would run even if the master refuses the change.
     /// </summary>
-    public bool IsChanging => _requiredCount > 0 && IsUsable;
+    public bool HasPendingStateChange => _requiredCount > 0 && IsUsable;
 
     public override bool WantsInput => !IsPaused;
 
@@ -60,7 +60,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     /// Whether the client's connection state has already been replayed to the master on this connection. From then on, every change of that state must be
     /// forwarded too.
     /// </summary>
-    public bool IsIntroduced => State is ConnectionState.Introducing or ConnectionState.Ready;
+    public bool IsStateReplayed => State is ConnectionState.Introducing or ConnectionState.Ready;
 
     public override int OnInput(byte[] buffer, int start, int end)
     {
@@ -92,7 +92,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     /// <summary>Tells the master whether this connection is the one that represents the router's client in CLIENT LIST and CLIENT KILL.</summary>
     public void SetHome(bool isHome)
     {
-        if (isHome == _isHome || !IsIntroduced || !IsTrusted)
+        if (isHome == _isHome || !IsStateReplayed || !IsTrusted)
         {
             return;
         }
@@ -123,7 +123,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     /// </summary>
     public void Probe()
     {
-        if (IsUsable && IsTrusted && !IsChanging)
+        if (IsUsable && IsTrusted && !HasPendingStateChange)
         {
             Require(RouterRequestBuilder.Routed("WHOAMI"));
         }
@@ -176,7 +176,7 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         });
     }
 
-    protected override void Introduce()
+    protected override void SendSetup()
     {
         var state = Client.State;
         RepeatLogin();

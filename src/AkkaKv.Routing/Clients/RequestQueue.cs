@@ -49,7 +49,8 @@ internal sealed class RequestQueue(RequestPool pool)
         for (var i = 1; i < members.Count; i++)
         {
             last = last.Next = pool.Take(members[i], hasSlots: false);
-            (last.State, last.Lane, last.IsPlanned, last.FramesLeft, last.ArrivedAtNanoseconds) = (group.State, group.Lane, group.IsPlanned, group.FramesLeft,
+            (last.State, last.ShardRoute, last.IsPlanned, last.FramesLeft, last.ArrivedAtNanoseconds) = (group.State, group.ShardRoute, group.IsPlanned,
+                group.FramesLeft,
                 group.ArrivedAtNanoseconds);
             RequestBytes += last.Bytes.Length;
         }

@@ -20,7 +20,7 @@ internal sealed class RoutedClient : RouterEndpoint
     private long? _dismissedUntilMs;
     private long _socketBytes;
     private int _unparsedBytes;
-    private bool _isDue;
+    private bool _isScheduled;
     private bool _needsReview;
     private bool _isPaused;
     private bool _waitsForLogin;
@@ -32,12 +32,12 @@ internal sealed class RoutedClient : RouterEndpoint
         (Loop, Id, Address, LocalAddress) = (loop, id, address, localAddress);
         ConnectedAtMs = ActiveAtMs = loop.NowMs;
         Queue = new RequestQueue(loop.Requests);
-        Lanes = new ClientShardRoutes(this);
+        Routes = new ClientShardRoutes(this);
         Limits = new ClientLimits(this);
         Notices = new ClientFailoverNotifier(this);
         Replies = new OrderedClientReplyWriter(this);
         Forwarder = new ClientRequestForwarder(this);
-        Turn = new IndexChangeQueueEntry(this);
+        IndexChangeEntry = new IndexChangeQueueEntry(this);
     }
 
     public RouterLoop Loop { get; }
@@ -56,7 +56,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public RequestQueue Queue { get; }
 
-    public ClientShardRoutes Lanes { get; }
+    public ClientShardRoutes Routes { get; }
 
     public ClientLimits Limits { get; }
 
@@ -66,7 +66,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public ClientRequestForwarder Forwarder { get; }
 
-    public IndexChangeQueueEntry Turn { get; }
+    public IndexChangeQueueEntry IndexChangeEntry { get; }
 
     public OutputBuffer Output { get; } = new();
 
@@ -81,7 +81,7 @@ internal sealed class RoutedClient : RouterEndpoint
     public bool IsDismissed => _dismissedUntilMs is not null;
 
     /// <summary>Whether the router loop has removed the client. Replies that still arrive for the client are dropped.</summary>
-    public bool IsGone { get; private set; }
+    public bool IsRemoved { get; private set; }
 
     public long UnsentBytes => _socketBytes + Output.Length;
 
@@ -93,7 +93,7 @@ internal sealed class RoutedClient : RouterEndpoint
     /// Whether the router is still waiting to learn from a master if a new client must log in. Until then the client's request size is limited. The limit is
     /// lifted if no master answers in time, so that large requests can be read and answered with an error.
     /// </summary>
-    private bool IsLoginPending => !Lanes.WasAdmitted && !Forwarder.HasWaitedTooLong(ConnectedAtMs);
+    private bool IsLoginPending => !Routes.WasAdmitted && !Forwarder.HasWaitedTooLong(ConnectedAtMs);
 
     public override void OnConnected(IRouterSocket socket)
     {
@@ -103,7 +103,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     public override int OnInput(byte[] buffer, int start, int end)
     {
-        if (_takesNoRequests || IsGone)
+        if (_takesNoRequests || IsRemoved)
         {
             return end;
         }
@@ -157,12 +157,12 @@ internal sealed class RoutedClient : RouterEndpoint
     /// <summary>Schedules a call of <see cref="Advance"/> for this client at the next flush of the router's event loop.</summary>
     public void Schedule()
     {
-        if (_isDue)
+        if (_isScheduled)
         {
             return;
         }
 
-        _isDue = true;
+        _isScheduled = true;
         Loop.Schedule(this);
     }
 
@@ -178,7 +178,7 @@ internal sealed class RoutedClient : RouterEndpoint
     /// </summary>
     public void Advance()
     {
-        if (IsGone)
+        if (IsRemoved)
         {
             return;
         }
@@ -194,15 +194,15 @@ internal sealed class RoutedClient : RouterEndpoint
             Forwarder.Advance();
             Replies.Emit();
         }
-        while (_needsReview && !IsGone);
-        Turn.LeaveIfDone();
+        while (_needsReview && !IsRemoved);
+        IndexChangeEntry.LeaveIfDone();
     }
 
     public void Flush()
     {
-        _isDue = false;
+        _isScheduled = false;
         Limits.Check();
-        if (IsGone)
+        if (IsRemoved)
         {
             return;
         }
@@ -214,7 +214,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
         // A finished client with much unsent output is not removed yet, so that its output limits still apply until the output is sent.
         var isAnswered = _takesNoRequests && Queue.Head is null;
-        if (IsDismissed ? Lanes.InFlight == 0 || Loop.NowMs >= _dismissedUntilMs : isAnswered && UnsentBytes <= ClientLimits.SharedBytesMax)
+        if (IsDismissed ? Routes.InFlight == 0 || Loop.NowMs >= _dismissedUntilMs : isAnswered && UnsentBytes <= ClientLimits.SharedBytesMax)
         {
             End();
             return;
@@ -244,7 +244,7 @@ internal sealed class RoutedClient : RouterEndpoint
     {
         if (_unreportedCommand is { } command)
         {
-            Lanes.Home?.Shard.Control?.NoteActivity(Id, command.Name);
+            Routes.Home?.Shard.Control?.NoteActivity(Id, command.Name);
         }
 
         _unreportedCommand = null;
@@ -314,7 +314,7 @@ internal sealed class RoutedClient : RouterEndpoint
     private void Take(in RequestArguments arguments)
     {
         // Detect HTTP requests, so that a web page that posts to the router's port cannot execute commands.
-        if (HttpRequestDetector.Begins(arguments[0]))
+        if (HttpRequestDetector.IsHttpLine(arguments[0]))
         {
             _takesNoRequests = true;
             return;
@@ -362,14 +362,14 @@ internal sealed class RoutedClient : RouterEndpoint
             return;
         }
 
-        Lanes.Maintain();
+        Routes.Maintain();
         Notices.Review();
         Forwarder.Transactions.Review();
     }
 
     private void Resume()
     {
-        foreach (var lane in Lanes.All)
+        foreach (var lane in Routes.All)
         {
             lane.Own?.ResumeIfPossible();
         }
@@ -405,16 +405,16 @@ internal sealed class RoutedClient : RouterEndpoint
 
     private void Forget()
     {
-        if (IsGone)
+        if (IsRemoved)
         {
             return;
         }
 
-        IsGone = true;
+        IsRemoved = true;
         Output.Clear();
-        Lanes.Disconnect();
+        Routes.Disconnect();
         Limits.Release();
-        Turn.LeaveIfDone();
+        IndexChangeEntry.LeaveIfDone();
         Loop.Remove(this);
     }
 }

@@ -38,7 +38,7 @@ internal static class BlockingRequests
 
         if (details.WaitsUntilMs is { } untilMs and not BlockingTimeout.Endless)
         {
-            BlockingTimeout.WriteRest(connection.Output, arguments, untilMs - nowMs);
+            BlockingTimeout.WriteWithRemainingTimeout(connection.Output, arguments, untilMs - nowMs);
         }
         else
         {
@@ -54,7 +54,7 @@ internal static class BlockingRequests
     {
         foreach (var unit in request.Details?.Parts ?? [request])
         {
-            if (unit is not { State: RequestState.Sent, Lane: { Current: { } connection } lane })
+            if (unit is not { State: RequestState.Sent, ShardRoute: { Current: { } connection } lane })
             {
                 continue;
             }

@@ -31,7 +31,7 @@ internal sealed class ClientRequestForwarder
 
     /// <summary>The client's in-flight request whose reply must arrive before the router forwards any more of that client's requests.</summary>
     private RoutedRequest? _barrier;
-    private DedicatedConnection? _checking;
+    private DedicatedConnection? _aclCheckConnection;
     private long _sentByVersion;
 
     /// <summary>Whether the client may have a write with keys in flight.</summary>
@@ -64,7 +64,7 @@ internal sealed class ClientRequestForwarder
     /// </summary>
     public bool NeedsRecovery { get; set; }
 
-    private ClientShardRoutes Lanes => _client.Lanes;
+    private ClientShardRoutes Routes => _client.Routes;
 
     private RequestQueue Queue => _client.Queue;
 
@@ -95,7 +95,7 @@ internal sealed class ClientRequestForwarder
         }
 
         Sync.Advance();
-        while (_barrier is null or { State: RequestState.Answered } && Queue.NextToSend is { } request && !_client.IsDismissed && !_client.IsGone)
+        while (_barrier is null or { State: RequestState.Answered } && Queue.NextToSend is { } request && !_client.IsDismissed && !_client.IsRemoved)
         {
             _barrier = null;
             if (request.State == RequestState.Unsent && !TrySend(request))
@@ -118,7 +118,7 @@ internal sealed class ClientRequestForwarder
 
     private bool TryRecover()
     {
-        if (Lanes.InFlight > 0)
+        if (Routes.InFlight > 0)
         {
             return false;
         }
@@ -151,7 +151,7 @@ internal sealed class ClientRequestForwarder
     {
         // After the slot map has changed, wait for the client's in-flight requests. Otherwise this request could reach a slot's new owner ahead of an earlier
         // request that the former owner is about to refuse.
-        if (Lanes.InFlight > 0 && _sentByVersion != _loop.Shards.Version)
+        if (Routes.InFlight > 0 && _sentByVersion != _loop.Shards.Version)
         {
             return false;
         }
@@ -175,9 +175,9 @@ internal sealed class ClientRequestForwarder
             return TryAnswerStatus(request);
         }
 
-        if (!Lanes.IsAdmitted)
+        if (!Routes.IsAdmitted)
         {
-            return Lanes.InFlight == 0 && WaitOrGiveUp(request, Lanes.Home);
+            return Routes.InFlight == 0 && WaitOrGiveUp(request, Routes.Home);
         }
 
         if (!request.IsPlanned)
@@ -196,14 +196,14 @@ internal sealed class ClientRequestForwarder
         }
 
         var runsAlone = RunsAlone(request);
-        if (runsAlone && Lanes.InFlight > 0)
+        if (runsAlone && Routes.InFlight > 0)
         {
             return false;
         }
 
-        _hasSentKeys &= Lanes.InFlight > 0;
+        _hasSentKeys &= Routes.InFlight > 0;
         var isSent = request.Transaction is null && FanOut.Applies(request) ? TrySendParts(request) : TrySendWhole(request);
-        if (isSent && request.State == RequestState.Sent && (runsAlone || IsBarrier(request) || MayComeTooEarly(request)))
+        if (isSent && request.State == RequestState.Sent && (runsAlone || IsBarrier(request) || MayRaceSlotMove(request)))
         {
             _barrier = request;
         }
@@ -214,7 +214,7 @@ internal sealed class ClientRequestForwarder
 
     private bool TryAnswerStatus(RoutedRequest request)
     {
-        if (!Lanes.IsAdmitted && !StatusInfoResponder.HasWaitedForMaster(_client))
+        if (!Routes.IsAdmitted && !StatusInfoResponder.HasWaitedForMaster(_client))
         {
             _loop.ReviewAtTick(_client);
             return false;
@@ -225,7 +225,7 @@ internal sealed class ClientRequestForwarder
             _planner.Plan(request);
         }
 
-        if (Lanes.IsAdmitted && !TryCheckRights(request))
+        if (Routes.IsAdmitted && !TryCheckAcl(request))
         {
             return false;
         }
@@ -267,26 +267,26 @@ internal sealed class ClientRequestForwarder
     /// Whether a request's hash slot has just moved to another shard, which may not know of the move yet. That shard could refuse this request and then execute
     /// the client's next one, so this request could not be retried in order.
     /// </summary>
-    private bool MayComeTooEarly(RoutedRequest request) => !request.IsQueued && _loop.Shards.HasJustMoved(request.Transaction?.Slot ?? request.Slot);
+    private bool MayRaceSlotMove(RoutedRequest request) => !request.IsQueued && _loop.Shards.HasJustMoved(request.Transaction?.Slot ?? request.Slot);
 
     private bool TrySendWhole(RoutedRequest request)
     {
         if (request is { Command.Action: RouterAction.ReplyMode, Transaction: null })
         {
-            if (!TryCheckRights(request))
+            if (!TryCheckAcl(request))
             {
                 return false;
             }
 
             if (request.State == RequestState.Unsent)
             {
-                _planner.ObeyReplyMode(request);
+                _planner.ApplyReplyMode(request);
             }
 
             return true;
         }
 
-        var lane = ChooseLane(request);
+        var lane = ChooseRoute(request);
         if (MustFollowOtherShards(request, lane) || _sender.MustDrain(request, lane))
         {
             return false;
@@ -308,7 +308,7 @@ internal sealed class ClientRequestForwarder
         var parts = FanOut.MakeParts(request);
         var mayBeDeniedInPart = request.Command is { MayWrite: true, Rule.To: RoutingTarget.SplitKeys } && parts.Count > 1 && !_client.State.MustLogIn
             && (_loop.Settings.HasKeyRules || _loop.NowMs < _loop.Common.UsersChangeUntilMs);
-        if (mayBeDeniedInPart && !TryCheckRights(request))
+        if (mayBeDeniedInPart && !TryCheckAcl(request))
         {
             return false;
         }
@@ -320,22 +320,22 @@ internal sealed class ClientRequestForwarder
 
         if (request.Details!.Rounds?.AwaitedShard is { } awaited)
         {
-            return WaitOrGiveUp(request, Lanes.Of(awaited));
+            return WaitOrGiveUp(request, Routes.Of(awaited));
         }
 
         var unsent = parts.FindAll(part => part.State == RequestState.Unsent);
-        if (unsent.Exists(part => _sender.MustDrain(part, part.Lane!)))
+        if (unsent.Exists(part => _sender.MustDrain(part, part.ShardRoute!)))
         {
             return false;
         }
 
-        var connections = unsent.ConvertAll(part => _sender.FindConnection(part, part.Lane!));
+        var connections = unsent.ConvertAll(part => _sender.FindConnection(part, part.ShardRoute!));
         if (connections.Contains(null))
         {
-            return unsent.Where((_, i) => connections[i] is null).Select(part => part.Lane).ToList().Exists(lane => WaitOrGiveUp(request, lane));
+            return unsent.Where((_, i) => connections[i] is null).Select(part => part.ShardRoute).ToList().Exists(lane => WaitOrGiveUp(request, lane));
         }
 
-        if (!_client.Turn.TryTake(request))
+        if (!_client.IndexChangeEntry.TryTake(request))
         {
             return request.State != RequestState.Unsent;
         }
@@ -343,7 +343,7 @@ internal sealed class ClientRequestForwarder
         request.State = RequestState.Sent;
         for (var i = 0; i < unsent.Count; i++)
         {
-            _sender.TrySend(unsent[i], unsent[i].Lane!, connections[i]!);
+            _sender.TrySend(unsent[i], unsent[i].ShardRoute!, connections[i]!);
         }
 
         if (unsent.Count == 0)
@@ -354,33 +354,35 @@ internal sealed class ClientRequestForwarder
         return true;
     }
 
-    private ClientShardRoute ChooseLane(RoutedRequest request)
+    private ClientShardRoute ChooseRoute(RoutedRequest request)
     {
         if (request.Transaction is { } transaction)
         {
-            return Transactions.LaneOf(transaction);
+            return Transactions.RouteOf(transaction);
         }
 
         var slot = request is { Command.Action: RouterAction.Caching, Next: { } next } ? ClientTransactionState.FindNextSlot(next) : request.Slot;
         if (slot >= 0)
         {
-            return Lanes.Of(_loop.Shards.OwnerOf(slot));
+            return Routes.Of(_loop.Shards.OwnerOf(slot));
         }
 
         if (request.Command.Action == RouterAction.Unwatch && Transactions.Watch?.Connection is { IsUsable: true } watching)
         {
-            return watching.Lane;
+            return watching.ShardRoute;
         }
 
         // Send a script without keys to the first live shard, so that it runs on the same shard for every client.
-        return request.Command.Rule.To == RoutingTarget.Keys && _loop.Shards.HasSlots && _loop.Shards.PickLive(0) is { } first ? Lanes.Of(first) : Lanes.Home!;
+        return request.Command.Rule.To == RoutingTarget.Keys && _loop.Shards.HasSlots && _loop.Shards.PickLive(0) is { } first
+            ? Routes.Of(first)
+            : Routes.Home!;
     }
 
     private bool MustFollowOtherShards(RoutedRequest request, ClientShardRoute lane) => request.Command.Action switch
     {
         // While slots are moving, PUBLISH waits for the client's earlier writes even on the same shard, because the shard may refuse such a write, which is
         // then resent to another shard.
-        RouterAction.Publish => Lanes.InFlight > lane.InFlight || (_hasSentKeys && _loop.Shards.AreSlotsMoving),
+        RouterAction.Publish => Routes.InFlight > lane.InFlight || (_hasSentKeys && _loop.Shards.AreSlotsMoving),
         RouterAction.DefineScript or RouterAction.NameScript => Scripts.MustWait(request, lane),
         _ => false,
     };
@@ -389,21 +391,21 @@ internal sealed class ClientRequestForwarder
     /// Asks a master to check the ACL permissions for a request that the router will not forward unchanged to one master. Returns false until the master has
     /// answered. If permission is denied, the master's error becomes the request's reply.
     /// </summary>
-    private bool TryCheckRights(RoutedRequest request)
+    private bool TryCheckAcl(RoutedRequest request)
     {
         if (request.Details is { IsChecked: true })
         {
             return true;
         }
 
-        if (_checking is { State: ConnectionState.Ready })
+        if (_aclCheckConnection is { State: ConnectionState.Ready })
         {
             return false;
         }
 
-        if (Lanes.Home!.Own is not { IsUsable: true } home)
+        if (Routes.Home!.Own is not { IsUsable: true } home)
         {
-            return WaitOrGiveUp(request, Lanes.Home);
+            return WaitOrGiveUp(request, Routes.Home);
         }
 
         if (!home.IsTrusted)
@@ -412,9 +414,9 @@ internal sealed class ClientRequestForwarder
         }
 
         var (details, generation) = (request.EnsureDetails(), request.Generation);
-        (_checking = home).Ask(RouterRequestBuilder.Routed("CHECK", _loop.Requests.Parse(request)).View, reply =>
+        (_aclCheckConnection = home).Ask(RouterRequestBuilder.Routed("CHECK", _loop.Requests.Parse(request)).View, reply =>
         {
-            (_checking, details.IsChecked) = (null, true);
+            (_aclCheckConnection, details.IsChecked) = (null, true);
             if (reply.IsError && request.Generation == generation)
             {
                 _client.Replies.Answer(request, [(byte)'-', .. reply.Bytes, .. "\r\n"u8]);
@@ -447,7 +449,7 @@ internal sealed class ClientRequestForwarder
 
         // Wait for the in-flight requests before failing a request that the router handles itself, because failing it may also drop the client's later
         // requests.
-        if (Lanes.InFlight > 0 && request.Command.Rule.To == RoutingTarget.Router)
+        if (Routes.InFlight > 0 && request.Command.Rule.To == RoutingTarget.Router)
         {
             return false;
         }

@@ -16,7 +16,7 @@ internal sealed class ClientScriptLoader(RoutedClient client)
     /// </summary>
     public bool MustWait(RoutedRequest request, ClientShardRoute lane)
     {
-        if (client.Lanes.InFlight == lane.InFlight)
+        if (client.Routes.InFlight == lane.InFlight)
         {
             return false;
         }
@@ -56,7 +56,7 @@ internal sealed class ClientScriptLoader(RoutedClient client)
 
         // If the request has no route to a shard, the router produced its reply itself or merged it from several shards. Do not cache the script of a request
         // that the router refused, because no master has checked the user's permissions.
-        var isUnchecked = request.Lane is null && (request.IsQueued || RouterErrors.IsError(reply));
+        var isUnchecked = request.ShardRoute is null && (request.IsQueued || RouterErrors.IsError(reply));
         if (request.Command.Action != RouterAction.DefineScript || MayBeDenied(reply) || isUnchecked)
         {
             return;

@@ -15,7 +15,7 @@ internal sealed class ClientStateSync(RoutedClient client)
     /// <summary>The longest time that the reply to CLIENT ID waits for a slow shard.</summary>
     private const long IdWaitMaxMs = 500;
 
-    private DedicatedConnection? _asked;
+    private DedicatedConnection? _userQueryConnection;
     private long _sinceMs;
     private bool _affectsMessages;
 
@@ -66,7 +66,7 @@ internal sealed class ClientStateSync(RoutedClient client)
 
         if (mayLogIn && origin.IsTrusted)
         {
-            (_asked = origin).AskForUser(() => Repeat(origin, changes, withLogin: true));
+            (_userQueryConnection = origin).AskForUser(() => Repeat(origin, changes, withLogin: true));
         }
         else
         {
@@ -84,22 +84,22 @@ internal sealed class ClientStateSync(RoutedClient client)
             return;
         }
 
-        if (_asked is { State: ConnectionState.Closed })
+        if (_userQueryConnection is { State: ConnectionState.Closed })
         {
             // Disconnect the client: the connection to the master closed before the router could learn which user the client is now logged in as.
             client.Dismiss(RouterErrorKind.StateLost);
         }
-        else if (_asked is not null || (MustWaitForShards(request) && client.Lanes.All.Exists(IsBehind)))
+        else if (_userQueryConnection is not null || (MustWaitForShards(request) && client.Routes.All.Exists(IsBehind)))
         {
             client.Loop.ReviewAtTick(client);
             return;
         }
 
-        (Pending, _asked, request.State) = (null, null, RequestState.Answered);
+        (Pending, _userQueryConnection, request.State) = (null, null, RequestState.Answered);
     }
 
     private static bool IsBehind(ClientShardRoute lane) => lane.Shard.IsUp
-        && (lane.Own is { IsIntroduced: true } own ? own.HasOwnRequests : lane.Client.State.NeedsAllShards && lane.Shard.IsInUse && lane.Refusal is null);
+        && (lane.Own is { IsStateReplayed: true } own ? own.HasOwnRequests : lane.Client.State.NeedsAllShards && lane.Shard.IsInUse && lane.Refusal is null);
 
     private bool MustWaitForShards(RoutedRequest request) =>
         _affectsMessages || (request.Command.Name == "client|id" && client.Loop.NowMs - _sinceMs < IdWaitMaxMs);
@@ -124,21 +124,21 @@ internal sealed class ClientStateSync(RoutedClient client)
         if (command.Name is "client|tracking" or "reset")
         {
             client.Forwarder.ForgetCaching();
-            client.Lanes.All.ForEach(lane => lane.Own?.HasCaching = false);
+            client.Routes.All.ForEach(lane => lane.Own?.HasCaching = false);
         }
 
         if (command.Action == RouterAction.Reset)
         {
-            client.Lanes.Disconnect(except: origin);
+            client.Routes.Disconnect(except: origin);
         }
     }
 
     private void Repeat(DedicatedConnection origin, List<(OwnedRequestArguments Request, int Frames)> changes, bool withLogin)
     {
-        _asked = null;
-        foreach (var lane in client.Lanes.All)
+        _userQueryConnection = null;
+        foreach (var lane in client.Routes.All)
         {
-            if (lane.Own is not { IsIntroduced: true } own || own == origin)
+            if (lane.Own is not { IsStateReplayed: true } own || own == origin)
             {
                 continue;
             }

@@ -36,7 +36,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
                 Add(request, Open = new RoutedTransaction(Watch) { ExpectedSlot = FindNextSlot(request) });
             }
 
-            return action == RouterAction.Watch && Crosses(Watch?.Slot ?? RoutedRequest.NoSlot, request.Slot) ? RouterErrors.CrossSlot : null;
+            return action == RouterAction.Watch && IsCrossSlot(Watch?.Slot ?? RoutedRequest.NoSlot, request.Slot) ? RouterErrors.CrossSlot : null;
         }
 
         if (action is RouterAction.Reset or RouterAction.Quit)
@@ -88,9 +88,9 @@ internal sealed class ClientTransactionState(RoutedClient client)
         return RoutedRequest.NoSlot;
     }
 
-    public ClientShardRoute LaneOf(RoutedTransaction transaction) => (transaction.Slot >= 0 ? transaction.Slot : transaction.ExpectedSlot) is >= 0 and var slot
-        ? client.Lanes.Of(client.Loop.Shards.OwnerOf(slot))
-        : transaction.Connection is { IsUsable: true } connection ? connection.Lane : client.Lanes.Home!;
+    public ClientShardRoute RouteOf(RoutedTransaction transaction) => (transaction.Slot >= 0 ? transaction.Slot : transaction.ExpectedSlot) is >= 0 and var slot
+        ? client.Routes.Of(client.Loop.Shards.OwnerOf(slot))
+        : transaction.Connection is { IsUsable: true } connection ? connection.ShardRoute : client.Routes.Home!;
 
     /// <summary>
     /// Whether a connection to a master is in the right transaction state for a request: it has queued exactly the earlier commands of the request's
@@ -189,11 +189,11 @@ internal sealed class ClientTransactionState(RoutedClient client)
         }
         else if (action == RouterAction.Exec || (action == RouterAction.Discard && !isError))
         {
-            End(transaction, isOverAtMaster: request.Lane is not null);
+            End(transaction, isOverAtMaster: request.ShardRoute is not null);
         }
         else if (isError && action is not (RouterAction.Multi or RouterAction.Watch))
         {
-            (transaction.IsBroken, transaction.IsBrokenElsewhere) = (true, transaction.IsBrokenElsewhere || request.Lane is null);
+            (transaction.IsBroken, transaction.IsBrokenElsewhere) = (true, transaction.IsBrokenElsewhere || request.ShardRoute is null);
         }
     }
 
@@ -206,7 +206,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
         }
     }
 
-    private static bool Crosses(int slot, int next) => next == RoutedRequest.SeveralSlots || (slot >= 0 && next >= 0 && slot != next);
+    private static bool IsCrossSlot(int slot, int next) => next == RoutedRequest.SeveralSlots || (slot >= 0 && next >= 0 && slot != next);
 
     private static void Add(RoutedRequest request, RoutedTransaction transaction)
     {
@@ -232,7 +232,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
             return RouterErrors.SeveralShardsInTransaction;
         }
 
-        return Crosses(open.Slot, request.Slot) ? RouterErrors.CrossSlot : null;
+        return IsCrossSlot(open.Slot, request.Slot) ? RouterErrors.CrossSlot : null;
     }
 
     private void OnMultiAnswered(RoutedTransaction transaction, bool isError)
@@ -263,7 +263,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
 
         switch (request.Command.Action)
         {
-            case RouterAction.Watch when request.Lane?.Current is DedicatedConnection connection:
+            case RouterAction.Watch when request.ShardRoute?.Current is DedicatedConnection connection:
                 if (Watch?.Connection != connection)
                 {
                     Watch = new WatchedKeysConnection(connection, request.Slot) { IsLost = Unwatch(Watch) };
@@ -274,7 +274,7 @@ internal sealed class ClientTransactionState(RoutedClient client)
                 Watch = null;
                 break;
             case RouterAction.Reset:
-                (request.Lane?.Current as DedicatedConnection)?.OpenTransaction = null;
+                (request.ShardRoute?.Current as DedicatedConnection)?.OpenTransaction = null;
                 (Open, Watch) = (null, null);
                 break;
         }

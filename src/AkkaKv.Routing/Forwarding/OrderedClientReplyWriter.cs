@@ -24,7 +24,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     /// <summary>Handles a piece of a master's reply to a request.</summary>
     public void OnReply(MasterConnection connection, RoutedRequest request, ReadOnlySpan<byte> piece, bool isComplete)
     {
-        if (client.IsGone)
+        if (client.IsRemoved)
         {
             return;
         }
@@ -32,7 +32,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         client.Schedule();
         if (isComplete)
         {
-            request.Lane!.OnSettled(request);
+            request.ShardRoute!.OnSettled(request);
         }
 
         var isPassedOn = request == Queue.Head && request is { Command.Action: RouterAction.None, Transaction: null, IsMuted: false };
@@ -71,13 +71,13 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     /// </summary>
     public void OnGroupReplies(MasterConnection connection, RoutedRequest group, ReadOnlySpan<byte> replies, int longest)
     {
-        if (client.IsGone)
+        if (client.IsRemoved)
         {
             return;
         }
 
         client.Schedule();
-        group.Lane!.OnSettled(group);
+        group.ShardRoute!.OnSettled(group);
         client.Output.Write(replies);
         OnExecuted(connection, group, longest);
         RemoveHead();
@@ -86,13 +86,13 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     /// <summary>Handles a request whose connection to the master ended before the whole reply arrived.</summary>
     public void OnLost(RoutedRequest request)
     {
-        if (client.IsGone)
+        if (client.IsRemoved)
         {
             return;
         }
 
-        request.Lane!.OnSettled(request);
-        request.Lane.Own?.Probe();
+        request.ShardRoute!.OnSettled(request);
+        request.ShardRoute.Own?.Probe();
         request.State = RequestState.Lost;
         Queue.ClearReply(request);
         client.Forwarder.NeedsRecovery = true;
@@ -130,7 +130,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     {
         Queue.ClearReply(request);
         Queue.AddReply(request, reply);
-        request.Lane = null;
+        request.ShardRoute = null;
         Finish(request, origin: null);
     }
 
@@ -174,7 +174,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     /// <summary>Sends the client the replies that are ready, in request order, stopping at the first unanswered request.</summary>
     public void Emit()
     {
-        while (Queue.Head is { State: RequestState.Answered } head && !client.IsGone)
+        while (Queue.Head is { State: RequestState.Answered } head && !client.IsRemoved)
         {
             // Send subscription confirmations even if CLIENT REPLY has turned replies off, because they count as pub/sub messages.
             if (!head.IsMuted || (head is { Command.Action: RouterAction.Subscription, Transaction: null } && !RouterErrors.IsError(head.Reply.Span)))
@@ -191,7 +191,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
 
     private void Push(ReadOnlySpan<byte> message, RoutedRequest? behind)
     {
-        if (client.IsGone)
+        if (client.IsRemoved)
         {
             return;
         }
@@ -279,7 +279,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         client.Limits.OnReply(replyLength, request.Count);
         if (RequestRetryHandler.MayWrite(request))
         {
-            request.Lane!.OnWritten(connection);
+            request.ShardRoute!.OnWritten(connection);
         }
     }
 

@@ -73,7 +73,7 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
         }
 
         request.Blocks = BlockingRequests.Blocks(client, request);
-        if (command.Action == RouterAction.Caching && client.State.CachingWord is { } word)
+        if (command.Action == RouterAction.Caching && client.State.CachingArgument is { } word)
         {
             _hasCaching |= client.Loop.Requests.Parse(request).Is(2, Encoding.ASCII.GetBytes(word));
         }
@@ -82,9 +82,9 @@ internal sealed class RequestPlanner(RoutedClient client, ClientTransactionState
     /// <summary>
     /// Applies a CLIENT REPLY that has passed the ACL check. Masters keep answering, because the replies tell the router which requests were executed.
     /// </summary>
-    public void ObeyReplyMode(RoutedRequest request)
+    public void ApplyReplyMode(RoutedRequest request)
     {
-        var reply = _filter.Obey(client.Loop.Requests.Parse(request));
+        var reply = _filter.Apply(client.Loop.Requests.Parse(request));
         request.IsMuted &= RouterErrors.IsError(reply);
         client.Replies.Answer(request, reply);
     }

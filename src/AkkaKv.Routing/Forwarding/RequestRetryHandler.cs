@@ -24,7 +24,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
     /// </summary>
     private const long AcceptedAfterMs = 500;
 
-    private readonly Dictionary<ClientShardRoute, ShardRetryHistory> _lanes = [];
+    private readonly Dictionary<ClientShardRoute, ShardRetryHistory> _historyByRoute = [];
     private readonly HashSet<RoutedTransaction> _unfinished = [];
 
     private OrderedClientReplyWriter Replies => client.Replies;
@@ -56,7 +56,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             break;
         }
 
-        _lanes.Clear();
+        _historyByRoute.Clear();
         _unfinished.Clear();
         client.Queue.NextToSend = client.Queue.Head;
         return mustPause;
@@ -81,7 +81,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         var sent = new List<RoutedRequest>();
         for (var request = client.Queue.Head; request is { IsPlanned: true }; request = request.Next)
         {
-            sent.AddRange((request.Details?.Parts ?? [request]).Where(unit => unit is { Lane: not null, State: not RequestState.Unsent }));
+            sent.AddRange((request.Details?.Parts ?? [request]).Where(unit => unit is { ShardRoute: not null, State: not RequestState.Unsent }));
         }
 
         return sent;
@@ -92,7 +92,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         var overtaken = new HashSet<RoutedRequest>();
         foreach (var request in Enumerable.Reverse(sent))
         {
-            var later = HistoryOf(request.Lane!);
+            var later = HistoryOf(request.ShardRoute!);
             var isOfOneSlot = SlotOf(request) >= 0 && (IsMoved(request) || request.State == RequestState.Answered);
             if (later.HasWrite && (!isOfOneSlot || later.WrittenSlots.Contains(SlotOf(request))))
             {
@@ -128,7 +128,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
                 return DecideLost(request, isOvertaken);
             default:
                 if (request.State == RequestState.Answered && !MayWrite(request) && !isOvertaken && request.Command.Row is { MayRevealData: true }
-                    && HistoryOf(request.Lane!).Precedes(request))
+                    && HistoryOf(request.ShardRoute!).Precedes(request))
                 {
                     Repeat(request);
                 }
@@ -234,7 +234,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
             DecideRefused(request, isOvertaken);
         }
         else if (request.State == RequestState.Syncing && request != client.Forwarder.Sync.Pending && transaction is { Watch: null, StateChanges: null }
-            && !MayWrite(request) && !isOvertaken && HistoryOf(request.Lane!).Precedes(request))
+            && !MayWrite(request) && !isOvertaken && HistoryOf(request.ShardRoute!).Precedes(request))
         {
             Repeat(request);
         }
@@ -274,7 +274,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
     private void Repeat(RoutedRequest request)
     {
-        var earlier = HistoryOf(request.Lane!);
+        var earlier = HistoryOf(request.ShardRoute!);
         earlier.RepeatsAnySlot |= SlotOf(request) < 0 || !(IsMoved(request) || request.State == RequestState.Answered);
         earlier.RepeatedSlots.Add(SlotOf(request));
         client.Queue.ClearReply(request);
@@ -282,7 +282,8 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         request.State = request.Root.State = RequestState.Unsent;
     }
 
-    private ShardRetryHistory HistoryOf(ClientShardRoute lane) => _lanes.TryGetValue(lane, out var history) ? history : _lanes[lane] = new ShardRetryHistory();
+    private ShardRetryHistory HistoryOf(ClientShardRoute lane) =>
+        _historyByRoute.TryGetValue(lane, out var history) ? history : _historyByRoute[lane] = new ShardRetryHistory();
 
     /// <summary>
     /// What the router tracks per shard while it decides which of a client's requests to retry: the writes that follow the current request, and the earlier

@@ -24,7 +24,7 @@ internal sealed class RequestSender(RoutedClient client)
             return false;
         }
 
-        PassOn(request, _tunnel);
+        SendWithoutReply(request, _tunnel);
         return true;
     }
 
@@ -34,7 +34,7 @@ internal sealed class RequestSender(RoutedClient client)
         request.FramesLeft = 1;
         if (connection is DedicatedConnection own)
         {
-            return TrySendOnOwn(request, lane, own);
+            return TrySendOnDedicated(request, lane, own);
         }
 
         connection.Output.Write(request.Bytes.Span);
@@ -46,14 +46,14 @@ internal sealed class RequestSender(RoutedClient client)
         request is { Command.IsPlain: true, Transaction: null, Bytes.Length: <= ClientLimits.SharedBytesMax } && client.Limits.MayShare
             && client.State.Identity is not null;
 
-    private bool TrySendOnOwn(RoutedRequest request, ClientShardRoute lane, DedicatedConnection own)
+    private bool TrySendOnDedicated(RoutedRequest request, ClientShardRoute lane, DedicatedConnection own)
     {
         client.Queue.Split(request);
         var command = request.Command;
 
         // Before resending a transaction's queued commands to a master, wait for the outstanding replies, because they show whether the transaction has already
         // failed.
-        if (request.Transaction is not null && client.Lanes.InFlight > 0
+        if (request.Transaction is not null && client.Routes.InFlight > 0
             && (!ClientTransactionState.Continues(request, own) || request is { IsQueued: false, Transaction.IsBrokenElsewhere: true }))
         {
             return false;
@@ -83,7 +83,7 @@ internal sealed class RequestSender(RoutedClient client)
                 (_tunnel = own).IsTunnel = true;
             }
 
-            PassOn(request, own);
+            SendWithoutReply(request, own);
             return true;
         }
 
@@ -118,7 +118,7 @@ internal sealed class RequestSender(RoutedClient client)
         request.Command.Name != "replconf"
             || (client.Loop.Requests.Parse(request) is var arguments && (arguments.Is(1, "ack"u8) || arguments.Is(1, "getack"u8)));
 
-    private void PassOn(RoutedRequest request, DedicatedConnection own)
+    private void SendWithoutReply(RoutedRequest request, DedicatedConnection own)
     {
         own.Output.Write(request.Bytes.Span);
         own.Schedule();
@@ -131,7 +131,7 @@ internal sealed class RequestSender(RoutedClient client)
     /// </summary>
     private void SetCaching(RoutedRequest request, DedicatedConnection own)
     {
-        if (client.State.CachingWord is not { } word)
+        if (client.State.CachingArgument is not { } word)
         {
             return;
         }

@@ -125,11 +125,11 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         var wanted = Shards.All.Where(shard => request.Command.Rule.To switch
         {
             RoutingTarget.LiveShards => shard is { IsInUse: true, IsUp: true },
-            RoutingTarget.WrittenShards => shard.IsInUse && client.Lanes.Of(shard).HasWrites,
+            RoutingTarget.WrittenShards => shard.IsInUse && client.Routes.Of(shard).HasWrites,
             RoutingTarget.Owners => shard.HasSlots,
             _ => shard.IsInUse,
-        }).Select(client.Lanes.Of).DefaultIfEmpty(client.Lanes.Home!).ToList();
-        foreach (var part in parts.Where(part => IsUnsent(part) && !wanted.Contains(part.Lane!)).ToArray())
+        }).Select(client.Routes.Of).DefaultIfEmpty(client.Routes.Home!).ToList();
+        foreach (var part in parts.Where(part => IsUnsent(part) && !wanted.Contains(part.ShardRoute!)).ToArray())
         {
             parts.Remove(part);
             client.Queue.ReleasePart(part);
@@ -142,7 +142,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
 
         // Put the client's home shard (the one that runs its keyless commands) first, because the merged reply takes its per-server fields from that shard's
         // reply.
-        foreach (var lane in wanted.Except(parts.Select(part => part.Lane!)).OrderBy(lane => !lane.IsHome).ToArray())
+        foreach (var lane in wanted.Except(parts.Select(part => part.ShardRoute!)).OrderBy(lane => !lane.IsHome).ToArray())
         {
             AddPart(request, lane).Bytes.Write(request.Bytes.Span);
         }
@@ -162,7 +162,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         {
             // The request's last key has no value, as in a malformed MSET. Forward only the command name and its first argument, so that a master replies with
             // the proper error.
-            var wrong = AddPart(request, client.Lanes.Home!);
+            var wrong = AddPart(request, client.Routes.Home!);
             RequestWriter.Write(wrong.Bytes, RouterRequestBuilder.Of(arguments.Text(0), arguments.Text(1)).View);
             wrong.Details!.KeyIndexes = [];
             return;
@@ -176,7 +176,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         var slots = keys.ConvertAll(key => KeySlot.Of(arguments[key.Position]));
         foreach (var group in (keyIndexes ?? Enumerable.Range(0, keys.Count)).GroupBy(index => Shards.OwnerOf(slots[index])))
         {
-            var part = AddPart(request, client.Lanes.Of(group.Key));
+            var part = AddPart(request, client.Routes.Of(group.Key));
             var indexes = part.Details!.KeyIndexes = [.. group];
             part.Slot = indexes.TrueForAll(index => slots[index] == slots[indexes[0]]) ? slots[indexes[0]] : RoutedRequest.SeveralSlots;
             RequestWriter.WriteHeader(part.Bytes, keys[0].Position + (indexes.Count * step) + arguments.Count - end);
@@ -206,7 +206,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         var (arguments, map) = (Pool.Parse(request), Shards.Map!);
         if (!CrossShardScanCursor.TryParse(arguments[1], map, out var cursor))
         {
-            AddPart(request, client.Lanes.Home!).Bytes.Write(request.Bytes.Span);
+            AddPart(request, client.Routes.Home!).Bytes.Write(request.Bytes.Span);
             return;
         }
 
@@ -220,13 +220,13 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
         var words = arguments.ToList();
         words[1] = Encoding.ASCII.GetBytes(cursor.Position.ToString(System.Globalization.CultureInfo.InvariantCulture));
         request.Details!.Cursor = cursor;
-        RequestWriter.Write(AddPart(request, client.Lanes.Of(Shards.All[cursor.Shard])).Bytes, new OwnedRequestArguments([.. words]).View);
+        RequestWriter.Write(AddPart(request, client.Routes.Of(Shards.All[cursor.Shard])).Bytes, new OwnedRequestArguments([.. words]).View);
     }
 
     public RoutedRequest AddPart(RoutedRequest request, ClientShardRoute lane)
     {
         var part = Pool.TakeEmpty();
-        (part.Command, part.Lane, part.Blocks, part.HasCaching, part.EnsureDetails().Whole) = (request.Command, lane, request.Blocks,
+        (part.Command, part.ShardRoute, part.Blocks, part.HasCaching, part.EnsureDetails().Whole) = (request.Command, lane, request.Blocks,
             request.HasCaching, request);
         request.Details!.Parts!.Add(part);
         return part;

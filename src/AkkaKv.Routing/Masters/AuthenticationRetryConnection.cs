@@ -9,7 +9,7 @@ internal sealed class AuthenticationRetryConnection(RoutedShard shard, MasterAdd
 
     protected override bool OffersProof => true;
 
-    protected override void Introduce()
+    protected override void SendSetup()
     {
     }
 

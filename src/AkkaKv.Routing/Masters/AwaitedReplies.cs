@@ -41,7 +41,7 @@ internal sealed class AwaitedReplies
         }
 
         _sent.Dequeue();
-        member.Lane!.Client.Queue.Split(member);
+        member.ShardRoute!.Client.Queue.Split(member);
         for (; count > 0; count--, member = member.Next!)
         {
             _members.Enqueue(new AwaitedReply(member, null, 0));

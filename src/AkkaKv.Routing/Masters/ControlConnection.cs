@@ -63,7 +63,7 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
         }
     }
 
-    protected override void Introduce()
+    protected override void SendSetup()
     {
     }
 
@@ -80,7 +80,7 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
         (Loop.Settings, _reportedAtMs) = (MasterReportedSettings.Read(reply) ?? Loop.Settings, Loop.NowMs);
         if (Shard.Control == this)
         {
-            Shard.Condition = MasterServingState.Read(reply);
+            Shard.ServingState = MasterServingState.Read(reply);
         }
     }
 }

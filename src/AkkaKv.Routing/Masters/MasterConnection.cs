@@ -27,7 +27,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     private readonly AwaitedReplies _awaited = new();
     private readonly ReplyScanner _scanner = new();
     private readonly ByteBuffer _frame = new();
-    private bool _isDue;
+    private bool _isScheduled;
     private bool _collectsFrame;
     private int _ownCount;
     private int _ownFramesSeen;
@@ -140,7 +140,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
             _awaited.SplitFirst();
             if (_awaited.Dequeue().Request is { } lost)
             {
-                lost.Lane!.Client.Replies.OnLost(lost);
+                lost.ShardRoute!.Client.Replies.OnLost(lost);
             }
         }
 
@@ -149,18 +149,18 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     public void Flush()
     {
-        _isDue = false;
+        _isScheduled = false;
         Socket?.Send(Output);
     }
 
     public void Schedule()
     {
-        if (_isDue)
+        if (_isScheduled)
         {
             return;
         }
 
-        _isDue = true;
+        _isScheduled = true;
         Loop.Schedule(this);
     }
 
@@ -174,7 +174,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
         (Socket, State) = (socket, ConnectionState.Greeting);
         var offersProof = Loop.Common.Secret.IsSet && OffersProof;
-        Ask(RouterRequestBuilder.Routed(RouterRequestBuilder.Number(Id)).View, reply => OnNamed(reply, offersProof));
+        Ask(RouterRequestBuilder.Routed(RouterRequestBuilder.Number(Id)).View, reply => OnClientIdAnswered(reply, offersProof));
         if (offersProof)
         {
             Prove(Loop.Common.Secret);
@@ -238,7 +238,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// Sends the master the commands that set up the connection's state for later requests. The connection is ready once all of these commands have been
     /// answered.
     /// </summary>
-    protected abstract void Introduce();
+    protected abstract void SendSetup();
 
     protected virtual void OnTrusted(bool wasDismissed, bool isReplica)
     {
@@ -260,7 +260,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     /// </summary>
     private bool TryAnswerGroup(RoutedRequest group, ReadOnlySpan<byte> bytes, ref int position)
     {
-        var client = group.Lane!.Client;
+        var client = group.ShardRoute!.Client;
         if (client.Queue.Head != group)
         {
             return false;
@@ -326,7 +326,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
             _awaited.Dequeue();
         }
 
-        request.Lane!.Client.Replies.OnReply(this, request, piece, isComplete);
+        request.ShardRoute!.Client.Replies.OnReply(this, request, piece, isComplete);
     }
 
     private void AnswerOwn(ReadOnlySpan<byte> frame)
@@ -360,7 +360,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         OnReady();
     }
 
-    private void OnNamed(RespValue reply, bool offersProof)
+    private void OnClientIdAnswered(RespValue reply, bool offersProof)
     {
         HasItsId = !reply.IsError;
         if (reply.IsError
@@ -371,7 +371,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
         else if (!offersProof)
         {
-            BeginIntroduction();
+            BeginSetup();
         }
     }
 
@@ -395,7 +395,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
             Ask(trust.View, OnProofAnswered);
         }
 
-        BeginIntroduction();
+        BeginSetup();
     }
 
     /// <summary>
@@ -413,7 +413,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         OnProofAnswered(reply);
         if (State != ConnectionState.Closed)
         {
-            BeginIntroduction();
+            BeginSetup();
         }
     }
 
@@ -434,9 +434,9 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         OnTrusted(dismissed.Integer != 0, replica.Integer != 0);
     }
 
-    private void BeginIntroduction()
+    private void BeginSetup()
     {
         State = ConnectionState.Introducing;
-        Introduce();
+        SendSetup();
     }
 }

@@ -58,7 +58,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// What the shard's master last reported about serving clients, such as whether it accepts writes. After a failover, the report may still be the former
     /// master's.
     /// </summary>
-    public MasterServingState Condition { get; set; }
+    public MasterServingState ServingState { get; set; }
 
     /// <summary>Whether the master has rejected the router's cluster secret. If so, the router treats it like a plain Redis server.</summary>
     public bool RejectsProof { get; private set; }

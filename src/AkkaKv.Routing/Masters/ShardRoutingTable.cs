@@ -7,15 +7,15 @@ namespace AkkaKv.Routing.Masters;
 internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
 {
     /// <summary>The longest time, in milliseconds, that a moved slot's new owner is assumed to lag behind the router in learning of the move.</summary>
-    private const long ArrivalMs = 500;
+    private const long MoveGraceMs = 500;
 
     private readonly List<RoutedShard> _shards = [];
 
     /// <summary>
     /// For each hash slot, the time until which the slot's new owner may not yet know that the slot has moved to it. Null until a slot moves.
     /// </summary>
-    private long[]? _arrivesUntilMs;
-    private long _anyArrivesUntilMs = long.MinValue;
+    private long[]? _moveGraceUntilMs;
+    private long _anyMoveGraceUntilMs = long.MinValue;
 
     /// <summary>Whether the cluster is sharded, so that keys belong to hash slots.</summary>
     public bool HasSlots => hasSlots;
@@ -34,7 +34,7 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
     public bool IsAnyReachable => _shards.Exists(shard => shard is { HasSlots: true, IsUp: true, Control.IsUsable: true });
 
     /// <summary>Whether all masters that own hash slots allow access without authentication, according to their latest reports.</summary>
-    public bool AreOpen => _shards.Exists(shard => shard.HasSlots) && _shards.TrueForAll(shard => !shard.HasSlots || shard.Condition.IsOpen);
+    public bool AllowsUnauthenticated => _shards.Exists(shard => shard.HasSlots) && _shards.TrueForAll(shard => !shard.HasSlots || shard.ServingState.IsOpen);
 
     /// <summary>The owner of a slot. An unassigned slot goes to the first shard, which replies with the error.</summary>
     public RoutedShard OwnerOf(int slot) => _shards[Map is { } map ? Math.Max(0, map.IndexOfOwner(slot)) : 0];
@@ -43,7 +43,7 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
     /// Whether a slot has moved so recently that its new owner may not know of the move yet. For a request with several slots, whether any slot has.
     /// </summary>
     public bool HasJustMoved(int slot) =>
-        loop.NowMs < _anyArrivesUntilMs && (slot == RoutedRequest.SeveralSlots || (slot >= 0 && loop.NowMs < _arrivesUntilMs![slot]));
+        loop.NowMs < _anyMoveGraceUntilMs && (slot == RoutedRequest.SeveralSlots || (slot >= 0 && loop.NowMs < _moveGraceUntilMs![slot]));
 
     public RoutedShard? Find(string name) => hasSlots ? _shards.Find(shard => shard.Name == name) : _shards.FirstOrDefault();
 
@@ -80,7 +80,7 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
 
         if (Map is { } former && former.Version != map.Version)
         {
-            NoteArrivals(former, map);
+            RecordMovedSlots(former, map);
         }
 
         Version += map.Version == Map?.Version ? 0 : 1;
@@ -122,13 +122,13 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
 
     public void Close() => _shards.ForEach(shard => shard.Close());
 
-    private void NoteArrivals(SlotMap former, SlotMap map)
+    private void RecordMovedSlots(SlotMap former, SlotMap map)
     {
         for (var slot = 0; slot < KeySlot.Count; slot++)
         {
             if (former.IndexOfOwner(slot) is >= 0 and var owner && owner != map.IndexOfOwner(slot))
             {
-                (_arrivesUntilMs ??= new long[KeySlot.Count])[slot] = _anyArrivesUntilMs = loop.NowMs + ArrivalMs;
+                (_moveGraceUntilMs ??= new long[KeySlot.Count])[slot] = _anyMoveGraceUntilMs = loop.NowMs + MoveGraceMs;
             }
         }
     }

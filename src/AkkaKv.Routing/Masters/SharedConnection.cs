@@ -38,7 +38,7 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
 
     protected override long Id { get; } = shard.Loop.Host.NextClientId();
 
-    protected override void Introduce()
+    protected override void SendSetup()
     {
         if (!IsTrusted)
         {

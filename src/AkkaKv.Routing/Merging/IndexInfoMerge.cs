@@ -18,16 +18,16 @@ internal static class IndexInfoMerge
     /// </summary>
     private static readonly string[] Nested = ["cursor_stats", "Index Errors"];
 
-    private static readonly string[] Defining = ["index_name", "index_options", "index_definition", "attributes", "stopwords_list"];
+    private static readonly string[] DefinitionFields = ["index_name", "index_options", "index_definition", "attributes", "stopwords_list"];
 
     /// <summary>Whether two masters' FT.INFO replies describe the same index definition.</summary>
-    public static bool DefineAlike(ByteBuffer left, ByteBuffer right) => DefinitionOf(left).SequenceEqual(DefinitionOf(right));
+    public static bool HaveSameDefinition(ByteBuffer left, ByteBuffer right) => DefinitionOf(left).SequenceEqual(DefinitionOf(right));
 
     public static void Write(List<ByteBuffer> replies, ByteBuffer output) =>
         WriteItems(replies.ConvertAll(reply => (ReadOnlyMemory<byte>)reply.Array.AsMemory(0, reply.Length)), isMap: true, output);
 
     private static IEnumerable<string> DefinitionOf(ByteBuffer reply) => ReplyMerge.Slices(reply).Chunk(2)
-        .Where(entry => Defining.Contains(Encoding.Latin1.GetString(TextOf(entry[0].Span))))
+        .Where(entry => DefinitionFields.Contains(Encoding.Latin1.GetString(TextOf(entry[0].Span))))
         .Select(entry => Encoding.Latin1.GetString(entry[^1].Span));
 
     /// <summary>Merges the corresponding parts of the masters' FT.INFO replies, each a map or a list of maps, and writes the result.</summary>
@@ -65,7 +65,7 @@ internal static class IndexInfoMerge
         {
             WriteItems(values, isMap: Nested.Contains(name), output);
         }
-        else if (IndexInfoReply.AdditiveFigures.Contains(name))
+        else if (IndexInfoReply.AdditiveFields.Contains(name))
         {
             WriteNumber(values[0].Span[0], values.Sum(NumberOf), output);
         }

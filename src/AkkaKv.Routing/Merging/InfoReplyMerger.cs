@@ -92,7 +92,7 @@ internal static class InfoReplyMerger
             .OrderBy(name => int.Parse(name.AsSpan(2), CultureInfo.InvariantCulture)))
         {
             var sums = new Dictionary<string, long>(StringComparer.Ordinal);
-            foreach (var facts in fields.Where(one => one.ContainsKey(database)).Select(one => Facts(one[database])))
+            foreach (var facts in fields.Where(one => one.ContainsKey(database)).Select(one => ParseCounters(one[database])))
             {
                 foreach (var (name, value) in facts)
                 {
@@ -110,6 +110,6 @@ internal static class InfoReplyMerger
         }
     }
 
-    private static Dictionary<string, long> Facts(string text) => text.Split(',').Select(fact => fact.Split('=', 2)).Where(fact => fact.Length == 2)
+    private static Dictionary<string, long> ParseCounters(string text) => text.Split(',').Select(fact => fact.Split('=', 2)).Where(fact => fact.Length == 2)
         .ToDictionary(fact => fact[0], fact => long.TryParse(fact[1], CultureInfo.InvariantCulture, out var value) ? value : 0, StringComparer.Ordinal);
 }

@@ -76,7 +76,7 @@ internal static class ReplyMerge
                 output.Write(values.Count == 0 ? replies[0].Span : values[(int)((ulong)request.ArrivedAtNanoseconds / 1000 % (ulong)values.Count)].Span);
                 break;
             case (ReplyMergeMode.Info, '$' or '='):
-                var missing = shardCount - parts.Count(part => part.Lane?.Shard.HasSlots != false);
+                var missing = shardCount - parts.Count(part => part.ShardRoute?.Shard.HasSlots != false);
                 WriteText(
                     replies[0],
                     InfoReplyMerger.Of(replies.ConvertAll(ReadText)) + (missing > 0 ? $"\r\n# Router\r\nshards_missing:{missing}\r\n" : ""), output);

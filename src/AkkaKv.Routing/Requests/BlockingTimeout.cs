@@ -29,11 +29,11 @@ internal static class BlockingTimeout
     }
 
     /// <summary>Writes the request with its remaining timeout.</summary>
-    public static void WriteRest(IBufferWriter<byte> output, in RequestArguments request, long leftMs) =>
-        RequestWriter.Write(output, WithRest(request, leftMs).View);
+    public static void WriteWithRemainingTimeout(IBufferWriter<byte> output, in RequestArguments request, long leftMs) =>
+        RequestWriter.Write(output, WithRemainingTimeout(request, leftMs).View);
 
     /// <summary>A copy of a blocking request with its timeout replaced by the remaining time.</summary>
-    public static OwnedRequestArguments WithRest(in RequestArguments request, long leftMs)
+    public static OwnedRequestArguments WithRemainingTimeout(in RequestArguments request, long leftMs)
     {
         var position = TimeoutIndex(request, out var unitMs);
         var arguments = new byte[request.Count][];

@@ -53,7 +53,7 @@ internal sealed class RequestPool
         request.Command = RoutedCommand.Of(arguments);
         if (hasSlots && request.Command is { Row: { Keys.Count: > 0 } row, Action: not RouterAction.Subscription })
         {
-            request.Slot = row.OnlyKeyAt > 0 ? KeySlot.Of(arguments[row.OnlyKeyAt]) : SlotOfKeys(row, arguments);
+            request.Slot = row.SingleKeyPosition > 0 ? KeySlot.Of(arguments[row.SingleKeyPosition]) : SlotOfKeys(row, arguments);
         }
         else if (hasSlots && request.Command.Rule.To == RoutingTarget.QueryCursor)
         {

@@ -71,7 +71,7 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     public long ArrivedAtNanoseconds { get; set; }
 
     /// <summary>The client's route to the shard to which the request was last sent.</summary>
-    public ClientShardRoute? Lane { get; set; }
+    public ClientShardRoute? ShardRoute { get; set; }
 
     /// <summary>Whether <see cref="RequestPlanner"/> has processed the request. Stays set on a retry.</summary>
     public bool IsPlanned { get; set; }
@@ -114,7 +114,7 @@ internal sealed class RoutedRequest(bool isForGroups = false)
         Reply.Clear();
         Generation++;
         Count = 1;
-        (Next, Lane, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
+        (Next, ShardRoute, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
         IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = false;
     }
 }

@@ -11,7 +11,7 @@ internal sealed class DistributedIndexInfo(RoutedClient client, RoutedRequest re
     {
         var other = parts.Exists(part => RouterErrors.IsError(part.Reply.Span))
             ? -1
-            : parts.FindIndex(part => !IndexInfoMerge.DefineAlike(parts[0].Reply, part.Reply));
+            : parts.FindIndex(part => !IndexInfoMerge.HaveSameDefinition(parts[0].Reply, part.Reply));
         if (other < 0)
         {
             Client.Forwarder.FanOut.Merge(Request);

@@ -16,11 +16,11 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
     private long _joinedAtMs;
 
     /// <summary>Whether the client is in the queue of index definition changes, so that other clients may be waiting for it.</summary>
-    public bool IsInLine => _node is not null;
+    public bool IsQueued => _node is not null;
 
     private RouterLoop Loop => client.Loop;
 
-    private IndexDefinitionChangeQueue Line => Loop.Common.Changes;
+    private IndexDefinitionChangeQueue ChangeQueue => Loop.Common.Changes;
 
     /// <summary>
     /// Returns whether the request may run now. Requests that change search index definitions run one at a time: while other clients are queued ahead, the
@@ -37,16 +37,17 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
         LeaveIfDone();
         if (_node is null)
         {
-            (_node, _request, _generation, _joinedAtMs) = (Line.Join(new IndexDefinitionChangeQueue.QueuedIndexDefinitionChange(client, isFlush)), request,
+            (_node, _request, _generation,
+                _joinedAtMs) = (ChangeQueue.Join(new IndexDefinitionChangeQueue.QueuedIndexDefinitionChange(client, isFlush)), request,
                 request.Generation, Loop.NowMs);
         }
 
-        if (Line.HasTurn(_node))
+        if (ChangeQueue.HasTurn(_node))
         {
             return true;
         }
 
-        if (Loop.NowMs - Math.Max(_joinedAtMs, Line.MovedAtMs) < Math.Max(Loop.Limits.ParkTimeoutMs, Loop.Limits.HandoverTimeoutMs))
+        if (Loop.NowMs - Math.Max(_joinedAtMs, ChangeQueue.MovedAtMs) < Math.Max(Loop.Limits.ParkTimeoutMs, Loop.Limits.HandoverTimeoutMs))
         {
             Loop.ReviewAtTick(client);
         }
@@ -61,14 +62,14 @@ internal sealed class IndexChangeQueueEntry(RoutedClient client)
     /// <summary>Leaves the queue of index definition changes if the request is answered or dropped, or the client has disconnected.</summary>
     public void LeaveIfDone()
     {
-        if (_node is null || (!client.IsGone && _request!.Generation == _generation && _request.State != RequestState.Answered))
+        if (_node is null || (!client.IsRemoved && _request!.Generation == _generation && _request.State != RequestState.Answered))
         {
             return;
         }
 
         // Wake the next client in the queue only if it belongs to this thread's event loop. A client of another loop must not be touched from here; it checks
         // the queue itself on its next timer tick.
-        if (Line.Leave(_node, Loop.NowMs) is { } next && next.Loop == Loop)
+        if (ChangeQueue.Leave(_node, Loop.NowMs) is { } next && next.Loop == Loop)
         {
             next.Review();
         }

@@ -31,7 +31,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
     private byte[]? _success;
 
     /// <summary>The reply from a shard that already had the requested index definition change, such as "Index already exists".</summary>
-    private byte[]? _repetition;
+    private byte[]? _alreadyAppliedReply;
 
     /// <summary>Whether a shard's reply was lost, so that the shard may or may not have applied the index definition change.</summary>
     private bool _isInDoubt;
@@ -49,7 +49,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
     public override RoutedShard? AwaitedShard =>
         !IsAccepted && !_isInDoubt ? Shards.All.FirstOrDefault(shard => shard is { HasSlots: true, IsUp: false }) : null;
 
-    private bool IsAccepted => (_success ?? _repetition) is not null;
+    private bool IsAccepted => (_success ?? _alreadyAppliedReply) is not null;
 
     private bool IsComplete => IsAccepted && Enumerable.Range(0, KeySlot.Count).All(slot => _covered[slot] || Shards.Map!.IndexOfOwner(slot) < 0);
 
@@ -71,7 +71,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
         {
             // If the first shard's reply was lost and the command was retried, the other shards' replies show whether the index change had already been made
             // before this request. With only one shard that cannot be known, so answer OK.
-            Client.Replies.Answer(Request, _success ?? (_isInDoubt && _done.Count == 1 ? "+OK\r\n"u8 : _repetition));
+            Client.Replies.Answer(Request, _success ?? (_isInDoubt && _done.Count == 1 ? "+OK\r\n"u8 : _alreadyAppliedReply));
         }
         else if (!ListOwners().TrueForAll(_done.Contains))
         {
@@ -145,7 +145,7 @@ internal sealed class IndexDefinitionChange(RoutedClient client, RoutedRequest r
 
         if (isRepetition)
         {
-            _repetition ??= usual.ToArray();
+            _alreadyAppliedReply ??= usual.ToArray();
         }
         else
         {

@@ -90,14 +90,14 @@ internal abstract class MultiRoundRequest(RoutedClient client, RoutedRequest req
     protected ByteBuffer AddPart(RoutedShard shard)
     {
         Asked.Add(shard);
-        return client.Forwarder.FanOut.AddPart(request, client.Lanes.Of(shard)).Bytes;
+        return client.Forwarder.FanOut.AddPart(request, client.Routes.Of(shard)).Bytes;
     }
 
     /// <summary>
     /// Returns the shards that own hash slots. If there are none, returns the shard that handles the client's keyless commands, so that this shard produces the
     /// error reply.
     /// </summary>
-    protected List<RoutedShard> ListOwners() => [.. Shards.All.Where(shard => shard.HasSlots).DefaultIfEmpty(client.Lanes.Home!.Shard)];
+    protected List<RoutedShard> ListOwners() => [.. Shards.All.Where(shard => shard.HasSlots).DefaultIfEmpty(client.Routes.Home!.Shard)];
 
     protected void Continue(long pauseMs = 0)
     {

@@ -21,7 +21,8 @@ internal sealed class Lua51To54Translator
     private const string Step = "__step";
 
     /// <summary>The names of Lua library functions that may run for a long time, because they loop over their input or compile code.</summary>
-    private static readonly SearchValues<string> Repeating = SearchValues.Create(["gsub", "sort", "foreach", "load", "coroutine"], StringComparison.Ordinal);
+    private static readonly SearchValues<string> LongRunningFunctions = SearchValues.Create(
+        ["gsub", "sort", "foreach", "load", "coroutine"], StringComparison.Ordinal);
 
     private readonly List<(int Start, int End, LuaLocalVariable? Callee)> _returnedCalls = [];
     private readonly LuaSourceEdits _edits = new();
@@ -59,7 +60,7 @@ internal sealed class Lua51To54Translator
         }
 
         translator.KeepFrames();
-        mayTakeLong = translator._mayTakeLong || Encoding.Latin1.GetString(source.Span).AsSpan().ContainsAny(Repeating);
+        mayTakeLong = translator._mayTakeLong || Encoding.Latin1.GetString(source.Span).AsSpan().ContainsAny(LongRunningFunctions);
         return translator._edits.Apply(
             source.Span,
             $"local {LuaExpressionTranslator.OperandFunction},{ArgumentTable},{Select},{Step},{LuaExpressionTranslator.LengthFunction},"
@@ -249,7 +250,7 @@ internal sealed class Lua51To54Translator
     {
         _tokens.Advance();
         _expressions.Scope.Describe(_expressions.Variable(), out LuaLocalVariable? root);
-        NoteOwn(root);
+        MarkDefinedByScript(root);
         bool isMethod = false;
         while (_tokens.Current.Is('.') || _tokens.Current.Is(':'))
         {
@@ -279,7 +280,7 @@ internal sealed class Lua51To54Translator
         if (_tokens.Skip('='))
         {
             var names = _expressions.Scope;
-            first.IsDefinedByScript = IsOwnValue;
+            first.IsDefinedByScript = IsAtFunctionOrTable;
             _expressions.ExpressionList();
             names.Activate();
             return;
@@ -315,18 +316,18 @@ internal sealed class Lua51To54Translator
 
         _tokens.LeaveLevel();
         _tokens.Require('=');
-        if (IsOwnValue)
+        if (IsAtFunctionOrTable)
         {
-            NoteOwn(first);
+            MarkDefinedByScript(first);
         }
 
         _expressions.ExpressionList();
     }
 
     /// <summary>Whether the current token starts a function literal or a table constructor.</summary>
-    private bool IsOwnValue => _tokens.Current.Kind is LuaTokenKind.Function or (LuaTokenKind)'{';
+    private bool IsAtFunctionOrTable => _tokens.Current.Kind is LuaTokenKind.Function or (LuaTokenKind)'{';
 
-    private static void NoteOwn(LuaLocalVariable? variable)
+    private static void MarkDefinedByScript(LuaLocalVariable? variable)
     {
         if (variable is not null)
         {

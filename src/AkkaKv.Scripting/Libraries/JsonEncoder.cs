@@ -32,11 +32,11 @@ internal readonly struct JsonEncoder(nint state, LuaCjsonSettings settings, Byte
                 output.Add("null"u8);
                 break;
             default:
-                throw Wrong(-1, "type not supported");
+                throw EncodeError(-1, "type not supported");
         }
     }
 
-    private LuaErrorException Wrong(int index, string reason) => new($"Cannot serialise {LuaTypeNames.Of(state, index)}: {reason}");
+    private LuaErrorException EncodeError(int index, string reason) => new($"Cannot serialise {LuaTypeNames.Of(state, index)}: {reason}");
 
     private void WriteTable(int depth)
     {
@@ -94,7 +94,7 @@ internal readonly struct JsonEncoder(nint state, LuaCjsonSettings settings, Byte
         bool isSparse = settings.SparseRatio > 0 && max > (double)items * settings.SparseRatio && max > settings.SparseSafe;
         if (isSparse && !settings.SparseConvert)
         {
-            throw Wrong(-1, "excessively sparse array");
+            throw EncodeError(-1, "excessively sparse array");
         }
 
         return isSparse ? -1 : (long)max;
@@ -143,7 +143,7 @@ internal readonly struct JsonEncoder(nint state, LuaCjsonSettings settings, Byte
                     output.Add((byte)':');
                     break;
                 default:
-                    throw Wrong(-2, "table key must be a number or string");
+                    throw EncodeError(-2, "table key must be a number or string");
             }
 
             Write(depth);

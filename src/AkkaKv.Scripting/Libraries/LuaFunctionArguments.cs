@@ -24,9 +24,9 @@ internal readonly struct LuaFunctionArguments(nint state, string function)
 
     public long Integer(int index, long otherwise) => Type(state, index) is LuaType.None or LuaType.Nil ? otherwise : Integer(index);
 
-    public LuaErrorException Wrong(int index, string problem) => LuaErrorException.Argument(index, function, problem);
+    public LuaErrorException ArgumentError(int index, string problem) => LuaErrorException.Argument(index, function, problem);
 
-    private LuaErrorException WrongType(int index, string expected) => Wrong(index, $"{expected} expected, got {LuaTypeNames.Of(state, index)}");
+    private LuaErrorException WrongType(int index, string expected) => ArgumentError(index, $"{expected} expected, got {LuaTypeNames.Of(state, index)}");
 }
 
 /// <summary>The names of Lua types in error messages.</summary>

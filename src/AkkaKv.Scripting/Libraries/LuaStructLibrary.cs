@@ -52,7 +52,7 @@ internal static unsafe class LuaStructLibrary
                     int length = format.Size == 0 ? text.Length : format.Size;
                     if (text.Length < length)
                     {
-                        throw arguments.Wrong(next, "string too short");
+                        throw arguments.ArgumentError(next, "string too short");
                     }
 
                     output.Add(text.AsSpan(0, length));
@@ -116,7 +116,7 @@ internal static unsafe class LuaStructLibrary
         long position = arguments.Integer(3, 1) - 1;
         if (position < 0)
         {
-            throw arguments.Wrong(3, "offset must be 1 or greater");
+            throw arguments.ArgumentError(3, "offset must be 1 or greater");
         }
 
         int count = 0;
@@ -182,7 +182,7 @@ internal static unsafe class LuaStructLibrary
     {
         if (size < 0 || size > data.Length || position > data.Length - size)
         {
-            throw arguments.Wrong(2, "data string too short");
+            throw arguments.ArgumentError(2, "data string too short");
         }
     }
 
@@ -223,7 +223,7 @@ internal static unsafe class LuaStructLibrary
         {
             if (format.Letter == 's' || (format.Letter == 'c' && format.Size == 0))
             {
-                throw arguments.Wrong(1, $"option '{(format.Letter == 's' ? "s" : "c0")}' has no fixed size");
+                throw arguments.ArgumentError(1, $"option '{(format.Letter == 's' ? "s" : "c0")}' has no fixed size");
             }
 
             position += format.Padding(position) + format.Size;

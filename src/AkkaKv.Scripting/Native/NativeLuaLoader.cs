@@ -16,7 +16,7 @@ public static class NativeLuaLoader
     private const string Variable = "DOTNET_AKKAKV_LUA";
 
     /// <summary>The system Lua library's file names on Alpine, Debian, Fedora and Arch.</summary>
-    private static readonly string[] OfSystem = ["liblua-5.4.so.0", "liblua5.4.so.0", "liblua-5.4.so", "liblua.so.5.4"];
+    private static readonly string[] SystemLibraryNames = ["liblua-5.4.so.0", "liblua5.4.so.0", "liblua-5.4.so", "liblua.so.5.4"];
 
     private static readonly Lazy<nint> Loaded = new(Load);
 
@@ -32,7 +32,7 @@ public static class NativeLuaLoader
     private static nint Load()
     {
         var assembly = typeof(NativeLuaLoader).Assembly;
-        string[] names = Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } given ? [given] : [Name, .. OfSystem];
+        string[] names = Environment.GetEnvironmentVariable(Variable) is { Length: > 0 } given ? [given] : [Name, .. SystemLibraryNames];
         nint library = names.Select(name => TryLoad(name, assembly)).FirstOrDefault(handle => handle != 0);
         NativeLibrary.SetDllImportResolver(assembly, (name, _, _) => name == Name ? library : 0);
         return library;

@@ -5,32 +5,32 @@ namespace AkkaKv.Search.Indexes;
 /// <summary>A set of document ids. A small set's memory does not depend on the index size, and a large set grows without copying its members.</summary>
 internal sealed class DocumentIdSet
 {
-    private const int FewMax = 1024;
+    private const int SmallSetMax = 1024;
     private const int PageShift = 12;
 
     // The document ids while the set is small; null once the set has switched to a bitmap.
-    private HashSet<int>? _few = [];
+    private HashSet<int>? _smallSet = [];
     private ulong[]?[] _pages = [];
 
     public bool Contains(int document) =>
-        _few?.Contains(document) ?? (document >> PageShift < _pages.Length && (_pages[document >> PageShift]?[WordOf(document)] & (1UL << document)) > 0);
+        _smallSet?.Contains(document) ?? (document >> PageShift < _pages.Length && (_pages[document >> PageShift]?[WordOf(document)] & (1UL << document)) > 0);
 
     /// <summary>Adds a document id. Returns false if the id was already in the set.</summary>
     public bool Add(int document)
     {
-        if (_few is { Count: < FewMax })
+        if (_smallSet is { Count: < SmallSetMax })
         {
-            return _few.Add(document);
+            return _smallSet.Add(document);
         }
 
-        if (_few is not null)
+        if (_smallSet is not null)
         {
-            foreach (int member in _few)
+            foreach (int member in _smallSet)
             {
                 AddToPages(member);
             }
 
-            _few = null;
+            _smallSet = null;
         }
 
         return AddToPages(document);
@@ -42,7 +42,7 @@ internal sealed class DocumentIdSet
     /// </summary>
     public IEnumerable<int> Members()
     {
-        foreach (int member in _few?.ToArray() ?? InPages(_pages))
+        foreach (int member in _smallSet?.ToArray() ?? InPages(_pages))
         {
             yield return member;
         }

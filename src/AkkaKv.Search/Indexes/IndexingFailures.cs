@@ -17,7 +17,8 @@ internal sealed class IndexingFailures
     private int _keyLength;
     private long _count;
 
-    public FieldIndexingFailures Figures => new(_count, Encoding.Latin1.GetString(_reason, 0, _reasonLength), Encoding.Latin1.GetString(_key, 0, _keyLength));
+    public FieldIndexingFailures Statistics =>
+        new(_count, Encoding.Latin1.GetString(_reason, 0, _reasonLength), Encoding.Latin1.GetString(_key, 0, _keyLength));
 
     public void Note(ReadOnlySpan<byte> key, ReadOnlySpan<byte> reason)
     {

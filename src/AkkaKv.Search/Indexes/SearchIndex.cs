@@ -70,11 +70,11 @@ public sealed class SearchIndex : IDisposable
     public DocumentTable Documents { get; }
 
     /// <summary>The index's current counts and sizes.</summary>
-    public IndexStatistics Figures
+    public IndexStatistics Statistics
     {
         get
         {
-            FieldIndexingFailures[] failures = [.. _failures.Select(ofField => ofField?.Figures ?? default)];
+            FieldIndexingFailures[] failures = [.. _failures.Select(ofField => ofField?.Statistics ?? default)];
             return new IndexStatistics
             {
                 Documents = Documents.Count,
@@ -86,8 +86,8 @@ public sealed class SearchIndex : IDisposable
                 DocumentBytes = Math.Max(Heap.UsedBytes - _invertedBytes - _vectorBytes, 0),
                 VectorBytes = Math.Max(_vectorBytes, 0),
                 Failures = failures.Sum(ofField => ofField.Count),
-                LastError = _lastFailure?.Figures.LastError,
-                LastErrorKey = _lastFailure?.Figures.LastErrorKey,
+                LastError = _lastFailure?.Statistics.LastError,
+                LastErrorKey = _lastFailure?.Statistics.LastErrorKey,
                 Fields = failures,
             };
         }
@@ -185,7 +185,7 @@ public sealed class SearchIndex : IDisposable
     /// Whether an indexed hash should no longer match queries because fields have expired but are not removed yet. That is the case if, without those fields,
     /// the hash is empty or fails the index's FILTER.
     /// </summary>
-    internal bool HasLapsed(int document, long nowMs)
+    internal bool IsHiddenByFieldExpiry(int document, long nowMs)
     {
         KeyValueEntry entry = Database.Find(Documents.KeyOf(document));
         return NextFieldExpiryOf(entry) is not Database.NoExpiry and long expireAtMs && nowMs > expireAtMs

@@ -40,7 +40,7 @@ internal sealed class MatchContext
     /// <summary>The work spent so far on matching the current document, in the units of the per-document work limit.</summary>
     public long Units { get; private set; }
 
-    public void TurnTo(int document, DocumentForwardIndex record) => (Document, Record, Units) = (document, record, 0);
+    public void BeginDocument(int document, DocumentForwardIndex record) => (Document, Record, Units) = (document, record, 0);
 
     public void Spend(long units)
     {

@@ -154,15 +154,15 @@ public sealed class QueryMatcher : IDisposable
 
     private bool Passes(int document)
     {
-        _context.TurnTo(document, _documents.VisibleRecordOf(document, _scope));
-        bool passes = _context.Record.Exists && !HasLapsed(document)
+        _context.BeginDocument(document, _documents.VisibleRecordOf(document, _scope));
+        bool passes = _context.Record.Exists && !IsHiddenByFieldExpiry(document)
             && (_vector is null || (_vector.Index.Contains(document) && !_context.HasExpired(_vector.Index.Field.Number)))
             && _filter.Test();
         Meter.Add(_context.Units);
         return passes;
     }
 
-    private bool HasLapsed(int document)
+    private bool IsHiddenByFieldExpiry(int document)
     {
         if (!_documents.HasExpiringFields(document))
         {
@@ -170,7 +170,7 @@ public sealed class QueryMatcher : IDisposable
         }
 
         _context.Spend(UnitsPerKeyLookup);
-        return _context.Index.HasLapsed(document, _scope.NowMs);
+        return _context.Index.IsHiddenByFieldExpiry(document, _scope.NowMs);
     }
 
     private double Score()

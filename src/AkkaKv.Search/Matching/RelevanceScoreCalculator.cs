@@ -10,7 +10,7 @@ internal sealed class RelevanceScoreCalculator(Scorer scorer, IndexScoringStatis
     private const float OldB = 0.5f;
 
     // The divisor applied to a BM25 score before tanh normalises it (Redis's BM25STD_TANH_FACTOR).
-    private const double TanhStretch = 4;
+    private const double TanhFactor = 4;
 
     public Scorer Scorer => scorer;
 
@@ -20,7 +20,7 @@ internal sealed class RelevanceScoreCalculator(Scorer scorer, IndexScoringStatis
     private bool IsOkapi => scorer is Scorer.Bm25Std or Scorer.Bm25StdTanh;
 
     /// <summary>The inverse document frequency of a term of the index.</summary>
-    public double RarityOf(int term)
+    public double IdfOf(int term)
     {
         long count = statistics.DocumentsOf(term), all = Math.Max(statistics.Documents, count);
         return IsOkapi ? Math.Log(1f + ((all - count + 0.5f) / (count + 0.5f))) : Math.ILogB(1 + ((all + 1.0) / count));
@@ -58,7 +58,7 @@ internal sealed class RelevanceScoreCalculator(Scorer scorer, IndexScoringStatis
         double score = scorer switch
         {
             Scorer.Bm25Std => record.Score * sum,
-            Scorer.Bm25StdTanh => Math.Tanh(record.Score * sum / TanhStretch),
+            Scorer.Bm25StdTanh => Math.Tanh(record.Score * sum / TanhFactor),
             Scorer.Bm25 => record.Score * sum / distance,
             Scorer.TfIdf or Scorer.TfIdfDocNorm => norm == 0 ? 0 : record.Score * sum / norm / distance,
             Scorer.DisMax => sum,

@@ -75,7 +75,7 @@ internal sealed class TextClauseParser
         }
 
         _reader.TakeValue();
-        return token.Kind == TokenKind.Quoted && !token.Text.IsEmpty ? Phrase(fields, Counted(token.Text.Span)) : Word(fields, token);
+        return token.Kind == TokenKind.Quoted && !token.Text.IsEmpty ? Phrase(fields, CountWordBytes(token.Text.Span)) : Word(fields, token);
     }
 
     // In dialect 1, consecutive words are one operand: "a b | c d" is a union of two pairs. A stop word ends the operand.
@@ -181,9 +181,9 @@ internal sealed class TextClauseParser
 
     private bool IsStopWord(ReadOnlySpan<byte> word) => _stopWords?.Contains(word) ?? false;
 
-    private byte[] WordOf(in QueryToken token, bool keepsEscapes = false) => Normalize(Counted(_reader.ValueOf(token)), keepsEscapes);
+    private byte[] WordOf(in QueryToken token, bool keepsEscapes = false) => Normalize(CountWordBytes(_reader.ValueOf(token)), keepsEscapes);
 
-    private ReadOnlySpan<byte> Counted(ReadOnlySpan<byte> words)
+    private ReadOnlySpan<byte> CountWordBytes(ReadOnlySpan<byte> words)
     {
         _wordBytes += words.Length;
         return _wordBytes <= QueryLimits.WordBytesMax ? words : throw new SearchException($"Query has more than {QueryLimits.WordBytesMax} bytes of words");

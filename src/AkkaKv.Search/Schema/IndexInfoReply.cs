@@ -23,7 +23,7 @@ public static class IndexInfoReply
     /// The names of the FT.INFO fields, at any nesting level, whose cluster-wide value is the sum over all shards. An indexed word is therefore counted once
     /// for each shard that has it.
     /// </summary>
-    public static readonly FrozenSet<string> AdditiveFigures =
+    public static readonly FrozenSet<string> AdditiveFields =
     [
         "num_docs", "max_doc_id", "num_terms", "num_records", "inverted_sz_mb", "vector_index_sz_mb", "doc_table_size_mb",
         "total_index_memory_sz_mb", "hash_indexing_failures", "indexing failures", "global_idle", "global_total", "index_capacity", "index_total",
@@ -31,7 +31,7 @@ public static class IndexInfoReply
 
     private const double Megabyte = 1024 * 1024;
 
-    private static readonly string[] CollectorFigures =
+    private static readonly string[] GcStatsFields =
     [
         "bytes_collected", "total_ms_run", "total_cycles", "average_cycle_time_ms", "last_run_time_ms", "gc_numeric_trees_missed", "gc_blocks_denied",
     ];
@@ -56,7 +56,7 @@ public static class IndexInfoReply
             ("percent_indexed", builtShare),
             ("number_of_uses", usage.Queries),
             ("cleaning", 0),
-            ("gc_stats", new IndexInfoMap([.. CollectorFigures.Select(name => (name, (object?)0.0))])),
+            ("gc_stats", new IndexInfoMap([.. GcStatsFields.Select(name => (name, (object?)0.0))])),
             ("cursor_stats", new IndexInfoMap(
             [
                 ("global_idle", usage.ServerCursors), ("global_total", usage.ServerCursors),

@@ -21,7 +21,7 @@ internal sealed class ResultOrder(SearchPlan plan, QueryYieldCounter meter)
     }
 
     /// <summary>Compares search results as KNN does to select the nearest documents: by vector distance, then by key name.</summary>
-    public int CompareNearness(ResultRow left, ResultRow right)
+    public int CompareDistance(ResultRow left, ResultRow right)
     {
         int order = left.Nearness.CompareTo(right.Nearness);
         return order != 0 ? order : CompareKeys(left.Key.Span, right.Key.Span);

@@ -17,7 +17,7 @@ namespace AkkaKv.Search.Searching;
 internal sealed class ResultPageSearch
 {
     /// <summary>The number of extra matches that a search keeps beyond the requested page, to replace documents that change before they are loaded.</summary>
-    public const int Spares = 16;
+    public const int ExtraMatches = 16;
 
     /// <summary>
     /// How many times a search is run to fill one result page when documents change meanwhile. After that, the page is returned with fewer rows than requested.
@@ -85,7 +85,7 @@ internal sealed class ResultPageSearch
 
     private IEnumerable<WorkYieldPoint> Choose(QueryMatcher matcher, int offset, int count, Stack<SearchCandidate> candidates)
     {
-        var best = new BestMatches((int)Math.Min((long)offset + count + Spares, int.MaxValue), _order, _memory);
+        var best = new BestMatches((int)Math.Min((long)offset + count + ExtraMatches, int.MaxValue), _order, _memory);
         return matcher.Run(Offer).Concat(best.MoveTo(candidates, offset, _meter));
 
         bool Offer(ScoredDocumentMatch match)

@@ -26,7 +26,7 @@ internal sealed class SearchFilters(IndexDefinition definition)
         FieldDefinition? field = definition.FindField(name);
         _conditions.Add(field is NumericField numeric
             ? new NumericRangeQueryNode(numeric, min, excludesMin, max, excludesMax)
-            : Mistake(field is null ? $"Unknown Field '{name}'" : $"Field is not a numeric field, field: {name}"));
+            : DeferError(field is null ? $"Unknown Field '{name}'" : $"Field is not a numeric field, field: {name}"));
     }
 
     /// <summary>Parses GEOFILTER's arguments: <c>field longitude latitude radius unit</c>.</summary>
@@ -40,7 +40,7 @@ internal sealed class SearchFilters(IndexDefinition definition)
         FieldDefinition? field = definition.FindField(name);
         _conditions.Add(field is GeoField geo
             ? new GeoRadiusQueryNode(geo, longitude, latitude, meters)
-            : Mistake($"{(field is null ? "Unknown Field" : "Field is not a geo field")}, field: {name}"));
+            : DeferError($"{(field is null ? "Unknown Field" : "Field is not a geo field")}, field: {name}"));
     }
 
     /// <summary>Parses the arguments of INKEYS: a count and that many keys.</summary>
@@ -103,7 +103,7 @@ internal sealed class SearchFilters(IndexDefinition definition)
         return SearchNumberFormat.TryParse(text.IsEmpty ? "0"u8 : text, out value);
     }
 
-    private MatchNothingQueryNode Mistake(string error)
+    private MatchNothingQueryNode DeferError(string error)
     {
         _errorOfDialect2 ??= error;
         return new MatchNothingQueryNode();

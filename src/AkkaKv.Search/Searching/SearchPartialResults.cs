@@ -47,7 +47,7 @@ internal static class SearchPartialResults
             PartialResultReader.Expect(reader.ReadCount() == Layout);
             int matches = reader.ReadCount();
             int count = reader.ReadCount();
-            PartialResultReader.Expect(count <= matches && count <= plan.RowsOfPart);
+            PartialResultReader.Expect(count <= matches && count <= plan.RowsPerShard);
             total += matches;
             for (int i = 0; i < count; i++)
             {
@@ -63,7 +63,7 @@ internal static class SearchPartialResults
 
         if (plan.Query.Nearest is { Count: int k })
         {
-            foreach (WorkYieldPoint step in IncrementalSort.Sort(rows, order.CompareNearness, meter))
+            foreach (WorkYieldPoint step in IncrementalSort.Sort(rows, order.CompareDistance, meter))
             {
                 yield return step;
             }

@@ -35,7 +35,7 @@ public sealed class SearchRequest : IQueryRequest
 
     /// <inheritdoc/>
     public IEnumerable<WorkYieldPoint> AnswerPart(SearchIndex index, QueryExecutionContext scope, IBufferWriter<byte> part) =>
-        Search(index, scope, 0, _plan.RowsOfPart, page => SearchPartialResults.Write(part, page.Total, page.Rows));
+        Search(index, scope, 0, _plan.RowsPerShard, page => SearchPartialResults.Write(part, page.Total, page.Rows));
 
     /// <inheritdoc/>
     public IEnumerable<WorkYieldPoint> Merge(IReadOnlyList<ReadOnlyMemory<byte>> parts, QueryExecutionContext scope) =>

@@ -15,7 +15,7 @@ internal sealed unsafe class IncrementalHnswGraphEditor
 
     private readonly HnswGraphHeader* _graph;
     private readonly HnswGraphEditor _editor;
-    private readonly DuplicateVectorGroups _copies;
+    private readonly DuplicateVectorGroups _duplicates;
     private readonly int _ef;
     private readonly IncrementalGraphSearch _walk = new();
     private readonly int[] _orphans = new int[HnswGraphHeader.LinksMax];
@@ -37,8 +37,8 @@ internal sealed unsafe class IncrementalHnswGraphEditor
     {
         _graph = graph;
         _editor = editor;
-        _copies = copies;
-        _ef = Math.Clamp(ef, graph->RoomIn(1), EfMax);
+        _duplicates = copies;
+        _ef = Math.Clamp(ef, graph->LinkCapacityIn(1), EfMax);
         _candidates = new long[Math.Max(_ef, HnswGraphHeader.LinksMax)];
         _work = Work();
     }
@@ -56,14 +56,14 @@ internal sealed unsafe class IncrementalHnswGraphEditor
     /// <summary>Begins inserting a node into the HNSW graph, which must have room for another node.</summary>
     public void BeginInsertion(GraphNode* node)
     {
-        _editor.Number(node);
+        _editor.AssignId(node);
         Node = node;
         _isRemoval = false;
     }
 
     public void BeginRemoval(GraphNode* node)
     {
-        _editor.WithdrawAsEntry(node);
+        _editor.ReplaceIfEntryPoint(node);
         Node = node;
         _isRemoval = true;
     }
@@ -92,7 +92,7 @@ internal sealed unsafe class IncrementalHnswGraphEditor
 
                 if (_layer == 0)
                 {
-                    NoteCopies();
+                    GroupDuplicates();
                 }
 
                 while (!Link())
@@ -144,7 +144,7 @@ internal sealed unsafe class IncrementalHnswGraphEditor
         _walk.Begin(_graph->Entry, _layer, _ef);
     }
 
-    private void NoteCopies()
+    private void GroupDuplicates()
     {
         var distance = _graph->Distance(Node, Node);
         var count = 0;
@@ -160,7 +160,7 @@ internal sealed unsafe class IncrementalHnswGraphEditor
 
         if (count == DuplicateVectorGroups.LinkedMax)
         {
-            _copies.Open(_graph->VectorOf(Node));
+            _duplicates.Open(_graph->VectorOf(Node));
         }
     }
 
@@ -213,7 +213,7 @@ internal sealed unsafe class IncrementalHnswGraphEditor
                 return false;
             }
 
-            Linker.LinkInNewDirections(_subject, _candidates.AsSpan(_triedCount, 1), int.MaxValue);
+            Linker.LinkDiverseCandidates(_subject, _candidates.AsSpan(_triedCount, 1), int.MaxValue);
 
             // Count each existing HNSW neighbour as only an eighth of a vector comparison in the work budget. Comparing a candidate stops at the first
             // neighbour that rules it out, and the neighbours' vectors are already in the CPU cache.
@@ -232,7 +232,7 @@ internal sealed unsafe class IncrementalHnswGraphEditor
         }
         else
         {
-            _editor.OfferAsEntry(Node);
+            _editor.UpdateEntryPoint(Node);
         }
 
         Node = null;

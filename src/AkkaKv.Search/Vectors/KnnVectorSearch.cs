@@ -14,7 +14,7 @@ internal sealed class KnnVectorSearch(VectorQuery query, KnnSearchOptions reques
     private VectorSearchWorkspace _memory = null!;
     private NearestHits _hits = null!;
     private bool _filtersWalk;
-    private bool _hasRefused;
+    private bool _hasFilteredOut;
 
     public IEnumerable<WorkYieldPoint> Run(Func<VectorHit, bool> accept)
     {
@@ -81,7 +81,8 @@ internal sealed class KnnVectorSearch(VectorQuery query, KnnSearchOptions reques
         {
             _hits = new NearestHits(count, count, request.TieOrder);
             var ef = Math.Max(count, _index.EfOf(request));
-            foreach (var step in SearchGraph(ef).Concat(ConsiderAll(request.Written ?? [])).Concat(ConsiderAll(query.CopiesWithin(() => _hits.DistanceMax))))
+            foreach (var step in SearchGraph(ef).Concat(ConsiderAll(request.Written ?? []))
+                .Concat(ConsiderAll(query.DuplicatesWithin(() => _hits.DistanceMax))))
             {
                 yield return step;
             }
@@ -118,13 +119,13 @@ internal sealed class KnnVectorSearch(VectorQuery query, KnnSearchOptions reques
 
         // Search the HNSW graph without the filter first, and repeat with it only if it rejects a result. Most filters reject little: only expired keys, and
         // keys in hash slots that the shard does not own.
-        (_filtersWalk, _hasRefused) = (false, false);
+        (_filtersWalk, _hasFilteredOut) = (false, false);
         foreach (var step in Walk(ef))
         {
             yield return step;
         }
 
-        if (!_hasRefused)
+        if (!_hasFilteredOut)
         {
             yield break;
         }
@@ -224,7 +225,7 @@ internal sealed class KnnVectorSearch(VectorQuery query, KnnSearchOptions reques
 
         _budget.CountCalls(1);
         var passes = filter(document);
-        _hasRefused |= !passes;
+        _hasFilteredOut |= !passes;
         return passes;
     }
 }

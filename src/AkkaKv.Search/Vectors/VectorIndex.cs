@@ -31,7 +31,7 @@ internal sealed unsafe class VectorIndex
         _heap = heap;
         _byDocument = new GraphNodeTable(heap);
         _backlog = new GraphNodeTable(heap);
-        Copies = new DuplicateVectorGroups(heap);
+        Duplicates = new DuplicateVectorGroups(heap);
         Graph = (HnswGraphHeader*)heap.Allocate(sizeof(HnswGraphHeader), out _);
 
         // Use at least 4 for the HNSW parameter M, because with fewer links per node the graph becomes disconnected.
@@ -64,10 +64,10 @@ internal sealed unsafe class VectorIndex
     /// The groups of identical vectors. A vector that waits for insertion into the HNSW graph may join such a group instead of the graph. To miss none, a
     /// search must therefore read the waiting vectors first and the groups afterwards.
     /// </summary>
-    public DuplicateVectorGroups Copies { get; }
+    public DuplicateVectorGroups Duplicates { get; }
 
     /// <summary>The scratch memory of the last vector search, kept so that the next search can reuse it.</summary>
-    public VectorSearchWorkspace? SpareMemory { get; set; }
+    public VectorSearchWorkspace? CachedWorkspace { get; set; }
 
     private bool HasGraph => Field.Algorithm == VectorAlgorithm.Hnsw;
 
@@ -165,11 +165,11 @@ internal sealed unsafe class VectorIndex
             return false;
         }
 
-        _maintenance ??= new IncrementalHnswGraphEditor(Graph, Editor, Copies, Field.EfConstruction);
+        _maintenance ??= new IncrementalHnswGraphEditor(Graph, Editor, Duplicates, Field.EfConstruction);
         var budget = ComparisonsPerStep;
         while (budget > 0)
         {
-            if (!_maintenance.IsBusy && TrySetCopyAside())
+            if (!_maintenance.IsBusy && TryAddToDuplicateGroup())
             {
                 budget -= 2;
             }
@@ -206,7 +206,7 @@ internal sealed unsafe class VectorIndex
     {
         const int nodesMin = 1000;
         const long nodesPerKeptNodeMin = 8;
-        var linked = Math.Min(GraphCount, Count - UnlinkedCount - Copies.Count);
+        var linked = Math.Min(GraphCount, Count - UnlinkedCount - Duplicates.Count);
         return linked > Math.Max(nodesMin, nodesPerKeptNodeMin * ef) && linked > UnlinkedCount;
     }
 
@@ -221,10 +221,10 @@ internal sealed unsafe class VectorIndex
         return hash ^ (hash >> 31);
     }
 
-    private bool TrySetCopyAside()
+    private bool TryAddToDuplicateGroup()
     {
         var last = _backlog.Count - 1;
-        if (last < 0 || !Copies.TryAdd(_backlog[last], Graph->VectorOf(_backlog[last])))
+        if (last < 0 || !Duplicates.TryAdd(_backlog[last], Graph->VectorOf(_backlog[last])))
         {
             return false;
         }
@@ -264,7 +264,7 @@ internal sealed unsafe class VectorIndex
             return;
         }
 
-        if (node->Id >= 0 && !Copies.TryRemove(node))
+        if (node->Id >= 0 && !Duplicates.TryRemove(node))
         {
             _backlog.FillGapOf(node);
         }

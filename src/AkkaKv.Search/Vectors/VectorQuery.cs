@@ -61,12 +61,12 @@ internal sealed unsafe class VectorQuery
         new VectorRadiusSearch(this, radius, filter, accept).Run(epsilon ?? Index.Field.Epsilon);
 
     /// <summary>
-    /// Enumerates the documents that share an identical vector (<see cref="VectorIndex.Copies"/>), for each such vector within a maximum distance of the query.
-    /// The maximum may shrink during the enumeration.
+    /// Enumerates the documents that share an identical vector (<see cref="VectorIndex.Duplicates"/>), for each such vector within a maximum distance of the
+    /// query. The maximum may shrink during the enumeration.
     /// </summary>
-    public IEnumerable<int> CopiesWithin(Func<double> distanceMax)
+    public IEnumerable<int> DuplicatesWithin(Func<double> distanceMax)
     {
-        var copies = Index.Copies;
+        var copies = Index.Duplicates;
         for (var group = 0; group < copies.GroupCount; group++)
         {
             if (DistanceTo(copies.DocumentAt(group, 0)) > distanceMax())

@@ -35,7 +35,7 @@ internal sealed class VectorRadiusSearch(VectorQuery query, double radius, Func<
                 }
             }
 
-            foreach (var document in query.CopiesWithin(() => _radius).TakeWhile(_ => !_isStopped))
+            foreach (var document in query.DuplicatesWithin(() => _radius).TakeWhile(_ => !_isStopped))
             {
                 Consider(document);
                 if (_budget.IsSpent())

@@ -16,11 +16,11 @@ internal sealed class VectorSearchWorkspace : IDisposable
 
     public static VectorSearchWorkspace Take(VectorIndex index)
     {
-        var memory = index.SpareMemory ?? new VectorSearchWorkspace(index);
-        index.SpareMemory = null;
+        var memory = index.CachedWorkspace ?? new VectorSearchWorkspace(index);
+        index.CachedWorkspace = null;
         memory.Seen.Clear();
         return memory;
     }
 
-    public void Dispose() => _index.SpareMemory = this;
+    public void Dispose() => _index.CachedWorkspace = this;
 }

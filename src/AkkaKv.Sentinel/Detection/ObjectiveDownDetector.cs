@@ -12,7 +12,7 @@ internal sealed class ObjectiveDownDetector(MasterMonitorState monitor)
         var agreeing = 0;
         if (master.IsDown)
         {
-            agreeing = monitor.Peers.Count(peer => peer.IsVoter && (peer.SeesMasterDown || TakesAnotherForMaster(peer)));
+            agreeing = monitor.Peers.Count(peer => peer.IsVoter && (peer.SeesMasterDown || SeesDifferentMaster(peer)));
             if (monitor.Voters.Includes(monitor.Identity.Id))
             {
                 agreeing++;
@@ -37,7 +37,7 @@ internal sealed class ObjectiveDownDetector(MasterMonitorState monitor)
     /// as a replica and the peer has the same config epoch. Which node the peer has does not matter: planned failovers before the first election, while
     /// sentinels are paused, can leave each sentinel with a different master.
     /// </summary>
-    private bool TakesAnotherForMaster(PeerSentinel peer) => monitor.Master.ReportedRole == InstanceRole.Replica
+    private bool SeesDifferentMaster(PeerSentinel peer) => monitor.Master.ReportedRole == InstanceRole.Replica
         && peer.Hello is { } hello
         && hello.MasterAddress != monitor.Master.Address
         && hello.ConfigEpoch == monitor.ConfigEpoch

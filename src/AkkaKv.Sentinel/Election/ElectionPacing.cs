@@ -15,7 +15,7 @@ internal sealed class ElectionPacing(MasterMonitorState monitor)
     /// How long after a lost election the increased election timeout and candidacy delay are kept while the master is up, so that a retried planned failover
     /// benefits from them.
     /// </summary>
-    private const long MemoryMs = 60_000;
+    private const long ResetAfterMs = 60_000;
 
     private long _timeoutMs;
     private long _staggerMs;
@@ -46,7 +46,7 @@ internal sealed class ElectionPacing(MasterMonitorState monitor)
     /// <summary>Returns to the configured timing, unless an election was lost recently. Call it while the master is up.</summary>
     public void ResetIfStale()
     {
-        if (monitor.Now - _lostAt >= MemoryMs)
+        if (monitor.Now - _lostAt >= ResetAfterMs)
         {
             (_timeoutMs, _staggerMs) = (0, 0);
         }

@@ -10,7 +10,7 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
     private long? _candidateAt;
     private long _notBefore;
     private long _replicasNotBefore;
-    private readonly FailoverBackOff _futile = new(monitor);
+    private readonly FailoverBackOff _backOff = new(monitor);
     private (long Epoch, long Until) _redisLeader;
 
     /// <summary>The election timeout, and the delay between successive sentinels becoming candidates. Both grow while elections keep being lost.</summary>
@@ -26,16 +26,16 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
         // ended.
         if (ActiveLeader() is not null)
         {
-            _notBefore = Math.Max(_notBefore, monitor.Now + _futile.PauseMs);
+            _notBefore = Math.Max(_notBefore, monitor.Now + _backOff.PauseMs);
         }
 
-        if (_futile.HaveConditionsImproved() && _notBefore > monitor.Now + monitor.Timings.ElectionTimeoutMs)
+        if (_backOff.HaveConditionsImproved() && _notBefore > monitor.Now + monitor.Timings.ElectionTimeoutMs)
         {
             (_notBefore, _candidateAt) = (monitor.Now + monitor.Timings.ElectionTimeoutMs, null);
         }
 
         if (!CanWin() || MayPeersHaveLeaseGrants() || ActiveLeader() is not null || IsAnotherCandidate() || !votes.MayVote || IsWaitingForReplica()
-            || IsRedisLeaderAtWork() || IsMasterStarting() || IsScriptBeingKilled())
+            || MayRedisLeaderBeFailingOver() || IsMasterStarting() || IsScriptBeingKilled())
         {
             _candidateAt = null;
             return false;
@@ -55,7 +55,7 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
         _candidateAt = null;
         _notBefore = 0;
         _replicasNotBefore = 0;
-        _futile.Reset();
+        _backOff.Reset();
         Pacing.ResetIfStale();
     }
 
@@ -66,11 +66,11 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
     public void VotedForOther(string candidate)
     {
         _candidateAt = null;
-        _futile.Count();
-        _notBefore = Math.Max(_notBefore, monitor.Now + Math.Max(monitor.Timings.ElectionTimeoutMs, _futile.PauseMs));
+        _backOff.Count();
+        _notBefore = Math.Max(_notBefore, monitor.Now + Math.Max(monitor.Timings.ElectionTimeoutMs, _backOff.PauseMs));
         if (!ReplicaSelection.IsAnyEligible(monitor))
         {
-            _replicasNotBefore = monitor.Now + _futile.CountNoReplica();
+            _replicasNotBefore = monitor.Now + _backOff.CountNoReplica();
         }
 
         if (monitor.Voters.IsRedisSentinel(candidate))
@@ -90,11 +90,11 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
     public void Failed(bool forWantOfReplica)
     {
         _candidateAt = null;
-        _futile.Count();
-        _notBefore = monitor.Now + _futile.PauseMs + monitor.Jitter(monitor.Timings.ElectionStaggerMs);
+        _backOff.Count();
+        _notBefore = monitor.Now + _backOff.PauseMs + monitor.Jitter(monitor.Timings.ElectionStaggerMs);
         if (forWantOfReplica)
         {
-            _replicasNotBefore = monitor.Now + _futile.CountNoReplica();
+            _replicasNotBefore = monitor.Now + _backOff.CountNoReplica();
         }
     }
 
@@ -108,7 +108,7 @@ internal sealed class ElectionSchedule(MasterMonitorState monitor, VoterState vo
     /// Whether a peer that is reached only over RESP, such as a Redis Sentinel, may still be running a failover: it got this sentinel's vote or beat it in an
     /// election, and has not announced a new master yet.
     /// </summary>
-    private bool IsRedisLeaderAtWork() => monitor.Now < _redisLeader.Until && monitor.ConfigEpoch < _redisLeader.Epoch;
+    private bool MayRedisLeaderBeFailingOver() => monitor.Now < _redisLeader.Until && monitor.ConfigEpoch < _redisLeader.Epoch;
 
     /// <summary>
     /// Whether the master may still be starting up, as happens when sentinels and data nodes are started together. If it has not answered since this sentinel

@@ -11,11 +11,11 @@ internal sealed class FailoverBackOff(MasterMonitorState monitor)
     private const int QuickRetriesMax = 5;
 
     private int _count;
-    private int _wantOfReplica;
-    private FailoverConditions _chances;
+    private int _noReplicaCount;
+    private FailoverConditions _lastConditions;
 
     /// <summary>The longest pause between two failover attempts.</summary>
-    private long PauseMaxMs => Math.Max(monitor.Timings.NoReplicaPauseMs, monitor.Timings.FutilePauseFactor * monitor.Settings.FailoverTimeoutMs);
+    private long PauseMaxMs => Math.Max(monitor.Timings.NoReplicaPauseMs, monitor.Timings.FailoverBackOffMaxFactor * monitor.Settings.FailoverTimeoutMs);
 
     /// <summary>The pause before the next failover attempt.</summary>
     public long PauseMs
@@ -31,13 +31,13 @@ internal sealed class FailoverBackOff(MasterMonitorState monitor)
     public void Count()
     {
         _count++;
-        _chances = ReadConditions();
+        _lastConditions = ReadConditions();
     }
 
     /// <summary>
     /// Records a failover that found no replica to promote. Returns the pause before the next attempt, which applies until a replica can be promoted.
     /// </summary>
-    public long CountNoReplica() => Math.Min(monitor.Timings.NoReplicaPauseMs << Math.Min(_wantOfReplica++, 20), PauseMaxMs);
+    public long CountNoReplica() => Math.Min(monitor.Timings.NoReplicaPauseMs << Math.Min(_noReplicaCount++, 20), PauseMaxMs);
 
     /// <summary>
     /// Whether a failover has a better chance now than at the last attempt. Replicas that have merely reconnected do not count, because the promotion command
@@ -46,12 +46,12 @@ internal sealed class FailoverBackOff(MasterMonitorState monitor)
     public bool HaveConditionsImproved()
     {
         var now = ReadConditions();
-        if (!now.IsBetterThan(_chances))
+        if (!now.IsBetterThan(_lastConditions))
         {
             return false;
         }
 
-        _chances = now;
+        _lastConditions = now;
         _count = Math.Min(_count, QuickRetriesMax / 2);
         return true;
     }
@@ -64,7 +64,7 @@ internal sealed class FailoverBackOff(MasterMonitorState monitor)
         monitor.Settings);
 
     /// <summary>Resets the counters of failed failovers. Called when the master is no longer down or has been replaced.</summary>
-    public void Reset() => (_count, _wantOfReplica) = (0, 0);
+    public void Reset() => (_count, _noReplicaCount) = (0, 0);
 
     /// <summary>
     /// The conditions that decide whether a failover can succeed. The quorum's epoch is among them because it rises when an operator accepts a data loss.

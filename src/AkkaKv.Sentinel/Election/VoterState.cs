@@ -25,12 +25,12 @@ internal sealed class VoterState(MasterMonitorState monitor)
 
         if (!HasHeardFromEveryVoter())
         {
-            if (monitor.Now - monitor.StartedAt < monitor.Timings.LostMemoryGraceMs)
+            if (monitor.Now - monitor.StartedAt < monitor.Timings.LostStateGraceMs)
             {
                 return;
             }
 
-            AdoptEpoch(monitor.CurrentEpoch + monitor.Timings.LostMemoryEpochs);
+            AdoptEpoch(monitor.CurrentEpoch + monitor.Timings.LostStateEpochs);
         }
 
         monitor.MayHaveForgotten = false;
@@ -119,7 +119,7 @@ internal sealed class VoterState(MasterMonitorState monitor)
     /// </summary>
     public bool HasHeardFromEveryVoter()
     {
-        if (monitor.Voters.AreDiscovered && monitor.Now - monitor.StartedAt < monitor.Timings.FirstGreetingsMs)
+        if (monitor.Voters.AreDiscovered && monitor.Now - monitor.StartedAt < monitor.Timings.FirstHellosMs)
         {
             return false;
         }

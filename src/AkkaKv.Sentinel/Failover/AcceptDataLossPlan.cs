@@ -36,7 +36,7 @@ internal static class AcceptDataLossPlan
     /// After a user has accepted a data loss, finds a quorum member that has more data than the master, or may have more once it has loaded its files. Returns
     /// null if there is none.
     /// </summary>
-    public static WatchedReplica? FindRival(MasterMonitorState monitor)
+    public static WatchedReplica? FindMemberAhead(MasterMonitorState monitor)
     {
         if (monitor.MasterEpoch.IsEstablished || monitor.Master.Quorum is not { IsLoading: false } own || !Covers(monitor, own))
         {
@@ -63,8 +63,8 @@ internal static class AcceptDataLossPlan
 
         var masterStays = monitor.Master.ReportedRole == InstanceRole.Master && reachable.Contains(monitor.Master)
             && !reachable.Exists(other => Outranks(other, monitor.Master));
-        var best = masterStays ? monitor.Master : QuorumReplicaSelection.WithMost(monitor, reachable);
-        var (epoch, _, offset) = QuorumReplicaSelection.AmountOf(best);
+        var best = masterStays ? monitor.Master : QuorumReplicaSelection.MostUpToDate(monitor, reachable);
+        var (epoch, _, offset) = QuorumReplicaSelection.LogPositionOf(best);
         var majority = (members.Count / 2) + 1;
         var condition = reachable.Exists(instance => instance.Quorum!.IsLoading) ? ", unless a node that is still loading has more"
             : reachable.Count < majority ? $", once {majority} of the data nodes run (empty ones count), unless one of them has more"
@@ -82,7 +82,7 @@ internal static class AcceptDataLossPlan
         if (reachable.Find(instance => instance.Quorum!.Name == name) is not { Quorum: { } report } member)
         {
             return monitor.Instances.FirstOrDefault(instance => instance.Quorum?.Name == name) is { } known
-                ? $"{name}: unreachable, last seen at epoch {known.Quorum!.Epoch}, offset {QuorumReplicaSelection.AmountOf(known).Offset}"
+                ? $"{name}: unreachable, last seen at epoch {known.Quorum!.Epoch}, offset {QuorumReplicaSelection.LogPositionOf(known).Offset}"
                 : $"{name}: unreachable";
         }
 
@@ -94,7 +94,7 @@ internal static class AcceptDataLossPlan
             { Epoch: 0 } => "has no data of this shard",
             _ => "may have lost writes that it confirmed",
         };
-        return $"{name}: epoch {report.Epoch}, offset {QuorumReplicaSelection.AmountOf(member).Offset}, {state}";
+        return $"{name}: epoch {report.Epoch}, offset {QuorumReplicaSelection.LogPositionOf(member).Offset}, {state}";
     }
 
     /// <summary>
@@ -103,7 +103,7 @@ internal static class AcceptDataLossPlan
     /// </summary>
     private static bool Outranks(WatchedInstance other, WatchedMaster master) => master is { Offset: 0, Quorum.HasUnmarkedKeys: true }
         ? other.Quorum!.Epoch > 0
-        : QuorumReplicaSelection.AmountOf(other).CompareTo(QuorumReplicaSelection.AmountOf(master)) > 0;
+        : QuorumReplicaSelection.LogPositionOf(other).CompareTo(QuorumReplicaSelection.LogPositionOf(master)) > 0;
 
     /// <summary>
     /// Whether a monitored server is connected and responds. This differs from not being marked down: a responding master is still marked down if it is judged

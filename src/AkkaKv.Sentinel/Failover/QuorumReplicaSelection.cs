@@ -26,7 +26,7 @@ internal static class QuorumReplicaSelection
     /// </remarks>
     public static QuorumReport? Newest(MasterMonitorState monitor) => monitor.Instances
         .Where(instance => instance.Quorum is not null)
-        .MaxBy(instance => AmountOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;
+        .MaxBy(instance => LogPositionOf(instance) is { Epoch: > 0 } amount ? amount : default)?.Quorum;
 
     /// <summary>
     /// The nodes that may re-establish the shard's quorum: those in the most recent member list, plus those in the master's own member list. The master's list
@@ -51,7 +51,8 @@ internal static class QuorumReplicaSelection
         var isEstablished = monitor.MasterEpoch.IsEstablished;
         var members = isEstablished ? newest?.Members ?? [] : BootstrapMembers(monitor);
         var heard = monitor.Instances
-            .Where(instance => IsHeard(instance, since) && instance.Quorum is { } report && (report.IsWhole || !isEstablished) && members.Contains(report.Name))
+            .Where(instance => HasAnsweredInfo(instance, since) && instance.Quorum is { } report && (report.IsWhole || !isEstablished)
+                && members.Contains(report.Name))
             .Where(instance => instance is not WatchedMaster { IsBlocked: true })
             .DistinctBy(instance => instance.Quorum!.Name)
             .ToList();
@@ -74,23 +75,23 @@ internal static class QuorumReplicaSelection
         problem = "";
         if (!isEstablished)
         {
-            return WithMost(monitor, heard);
+            return MostUpToDate(monitor, heard);
         }
 
         // Every acknowledged write is stored on a majority of the quorum. So a node has all acknowledged writes if it belongs to some majority in which no
         // member has more data than it does.
-        return Prefer(monitor, heard, heard.Select(AmountOf).Order().ElementAt(newest.Majority - 1));
+        return Prefer(monitor, heard, heard.Select(LogPositionOf).Order().ElementAt(newest.Majority - 1));
     }
 
     /// <summary>The preferred node to promote among the nodes with the most data.</summary>
-    public static WatchedInstance WithMost(MasterMonitorState monitor, List<WatchedInstance> nodes) => Prefer(monitor, nodes, nodes.Max(AmountOf));
+    public static WatchedInstance MostUpToDate(MasterMonitorState monitor, List<WatchedInstance> nodes) => Prefer(monitor, nodes, nodes.Max(LogPositionOf));
 
     /// <summary>A sort key that orders the members of a quorum by how up to date their data is.</summary>
-    public static (long Epoch, bool HasUnmarkedKeys, long Offset) AmountOf(WatchedInstance instance) =>
+    public static (long Epoch, bool HasUnmarkedKeys, long Offset) LogPositionOf(WatchedInstance instance) =>
         (instance.Quorum!.Epoch, instance.Quorum.HasUnmarkedKeys, instance is WatchedReplica replica ? replica.Offset : ((WatchedMaster)instance).Offset);
 
     /// <summary>Why the master could not be replaced if it failed now, judged by the data nodes' last reports; null if it could.</summary>
-    public static string? Shortage(MasterMonitorState monitor)
+    public static string? FailoverBlocker(MasterMonitorState monitor)
     {
         if (!monitor.MasterEpoch.IsEstablished && !(Newest(monitor) is { Epoch: > 0 } marked && !AcceptDataLossPlan.Covers(monitor, marked)))
         {
@@ -110,15 +111,15 @@ internal static class QuorumReplicaSelection
     }
 
     /// <summary>Whether a node has answered an INFO request sent since the given time, even if it is marked down for another reason.</summary>
-    private static bool IsHeard(WatchedInstance instance, long since) => instance.Link.IsUp && instance.RefreshAskedAt >= since;
+    private static bool HasAnsweredInfo(WatchedInstance instance, long since) => instance.Link.IsUp && instance.RefreshAskedAt >= since;
 
     private static WatchedInstance Prefer(MasterMonitorState monitor, List<WatchedInstance> nodes, (long, bool, long) amountMin) => nodes
-        .Where(instance => AmountOf(instance).CompareTo(amountMin) >= 0)
+        .Where(instance => LogPositionOf(instance).CompareTo(amountMin) >= 0)
         .OrderByDescending(instance => instance is WatchedReplica replica ? ReplicaSelection.RankOfRole(monitor.Master, replica) : 0)
         .ThenBy(instance => instance is WatchedMaster)
         .ThenBy(instance => instance is WatchedReplica { Priority: 0 })
         .ThenBy(instance => (instance as WatchedReplica)?.Priority)
-        .ThenByDescending(AmountOf)
+        .ThenByDescending(LogPositionOf)
         .ThenBy(instance => instance.RunId, StringComparer.Ordinal)
         .First();
 }

@@ -41,7 +41,7 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
         var ranked = ReplicaSelection.Rank(monitor);
         var fresh = ranked.FindAll(replica => ReplicaSelection.IsFresh(replica, failover.StartedAt));
         var isWaiting = monitor.Now - failover.StateSince < monitor.Timings.SelectionWaitMs;
-        var unheard = monitor.Instances.Where(IsUnheard).ToList();
+        var unheard = monitor.Instances.Where(IsInfoPending).ToList();
         if (isWaiting && unheard.Count > 0)
         {
             foreach (var instance in unheard)
@@ -153,7 +153,7 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
         var promoted = Chosen();
         if (failover.IsCoordinated)
         {
-            if (promoted.ReportedRole == InstanceRole.Master && HasMasterGivenUp())
+            if (promoted.ReportedRole == InstanceRole.Master && HasMasterSteppedDown())
             {
                 Succeeded();
                 return;
@@ -200,15 +200,15 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
     /// Whether the failover must still wait for this node's INFO reply before choosing a replica to promote. In a shard with a quorum, it also waits for the
     /// master if that is reachable.
     /// </summary>
-    private bool IsUnheard(WatchedInstance instance) => instance.Link.IsUp
+    private bool IsInfoPending(WatchedInstance instance) => instance.Link.IsUp
         && !(instance.RefreshAskedAt >= failover.StartedAt)
-        && (instance is WatchedReplica ? !instance.IsDown : QuorumReplicaSelection.IsNeeded(monitor) && !IsMasterDispensable);
+        && (instance is WatchedReplica ? !instance.IsDown : QuorumReplicaSelection.IsNeeded(monitor) && !CanSkipMasterInfo);
 
     /// <summary>
     /// Whether the failover may choose a replica without waiting for INFO from an unresponsive master, which may be frozen but still accept connections. Once
     /// the shard's quorum is established, answers from any majority of its members are enough.
     /// </summary>
-    private bool IsMasterDispensable => monitor.Master.Link.IsSilent && monitor.MasterEpoch.IsEstablished;
+    private bool CanSkipMasterInfo => monitor.Master.Link.IsSilent && monitor.MasterEpoch.IsEstablished;
 
     /// <summary>
     /// Whether a planned failover that a user requested must wait while the cluster id is being created or distributed. The failover would fail unless the
@@ -249,7 +249,7 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
     /// Whether the master that was told to hand over its role has since become a replica, gone down or restarted. Until it has, the chosen replica's claim to
     /// be master cannot come from this handover: that replica was promoted before the master's last restart, and lacks the writes made since.
     /// </summary>
-    private bool HasMasterGivenUp() =>
+    private bool HasMasterSteppedDown() =>
         monitor.Master.ReportedRole == InstanceRole.Replica || monitor.Master.IsDown || monitor.Master.RunId != _askedProcess;
 
     /// <summary>

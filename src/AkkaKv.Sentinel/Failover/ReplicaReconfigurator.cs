@@ -11,7 +11,7 @@ internal sealed class ReplicaReconfigurator(MasterMonitorState monitor, Failover
     public void Advance()
     {
         var promoted = failover.Promoted ?? throw new InvalidOperationException("Replicas are reconfigured without a promoted one.");
-        ReleaseLateOnes();
+        TimeOutSlowReplicas();
         Observe(promoted.Address);
         // If the new master fails, or has resigned and so refuses its replicas, end this failover at once and monitor that node as the master. Reconfiguring
         // the remaining replicas would only delay the next failover.
@@ -34,7 +34,7 @@ internal sealed class ReplicaReconfigurator(MasterMonitorState monitor, Failover
         }
         if (isTimedOut)
         {
-            OrderRest(promoted.Address);
+            ReconfigureRemaining(promoted.Address);
         }
     }
 
@@ -59,7 +59,7 @@ internal sealed class ReplicaReconfigurator(MasterMonitorState monitor, Failover
     private bool IsAwaited(WatchedReplica replica) =>
         !IsNewMaster(replica) && !replica.IsDown && replica.Reconfiguration != ReplicaReconfigurationState.Done;
 
-    private void ReleaseLateOnes()
+    private void TimeOutSlowReplicas()
     {
         foreach (var replica in monitor.Replicas)
         {
@@ -117,7 +117,7 @@ internal sealed class ReplicaReconfigurator(MasterMonitorState monitor, Failover
     }
 
     /// <summary>After failover-timeout, sends REPLICAOF to all connected replicas that have not been sent it yet, without waiting for the result.</summary>
-    private void OrderRest(HostPort newMaster)
+    private void ReconfigureRemaining(HostPort newMaster)
     {
         foreach (var replica in monitor.Replicas)
         {

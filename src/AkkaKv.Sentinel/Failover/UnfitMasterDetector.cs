@@ -43,9 +43,9 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
         }
 
         var answers = master is { ReportedRole: InstanceRole.Master, Link.IsUp: true };
-        var obstacle = answers ? LastingObstacle(master) : null;
-        var reason = obstacle ?? (answers && master.Quorum is not null ? Rivalry() : null) ?? (master.IsElsewhere ? Departure() : null);
-        if (reason is not null && !master.IsDeposed)
+        var obstacle = answers ? UnfitReasonAfterGrace(master) : null;
+        var reason = obstacle ?? (answers && master.Quorum is not null ? MemberAheadReason() : null) ?? (master.HasLeftShard ? LeftShardReason() : null);
+        if (reason is not null && !master.IsUnfit)
         {
             monitor.Outbox.Add(
                 new WriteLog(SentinelEventSeverity.Warning, $"The master '{monitor.Settings.Name}' at {master.Address} answers, but counts as down: {reason}"));
@@ -53,20 +53,20 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
 
         _hasTried |= obstacle is not null;
         master.IsBlocked = obstacle is not null;
-        master.IsDeposed = reason is not null;
-        return master.IsDeposed;
+        master.IsUnfit = reason is not null;
+        return master.IsUnfit;
     }
 
-    private string Departure() => "it does not belong to this shard any more, and has probably lost its disk. "
+    private string LeftShardReason() => "it does not belong to this shard any more, and has probably lost its disk. "
         + $"If no node has the shard's data, send each sentinel SENTINEL REMOVE {monitor.Settings.Name} to let empty nodes take its slots";
 
-    private string? Rivalry() => AcceptDataLossPlan.FindRival(monitor) is not { } rival ? null
+    private string? MemberAheadReason() => AcceptDataLossPlan.FindMemberAhead(monitor) is not { } rival ? null
         : rival.Quorum!.IsLoading ? $"{rival.Address} is still loading its files, and may have more data"
         : $"{rival.Address} has more data, and leads after the accepted loss";
 
-    private string? LastingObstacle(WatchedMaster master)
+    private string? UnfitReasonAfterGrace(WatchedMaster master)
     {
-        if (Obstacle(master) is not { } obstacle)
+        if (UnfitReason(master) is not { } obstacle)
         {
             _blockedSince = null;
             return null;
@@ -78,7 +78,7 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
         return monitor.Now - _blockedSince >= Math.Max(GraceMinMs, monitor.Settings.DownAfterMs) + pauseMs ? obstacle : null;
     }
 
-    private string? Obstacle(WatchedMaster master)
+    private string? UnfitReason(WatchedMaster master)
     {
         if (master.Quorum is not { } quorum)
         {

@@ -18,7 +18,7 @@ internal sealed class LeaseGrantor
     private readonly VoterState _votes;
     private readonly FailoverStateMachine _failover;
     private readonly ElectionSchedule _schedule;
-    private readonly ProcessExitDetector _witness;
+    private readonly ProcessExitDetector _exitDetector;
     private readonly List<(LeaseRequest Request, long ArrivedAt)> _waiting = [];
     private HostPort? _formerHolder;
     private LeaseRequest? _holder;
@@ -31,7 +31,7 @@ internal sealed class LeaseGrantor
     public LeaseGrantor(MasterMonitorState monitor, VoterState votes, FailoverStateMachine failover, ElectionSchedule schedule, PersistedMasterState? restored)
     {
         (_monitor, _votes, _failover, _schedule) = (monitor, votes, failover, schedule);
-        _witness = new ProcessExitDetector(monitor);
+        _exitDetector = new ProcessExitDetector(monitor);
         _formerHolder = monitor.LeaseHolder = monitor.Master.Address;
         monitor.HasUnknownLeaseHolder = restored is null
             || restored.MayHaveForgotten
@@ -46,16 +46,16 @@ internal sealed class LeaseGrantor
     /// Whether the master refuses connections, but this sentinel still waits for the master's lease to expire. In a shard with a quorum, a refused connection
     /// is no proof that the master is dead.
     /// </summary>
-    public bool IsWaitingOutPromise => _holder is { Epoch: > 0 } holder && _monitor.Master.Link.IsRefusedAfterLoss && !IsSuccessor(AddressOf(holder));
+    public bool IsWaitingForLeaseExpiry => _holder is { Epoch: > 0 } holder && _monitor.Master.Link.IsRefusedAfterLoss && !IsSuccessor(AddressOf(holder));
 
     /// <inheritdoc cref="ProcessExitDetector.EndedRunId"/>
-    public string EndedRunId => _witness.EndedRunId;
+    public string EndedRunId => _exitDetector.EndedRunId;
 
     /// <summary>
     /// The next time at which this sentinel must act on the lease that it granted: when the grant expires, or earlier to check whether the holder's process has
     /// exited.
     /// </summary>
-    public long NextDeadline => _holder is not null ? Math.Min(_until, _witness.NextDeadline) : long.MaxValue;
+    public long NextDeadline => _holder is not null ? Math.Min(_until, _exitDetector.NextDeadline) : long.MaxValue;
 
     /// <summary>
     /// The lease duration: down-after-milliseconds minus the longest PING interval. The down timer runs from the master's last reply, so it can fire up to one
@@ -97,7 +97,7 @@ internal sealed class LeaseGrantor
     /// <summary>Releases the lease granted to a master whose process is proven to have exited. Call it before checking whether the master is down.</summary>
     public void ReleaseEnded()
     {
-        if (_holder is not { } holder || !_witness.HasEnded())
+        if (_holder is not { } holder || !_exitDetector.HasEnded())
         {
             return;
         }
@@ -185,7 +185,7 @@ internal sealed class LeaseGrantor
         }
 
         _holder = request;
-        _witness.Watch(request);
+        _exitDetector.Watch(request);
         _lastHolder = request.RunId;
         _formerHolder = null;
         _monitor.LeaseHolder = AddressOf(request);

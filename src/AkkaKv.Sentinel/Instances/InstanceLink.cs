@@ -25,10 +25,10 @@ internal sealed class InstanceLink
     private long _connectAt;
     private int _failedAttempts;
     private bool _wasUp;
-    private long _atWorkAt = long.MinValue;
+    private long _busyNoticeAt = long.MinValue;
     private long _infoWantedAt = long.MaxValue;
     private string _lastError = "";
-    private string _introducedWith = "";
+    private string _sentClusterId = "";
     private long? _unmatchedSince;
     private string? _matchedId;
     private bool _isForeign;
@@ -77,7 +77,7 @@ internal sealed class InstanceLink
     public long? PingPendingSince { get; private set; }
 
     /// <summary>Since when the instance has sent neither a reply nor a busy notice; null if the last PING got a valid reply.</summary>
-    public long? SilentSince => (PingPendingSince ?? (IsUp ? null : LastOkReplyAt)) is { } since ? Math.Max(since, _atWorkAt) : null;
+    public long? SilentSince => (PingPendingSince ?? (IsUp ? null : LastOkReplyAt)) is { } since ? Math.Max(since, _busyNoticeAt) : null;
 
     /// <summary>Whether the instance has been silent for longer than the timeout of <see cref="AdaptiveDownTimeout"/>.</summary>
     public bool IsSilent => SilentSince is { } since && _monitor.Now - since > _monitor.DownTimeout.LimitMs;
@@ -125,9 +125,9 @@ internal sealed class InstanceLink
                 Maintain(infoPeriodMs);
                 return;
             case LinkState.Up:
-                if (_introducedWith != _monitor.Identity.ClusterId)
+                if (_sentClusterId != _monitor.Identity.ClusterId)
                 {
-                    Introduce();
+                    SendClientName();
                     RequestInfoSoon();
                 }
                 if (now >= PingDueAt)
@@ -162,7 +162,7 @@ internal sealed class InstanceLink
             Send(SentCommandPurpose.Introduction, login);
         }
 
-        Introduce();
+        SendClientName();
         Ping();
         RequestInfo();
     }
@@ -276,7 +276,7 @@ internal sealed class InstanceLink
             return;
         }
 
-        NoteLateness();
+        RecordReplyDelay();
         LastOkReplyAt = _monitor.Now;
         PingPendingSince = null;
         IsRefusedAfterLoss = false;
@@ -287,8 +287,8 @@ internal sealed class InstanceLink
     {
         // Use the busy notice's delay as a sample for the adaptive down timeout. A master that is busy most of the time answers few PINGs, so only its busy
         // notices show how overloaded its machine is.
-        NoteLateness();
-        _atWorkAt = _monitor.Now;
+        RecordReplyDelay();
+        _busyNoticeAt = _monitor.Now;
     }
 
     public void Close()
@@ -318,7 +318,7 @@ internal sealed class InstanceLink
     private long ReconnectPauseMaxMs => Math.Clamp(_monitor.Settings.DownAfterMs / 4, 50, _monitor.Timings.ReconnectPauseMaxMs);
 
     // When the next PING is due. As in Redis, the sentinel waits a full ping period even if the last PING is unanswered.
-    private long PingDueAt => _monitor.NextBeat(LastPingSentAt ?? _stateSince, PingPeriodMs);
+    private long PingDueAt => _monitor.NextPeriodicAt(LastPingSentAt ?? _stateSince, PingPeriodMs);
 
     private long InfoDueAt(long infoPeriodMs) => _infoAsked.Count > 0 && InfoRequestedAt is { } asked
         ? asked + Math.Max(infoPeriodMs, _monitor.Timings.PingPeriodMs)
@@ -332,7 +332,7 @@ internal sealed class InstanceLink
     /// Records how long the instance was silent before this reply, as a sample for the adaptive down timeout. A silence during which the instance's process was
     /// not running is not recorded.
     /// </summary>
-    private void NoteLateness()
+    private void RecordReplyDelay()
     {
         if (LastOkReplyAt is not null && !IsRefusedAfterLoss && SilentSince is { } since)
         {
@@ -342,10 +342,10 @@ internal sealed class InstanceLink
 
     private bool IsHalfOpen(long now) => now >= HalfOpenAt;
 
-    private void Introduce()
+    private void SendClientName()
     {
-        _introducedWith = _monitor.Identity.ClusterId;
-        Send(SentCommandPurpose.Introduction, "CLIENT", "SETNAME", _monitor.Identity.OrderConnectionName);
+        _sentClusterId = _monitor.Identity.ClusterId;
+        Send(SentCommandPurpose.Introduction, "CLIENT", "SETNAME", _monitor.Identity.CommandConnectionName);
     }
 
     private void Drop()

@@ -38,12 +38,12 @@ internal sealed class WatchedMaster : WatchedInstance
     public bool HasLostLease { get; set; }
 
     /// <summary>The node at the master's address reports that it does not belong to this shard.</summary>
-    public bool IsElsewhere { get; set; }
+    public bool HasLeftShard { get; set; }
 
     /// <summary>
     /// Whether the master counts as down although it answers PING, for example because it cannot serve clients; see <see cref="UnfitMasterDetector"/>.
     /// </summary>
-    public bool IsDeposed { get; set; }
+    public bool IsUnfit { get; set; }
 
     /// <summary>The master counts as down because it is cut off from the data nodes or the sentinels, so the failover must not choose it again.</summary>
     public bool IsBlocked { get; set; }

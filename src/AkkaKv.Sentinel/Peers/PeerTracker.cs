@@ -18,7 +18,7 @@ internal sealed class PeerTracker(
     private long _disputeLoggedAt = long.MinValue / 2;
     private AddressSet _replicas = AddressSet.Empty;
 
-    public long NextDeadline => _lastSent is null ? monitor.Now : monitor.NextBeat(_lastSentAt, PeriodMs);
+    public long NextDeadline => _lastSent is null ? monitor.Now : monitor.NextPeriodicAt(_lastSentAt, PeriodMs);
 
     /// <summary>Hello messages are sent together with the PINGs, so that a sentinel wakes up only once for both.</summary>
     private long PeriodMs => failover.Phase == FailoverPhase.Leading
@@ -26,7 +26,7 @@ internal sealed class PeerTracker(
         : Math.Min(monitor.PingPeriodMs, monitor.HelloPeriodMs);
 
     /// <summary>Registers a sentinel that was found by gossip or has sent a hello.</summary>
-    public PeerSentinel? Meet(string id, HostPort address)
+    public PeerSentinel? Register(string id, HostPort address)
     {
         if (id == monitor.Identity.Id)
         {
@@ -65,7 +65,7 @@ internal sealed class PeerTracker(
     public void OnHello(SentinelHello hello)
     {
         Confirm(hello);
-        if (Meet(hello.SenderId, hello.SenderAddress) is not { } peer)
+        if (Register(hello.SenderId, hello.SenderAddress) is not { } peer)
         {
             return;
         }
@@ -97,11 +97,11 @@ internal sealed class PeerTracker(
         }
         else if (hello.MasterAddress != monitor.CurrentAddress)
         {
-            Dispute(hello, peer);
+            WarnOfMasterConflict(hello, peer);
         }
         else
         {
-            MeetReplicas(hello);
+            AddReplicas(hello);
         }
 
         YieldTo(hello);
@@ -111,7 +111,7 @@ internal sealed class PeerTracker(
     /// Adopts a newer master address and config epoch reported by a data node, which matters if all sentinels have lost their state. The address is ignored
     /// unless this sentinel already monitors that node, because the shard may have been recreated on other nodes.
     /// </summary>
-    public void OnRecalled(NewerConfigurationReported recalled)
+    public void OnNewerConfiguration(NewerConfigurationReported recalled)
     {
         if (recalled.ConfigEpoch <= monitor.ConfigEpoch || failover.IsRunning || schedule.ActiveLeader() is not null)
         {
@@ -176,7 +176,7 @@ internal sealed class PeerTracker(
         monitor.ConfigEpoch,
         // Do not report the master as down while this sentinel is in TILT mode, when its judgement is unreliable, or while it cannot vote yet, when the report
         // would only cause elections that fail.
-        monitor.Master.IsDown && !monitor.InTilt && !leases.IsWaitingOutPromise && monitor.CurrentAddress == monitor.Master.Address,
+        monitor.Master.IsDown && !monitor.InTilt && !leases.IsWaitingForLeaseExpiry && monitor.CurrentAddress == monitor.Master.Address,
         monitor.Leader,
         monitor.LeaderEpoch,
         failover.Phase,
@@ -234,11 +234,11 @@ internal sealed class PeerTracker(
         configuration.SwitchTo(hello.MasterAddress, keepsFormer: isShared);
     }
 
-    private void MeetReplicas(SentinelHello hello)
+    private void AddReplicas(SentinelHello hello)
     {
         foreach (var address in hello.Replicas.Addresses)
         {
-            monitor.MeetReplica(address);
+            monitor.AddReplica(address);
         }
     }
 
@@ -263,7 +263,7 @@ internal sealed class PeerTracker(
     /// Warns that two sentinels name different masters in the same config epoch, which happens only if they were configured with different addresses. Unlike
     /// Redis, which is silent, this repeats the warning until a failover or the nodes' reported roles settle the conflict.
     /// </summary>
-    private void Dispute(SentinelHello hello, PeerSentinel peer)
+    private void WarnOfMasterConflict(SentinelHello hello, PeerSentinel peer)
     {
         if (monitor.Now - _disputeLoggedAt < 10_000)
         {

@@ -20,7 +20,7 @@ internal sealed class RedisSentinelConnection(MasterMonitorState monitor, string
     public bool SeesMasterDown { get; private set; }
 
     /// <summary>When the Redis Sentinel last answered whether it sees the master down; null before the first answer.</summary>
-    public long? OpinionAt { get; private set; }
+    public long? DownReplyAt { get; private set; }
 
     public long NextDeadline => Link.IsUp ? Math.Min(_pingedAt + PingPeriodMs, AskDueAt) : Link.NextDeadline;
 
@@ -82,11 +82,11 @@ internal sealed class RedisSentinelConnection(MasterMonitorState monitor, string
     {
         Link.Heard();
         SeesMasterDown = opinion.IsDown;
-        OpinionAt = monitor.Now;
+        DownReplyAt = monitor.Now;
         return _asked.TryDequeue(out var epoch) ? epoch : 0;
     }
 
-    public void Greet(string greeting)
+    public void SendHello(string greeting)
     {
         if (Link.IsUp)
         {

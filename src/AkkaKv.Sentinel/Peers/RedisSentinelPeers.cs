@@ -11,10 +11,10 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
 {
     private readonly Dictionary<string, RedisSentinelConnection> _sentinels = new(StringComparer.Ordinal);
     private readonly Dictionary<HostPort, ReconnectingLink> _listening = [];
-    private readonly HashSet<string> _strangers = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _warnedAbout = new(StringComparer.Ordinal);
     private readonly SentinelAnnounceAddress _ownAddress = new(monitor);
-    private string _lastGreeting = "";
-    private long _greetedAt;
+    private string _lastHello = "";
+    private long _helloSentAt;
 
     public long NextDeadline
     {
@@ -25,7 +25,7 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
                 return long.MaxValue;
             }
 
-            var next = _greetedAt + PeerSentinel.RedisHelloPeriodMs;
+            var next = _helloSentAt + PeerSentinel.RedisHelloPeriodMs;
             foreach (var sentinel in _sentinels.Values)
             {
                 next = Math.Min(next, sentinel.NextDeadline);
@@ -52,8 +52,8 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
         }
 
         Listen();
-        Converse();
-        Greet();
+        MaintainPeerConnections();
+        SendHelloIfDue();
     }
 
     public bool Opened(LinkOpened opened)
@@ -69,11 +69,11 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
         if (Find(number) is not { } sentinel)
         {
             // A connection to a data node has opened. Forget the last hello message sent, so that this sentinel publishes its hello on that node at once.
-            _lastGreeting = "";
+            _lastHello = "";
             return false;
         }
         sentinel.Opened();
-        sentinel.Greet(Greeting());
+        sentinel.SendHello(BuildHello());
         return true;
     }
 
@@ -106,7 +106,7 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
     }
 
     /// <summary>Handles a hello from any source. This sentinel's own hellos come back too, and prove that the subscription works.</summary>
-    public void OnGreeting(string payload)
+    public void OnHelloPayload(string payload)
     {
         if (RedisSentinelHello.Parse(payload) is not { } greeting || greeting.MasterName != monitor.Settings.Name)
         {
@@ -120,12 +120,12 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
 
         if (greeting.SenderId == monitor.Identity.Id)
         {
-            NoticeTwin(greeting);
+            WarnIfDuplicateId(greeting);
             return;
         }
         if (!monitor.Voters.IsRedisSentinel(greeting.SenderId))
         {
-            Notice(greeting);
+            WarnIfNotVoter(greeting);
             return;
         }
         var sentinel = _sentinels.GetValueOrDefault(greeting.SenderId);
@@ -137,14 +137,14 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
             greeting.CurrentEpoch,
             greeting.MasterAddress,
             greeting.ConfigEpoch,
-            sentinel is { SeesMasterDown: true } && monitor.Now - sentinel.OpinionAt <= 5 * monitor.Timings.AskPeriodMs,
+            sentinel is { SeesMasterDown: true } && monitor.Now - sentinel.DownReplyAt <= 5 * monitor.Timings.AskPeriodMs,
             peer?.Leader ?? "",
             peer?.LeaderEpoch ?? 0,
             FailoverPhase.None,
             0));
     }
 
-    public void OnOpinion(MasterDownReplyArrived opinion)
+    public void OnMasterDownReply(MasterDownReplyArrived opinion)
     {
         if (Find(opinion.Link) is not { } sentinel)
         {
@@ -220,7 +220,7 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
         }
     }
 
-    private void Converse()
+    private void MaintainPeerConnections()
     {
         foreach (var peer in monitor.Peers.Where(peer => peer.IsRedisSentinel))
         {
@@ -245,16 +245,16 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
         }
     }
 
-    private void Greet()
+    private void SendHelloIfDue()
     {
-        var greeting = Greeting();
-        if (greeting == _lastGreeting && monitor.Now - _greetedAt < PeerSentinel.RedisHelloPeriodMs)
+        var greeting = BuildHello();
+        if (greeting == _lastHello && monitor.Now - _helloSentAt < PeerSentinel.RedisHelloPeriodMs)
         {
             return;
         }
 
-        _lastGreeting = greeting;
-        _greetedAt = monitor.Now;
+        _lastHello = greeting;
+        _helloSentAt = monitor.Now;
         foreach (var instance in monitor.Instances)
         {
             if (instance.Link.IsUp)
@@ -264,11 +264,11 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
         }
         foreach (var sentinel in _sentinels.Values)
         {
-            sentinel.Greet(greeting);
+            sentinel.SendHello(greeting);
         }
     }
 
-    private string Greeting() => new RedisSentinelHello(
+    private string BuildHello() => new RedisSentinelHello(
         monitor.Identity.Id, _ownAddress.Announce(), monitor.CurrentEpoch, monitor.Settings.Name, monitor.CurrentAddress, monitor.ConfigEpoch).ToString();
 
     private void Subscribe(ReconnectingLink link)
@@ -284,9 +284,9 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
     }
 
     /// <summary>Warns of a sentinel that watches this master but is not a voter: two separate majorities could promote two masters.</summary>
-    private void Notice(RedisSentinelHello greeting)
+    private void WarnIfNotVoter(RedisSentinelHello greeting)
     {
-        if (monitor.Voters.Includes(greeting.SenderId) || !_strangers.Add(greeting.SenderId))
+        if (monitor.Voters.Includes(greeting.SenderId) || !_warnedAbout.Add(greeting.SenderId))
         {
             return;
         }
@@ -298,9 +298,9 @@ internal sealed class RedisSentinelPeers(MasterMonitorState monitor, PeerTracker
     }
 
     /// <summary>Warns of another sentinel with this id, from a copied data directory or configuration. The two would never discover each other.</summary>
-    private void NoticeTwin(RedisSentinelHello greeting)
+    private void WarnIfDuplicateId(RedisSentinelHello greeting)
     {
-        if (_ownAddress.WasAnnounced(greeting.SenderAddress) || !_strangers.Add($"{greeting.SenderAddress}"))
+        if (_ownAddress.WasAnnounced(greeting.SenderAddress) || !_warnedAbout.Add($"{greeting.SenderAddress}"))
         {
             return;
         }

@@ -8,7 +8,7 @@ namespace AkkaKv.Sentinel;
 /// </summary>
 internal sealed class SentinelAnnounceAddress(MasterMonitorState monitor)
 {
-    private readonly HashSet<HostPort> _told = [];
+    private readonly HashSet<HostPort> _announced = [];
     private string _localHost = "";
 
     /// <summary>Records the local address from which this sentinel has opened a connection.</summary>
@@ -29,12 +29,12 @@ internal sealed class SentinelAnnounceAddress(MasterMonitorState monitor)
             address = address with { Host = _localHost };
         }
 
-        _told.Add(address);
+        _announced.Add(address);
         return address;
     }
 
     /// <summary>Whether this sentinel has ever announced the given address, so that a hello with that address may be its own.</summary>
-    public bool WasAnnounced(HostPort address) => _told.Contains(address);
+    public bool WasAnnounced(HostPort address) => _announced.Contains(address);
 
     private static bool IsLoopback(string host) => host == "::1" || host.StartsWith("127.", StringComparison.Ordinal);
 }

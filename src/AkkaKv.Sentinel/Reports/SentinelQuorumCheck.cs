@@ -18,7 +18,7 @@ internal static class SentinelQuorumCheck
             problems.Add("Not enough available Sentinels to reach the majority and authorize a failover");
         }
 
-        if (QuorumReplicaSelection.Shortage(state) is { } shortage)
+        if (QuorumReplicaSelection.FailoverBlocker(state) is { } shortage)
         {
             problems.Add($"Not enough data nodes to replace this master without a loss: {shortage}");
         }

@@ -162,11 +162,11 @@ public static class PerMasterSentinelCommands
                 leader = "*";
             }
         }
-        WriteOpinion(reply, isDown, leader, leaderEpoch);
+        WriteMasterDownReply(reply, isDown, leader, leaderEpoch);
     }
 
     /// <summary>Writes the reply to IS-MASTER-DOWN-BY-ADDR: the down flag, the current vote (<c>*</c> for none), and its epoch.</summary>
-    internal static void WriteOpinion(ReplyWriter reply, bool isDown, string leader, long leaderEpoch)
+    internal static void WriteMasterDownReply(ReplyWriter reply, bool isDown, string leader, long leaderEpoch)
     {
         reply.Array(3);
         reply.Integer(isDown ? 1 : 0);

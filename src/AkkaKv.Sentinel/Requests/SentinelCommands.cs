@@ -63,7 +63,7 @@ public static class SentinelCommands
             return new SentinelSubcommandRoute(row, [master.Name]);
         }
 
-        PerMasterSentinelCommands.WriteOpinion(reply, isDown: false, "*", 0);
+        PerMasterSentinelCommands.WriteMasterDownReply(reply, isDown: false, "*", 0);
         return null;
     }
 

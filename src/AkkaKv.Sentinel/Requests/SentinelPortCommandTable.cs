@@ -34,9 +34,9 @@ public static class SentinelPortCommandTable
         // For subcommands that exist only in AkkaKv, report a "since" version later than any Redis release.
         var since = subcommand.Since == "AkkaKv" ? "99.0.0" : subcommand.Since;
         var flags = subcommand.Name == "help" ? CommandFlags.Loading | CommandFlags.Stale : CommandFlags.Admin;
-        return new CommandRow(subcommand.Name, arity, since, flags, NotOfAnEngine) { Summary = string.Join(' ', subcommand.Summary) };
+        return new CommandRow(subcommand.Name, arity, since, flags, ThrowSentinelOnly) { Summary = string.Join(' ', subcommand.Summary) };
     }
 
-    private static void NotOfAnEngine(AkkaKv.Commands.CommandContext context) =>
+    private static void ThrowSentinelOnly(AkkaKv.Commands.CommandContext context) =>
         throw new InvalidOperationException("The subcommands of SENTINEL are run by the sentinel and not by a data node's engine.");
 }

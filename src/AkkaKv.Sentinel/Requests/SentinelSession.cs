@@ -95,7 +95,7 @@ public sealed class SentinelSession
         var bytes = request.ToBytes();
         if (SentinelPortCommandTable.Value.Find(bytes[0]) is null)
         {
-            if (HttpRequestDetector.Begins(bytes[0]))
+            if (HttpRequestDetector.IsHttpLine(bytes[0]))
             {
                 return SentinelRequestOutcome.Close;
             }
@@ -134,7 +134,7 @@ public sealed class SentinelSession
     public bool Publish(string channel, string message) => _subscriptions.Publish(channel, message);
 
     /// <summary>Whether the connection may stay open after an ACL change.</summary>
-    public bool MayStay => _access.MayStay(_login, _subscriptions.Channels, _subscriptions.Patterns);
+    public bool MayStay => _access.MayStayConnected(_login, _subscriptions.Channels, _subscriptions.Patterns);
 
     /// <summary>The line of CLIENT LIST and CLIENT INFO.</summary>
     public string Describe(long now) =>
@@ -181,7 +181,7 @@ public sealed class SentinelSession
 
                 Reply.Error("ERR Only HELLO messages are accepted by Sentinel instances.");
                 break;
-            case "shutdown" when ShutdownMistake(request) is { } mistake:
+            case "shutdown" when ShutdownError(request) is { } mistake:
                 Reply.Error(mistake);
                 break;
             default:
@@ -191,7 +191,7 @@ public sealed class SentinelSession
     }
 
     /// <summary>SHUTDOWN [NOSAVE | SAVE] [NOW] [FORCE] [ABORT]: a sentinel has nothing to save and ends at once, so there is never anything to abort.</summary>
-    private static string? ShutdownMistake(SentinelArguments request)
+    private static string? ShutdownError(SentinelArguments request)
     {
         var words = request.From(1).ToArray().Select(word => word.ToLowerInvariant()).ToHashSet();
         var isKnown = words.IsSubsetOf(["nosave", "save", "now", "force", "abort"]) && !(words.Contains("nosave") && words.Contains("save"));

@@ -17,7 +17,7 @@ internal sealed class DuplicateInstanceRemover(MasterMonitorState monitor)
     /// </summary>
     public void Forget()
     {
-        while (monitor.Replicas.Find(IsSecond) is { } second)
+        while (monitor.Replicas.Find(IsDuplicate) is { } second)
         {
             second.Link.Close();
             monitor.Replicas.Remove(second);
@@ -26,6 +26,6 @@ internal sealed class DuplicateInstanceRemover(MasterMonitorState monitor)
         }
     }
 
-    private bool IsSecond(WatchedReplica replica) => replica.IsMasterItself
+    private bool IsDuplicate(WatchedReplica replica) => replica.IsMasterItself
         || (!replica.IsReported && monitor.Replicas.Exists(other => other != replica && !other.IsDown && other.IsSameProcess(replica)));
 }

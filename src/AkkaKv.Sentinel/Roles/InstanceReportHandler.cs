@@ -43,7 +43,7 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
         if ((status.Role == InstanceRole.Replica && status.MasterAddress == monitor.Master.Address) || IsOfForgottenShard(status) || IsFormerMaster(status)
             || HasMissedFailover(status))
         {
-            MeetReplica(status.Address);
+            DiscoverReplica(status.Address);
         }
 
         if (monitor.FindReplica(status.Address) is not { } replica)
@@ -130,9 +130,9 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
         monitor.Event(SentinelEventSeverity.Warning, "+set", $"{monitor.Master.Details} down-after-milliseconds {timeoutMs}");
     }
 
-    private void MeetReplica(HostPort address)
+    private void DiscoverReplica(HostPort address)
     {
-        monitor.MeetReplica(address);
+        monitor.AddReplica(address);
         if (monitor.FindReplica(address) is { } replica)
         {
             replica.IsReported = true;
@@ -154,7 +154,7 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
         {
             // The node at the master's address now belongs to another shard, so the quorum, master and replicas that it reports must not influence this shard's
             // failover.
-            case WatchedMaster { IsElsewhere: true } former:
+            case WatchedMaster { HasLeftShard: true } former:
                 (former.Quorum, former.FollowedAddress) = (null, null);
                 break;
             case WatchedMaster master:
@@ -164,7 +164,7 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
                 master.FollowedAddress = report.Role == InstanceRole.Replica && report.MasterLinkUp ? MasterOf(report) : null;
                 foreach (var address in report.Replicas)
                 {
-                    MeetReplica(address);
+                    DiscoverReplica(address);
                 }
 
                 break;

@@ -40,7 +40,7 @@ internal sealed class MasterAddressSwitcher(MasterMonitorState monitor)
         }
         else
         {
-            LetGo(others.Append<WatchedInstance>(former));
+            StopMonitoring(others.Append<WatchedInstance>(former));
         }
         monitor.Persist();
         monitor.Announce(address);
@@ -59,7 +59,7 @@ internal sealed class MasterAddressSwitcher(MasterMonitorState monitor)
         }
     }
 
-    private void LetGo(IEnumerable<WatchedInstance> strangers)
+    private void StopMonitoring(IEnumerable<WatchedInstance> strangers)
     {
         foreach (var stranger in strangers)
         {

@@ -16,7 +16,7 @@ internal sealed class RoleCorrection(MasterMonitorState monitor, FailoverStateMa
 {
     private const long RepeatMs = 1_000;
     private readonly Dictionary<HostPort, long> _orderedAt = [];
-    private readonly DuplicateInstanceRemover _secondEntries = new(monitor);
+    private readonly DuplicateInstanceRemover _duplicateRemover = new(monitor);
 
     /// <summary>How long the sentinel tolerates a wrong role (master or replica) in a node that has not been down, before it corrects that role.</summary>
     private long GraceMs => Math.Max(1_000, 4 * monitor.HelloPeriodMs);
@@ -28,7 +28,7 @@ internal sealed class RoleCorrection(MasterMonitorState monitor, FailoverStateMa
             return;
         }
 
-        _secondEntries.Forget();
+        _duplicateRemover.Forget();
         if (!HasMajorityAgreement())
         {
             return;
@@ -65,7 +65,7 @@ internal sealed class RoleCorrection(MasterMonitorState monitor, FailoverStateMa
         }
         var since = isMaster ? replica.RoleReportedSince : replica.MasterAddressSince;
         var isAtOnce = replica.CameBack && monitor.CurrentEpoch == monitor.ConfigEpoch;
-        if (!isAtOnce && (monitor.Now - since <= GraceMs || (!isMaster && IsLeadersTurn(replica))))
+        if (!isAtOnce && (monitor.Now - since <= GraceMs || (!isMaster && MayLeaderBeReconfiguring(replica))))
         {
             return;
         }
@@ -91,7 +91,7 @@ internal sealed class RoleCorrection(MasterMonitorState monitor, FailoverStateMa
     /// Whether the sentinel that led the failover may still be reconfiguring this replica. When the voters are discovered rather than configured, the leader
     /// reports no progress while it reconfigures the replicas in batches (parallel-syncs), so it is given failover-timeout to finish, as in Redis.
     /// </summary>
-    private bool IsLeadersTurn(WatchedReplica replica) =>
+    private bool MayLeaderBeReconfiguring(WatchedReplica replica) =>
         monitor.Voters.AreDiscovered && monitor.Now - replica.RoleReportedSince <= monitor.Settings.FailoverTimeoutMs;
 
     /// <summary>

@@ -11,30 +11,30 @@ internal sealed class BallotBackOff(ulong seed)
     public const long ShortMaxMs = 100;
 
     /// <summary>Failed ballots before the back-off starts. Sentinels that start together collide a few times, however fast they are.</summary>
-    private const int FreeSetbacks = 3;
+    private const int FailuresBeforeBackOff = 3;
     private const int DoublingsMax = 5;
 
     private ulong _random = seed;
-    private Ballot _lastSetback = Ballot.None;
-    private int _setbacks;
+    private Ballot _lastFailedBallot = Ballot.None;
+    private int _failures;
 
     /// <summary>
     /// Lengthens the back-off after a Paxos ballot was refused or answered too late. A ballot without any answer does not count, because waiting longer would
     /// only delay the recovery from an outage.
     /// </summary>
-    public void NoteSetback(Ballot ballot)
+    public void RecordFailure(Ballot ballot)
     {
-        if (ballot > _lastSetback)
+        if (ballot > _lastFailedBallot)
         {
-            (_lastSetback, _setbacks) = (ballot, Math.Min(_setbacks + 1, FreeSetbacks + DoublingsMax));
+            (_lastFailedBallot, _failures) = (ballot, Math.Min(_failures + 1, FailuresBeforeBackOff + DoublingsMax));
         }
     }
 
     /// <summary>Clears the back-off after a ballot has succeeded.</summary>
-    public void Reset() => _setbacks = 0;
+    public void Reset() => _failures = 0;
 
     /// <summary>The extra wait before the next ballot: none at first, then up to 3.2 s.</summary>
-    public long DrawBackOff() => _setbacks <= FreeSetbacks ? 0 : DrawShort() << (_setbacks - FreeSetbacks);
+    public long DrawBackOff() => _failures <= FailuresBeforeBackOff ? 0 : DrawShort() << (_failures - FailuresBeforeBackOff);
 
     /// <summary>A random pause from 1 to <see cref="ShortMaxMs"/> ms.</summary>
     public long DrawShort()

@@ -35,14 +35,14 @@ public sealed class ExistingClusterDetector
     public SlotMap? Newest { get; private set; }
 
     /// <summary>A data node has announced itself.</summary>
-    public void Hear(ShardNode node, NodeBootstrapReport witness, long now)
+    public void Record(ShardNode node, NodeBootstrapReport witness, long now)
     {
         Expire(now);
         _nodes[node] = (witness, _nodes.TryGetValue(node, out var known) ? known.FirstAt : now, now);
     }
 
     /// <summary>Records a data node's slot map. Nodes only ever receive maps that were agreed on.</summary>
-    public void Hear(SlotMap map)
+    public void Record(SlotMap map)
     {
         if (map.Version > (Newest?.Version ?? 0))
         {
@@ -69,7 +69,7 @@ public sealed class ExistingClusterDetector
     }
 
     /// <summary>Whether some data node has seen a slot map.</summary>
-    public bool HasPast => Newest is not null || _nodes.Values.Any(node => node.Witness.MapVersion > 0);
+    public bool HasSeenSlotMap => Newest is not null || _nodes.Values.Any(node => node.Witness.MapVersion > 0);
 
     /// <summary>Whether some shard has enough live nodes to serve.</summary>
     public bool HasWorkingShard => _nodes.Values.Select(node => node.Witness.ShardName).Distinct().Any(CanServe);
@@ -77,7 +77,7 @@ public sealed class ExistingClusterDetector
     /// <summary>Why the first slot map for these shards cannot be created yet; null if it can.</summary>
     public string? ObstacleToBootstrap(IReadOnlyList<string> shards, long now)
     {
-        if (HasPast)
+        if (HasSeenSlotMap)
         {
             return "a data node has seen a slot map and has not sent it yet";
         }
@@ -98,7 +98,7 @@ public sealed class ExistingClusterDetector
             return $"a data node has seen a newer slot map than version {map.Version} and has not sent it yet";
         }
 
-        var missing = map.Shards.Where((shard, index) => map.HasSlots(index) && !HasTestified(shard)).ToList();
+        var missing = map.Shards.Where((shard, index) => map.HasSlots(index) && !HasEnoughReports(shard)).ToList();
         return missing.Count == 0
             ? null
             : $"too few data nodes of {string.Join(", ", missing)} have confirmed that version {map.Version} is the newest slot map";
@@ -112,7 +112,7 @@ public sealed class ExistingClusterDetector
     /// Whether enough of a shard's nodes have reported their slot map version. A node that has no slot map may have lost its disk, so its report counts only
     /// once all nodes of the shard have reported.
     /// </summary>
-    private bool HasTestified(string shard) =>
+    private bool HasEnoughReports(string shard) =>
         Of(shard) is { Count: > 0 } nodes
             && (nodes.Count(node => node.MapVersion > 0) >= nodes.Max(node => node.Half) || nodes.Count >= nodes.Max(node => node.ShardSize));
 }

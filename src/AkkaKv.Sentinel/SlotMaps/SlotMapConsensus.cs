@@ -18,7 +18,7 @@ namespace AkkaKv.Sentinel;
 /// </para>
 /// <para>
 /// If the newcomers are a majority, they may include all voters that had accepted the newest map. The map then comes from the data nodes
-/// (<see cref="Witnesses"/>), and nothing is chosen until enough of them have reported.
+/// (<see cref="DataNodeReports"/>), and nothing is chosen until enough of them have reported.
 /// </para>
 /// <para>
 /// Time is monotonic milliseconds.
@@ -30,7 +30,7 @@ public sealed class SlotMapConsensus
     private const long BallotMaxMs = 500;
 
     /// <summary>How long after a sentinel starts it can assume that every Paxos ballot that it took part in before the restart has ended.</summary>
-    private const long ForgottenMs = 2 * (BallotMaxMs + BallotBackOff.ShortMaxMs);
+    private const long OldBallotsEndedMs = 2 * (BallotMaxMs + BallotBackOff.ShortMaxMs);
 
     /// <summary>The interval at which the agreed slot map is sent again, for sentinels that missed it.</summary>
     private const long RepeatMs = 5_000;
@@ -39,9 +39,9 @@ public sealed class SlotMapConsensus
     private readonly DeclaredVoters _voters;
     private readonly SlotMap? _first;
     private readonly long _startedAt;
-    private readonly BallotBackOff _pauses;
-    private readonly HashSet<string> _joined = new(StringComparer.Ordinal);
-    private readonly HashSet<string> _newcomers = new(StringComparer.Ordinal);
+    private readonly BallotBackOff _backOff;
+    private readonly HashSet<string> _promised = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _votersWithoutState = new(StringComparer.Ordinal);
     private readonly HashSet<string> _accepted = new(StringComparer.Ordinal);
     private readonly HashSet<string> _promisedNext = new(StringComparer.Ordinal);
 
@@ -50,7 +50,7 @@ public sealed class SlotMapConsensus
     /// accepted last.
     /// </summary>
     private (Ballot Ballot, long Version)? _ready;
-    private SlotConsensusState _memory;
+    private SlotConsensusState _state;
     private List<SlotConsensusEffect> _outbox = [];
     private SlotMap? _wanted;
     private SlotMap? _proposed;
@@ -58,8 +58,8 @@ public sealed class SlotMapConsensus
     private Ballot _largestHeard;
     private Ballot _chosenIn = Ballot.None;
     private (Ballot In, SlotMap? Map) _latest;
-    private bool _hasNone;
-    private string? _missingWitnesses;
+    private bool _hasNoSlotMap;
+    private string? _missingReports;
     private long _now;
     private long _ballotEndsAt;
     private long _tryAt;
@@ -78,12 +78,12 @@ public sealed class SlotMapConsensus
     {
         _myId = myId;
         _voters = voters;
-        _memory = memory;
+        _state = memory;
         _first = shards.Count > 0 ? SlotMap.Even(shards) : null;
         _largestHeard = memory.Promised;
-        _pauses = new BallotBackOff(seed);
+        _backOff = new BallotBackOff(seed);
         _startedAt = _now = now;
-        _tryAt = voters.Includes(myId) ? now + _pauses.DrawShort() : long.MaxValue;
+        _tryAt = voters.Includes(myId) ? now + _backOff.DrawShort() : long.MaxValue;
     }
 
     /// <summary>The newest agreed slot map that this sentinel knows; null if it knows none yet.</summary>
@@ -92,26 +92,26 @@ public sealed class SlotMapConsensus
     /// <summary>
     /// The version of the slot map that this sentinel accepted last. It may be newer than <see cref="Chosen"/>, and already be the cluster's map.
     /// </summary>
-    public long AcceptedVersion => _memory.Accepted?.Version ?? 0;
+    public long AcceptedVersion => _state.Accepted?.Version ?? 0;
 
     /// <summary>
     /// Whether all voting sentinels have reported that there has never been a slot map, so that the cluster may be bootstrapped with automatically assigned
     /// shards.
     /// </summary>
-    public bool HasNone => _hasNone && Witnesses?.HasPast != true;
+    public bool HasNoSlotMap => _hasNoSlotMap && DataNodeReports?.HasSeenSlotMap != true;
 
     /// <summary>
-    /// The data nodes' reports on whether the cluster has existed before; call <see cref="WitnessesChanged"/> after they change. Null if there are no data
-    /// nodes to ask.
+    /// The data nodes' reports on whether the cluster has existed before; call <see cref="OnDataNodeReportsChanged"/> after they change. Null if there are no
+    /// data nodes to ask.
     /// </summary>
-    public ExistingClusterDetector? Witnesses { get; init; }
+    public ExistingClusterDetector? DataNodeReports { get; init; }
 
     /// <summary>Why this sentinel has no slot map yet, worded for an operator; null if it has a map, or the cluster has none.</summary>
-    public string? Obstacle => Chosen is not null || HasNone || !MayPropose ? null
-        : _missingWitnesses ?? "too few sentinels answer: a majority that kept its state is needed, or else all voters";
+    public string? Obstacle => Chosen is not null || HasNoSlotMap || !MayPropose ? null
+        : _missingReports ?? "too few sentinels answer: a majority that kept its state is needed, or else all voters";
 
     /// <summary>Whether a data node has seen a newer slot map than the one that this sentinel has accepted.</summary>
-    public bool IsBehindDataNodes => Witnesses?.Newest?.Version > AcceptedVersion;
+    public bool IsBehindDataNodes => DataNodeReports?.Newest?.Version > AcceptedVersion;
 
     /// <summary>Whether this sentinel has proposed a slot map and is still waiting for the outcome.</summary>
     public bool IsProposing => _wanted is not null;
@@ -139,7 +139,7 @@ public sealed class SlotMapConsensus
     /// <summary>
     /// Called when the data nodes' reports about the slot map have changed. Schedules a Paxos ballot if the new reports let the consensus make progress.
     /// </summary>
-    public void WitnessesChanged(long now)
+    public void OnDataNodeReportsChanged(long now)
     {
         _now = Math.Max(now, _now);
         if (!MayPropose)
@@ -147,16 +147,16 @@ public sealed class SlotMapConsensus
             return;
         }
 
-        if (_missingWitnesses is not null && FindMissingWitnesses(NewestKnown()) is null)
+        if (_missingReports is not null && FindMissingReports(NewestKnown()) is null)
         {
-            _missingWitnesses = null;
-            _tryAt = Math.Min(_tryAt, _now + _pauses.DrawShort());
+            _missingReports = null;
+            _tryAt = Math.Min(_tryAt, _now + _backOff.DrawShort());
         }
-        else if (IsBehindDataNodes && RestoredOver(_memory.Accepted) is not null)
+        else if (IsBehindDataNodes && RestoredOver(_state.Accepted) is not null)
         {
             // A data node has seen a newer slot map, but wait before opening a Paxos ballot to learn it. Usually the message that announces the map is only
             // late, and its arrival cancels the ballot.
-            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
+            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _backOff.DrawShort());
         }
     }
 
@@ -202,13 +202,13 @@ public sealed class SlotMapConsensus
         switch (message)
         {
             case SlotBallotOpened opened:
-                Join(opened);
+                OnPrepare(opened);
                 break;
             case SlotMapProposed proposed:
                 Accept(proposed);
                 break;
             case SlotBallotPromised joined:
-                OnJoined(joined);
+                OnPromised(joined);
                 break;
             case SlotMapAccepted accepted:
                 OnAccepted(accepted);
@@ -219,36 +219,36 @@ public sealed class SlotMapConsensus
         }
     }
 
-    private void Join(SlotBallotOpened opened)
+    private void OnPrepare(SlotBallotOpened opened)
     {
-        if (opened.Ballot < _memory.Promised)
+        if (opened.Ballot < _state.Promised)
         {
-            Answer(opened.SenderId, new SlotBallotRefused(_myId, opened.Ballot, _memory.Promised));
+            Answer(opened.SenderId, new SlotBallotRefused(_myId, opened.Ballot, _state.Promised));
             return;
         }
 
-        Remember(_memory with { Promised = opened.Ballot });
-        Answer(opened.SenderId, new SlotBallotPromised(_myId, opened.Ballot, _memory.AcceptedIn, _memory.Accepted));
+        PersistState(_state with { Promised = opened.Ballot });
+        Answer(opened.SenderId, new SlotBallotPromised(_myId, opened.Ballot, _state.AcceptedIn, _state.Accepted));
     }
 
     private void Accept(SlotMapProposed proposed)
     {
-        if (proposed.Ballot < _memory.Promised)
+        if (proposed.Ballot < _state.Promised)
         {
             // Refuse a slot map proposal with an outdated ballot, unless it is a duplicate of the proposal that this sentinel has already accepted.
-            Answer(proposed.SenderId, proposed.Ballot == _memory.AcceptedIn
-                ? new SlotMapAccepted(_myId, proposed.Ballot) { PromisesNext = _memory.Promised == proposed.Ballot.Following() }
-                : new SlotBallotRefused(_myId, proposed.Ballot, _memory.Promised));
+            Answer(proposed.SenderId, proposed.Ballot == _state.AcceptedIn
+                ? new SlotMapAccepted(_myId, proposed.Ballot) { PromisesNext = _state.Promised == proposed.Ballot.Following() }
+                : new SlotBallotRefused(_myId, proposed.Ballot, _state.Promised));
             return;
         }
 
-        Remember(new SlotConsensusState(proposed.Ballot.Following(), proposed.Ballot, proposed.Map));
+        PersistState(new SlotConsensusState(proposed.Ballot.Following(), proposed.Ballot, proposed.Map));
 
         // Schedule a Paxos ballot in case the proposing sentinel never completes its own. This sentinel needs the consensus on the accepted slot map to finish,
         // because it now grants write leases only to masters that have that version.
         if (proposed.Map.Version > (Chosen?.Version ?? 0))
         {
-            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _pauses.DrawShort());
+            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _backOff.DrawShort());
         }
 
         Answer(proposed.SenderId, new SlotMapAccepted(_myId, proposed.Ballot) { PromisesNext = true });
@@ -261,16 +261,16 @@ public sealed class SlotMapConsensus
             return;
         }
 
-        _ballot = new Ballot(Math.Max(_largestHeard.Number, _memory.Promised.Number) + 1, _myId);
-        _joined.Clear();
-        _newcomers.Clear();
+        _ballot = new Ballot(Math.Max(_largestHeard.Number, _state.Promised.Number) + 1, _myId);
+        _promised.Clear();
+        _votersWithoutState.Clear();
         _accepted.Clear();
         _proposed = null;
         _latest = (Ballot.None, null);
         SetDeadlines();
         var opened = new SlotBallotOpened(_myId, _ballot);
         _outbox.Add(new SendSlotMessage(null, opened));
-        Join(opened);
+        OnPrepare(opened);
     }
 
     /// <summary>
@@ -280,15 +280,15 @@ public sealed class SlotMapConsensus
     {
         var (ready, wanted) = (_ready, _wanted);
         _ready = null;
-        if (ready is not { } next || wanted?.Version != next.Version + 1 || next.Ballot < _memory.Promised)
+        if (ready is not { } next || wanted?.Version != next.Version + 1 || next.Ballot < _state.Promised)
         {
             return false;
         }
 
         _ballot = next.Ballot;
-        _joined.Clear();
-        _joined.UnionWith(_promisedNext);
-        _newcomers.Clear();
+        _promised.Clear();
+        _promised.UnionWith(_promisedNext);
+        _votersWithoutState.Clear();
         _accepted.Clear();
         _proposed = wanted;
         SetDeadlines();
@@ -297,12 +297,13 @@ public sealed class SlotMapConsensus
     }
 
     /// <summary>
-    /// Back off by lengthening only the pause between Paxos ballots. A ballot's timeout must not grow, because <see cref="ForgottenMs"/> is derived from it.
+    /// Back off by lengthening only the pause between Paxos ballots. A ballot's timeout must not grow, because <see cref="OldBallotsEndedMs"/> is derived from
+    /// it.
     /// </summary>
     private void SetDeadlines()
     {
-        _ballotEndsAt = _now + BallotMaxMs + _pauses.DrawShort();
-        _tryAt = _ballotEndsAt + _pauses.DrawBackOff();
+        _ballotEndsAt = _now + BallotMaxMs + _backOff.DrawShort();
+        _tryAt = _ballotEndsAt + _backOff.DrawBackOff();
     }
 
     private void Propose(Ballot ballot, SlotMap map)
@@ -313,7 +314,7 @@ public sealed class SlotMapConsensus
         Accept(proposal);
     }
 
-    private void OnJoined(SlotBallotPromised joined)
+    private void OnPromised(SlotBallotPromised joined)
     {
         NoteIfLate(joined.Ballot);
         if (joined.Ballot != _ballot || _proposed is not null)
@@ -321,24 +322,24 @@ public sealed class SlotMapConsensus
             return;
         }
 
-        _joined.Add(joined.SenderId);
+        _promised.Add(joined.SenderId);
         if (joined.Accepted is not { } accepted)
         {
-            _newcomers.Add(joined.SenderId);
+            _votersWithoutState.Add(joined.SenderId);
         }
         else if (_latest.Map is null || joined.AcceptedIn > _latest.In)
         {
             _latest = (joined.AcceptedIn, accepted);
         }
 
-        if (!IsEnough(_joined))
+        if (!IsEnough(_promised))
         {
             return;
         }
 
         var newest = NewestKnown();
-        _missingWitnesses = _newcomers.Count >= _voters.Majority ? FindMissingWitnesses(newest) : null;
-        if (_missingWitnesses is not null)
+        _missingReports = _votersWithoutState.Count >= _voters.Majority ? FindMissingReports(newest) : null;
+        if (_missingReports is not null)
         {
             return;
         }
@@ -350,7 +351,7 @@ public sealed class SlotMapConsensus
         if (_proposed is null)
         {
             // No slot map exists or is proposed, so there is nothing to agree on.
-            _hasNone = true;
+            _hasNoSlotMap = true;
             End();
             return;
         }
@@ -365,17 +366,17 @@ public sealed class SlotMapConsensus
     private SlotMap? NewestKnown() => RestoredOver(_latest.Map) ?? _latest.Map;
 
     private SlotMap? RestoredOver(SlotMap? accepted) =>
-        Witnesses?.Newest is { } seen && (accepted is null || (seen.Version > accepted.Version && seen.Follows(accepted))) ? seen : null;
+        DataNodeReports?.Newest is { } seen && (accepted is null || (seen.Version > accepted.Version && seen.Follows(accepted))) ? seen : null;
 
-    private string? FindMissingWitnesses(SlotMap? newest)
+    private string? FindMissingReports(SlotMap? newest)
     {
-        Witnesses?.Expire(_now);
+        DataNodeReports?.Expire(_now);
 
         // Treat slot map version 1 like having no map if the data nodes show no sign of an earlier cluster. The cluster is then still being bootstrapped, and
         // only some of the voting sentinels may have accepted that map.
-        return newest is null || (newest.Version == 1 && Witnesses?.HasPast == false)
-            ? Witnesses?.ObstacleToBootstrap(_first?.Shards ?? [], _now)
-            : Witnesses?.ObstacleToRestoring(newest);
+        return newest is null || (newest.Version == 1 && DataNodeReports?.HasSeenSlotMap == false)
+            ? DataNodeReports?.ObstacleToBootstrap(_first?.Shards ?? [], _now)
+            : DataNodeReports?.ObstacleToRestoring(newest);
     }
 
     private void OnAccepted(SlotMapAccepted accepted)
@@ -392,7 +393,7 @@ public sealed class SlotMapConsensus
             _promisedNext.Add(accepted.SenderId);
         }
 
-        if (_joined.Count == _voters.Count ? _accepted.Count < _voters.Majority : !IsEnough(_accepted))
+        if (_promised.Count == _voters.Count ? _accepted.Count < _voters.Majority : !IsEnough(_accepted))
         {
             return;
         }
@@ -414,21 +415,21 @@ public sealed class SlotMapConsensus
             _largestHeard = refused.Promised;
         }
 
-        _pauses.NoteSetback(refused.Ballot);
+        _backOff.RecordFailure(refused.Ballot);
         if (refused.Ballot != _ballot)
         {
             return;
         }
 
         _ballot = Ballot.None;
-        _tryAt = _now + _pauses.DrawShort() + _pauses.DrawBackOff();
+        _tryAt = _now + _backOff.DrawShort() + _backOff.DrawBackOff();
     }
 
     private void NoteIfLate(Ballot answered)
     {
         if (answered != _ballot && answered > _chosenIn)
         {
-            _pauses.NoteSetback(answered);
+            _backOff.RecordFailure(answered);
         }
     }
 
@@ -437,14 +438,14 @@ public sealed class SlotMapConsensus
     /// and so cannot have lost their disks.
     /// </summary>
     private bool IsEnough(HashSet<string> sentinels) =>
-        sentinels.Count == _voters.Count || sentinels.Count(id => !_newcomers.Contains(id)) >= _voters.Majority;
+        sentinels.Count == _voters.Count || sentinels.Count(id => !_votersWithoutState.Contains(id)) >= _voters.Majority;
 
     /// <summary>Ends the current Paxos ballot, and schedules another if this sentinel still has a slot map to propose.</summary>
     private void End()
     {
         _ballot = Ballot.None;
         _proposed = null;
-        _pauses.Reset();
+        _backOff.Reset();
         _tryAt = _wanted is null ? long.MaxValue : _now;
     }
 
@@ -458,10 +459,10 @@ public sealed class SlotMapConsensus
 
         // Persist the announced slot map as accepted, even if the announcement is a repeat. A sentinel that has never accepted a map does not accept one just
         // after its start, so it needs the repeat to become a full voter.
-        if (!(ballot < _chosenIn) && (_memory.Accepted is not null || _now - _startedAt >= ForgottenMs) && ballot > _memory.AcceptedIn
+        if (!(ballot < _chosenIn) && (_state.Accepted is not null || _now - _startedAt >= OldBallotsEndedMs) && ballot > _state.AcceptedIn
             && _voters.Includes(_myId))
         {
-            Remember(new SlotConsensusState(ballot > _memory.Promised ? ballot : _memory.Promised, ballot, map));
+            PersistState(new SlotConsensusState(ballot > _state.Promised ? ballot : _state.Promised, ballot, map));
         }
 
         if (ballot > _chosenIn)
@@ -474,7 +475,7 @@ public sealed class SlotMapConsensus
             return;
         }
 
-        (Chosen, _hasNone, _missingWitnesses) = (map, false, null);
+        (Chosen, _hasNoSlotMap, _missingReports) = (map, false, null);
         _outbox.Add(new SlotMapLearned(map));
         _repeatAt = _now + RepeatMs;
         if (AcceptedVersion <= map.Version)
@@ -494,14 +495,14 @@ public sealed class SlotMapConsensus
         _repeatAt = _now + RepeatMs;
     }
 
-    private void Remember(SlotConsensusState memory)
+    private void PersistState(SlotConsensusState memory)
     {
-        if (memory == _memory)
+        if (memory == _state)
         {
             return;
         }
 
-        _memory = memory;
+        _state = memory;
         if (memory.Promised > _largestHeard)
         {
             _largestHeard = memory.Promised;

@@ -20,17 +20,17 @@ public sealed class ClusterIdSelector(string myId, IReadOnlyList<string> voters)
 
     private readonly Dictionary<string, (string ClusterId, long At)> _sentinels = new(StringComparer.Ordinal);
     private readonly Dictionary<ShardNode, string> _recorded = [];
-    private readonly ExistingClusterDetector _witnesses = new();
+    private readonly ExistingClusterDetector _existingCluster = new();
     private long? _recordedSince;
     private long? _blankSince;
 
     /// <summary>Records that another sentinel has announced itself without a cluster id: it reported <see cref="ClusterIds.Pending"/>, or nothing.</summary>
-    public void HearSentinel(string sentinelId, string clusterId, long now) => _sentinels[sentinelId] = (clusterId, now);
+    public void RecordSentinel(string sentinelId, string clusterId, long now) => _sentinels[sentinelId] = (clusterId, now);
 
     /// <summary>A data node has announced itself.</summary>
-    public void HearDataNode(ShardNode node, string clusterId, NodeBootstrapReport witness, long now)
+    public void RecordDataNode(ShardNode node, string clusterId, NodeBootstrapReport witness, long now)
     {
-        _witnesses.Hear(node, witness, now);
+        _existingCluster.Record(node, witness, now);
         if (!ClusterIds.IsId(clusterId))
         {
             return;
@@ -44,16 +44,16 @@ public sealed class ClusterIdSelector(string myId, IReadOnlyList<string> voters)
     /// Returns the cluster id that the most data nodes have reported; null if none has yet, or if the first report is too recent. The wait lets other nodes
     /// report too, because a single node may be using another cluster's disk.
     /// </summary>
-    public string? Recall(long now) => now - _recordedSince >= SettleMs
+    public string? MostReportedId(long now) => now - _recordedSince >= SettleMs
         ? _recorded.Values.CountBy(id => id).OrderByDescending(id => id.Value).ThenBy(id => id.Key, StringComparer.Ordinal).First().Key
         : null;
 
     /// <summary>Whether this sentinel should create the cluster id now. Call it every second.</summary>
     public bool MayCreate(long now)
     {
-        _witnesses.Expire(now);
+        _existingCluster.Expire(now);
         var others = (voters.Count > 0 ? voters : [.. _sentinels.Keys.Where(id => now - _sentinels[id].At < SilenceMaxMs)]).Where(id => id != myId);
-        var isBlank = _recorded.Count == 0 && _witnesses.HasWorkingShard && others.All(id => string.CompareOrdinal(myId, id) < 0 && IsPending(id, now));
+        var isBlank = _recorded.Count == 0 && _existingCluster.HasWorkingShard && others.All(id => string.CompareOrdinal(myId, id) < 0 && IsPending(id, now));
         _blankSince = isBlank ? _blankSince ?? now : null;
         return now - _blankSince >= SettleMs;
     }

@@ -29,7 +29,7 @@ internal sealed class NodeDrain(AdminSession session)
             return;
         }
 
-        List<ClusterNodesEntry> staying = await InStepAsync(shard.Where(one => one != node)).ConfigureAwait(false);
+        List<ClusterNodesEntry> staying = await FindInSyncAsync(shard.Where(one => one != node)).ConfigureAwait(false);
         QuorumReport? quorum = QuorumReport.TryRead((await InfoAsync(master, "replication").ConfigureAwait(false)).GetValueOrDefault("quorum_standing"));
         staying.RemoveAll(one => quorum?.Members.Contains(one.Address.ToString()) == false);
         if (isWholeShard || staying.Count < (quorum?.Majority ?? 1))
@@ -47,7 +47,7 @@ internal sealed class NodeDrain(AdminSession session)
     }
 
     /// <summary>The nodes that report that they have the shard's data. A replica that is still loading does not count.</summary>
-    private async Task<List<ClusterNodesEntry>> InStepAsync(IEnumerable<ClusterNodesEntry> nodes)
+    private async Task<List<ClusterNodesEntry>> FindInSyncAsync(IEnumerable<ClusterNodesEntry> nodes)
     {
         var inStep = new List<ClusterNodesEntry>();
         foreach (ClusterNodesEntry node in nodes.Where(node => !node.IsDown))

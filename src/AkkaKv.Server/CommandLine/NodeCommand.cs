@@ -41,7 +41,7 @@ internal static class NodeCommand
         using var signals = new StopSignals(ignoreInterrupt: endWithInput, ignoreHangUp: true);
         if (endWithInput)
         {
-            StopWithInput(signals);
+            StopWhenStdinCloses(signals);
         }
 
         var shell = new ServerProcessEnvironment(load, signals);
@@ -56,7 +56,7 @@ internal static class NodeCommand
     /// Stops the node when its standard input is closed. The parent process holds the other end of that pipe, so the node stops whenever the parent exits or is
     /// killed.
     /// </summary>
-    private static void StopWithInput(StopSignals signals) => _ = Task.Factory.StartNew(
+    private static void StopWhenStdinCloses(StopSignals signals) => _ = Task.Factory.StartNew(
         () =>
         {
             using Stream input = Console.OpenStandardInput();

@@ -11,7 +11,7 @@ namespace AkkaKv.Server.CommandLine;
 /// <summary><c>akkakv ping HOST:PORT</c>: exit code 0 if a node, sentinel or router answers there. For health checks in images without redis-cli.</summary>
 internal static class PingCommand
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan PingTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Creates the <c>akkakv ping</c> command.</summary>
     public static Command Create()
@@ -40,7 +40,7 @@ internal static class PingCommand
         {
             // Start the PING deadline only after connecting, because the host name lookup and the connection attempt have their own timeouts.
             using RespClient client = await RespClient.ConnectAsync(target, tls, cancel).ConfigureAwait(false);
-            deadline.CancelAfter(Patience);
+            deadline.CancelAfter(PingTimeout);
             RespValue reply = await client.CallAsync(deadline.Token, "PING").ConfigureAwait(false);
             Console.WriteLine(reply);
             // A NOAUTH error counts as success: it shows that the server is alive, so a health check needs no password.
@@ -53,7 +53,7 @@ internal static class PingCommand
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
-            Console.Error.WriteLine($"{target}: {(e is OperationCanceledException ? $"no answer within {Patience.TotalSeconds:0} s" : e.Message)}");
+            Console.Error.WriteLine($"{target}: {(e is OperationCanceledException ? $"no answer within {PingTimeout.TotalSeconds:0} s" : e.Message)}");
             return ExitCodes.Failed;
         }
     }

@@ -15,7 +15,7 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
 {
     private const int DocumentBytesMax = 64 * 1024 * 1024;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Fetches the status document.</summary>
@@ -31,7 +31,7 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
             throw new AdminException("ADDRESS: expected host:port, such as 127.0.0.1:7000, or an HTTP URL without a login");
         }
 
-        using var deadline = new CancellationTokenSource(Patience);
+        using var deadline = new CancellationTokenSource(RequestTimeout);
         try
         {
             return (url is null ? await TryRespAsync(port, deadline.Token).ConfigureAwait(false) : null)
@@ -42,7 +42,7 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
             throw new AdminException(e switch
             {
                 ConnectException => e.Message,
-                _ when deadline.IsCancellationRequested => $"{address}: no answer within {Patience.TotalSeconds:0} s",
+                _ when deadline.IsCancellationRequested => $"{address}: no answer within {RequestTimeout.TotalSeconds:0} s",
                 HttpRequestException { StatusCode: null } when url is null => $"{address} answers neither RESP nor HTTP. A port with TLS needs --ca-file",
                 _ => $"{address}: {e.Message}",
             });

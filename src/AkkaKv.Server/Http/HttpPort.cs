@@ -14,7 +14,7 @@ internal sealed class HttpPort : IDisposable
     private const int ConnectionsMax = 64;
 
     /// <summary>How long a client may take to send a request and read the response.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Func<string, Task<HttpResponse>> _answer;
     private readonly CancellationTokenSource _stop = new();
@@ -81,7 +81,7 @@ internal sealed class HttpPort : IDisposable
         while (true)
         {
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
-            deadline.CancelAfter(Patience);
+            deadline.CancelAfter(RequestTimeout);
             HttpReadStatus status;
             HttpRequest request;
             int length;

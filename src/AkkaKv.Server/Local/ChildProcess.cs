@@ -65,7 +65,7 @@ internal sealed class ChildProcess : IDisposable
     public Task Ended => _process.WaitForExitAsync();
 
     /// <summary>A readable description of how the child process ended.</summary>
-    public string Ending => _process.ExitCode switch
+    public string ExitDescription => _process.ExitCode switch
     {
         0 => "has stopped",
         128 + 9 => "was killed (signal 9)",
@@ -91,7 +91,7 @@ internal sealed class ChildProcess : IDisposable
         }
 
         info.Environment.Remove(SystemdNotifier.Variable);
-        ThreadPoolWarmUp.KeepCompiler(info.Environment);
+        ThreadPoolWarmUp.KeepJitThreadAlive(info.Environment);
         // Turn off tiered compilation; otherwise each node would recompile its idle code paths, which takes longer than its start.
         if (isOneOfMany)
         {

@@ -19,7 +19,7 @@ internal sealed class LocalTopology(LocalClusterOptions options, LocalConsole sc
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private bool _stopping;
 
-    private TimeSpan StopPatience => TimeSpan.FromSeconds(10 * options.Slowdown);
+    private TimeSpan StopTimeout => TimeSpan.FromSeconds(10 * options.Slowdown);
 
     /// <summary>Runs until <paramref name="stop"/> is cancelled. Returns the exit code.</summary>
     public async Task<int> RunAsync(CancellationToken stop)
@@ -170,12 +170,12 @@ internal sealed class LocalTopology(LocalClusterOptions options, LocalConsole sc
         {
             if (_children.Find(other => other.HasEnded) is { } ended)
             {
-                throw new StartFailedException(ended, $"{ended.Plan.Name} {ended.Ending} while starting. Its last lines:");
+                throw new StartFailedException(ended, $"{ended.Plan.Name} {ended.ExitDescription} while starting. Its last lines:");
             }
 
-            if (patience.IsOver(_clock.Elapsed, _children.Sum(other => other.Lines), child.ProcessorTime))
+            if (patience.IsStalled(_clock.Elapsed, _children.Sum(other => other.Lines), child.ProcessorTime))
             {
-                await child.StopAsync(StopPatience).ConfigureAwait(false);
+                await child.StopAsync(StopTimeout).ConfigureAwait(false);
                 throw new StartFailedException(child, $"{child.Plan.Name} was not ready after {_clock.Elapsed.TotalSeconds:0} s. Its last lines:");
             }
             await Task.Delay(ProbeInterval * options.Slowdown, stop).ConfigureAwait(false);
@@ -234,7 +234,7 @@ internal sealed class LocalTopology(LocalClusterOptions options, LocalConsole sc
                 _timeline.ProcessEnded(_clock.ElapsedMilliseconds);
             }
         }
-        screen.Warn($"{child.Plan.Name} ({child.Plan.Address}, pid {child.Id}) {child.Ending}. To start it again:");
+        screen.Warn($"{child.Plan.Name} ({child.Plan.Address}, pid {child.Id}) {child.ExitDescription}. To start it again:");
         screen.Say("  " + SelfLaunchCommandBuilder.ShellLine(ChildProcess.Arguments(ConfigurationFile(child.Plan, directory), options)));
     }
 
@@ -245,12 +245,12 @@ internal sealed class LocalTopology(LocalClusterOptions options, LocalConsole sc
         foreach (IGrouping<bool, ChildProcess> group in _children
             .GroupBy(child => child.Plan.Role is LocalProcessRole.Master or LocalProcessRole.Replica).OrderBy(group => group.Key))
         {
-            bool[] clean = await Task.WhenAll(group.Select(child => child.StopAsync(StopPatience))).ConfigureAwait(false);
+            bool[] clean = await Task.WhenAll(group.Select(child => child.StopAsync(StopTimeout))).ConfigureAwait(false);
             foreach ((ChildProcess child, bool stopped) in group.Zip(clean))
             {
                 if (!stopped)
                 {
-                    screen.Warn($"{child.Plan.Name} did not stop within {StopPatience.TotalSeconds:0} s and was killed");
+                    screen.Warn($"{child.Plan.Name} did not stop within {StopTimeout.TotalSeconds:0} s and was killed");
                 }
 
                 child.Dispose();

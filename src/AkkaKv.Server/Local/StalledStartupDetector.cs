@@ -16,7 +16,7 @@ internal sealed class StalledStartupDetector(TimeSpan stillMax)
     /// <summary>A process counts as idle if it uses less than this fraction of one CPU.</summary>
     private const double IdleShare = 0.05;
 
-    private TimeSpan _movedAt;
+    private TimeSpan _lastProgressAt;
     private TimeSpan _processorTime;
     private long _progress = -1;
 
@@ -24,14 +24,14 @@ internal sealed class StalledStartupDetector(TimeSpan stillMax)
     /// <param name="now">The time elapsed since the process was started.</param>
     /// <param name="progress">Grows with every line that any process of the topology logs.</param>
     /// <param name="processorTime">The processor time that the process has used.</param>
-    public bool IsOver(TimeSpan now, long progress, TimeSpan processorTime)
+    public bool IsStalled(TimeSpan now, long progress, TimeSpan processorTime)
     {
-        var hasWorked = processorTime < ProcessorTimeNeeded && processorTime - _processorTime > (now - _movedAt) * IdleShare;
+        var hasWorked = processorTime < ProcessorTimeNeeded && processorTime - _processorTime > (now - _lastProgressAt) * IdleShare;
         if (progress != _progress || hasWorked)
         {
-            (_movedAt, _progress, _processorTime) = (now, progress, processorTime);
+            (_lastProgressAt, _progress, _processorTime) = (now, progress, processorTime);
         }
 
-        return now - _movedAt > stillMax;
+        return now - _lastProgressAt > stillMax;
     }
 }

@@ -9,7 +9,7 @@ namespace AkkaKv.Server.RedisConf;
 internal sealed class TranslatedSettings
 {
     private readonly List<string> _notes = [];
-    private readonly List<string> _meaningless = [];
+    private readonly List<string> _ignoredDirectives = [];
     private readonly Dictionary<string, RedisDirective> _byLocation = new(StringComparer.Ordinal);
 
     /// <summary>Whether this process will run with the settings, rather than only print them.</summary>
@@ -34,9 +34,9 @@ internal sealed class TranslatedSettings
     public List<RedisConfException> Errors { get; } = [];
 
     /// <summary>Warnings for the operator, one per line.</summary>
-    public IEnumerable<string> Notes => _meaningless.Count == 0
+    public IEnumerable<string> Notes => _ignoredDirectives.Count == 0
         ? _notes
-        : [.. _notes, $"left out, because they have no effect in AkkaKv: {string.Join(", ", _meaningless.Distinct())}"];
+        : [.. _notes, $"left out, because they have no effect in AkkaKv: {string.Join(", ", _ignoredDirectives.Distinct())}"];
 
     /// <summary>Adds a setting.</summary>
     public void Set(string path, string text, RedisDirective from)
@@ -80,7 +80,7 @@ internal sealed class TranslatedSettings
     {
         if (!IsForThisProcess || directive.Name is not ("daemonize" or "pidfile" or "supervised"))
         {
-            _meaningless.Add(directive.Name);
+            _ignoredDirectives.Add(directive.Name);
         }
     }
 

@@ -7,11 +7,11 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// <summary>
     /// How long after its first announcement a data node is assumed to have reported its quorum's members to the sentinel, if it has a quorum.
     /// </summary>
-    private const long IntroducedMs = 2_000;
+    private const long FirstMembersReportMs = 2_000;
 
     private readonly Dictionary<ShardNode, LastShardAnnouncement> _nodes = [];
     private readonly Dictionary<ShardNode, (long Since, long AskedAt)> _leaving = [];
-    private readonly Dictionary<string, IReadOnlyList<string>> _counting = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, IReadOnlyList<string>> _quorumMembers = new(StringComparer.Ordinal);
     private readonly HashSet<ShardNode> _mayLackWrites = [];
     private readonly Dictionary<ShardNode, NodeReplicationStatus> _conditions = [];
 
@@ -22,10 +22,10 @@ internal sealed class NodeRoster(int nodesPerShard)
     public IReadOnlyDictionary<ShardNode, LastShardAnnouncement> Nodes => _nodes;
 
     /// <summary>The members of each shard's quorum. A shard is missing if it has no quorum, or no node has reported its members.</summary>
-    public IReadOnlyDictionary<string, IReadOnlyList<string>> QuorumMembers => _counting;
+    public IReadOnlyDictionary<string, IReadOnlyList<string>> QuorumMembers => _quorumMembers;
 
-    /// <inheritdoc cref="ShardAssigner.Hear(ShardNode, string, long)"/>
-    public void Hear(ShardNode node, string shardName, long now)
+    /// <inheritdoc cref="ShardAssigner.RecordReport(ShardNode, string, long)"/>
+    public void RecordAnnouncement(ShardNode node, string shardName, long now)
     {
         var isSame = _nodes.TryGetValue(node, out var known) && known.ShardName == shardName && known.IsAlive(now);
         _nodes[node] = isSame ? known! with { HeardAt = now } : new LastShardAnnouncement(shardName, now, now);
@@ -40,8 +40,8 @@ internal sealed class NodeRoster(int nodesPerShard)
         }
     }
 
-    /// <inheritdoc cref="ShardAssigner.HearMemberState"/>
-    public void HearMemberState(ShardNode node, bool isWhole, IReadOnlyList<string> members)
+    /// <inheritdoc cref="ShardAssigner.RecordMemberState"/>
+    public void RecordMemberState(ShardNode node, bool isWhole, IReadOnlyList<string> members)
     {
         if (!_nodes.TryGetValue(node, out var heard))
         {
@@ -59,12 +59,12 @@ internal sealed class NodeRoster(int nodesPerShard)
 
         if (members.Count > 0 && heard.ShardName.Length > 0)
         {
-            _counting.TryAdd(heard.ShardName, members);
+            _quorumMembers.TryAdd(heard.ShardName, members);
         }
     }
 
-    /// <inheritdoc cref="ShardAssigner.HearConfiguredMembers"/>
-    public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members)
+    /// <inheritdoc cref="ShardAssigner.RecordConfiguredMembers"/>
+    public void RecordConfiguredMembers(ShardNode node, IReadOnlyList<string> members)
     {
         if (_nodes.TryGetValue(node, out var heard))
         {
@@ -72,8 +72,8 @@ internal sealed class NodeRoster(int nodesPerShard)
         }
     }
 
-    /// <inheritdoc cref="ShardAssigner.HearCondition"/>
-    public void HearCondition(ShardNode node, NodeReplicationStatus condition)
+    /// <inheritdoc cref="ShardAssigner.RecordCondition"/>
+    public void RecordCondition(ShardNode node, NodeReplicationStatus condition)
     {
         if (_nodes.ContainsKey(node))
         {
@@ -88,10 +88,10 @@ internal sealed class NodeRoster(int nodesPerShard)
     public NodeWithZone Locate(ShardNode node) => new(node, FailureZoneRules.Of(ConditionOf(node)?.Zone, node.Host));
 
     /// <summary>Records the quorum members that a shard's master reports.</summary>
-    public void HearMembers(string shardName, IReadOnlyList<string> members) => _counting[shardName] = members;
+    public void RecordMembers(string shardName, IReadOnlyList<string> members) => _quorumMembers[shardName] = members;
 
     /// <summary>Records that a data node asks for permission to stop. The node repeats the request; the result is the time at which it first asked.</summary>
-    public long HearLeaving(ShardNode node, long now)
+    public long RecordLeaving(ShardNode node, long now)
     {
         var since = IsLeaving(node, now) ? _leaving[node].Since : now;
         _leaving[node] = (since, now);
@@ -116,7 +116,7 @@ internal sealed class NodeRoster(int nodesPerShard)
     }
 
     /// <summary>Forgets the quorum members of a shard that no longer exists.</summary>
-    public void ForgetShard(string shardName) => _counting.Remove(shardName);
+    public void ForgetShard(string shardName) => _quorumMembers.Remove(shardName);
 
     /// <summary>Returns the data nodes that report belonging to the given shard. An empty shard name selects the spare nodes, which have no shard.</summary>
     public List<ShardNode> PresentIn(string shardName, long now) =>
@@ -124,7 +124,7 @@ internal sealed class NodeRoster(int nodesPerShard)
 
     /// <summary>Whether a shard's quorum members are known. Until a node reports them, the shard looks like one without a quorum.</summary>
     public bool KnowsMembers(string shardName, long now) =>
-        _counting.ContainsKey(shardName) || _nodes.Values.Any(node => node.ShardName == shardName && node.HeardAt - node.Since >= IntroducedMs
+        _quorumMembers.ContainsKey(shardName) || _nodes.Values.Any(node => node.ShardName == shardName && node.HeardAt - node.Since >= FirstMembersReportMs
             && node.IsAlive(now));
 
     /// <summary>Whether a node asks for permission to stop.</summary>
@@ -154,24 +154,24 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// </summary>
     public bool MayLackWrites(ShardNode node, Shard shard, long now) =>
         _mayLackWrites.Contains(node)
-            || (_nodes.TryGetValue(node, out var heard) && (heard.ShardName != shard.Name || now - heard.ShardChangedAt < IntroducedMs));
+            || (_nodes.TryGetValue(node, out var heard) && (heard.ShardName != shard.Name || now - heard.ShardChangedAt < FirstMembersReportMs));
 
     /// <summary>
     /// Whether the sentinel has heard a quorum member announce itself recently, and no earlier than <paramref name="since"/>. Being reachable is not enough: a
     /// restarted node answers for seconds before it can report that it lost data.
     /// </summary>
     public bool IsUpToDate(ShardNode node, Shard shard, long since, long now) =>
-        !_counting.ContainsKey(shard.Name) || (_nodes.TryGetValue(node, out var heard) && heard.HeardAt >= since && heard.IsFresh(now));
+        !_quorumMembers.ContainsKey(shard.Name) || (_nodes.TryGetValue(node, out var heard) && heard.HeardAt >= since && heard.IsFresh(now));
 
     /// <summary>Whether the nodes include a majority of the shard's quorum. Without a quorum, one node is enough.</summary>
     public bool IsMajority(Shard shard, IEnumerable<ShardNode> nodes) =>
-        _counting.TryGetValue(shard.Name, out var counting) ? nodes.Count(node => counting.Contains(node.ToString())) > counting.Count / 2 : nodes.Any();
+        _quorumMembers.TryGetValue(shard.Name, out var counting) ? nodes.Count(node => counting.Contains(node.ToString())) > counting.Count / 2 : nodes.Any();
 
     /// <summary>
     /// Whether a node is surplus in its shard, because it was replaced while it was down: the quorum is complete without it, and all members are running.
     /// </summary>
     public bool IsSurplus(ShardNode node, Shard shard, long now) =>
-        shard.Master.Id != node.Id && _counting.TryGetValue(shard.Name, out var counting) && counting.Count >= nodesPerShard
+        shard.Master.Id != node.Id && _quorumMembers.TryGetValue(shard.Name, out var counting) && counting.Count >= nodesPerShard
             && !counting.Contains(node.ToString())
         && Staying(shard, now).Count(other => counting.Contains(other.ToString())) == counting.Count;
 
@@ -180,6 +180,6 @@ internal sealed class NodeRoster(int nodesPerShard)
     /// about to get slots count; null if there is none.
     /// </summary>
     public Shard? FindShardOfMember(ShardNode spare, ClusterView view, IShardAssignerHost effects) =>
-        view.Shards.FirstOrDefault(shard => _counting.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && view.HasOrAwaitsSlots(shard.Name)
+        view.Shards.FirstOrDefault(shard => _quorumMembers.GetValueOrDefault(shard.Name, []).Contains(spare.ToString()) && view.HasOrAwaitsSlots(shard.Name)
             && effects.IsWatched(shard.Name));
 }

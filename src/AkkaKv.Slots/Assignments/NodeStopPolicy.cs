@@ -6,18 +6,19 @@ namespace AkkaKv.Slots;
 internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepairCoordinator repair, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     private readonly Dictionary<string, long> _emptied = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, long> _relieved = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _replacementRequestedAt = new(StringComparer.Ordinal);
 
     /// <inheritdoc cref="ShardAssigner.IsEmptied"/>
     public bool IsEmptied(string shardName, long now) => _emptied.TryGetValue(shardName, out var at) && now - at < ShardAssignmentTimeouts.SilenceMaxMs;
 
     /// <summary>Whether a shard's nodes that have asked to stop are being replaced by spare nodes at once, without the usual replacement delay.</summary>
-    public bool IsBeingReplaced(string shardName, long now) => _relieved.TryGetValue(shardName, out var at) && now - at < ShardAssignmentTimeouts.SilenceMaxMs;
+    public bool IsBeingReplaced(string shardName, long now) =>
+        _replacementRequestedAt.TryGetValue(shardName, out var at) && now - at < ShardAssignmentTimeouts.SilenceMaxMs;
 
     /// <summary>Answers a data node's request to stop; see <see cref="ShardAssigner.MayLeave"/>.</summary>
     public NodeStopDecision? Decide(ShardNode node, string shardName, long waitedMs, ClusterView view, bool isNewCluster, long now)
     {
-        var since = roster.HearLeaving(node, now);
+        var since = roster.RecordLeaving(node, now);
         if (IsEmptied(shardName, now))
         {
             _emptied[shardName] = now;
@@ -71,10 +72,10 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepairCoordinator re
         {
             if (!HasReplacement(shard, view, now))
             {
-                return MayTakeOverLater(shard, view, now) ? NodeStopDecision.Stay : LetGoWithSlots(node, shard);
+                return MayTakeOverLater(shard, view, now) ? NodeStopDecision.Stay : AllowStopWithSlots(node, shard);
             }
 
-            _relieved[shard.Name] = now;
+            _replacementRequestedAt[shard.Name] = now;
             return NodeStopDecision.Stay;
         }
 
@@ -104,7 +105,7 @@ internal sealed class NodeStopPolicy(NodeRoster roster, ZoneRepairCoordinator re
     /// Lets a node stop although its shard has slots, because the whole cluster seems to be stopping. This is logged, so that an operator who only meant to
     /// remove this node learns that it is still needed.
     /// </summary>
-    private NodeStopDecision LetGoWithSlots(ShardNode node, Shard shard)
+    private NodeStopDecision AllowStopWithSlots(ShardNode node, Shard shard)
     {
         effects.Log($"{node} may stop, but {shard.Name} keeps its slots, because no other shard keeps running. Start the node again to serve them");
         return NodeStopDecision.Go;

@@ -10,7 +10,7 @@ namespace AkkaKv.Slots;
 /// </remarks>
 public sealed class ShardAssigner
 {
-    private const long LookEveryMs = 500;
+    private const long CheckEveryMs = 500;
 
     private readonly Dictionary<(string Shard, string Node), long> _awaySince = [];
     private readonly IShardAssignerHost _effects;
@@ -21,7 +21,7 @@ public sealed class ShardAssigner
     private readonly SpareNodeAssigner _spares;
     private readonly ZoneRepairCoordinator _repair;
     private bool _isNew;
-    private long _lookAt;
+    private long _checkAt;
     private long? _readySince;
 
     /// <summary>Creates a shard assigner that knows no nodes yet.</summary>
@@ -51,7 +51,7 @@ public sealed class ShardAssigner
     /// Whether a shard no longer exists: the slot map lists it, but it has no slots left and the sentinels no longer watch its master. If one of its nodes
     /// comes back, that node's shard assignment is removed.
     /// </summary>
-    public static bool IsOver(string shardName, ClusterView view) =>
+    public static bool IsDissolved(string shardName, ClusterView view) =>
         view.Map is { } map && map.Shards.Contains(shardName) && view.Find(shardName) is null && !view.HasOrAwaitsSlots(shardName);
 
     /// <summary>Whether a shard is being drained of its slots because its nodes are stopping.</summary>
@@ -64,9 +64,9 @@ public sealed class ShardAssigner
     /// <param name="node">The data node that sent the announcement.</param>
     /// <param name="shardName">The node's shard; empty if it has none.</param>
     /// <param name="now">The current time in milliseconds.</param>
-    public void Hear(ShardNode node, string shardName, long now)
+    public void RecordReport(ShardNode node, string shardName, long now)
     {
-        _roster.Hear(node, shardName, now);
+        _roster.RecordAnnouncement(node, shardName, now);
         if (shardName.Length > 0)
         {
             _spares.Reserve(shardName);
@@ -80,23 +80,23 @@ public sealed class ShardAssigner
     /// The quorum members as of the node's last contact with a master; empty if it never had contact. The sentinel uses this list until the shard's master
     /// reports the current members.
     /// </param>
-    public void HearMemberState(ShardNode node, bool isWhole, IReadOnlyList<string> members) => _roster.HearMemberState(node, isWhole, members);
+    public void RecordMemberState(ShardNode node, bool isWhole, IReadOnlyList<string> members) => _roster.RecordMemberState(node, isWhole, members);
 
     /// <summary>
     /// Records the quorum members listed in the configuration of a node that has not reached a master since it lost its data. The list may be stale, so it is
     /// used only to keep the listed spare nodes from being assigned to other shards.
     /// </summary>
-    public void HearConfiguredMembers(ShardNode node, IReadOnlyList<string> members) => _roster.HearConfiguredMembers(node, members);
+    public void RecordConfiguredMembers(ShardNode node, IReadOnlyList<string> members) => _roster.RecordConfiguredMembers(node, members);
 
     /// <summary>Records the zone and replication state that a data node reports.</summary>
-    public void HearCondition(ShardNode node, NodeReplicationStatus condition) => _roster.HearCondition(node, condition);
+    public void RecordCondition(ShardNode node, NodeReplicationStatus condition) => _roster.RecordCondition(node, condition);
 
     /// <summary>The nodes that have no shard.</summary>
     public IReadOnlyList<NodeWithZone> GetSpares(long now) =>
         [.. _roster.PresentIn("", now).OrderBy(node => node.ToString(), StringComparer.Ordinal).Select(_roster.Locate)];
 
     /// <summary>Records the quorum members that a master reports, and sends it a new member list if one is needed.</summary>
-    public void Hear(ShardNode master, IReadOnlyList<string> members, ClusterView view, long now)
+    public void RecordReport(ShardNode master, IReadOnlyList<string> members, ClusterView view, long now)
     {
         if (!_roster.Nodes.TryGetValue(master, out var node) || view.Find(node.ShardName) is not { } shard || shard.Master.Id != master.Id)
         {
@@ -104,7 +104,7 @@ public sealed class ShardAssigner
         }
 
         var hasShrunk = members.Count < _roster.QuorumMembers.GetValueOrDefault(shard.Name, []).Count;
-        _roster.HearMembers(shard.Name, members);
+        _roster.RecordMembers(shard.Name, members);
 
         // Do not add a replica back to this shard's quorum if it was just removed in order to move it to another shard, for a better spread over availability
         // zones.
@@ -173,12 +173,12 @@ public sealed class ShardAssigner
     {
         _times.Start(now);
         _isNew = isNew;
-        if (now < _lookAt)
+        if (now < _checkAt)
         {
             return;
         }
 
-        _lookAt = now + LookEveryMs;
+        _checkAt = now + CheckEveryMs;
         foreach (var node in _roster.ForgetSilent(now))
         {
             _release.Forget(node);
@@ -238,7 +238,7 @@ public sealed class ShardAssigner
     {
         var isReady = isNew && view.Shards.Count > 0
             && view.Shards.All(shard => !shard.Master.IsDown && _roster.KeepsWorking(shard, now)
-            && (_roster.QuorumMembers.ContainsKey(shard.Name) || IsHalfThere(shard)));
+            && (_roster.QuorumMembers.ContainsKey(shard.Name) || HasHalfOfNodesUp(shard)));
         _readySince = isReady ? _readySince ?? now : null;
         if (now - _readySince >= ShardAssignmentTimeouts.GatherMs + _times.StaggerMs)
         {
@@ -250,5 +250,5 @@ public sealed class ShardAssigner
     /// Whether at least half of a shard's intended number of nodes are up. Used if the shard has no quorum or its members are unknown. Half is enough because
     /// some of its initial nodes may have been assigned to other shards.
     /// </summary>
-    private bool IsHalfThere(Shard shard) => 2 * shard.Nodes.Count(node => !node.IsDown) >= _roster.NodesPerShard;
+    private bool HasHalfOfNodesUp(Shard shard) => 2 * shard.Nodes.Count(node => !node.IsDown) >= _roster.NodesPerShard;
 }

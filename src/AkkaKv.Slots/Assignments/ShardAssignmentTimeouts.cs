@@ -15,7 +15,7 @@ internal sealed class ShardAssignmentTimeouts(long replaceAfterMs, int turn)
     public const long RestartMs = 15_000;
 
     private const long WarmUpMs = 3_000;
-    private const long TurnStepMs = 3_000;
+    private const long StaggerStepMs = 3_000;
 
     private long? _startedAt;
 
@@ -25,7 +25,7 @@ internal sealed class ShardAssignmentTimeouts(long replaceAfterMs, int turn)
     /// <summary>
     /// How much longer this sentinel waits than the first voting sentinel before it changes shard assignments, so that the sentinels do not all act at once.
     /// </summary>
-    public long StaggerMs => TurnStepMs * turn;
+    public long StaggerMs => StaggerStepMs * turn;
 
     /// <summary>Records when the sentinel started working. Only the first call counts.</summary>
     public void Start(long now) => _startedAt ??= now;

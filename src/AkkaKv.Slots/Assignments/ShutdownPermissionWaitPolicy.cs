@@ -23,10 +23,10 @@ public sealed class ShutdownPermissionWaitPolicy(long askedAt, long timeoutMs, l
     public long WaitedMs(long now) => now - askedAt;
 
     /// <summary>Records that a sentinel has answered the node's request to stop.</summary>
-    public void HearSentinel(long now) => _sentinelHeardAt = _anyHeardAt = now;
+    public void OnSentinelReply(long now) => _sentinelHeardAt = _anyHeardAt = now;
 
     /// <summary>Records that a data node of another shard has answered that it keeps running.</summary>
-    public void HearOtherShard(long now) => _anyHeardAt = now;
+    public void OnOtherShardReply(long now) => _anyHeardAt = now;
 
     /// <summary>Decides the next step of a node that waits for permission to stop.</summary>
     public ShutdownPermissionNextAction Next(long now) =>

@@ -23,7 +23,7 @@ internal sealed class SpareNodeAssigner(
         var incomplete = FindIncomplete(view, now);
         var spares = roster.Nodes.Where(node => IsWaiting(node.Value, now) && !roster.IsLeaving(node.Key, now) && repair.DestinationOf(node.Key) is null)
             .Select(node => node.Key).ToList();
-        if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewcomers(incomplete, spares, view, now)) is not { } placement)
+        if ((PlanReturn(incomplete, spares, view, now) ?? PlanNewMembers(incomplete, spares, view, now)) is not { } placement)
         {
             return;
         }
@@ -99,7 +99,7 @@ internal sealed class SpareNodeAssigner(
         return null;
     }
 
-    private SpareNodePlacement? PlanNewcomers(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
+    private SpareNodePlacement? PlanNewMembers(List<Shard> incomplete, List<ShardNode> spares, ClusterView view, long now)
     {
         if (spares.Count == 0 || FindUnknown(view, now) is not null)
         {
@@ -115,7 +115,7 @@ internal sealed class SpareNodeAssigner(
 
         if (placement.Newcomers.Count < placement.Nodes.Count)
         {
-            return placement with { Nodes = NodesForNewcomer(placement) };
+            return placement with { Nodes = NodesForNewMember(placement) };
         }
 
         if (AwaitsOtherZones(placement.Nodes, now))
@@ -123,7 +123,7 @@ internal sealed class SpareNodeAssigner(
             return null;
         }
 
-        return FindGivenUp(view) is { } givenUp ? placement with { ShardName = givenUp } : placement;
+        return FindRemovedShard(view) is { } givenUp ? placement with { ShardName = givenUp } : placement;
     }
 
     /// <summary>
@@ -157,7 +157,7 @@ internal sealed class SpareNodeAssigner(
     /// Builds the shard's node list for a node that joins the shard: the master, then other nodes up to the shard size (quorum members first), then the joining
     /// node.
     /// </summary>
-    private List<ShardNode> NodesForNewcomer(SpareNodePlacement placement)
+    private List<ShardNode> NodesForNewMember(SpareNodePlacement placement)
     {
         var counting = roster.QuorumMembers.GetValueOrDefault(placement.ShardName, []);
         var others = placement.Nodes.Skip(1).SkipLast(1).OrderBy(node => counting.Contains(node.ToString()) ? 0 : 1)
@@ -169,7 +169,7 @@ internal sealed class SpareNodeAssigner(
     /// Finds a shard that an operator has removed but that still owns slots. Skips a shard that some node still reports as its own, because the sentinels will
     /// monitor that shard again.
     /// </summary>
-    private string? FindGivenUp(ClusterView view) => view.Map?.Shards.FirstOrDefault(name =>
+    private string? FindRemovedShard(ClusterView view) => view.Map?.Shards.FirstOrDefault(name =>
         effects.IsRemoved(name) && view.Map.RangesOf(name).Count > 0 && !roster.Nodes.Values.Any(node => node.ShardName == name));
 
     private bool IsWaiting(LastShardAnnouncement node, long now) =>

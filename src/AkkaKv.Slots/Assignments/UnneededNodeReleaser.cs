@@ -78,7 +78,7 @@ internal sealed class UnneededNodeReleaser(NodeRoster roster, ZoneRepairCoordina
 
             // Release a node only if it has reported recently. A silent node may have been assigned to another shard meanwhile, and must not lose that
             // assignment.
-            if (heard.IsFresh(now) && (isLate || ShardAssigner.IsOver(heard.ShardName, view) || IsStranded(heard, view, now)))
+            if (heard.IsFresh(now) && (isLate || ShardAssigner.IsDissolved(heard.ShardName, view) || IsStranded(heard, view, now)))
             {
                 effects.Assign(node, "", []);
             }

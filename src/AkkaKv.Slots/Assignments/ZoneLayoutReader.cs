@@ -46,7 +46,7 @@ internal sealed class ZoneLayoutReader(NodeRoster roster, ShardAssignmentTimeout
     /// Whether a replica is in sync with its shard: it replicates from the shard's master, still has every write that it confirmed, and knows the latest list
     /// of quorum members.
     /// </summary>
-    public bool IsInStep(ShardNode node, Shard shard, long now) =>
+    public bool IsInSync(ShardNode node, Shard shard, long now) =>
         roster.ConditionOf(node) is { } condition && condition.Source == shard.Master && shard.Nodes.Contains(node) && !roster.MayLackWrites(node, shard, now)
         && condition.Members.SequenceEqual(roster.QuorumMembers.GetValueOrDefault(shard.Name, []));
 

@@ -27,7 +27,7 @@ public sealed class ZonePlanner(int nodesPerShard)
             return trim;
         }
 
-        if (FindShort(layout) is { } lacking)
+        if (FindShardMissingMember(layout) is { } lacking)
         {
             return Refill(lacking, layout);
         }
@@ -39,7 +39,7 @@ public sealed class ZonePlanner(int nodesPerShard)
     /// Finds a shard that lacks one member, possibly because it lent a replica to another shard. A shard without quorum writes is considered only if it is
     /// entirely in one zone, because otherwise it never lends a replica.
     /// </summary>
-    public ShardWithZones? FindShort(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard =>
+    public ShardWithZones? FindShardMissingMember(ZoneLayout layout) => layout.Shards.FirstOrDefault(shard =>
         shard.Members.Count == nodesPerShard - 1 && shard.Members.Count >= LenderMembersMin && (shard.HasQuorum || Cost(shard, shard.Members[0]) > 0));
 
     /// <summary>
@@ -55,13 +55,13 @@ public sealed class ZonePlanner(int nodesPerShard)
             // Prefer a node that already replicates the shard's master, because it can become a member without a full resynchronisation.
             foreach (var (incoming, ownShard) in layout.Free.OrderBy(free => free.ShardName.Length == 0).DistinctBy(free => free.Node.Zone))
             {
-                foreach (var (shard, outgoing) in Openings(shards.OrderBy(shard => shard.Name != ownShard), incoming))
+                foreach (var (shard, outgoing) in ReplaceableReplicas(shards.OrderBy(shard => shard.Name != ownShard), incoming))
                 {
                     var helps = steps switch
                     {
                         1 => Gain(shard, incoming, outgoing) > 0,
                         2 => crowded.Exists(other => other != shard && Improves(other, outgoing)),
-                        _ => Excess(shard) > 0 && Openings(shards.Where(other => other != shard), outgoing)
+                        _ => Excess(shard) > 0 && ReplaceableReplicas(shards.Where(other => other != shard), outgoing)
                             .Any(next => Improves(shard.With(incoming, outgoing), next.Outgoing)),
                     };
                     if (helps)
@@ -99,7 +99,7 @@ public sealed class ZonePlanner(int nodesPerShard)
     /// which frees one of that shard's replicas for the first shard. Returns null if no such swap is needed or helps.
     /// </summary>
     private ZoneRepairStep? Exchange(ShardWithZones lacking, NodeWithZone node, ZoneLayout layout) => Cost(lacking, node) == 0 ? null
-        : Openings(Complete(layout).Where(other => other.Name != lacking.Name), node)
+        : ReplaceableReplicas(Complete(layout).Where(other => other.Name != lacking.Name), node)
             .Select(opening => (Step: new ZoneRepairStep(opening.Shard.Name, node, opening.Outgoing),
                 Gain: Gain(opening.Shard, node, opening.Outgoing) + 1 - Cost(lacking, opening.Outgoing)))
             .Where(choice => choice.Gain > 0)
@@ -112,7 +112,7 @@ public sealed class ZonePlanner(int nodesPerShard)
     /// </summary>
     private ZoneRepairStep? Trim(ZoneLayout layout)
     {
-        var lacking = FindShort(layout);
+        var lacking = FindShardMissingMember(layout);
         foreach (var shard in layout.Shards.Where(shard => shard.Members.Count == nodesPerShard + 1))
         {
             var best = shard.Replicas
@@ -133,7 +133,7 @@ public sealed class ZonePlanner(int nodesPerShard)
     private List<ShardWithZones> Complete(ZoneLayout layout) => [.. layout.Shards.Where(shard => shard.Members.Count == nodesPerShard)];
 
     /// <summary>Finds the replicas in other zones that a node can replace without making their shard more vulnerable to the loss of one zone.</summary>
-    private IEnumerable<(ShardWithZones Shard, NodeWithZone Outgoing)> Openings(IEnumerable<ShardWithZones> shards, NodeWithZone incoming) =>
+    private IEnumerable<(ShardWithZones Shard, NodeWithZone Outgoing)> ReplaceableReplicas(IEnumerable<ShardWithZones> shards, NodeWithZone incoming) =>
         shards.SelectMany(
             shard => shard.Replicas.Where(replica => replica.Zone != incoming.Zone && Gain(shard, incoming, replica) >= 0).Select(replica => (shard, replica)));
 

@@ -11,13 +11,13 @@ namespace AkkaKv.Slots;
 internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTimeouts times, IShardAssignerHost effects)
 {
     /// <summary>How long all shards must have been healthy before a zone repair step begins.</summary>
-    private const long CalmMs = 5_000;
+    private const long StableMs = 5_000;
 
     /// <summary>
     /// How long the cluster must have been stable before a replica is moved from one shard to another to improve their spread over availability zones. It is
     /// longer than for other zone repairs, because more nodes may be about to start or restart.
     /// </summary>
-    private const long CalmBeforeLendingMs = 30_000;
+    private const long StableBeforeLendingMs = 30_000;
 
     /// <summary>
     /// The time limit for one node move that spreads a shard over availability zones. A move that exceeds the limit is suspended for the same time again, so
@@ -31,7 +31,7 @@ internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTi
     /// </summary>
     private const int DoublingsMax = 10;
 
-    private readonly ZoneLayoutReader _survey = new(roster, times, effects);
+    private readonly ZoneLayoutReader _layoutReader = new(roster, times, effects);
     private readonly ZonePlanner _planner = new(roster.NodesPerShard);
     private readonly Dictionary<(ZoneRepairStep, ZoneRepairStage), int> _attempts = [];
     private (ZoneLayout? Layout, ZoneRepairStep? Step) _plan;
@@ -75,7 +75,7 @@ internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTi
     /// </summary>
     public void Tick(ClusterView view, long now)
     {
-        var layout = _survey.Read(view, now);
+        var layout = _layoutReader.Read(view, now);
         if (layout != _plan.Layout)
         {
             _plan = (layout, layout is null ? null : _planner.Next(layout));
@@ -96,7 +96,7 @@ internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTi
         }
 
         var origin = step.Incoming is { } incoming ? roster.Nodes[incoming.Node].ShardName : step.ShardName;
-        var lacking = _planner.FindShort(layout);
+        var lacking = _planner.FindShardMissingMember(layout);
         var isUnderWay = lacking is not null || (step.Incoming is not null && origin == step.ShardName);
         var mayAct = IsOn || (isUnderWay && now - _activeAt < ShardAssignmentTimeouts.RestartMs);
         _begun = !mayAct ? null : _begun?.Step == step ? _begun : (step, now);
@@ -116,15 +116,16 @@ internal sealed class ZoneRepairCoordinator(NodeRoster roster, ShardAssignmentTi
         var shard = layout.Shards.First(one => one.Name == step.ShardName);
         var stage = origin == shard.Name ? ZoneRepairStage.Switch : origin.Length == 0 ? ZoneRepairStage.Join : ZoneRepairStage.Release;
         var concerned = layout.Shards.Where(one => one == shard || one.Name == origin).ToList();
-        var isReady = (isUnderWay ? concerned : layout.Shards).All(one => one.Members.All(member => _survey.IsInStep(member.Node, view.Find(one.Name)!, now)))
-            && (stage != ZoneRepairStage.Switch || step.Incoming is null || _survey.IsInStep(step.Incoming.Node, view.Find(shard.Name)!, now))
+        var isReady = (isUnderWay ? concerned : layout.Shards)
+            .All(one => one.Members.All(member => _layoutReader.IsInSync(member.Node, view.Find(one.Name)!, now)))
+            && (stage != ZoneRepairStage.Switch || step.Incoming is null || _layoutReader.IsInSync(step.Incoming.Node, view.Find(shard.Name)!, now))
             && (isUnderWay || (view.Map!.Moves.Count == 0 && view.HasOrAwaitsSlots(shard.Name)));
         var order = (step, stage);
         _ready = !isReady ? null : _ready?.Order == order ? _ready : (order, now);
 
         var attempts = _attempts.GetValueOrDefault(order);
         var isLending = step.Incoming is null && shard.Members.Count == roster.NodesPerShard;
-        var waitMs = (isLending ? CalmBeforeLendingMs : isUnderWay ? ShardAssignmentTimeouts.GatherMs : CalmMs) << Math.Min(attempts, DoublingsMax);
+        var waitMs = (isLending ? StableBeforeLendingMs : isUnderWay ? ShardAssignmentTimeouts.GatherMs : StableMs) << Math.Min(attempts, DoublingsMax);
         var nodes = concerned.SelectMany(one => one.Members).Append(step.Incoming).OfType<NodeWithZone>();
         if (!(now - _ready?.Since >= waitMs + times.StaggerMs) || !nodes.All(node => roster.Nodes[node.Node].IsFresh(now)))
         {

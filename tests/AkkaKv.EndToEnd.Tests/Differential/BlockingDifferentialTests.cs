@@ -34,8 +34,8 @@ public sealed partial class BlockingDifferentialTests
         using ReferenceRedisServer redis = new(peer);
         using ReplicationTap tap = new(redis);
         using TestNode node = new(new ServerSettings { RedisVersion = peer.Version });
-        using BlockingTestRedisConnections theirs = new(redis);
-        BlockingTestEngineSessions ours = new(node);
+        using RedisBlockingClients theirs = new(redis);
+        AkkaKvBlockingClients ours = new(node);
         var random = new Random(seed);
         var generator = new BlockingCommandGenerator(random);
         List<string> told = [];
@@ -143,12 +143,12 @@ public sealed partial class BlockingDifferentialTests
         return line.Split(' ');
     }
 
-    private sealed class BlockingTestEngineSessions
+    private sealed class AkkaKvBlockingClients
     {
         private readonly TestClient[] _clients;
         private readonly long[] _ids;
 
-        public BlockingTestEngineSessions(TestNode node)
+        public AkkaKvBlockingClients(TestNode node)
         {
             _clients = [.. Enumerable.Range(0, Clients).Select(_ => node.Connect())];
             _ids = [.. _clients.Select(client => client.Session.Id)];
@@ -165,7 +165,7 @@ public sealed partial class BlockingDifferentialTests
         }
     }
 
-    private sealed class BlockingTestRedisConnections : IDisposable
+    private sealed class RedisBlockingClients : IDisposable
     {
         private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
 
@@ -173,7 +173,7 @@ public sealed partial class BlockingDifferentialTests
         private readonly RawConnection[] _connections;
         private readonly long[] _ids;
 
-        public BlockingTestRedisConnections(ReferenceRedisServer redis)
+        public RedisBlockingClients(ReferenceRedisServer redis)
         {
             _control = redis.Connect();
             _connections = [.. Enumerable.Range(0, Clients).Select(_ => redis.Connect())];

@@ -26,8 +26,8 @@ public sealed class TrackingDifferentialTests
     {
         using ReferenceRedisServer redis = new();
         using TestNode node = new();
-        using TrackingTestRedisConnections theirs = new(redis);
-        TrackingTestEngineSessions ours = new(node);
+        using RedisTrackingClients theirs = new(redis);
+        AkkaKvTrackingClients ours = new(node);
         var random = new Random(seed);
         var told = new List<string>();
         foreach ((int client, string line) in Prologue().Concat(Enumerable.Range(0, CommandsPerSeed).Select(_ => (random.Next(Clients), RandomLine(random)))))
@@ -87,12 +87,12 @@ public sealed class TrackingDifferentialTests
     private static string[] Words(string line, long[] ids) =>
         [.. line.Split(' ').Select(word => word == "{2}" ? $"{ids[2]}" : word)];
 
-    private sealed class TrackingTestEngineSessions
+    private sealed class AkkaKvTrackingClients
     {
         private readonly TestClient[] _clients;
         private readonly long[] _ids;
 
-        public TrackingTestEngineSessions(TestNode node)
+        public AkkaKvTrackingClients(TestNode node)
         {
             _clients = [.. Enumerable.Range(0, Clients).Select(_ => node.Connect())];
             _ids = [.. _clients.Select(client => client.Session.Id)];
@@ -111,12 +111,12 @@ public sealed class TrackingDifferentialTests
         }
     }
 
-    private sealed class TrackingTestRedisConnections : IDisposable
+    private sealed class RedisTrackingClients : IDisposable
     {
         private readonly RawConnection[] _connections;
         private readonly long[] _ids;
 
-        public TrackingTestRedisConnections(ReferenceRedisServer redis)
+        public RedisTrackingClients(ReferenceRedisServer redis)
         {
             _connections = [.. Enumerable.Range(0, Clients).Select(_ => redis.Connect())];
             _ids = [.. _connections.Select(

@@ -48,5 +48,5 @@ public sealed class StartStallDetectorTests
     }
 
     private bool IsOver(double seconds, long progress, double processorSeconds) =>
-        _patience.IsOver(TimeSpan.FromSeconds(seconds), progress, TimeSpan.FromSeconds(processorSeconds));
+        _patience.IsStalled(TimeSpan.FromSeconds(seconds), progress, TimeSpan.FromSeconds(processorSeconds));
 }

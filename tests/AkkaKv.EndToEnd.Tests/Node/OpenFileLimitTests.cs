@@ -89,7 +89,7 @@ public sealed class OpenFileLimitTests : IDisposable
     private static Task<DataNode> StartAsLocalDoesAsync()
     {
         var environment = new Dictionary<string, string?>();
-        Server.ThreadPoolWarmUp.KeepCompiler(environment);
+        Server.ThreadPoolWarmUp.KeepJitThreadAlive(environment);
         return DataNode.StartAsync(environment.ToDictionary(variable => variable.Key, variable => variable.Value!), "akkakv.persistence.save=");
     }
 

@@ -23,7 +23,7 @@ public abstract class RestoreTargetTestBase(ITestOutputHelper output) : BackupTe
 
     private protected ClusterRestoreTarget Open(string job = "restore", long? patienceMs = null) =>
         Do(() => ClusterRestoreTarget.OpenAsync(
-            Process.Loop, AccessTo(World), new TargetClusterOptions { Job = job, Description = "from a test", PatienceMs = patienceMs }, Never));
+            Process.Loop, AccessTo(World), new TargetClusterOptions { Job = job, Description = "from a test", UnavailableTimeoutMs = patienceMs }, Never));
 
     private protected ClusterRestoreTarget Begin(string job = "restore")
     {

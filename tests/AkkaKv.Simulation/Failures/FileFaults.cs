@@ -80,7 +80,7 @@ internal static class FileFaults
     {
         var (disk, directory) = (host.Disk.Mount(), $"{host.Directory}/appendonlydir");
         var manifest = $"{directory}/appendonly.aof.manifest";
-        return disk.FileExists(manifest) ? [.. AofManifest.Parse(disk.ReadAllBytes(manifest)).Loaded.Select(file => $"{directory}/{file.Name}")] : [];
+        return disk.FileExists(manifest) ? [.. AofManifest.Parse(disk.ReadAllBytes(manifest)).FilesToLoad.Select(file => $"{directory}/{file.Name}")] : [];
     }
 
     /// <summary>

@@ -80,7 +80,7 @@ internal sealed class SimulatedSocket(SimulatedTcpEndpoint end, ProcessLifetime 
         public override bool TryWait() => _isWaiting = IsDrained;
 
         public override int Receive(Memory<byte> target) =>
-            _end.UnreadBytes > 0 ? _end.Read(target.Span) : _end.IsReset || _end.IsClosed ? Failed : _end.HasPeerEnded ? 0 : Nothing;
+            _end.UnreadBytes > 0 ? _end.Read(target.Span) : _end.IsReset || _end.IsClosed ? Failed : _end.HasPeerEnded ? 0 : NoData;
 
         public override int Send(OutputBuffer output)
         {

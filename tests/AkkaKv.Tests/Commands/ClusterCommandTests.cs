@@ -144,7 +144,7 @@ public sealed class ClusterCommandTests : IDisposable
         _node.Do("SET", "hello", new string('x', 400_000));
         _node.Do("SET", "b", new string('x', 300_000));
         _node.Do("SET", "bar", "1");
-        Assert.True(_node.Engine.Slots.TryBeginSurvey());
+        Assert.True(_node.Engine.Slots.TryBeginLoadScan());
         Assert.Null(_node.Engine.Slots.Choose(0.4, new ShardLoadWeights(0, 1, 0)));
         foreach (string key in (string[])["bar", "bar", "hello", "hello", "hello"])
         {

@@ -27,12 +27,12 @@ public sealed class PostHandoverRequestForwardingTests : IDisposable
         Assert.Equal(["SELECT", "3"], Assert.Single(late.SetupCommands));
         Assert.Equal(["INCR counter"], Requests(late.Request));
         Assert.Null(client.CloseReason);
-        Assert.True(_node.Engine.Events.AwaitsSuccessor);
+        Assert.True(_node.Engine.Events.HasForwardedRequests);
 
-        _node.Engine.Events.EndLateRequest(late, ":1\r\n"u8, wasSent: true, _node.NowMs);
+        _node.Engine.Events.CompleteForwardedRequest(late, ":1\r\n"u8, wasSent: true, _node.NowMs);
         Assert.Equal(["(integer) 1"], client.ReceivedText());
         Assert.NotNull(client.CloseReason);
-        Assert.False(_node.Engine.Events.AwaitsSuccessor);
+        Assert.False(_node.Engine.Events.HasForwardedRequests);
     }
 
     [Fact]
@@ -42,14 +42,14 @@ public sealed class PostHandoverRequestForwardingTests : IDisposable
         TestClient client = _node.Connect();
         client.HasMoreInput = true;
         Assert.Empty(client.DoMany("RPUSH", "jobs", "1"));
-        _node.Engine.Events.EndLateRequest(_passedOn[0], ":1\r\n"u8, wasSent: true, _node.NowMs);
+        _node.Engine.Events.CompleteForwardedRequest(_passedOn[0], ":1\r\n"u8, wasSent: true, _node.NowMs);
         Assert.Equal(["(integer) 1"], client.ReceivedText());
         Assert.Equal(1, client.UnblockedCount);
         Assert.Null(client.CloseReason);
 
         client.HasMoreInput = false;
         Assert.Empty(client.DoMany("LLEN", "jobs"));
-        _node.Engine.Events.EndLateRequest(_passedOn[1], ":1\r\n"u8, wasSent: true, _node.NowMs);
+        _node.Engine.Events.CompleteForwardedRequest(_passedOn[1], ":1\r\n"u8, wasSent: true, _node.NowMs);
         Assert.Equal(["(integer) 1"], client.ReceivedText());
         Assert.NotNull(client.CloseReason);
     }
@@ -167,7 +167,7 @@ public sealed class PostHandoverRequestForwardingTests : IDisposable
         HandOver();
         TestClient client = _node.Connect();
         client.DoMany(request.Split(' '));
-        _node.Engine.Events.EndLateRequest(_passedOn[0], default, wasSent, _node.NowMs);
+        _node.Engine.Events.CompleteForwardedRequest(_passedOn[0], default, wasSent, _node.NowMs);
         Assert.Equal(expected is null ? [] : [expected], client.ReceivedText());
         Assert.NotNull(client.CloseReason);
     }
@@ -195,7 +195,7 @@ public sealed class PostHandoverRequestForwardingTests : IDisposable
         TestClient client = _node.Connect();
         client.DoMany("INCR", "counter");
         Assert.False(_passedOn[0].Cancelled.IsCancellationRequested);
-        _node.Engine.Closing.HangUp(client.Session);
+        _node.Engine.Closing.HandleHalfClose(client.Session);
         Assert.True(_passedOn[0].Cancelled.IsCancellationRequested);
     }
 

@@ -55,7 +55,7 @@ public sealed class FencedCommandTests : IDisposable
         Assert.Equal("(nil)", _node.Line("GET a"));
 
         _node.Engine.Pause.AwaitsLease = false;
-        _node.Engine.Events.WriteRightChanged(_node.NowMs);
+        _node.Engine.Events.WritePermissionChanged(_node.NowMs);
 
         Assert.Equal(["OK"], writer.ReceivedText());
     }
@@ -69,7 +69,7 @@ public sealed class FencedCommandTests : IDisposable
 
         _node.Replication.IsFenced = true;
         _node.Engine.Pause.AwaitsLease = false;
-        _node.Engine.Events.WriteRightChanged(_node.NowMs);
+        _node.Engine.Events.WritePermissionChanged(_node.NowMs);
 
         Assert.Contains(Fenced, Assert.Single(writer.ReceivedText()));
     }

@@ -5,7 +5,7 @@ namespace AkkaKv.Tests.Keyspace;
 
 public sealed unsafe class IncrementalHashTableGrowthTests : IDisposable
 {
-    private const int Buckets = (int)IncrementalHashTableResizer.GradualFromBuckets;
+    private const int Buckets = (int)IncrementalHashTableResizer.GradualBucketsMin;
     private const int HalfSplit = Buckets * 17 / 2;
 
     private readonly LimitedMemorySource _memory = new();

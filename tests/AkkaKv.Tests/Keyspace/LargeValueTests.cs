@@ -22,9 +22,9 @@ public sealed unsafe class LargeValueTests
             {
                 var value = Filled(store, (byte)key[0]);
                 var before = store.UsedMemory;
-                store.Offered = value;
+                store.AdoptableBuffer = value;
                 store[0].SetString(System.Text.Encoding.ASCII.GetBytes(key), Content(value), expireAtMs);
-                store.Offered = null;
+                store.AdoptableBuffer = null;
 
                 Assert.True(value.IsTaken);
                 value.Release();
@@ -49,10 +49,10 @@ public sealed unsafe class LargeValueTests
         using (var store = new KeyValueStore(1, hashSeed: 1, guarded: false, _source))
         {
             var value = Filled(store, (byte)'x');
-            store.Offered = value;
+            store.AdoptableBuffer = value;
             store[0].SetString("part"u8, Content(value)[1..], Database.NoExpiry);
             store[0].SetString("other"u8, new byte[Length], Database.NoExpiry);
-            store.Offered = null;
+            store.AdoptableBuffer = null;
             Assert.False(value.IsTaken);
 
             var taken = _source.Taken;

@@ -64,7 +64,7 @@ public sealed class ValueTypeTests : IDisposable
         Assert.Equal(name, _node.Line("TYPE hello"));
         Assert.Contains("hello", _node.Line($"SCAN 0 TYPE {name}"), StringComparison.Ordinal);
         Assert.NotEmpty(_node.Do("OBJECT", "ENCODING", "hello").Text);
-        Assert.False(operations.HoldsNothing(Database, Value));
+        Assert.False(operations.IsEmptyCollection(Database, Value));
         Assert.False(operations.CountsAsLazyFree(Database, Value) && size == Small);
     }
 
@@ -223,7 +223,7 @@ public sealed class ValueTypeTests : IDisposable
         // The value must be large enough to be split into parts, or the operations on parts would go untested.
         if (size == Large && ValueTypeRegistry.HasParts(type))
         {
-            Assert.True(Value.Block.IsStructured && ValueTypeRegistry.PartsOf(type).IsWorthWalking(Value.Block));
+            Assert.True(Value.Block.IsStructured && ValueTypeRegistry.PartsOf(type).ShouldSaveIncrementally(Value.Block));
         }
 
         return DataDigest.OfValue(Value);

@@ -27,10 +27,10 @@ public sealed class ProtectedModeTests
     {
         using var node = new TestNode();
         node.Line("ACL SETUSER other on >secret");
-        Assert.True(node.Settings.IsOpenToAnybody);
+        Assert.True(node.Settings.DefaultUserNeedsNoPassword);
         node.Line(command);
-        Assert.False(node.Settings.IsOpenToAnybody);
+        Assert.False(node.Settings.DefaultUserNeedsNoPassword);
         node.Line("ACL SETUSER default nopass");
-        Assert.True(node.Settings.IsOpenToAnybody);
+        Assert.True(node.Settings.DefaultUserNeedsNoPassword);
     }
 }

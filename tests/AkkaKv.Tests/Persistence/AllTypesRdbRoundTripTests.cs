@@ -195,7 +195,7 @@ public sealed class AllTypesRdbRoundTripTests
             Assert.Equal("OK", redis.Cli("SAVE"));
             using var store = new KeyValueStore(16, hashSeed: 0x5EED) { NewEntryClock = use.NewClock };
             Load(File.ReadAllBytes(Path.Combine(redis.Folder, "dump.rdb")), store, use);
-            var facts = use.FactsOf(store[0].Find("known"u8).AccessClock, RdbKeyMetadata.None);
+            var facts = use.MetadataOf(store[0].Find("known"u8).AccessClock, RdbKeyMetadata.None);
             Assert.InRange(Math.Max(facts.IdleSeconds, facts.Frequency), value, value + 60);
 
             var folder = Directory.CreateTempSubdirectory("akkakv-rdb-").FullName;

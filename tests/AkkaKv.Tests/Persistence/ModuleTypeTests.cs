@@ -84,7 +84,7 @@ public sealed class ModuleTypeTests : IDisposable
 
         public override ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) => throw new NotSupportedException();
 
-        public override bool HoldsNothing(Database database, KeyValueEntry entry) => throw new NotSupportedException();
+        public override bool IsEmptyCollection(Database database, KeyValueEntry entry) => throw new NotSupportedException();
 
         public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => throw new NotSupportedException();
 

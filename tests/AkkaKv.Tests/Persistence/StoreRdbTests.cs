@@ -101,22 +101,22 @@ public sealed class StoreRdbTests
         using var store = new KeyValueStore(16, hashSeed: 0x5EED);
         store[0].SetString("key"u8, "x"u8, Database.NoExpiry);
         var key = store[0].Find("key"u8);
-        key.AccessClock = saving.Policy.CountsUses ? LfuCounter.With(77, savedAtMs) : KeyLastAccessClock.At(savedAtMs - 5_000_000);
+        key.AccessClock = saving.Policy.IsLfu ? LfuCounter.With(77, savedAtMs) : KeyLastAccessClock.At(savedAtMs - 5_000_000);
         var bytes = Dump(store, long.MaxValue, saving);
-        Assert.Equal(new RdbKeyMetadata(RdbKeyMetadata.None, idleSeconds, frequency), saving.FactsOf(key.AccessClock, RdbKeyMetadata.None));
+        Assert.Equal(new RdbKeyMetadata(RdbKeyMetadata.None, idleSeconds, frequency), saving.MetadataOf(key.AccessClock, RdbKeyMetadata.None));
 
         var loading = saving with { NowMs = savedAtMs + 3_600_000 };
         using var loaded = new KeyValueStore(16, hashSeed: 0x5EED) { NewEntryClock = loading.NewClock };
         Load(bytes, loaded, loading);
         var clock = loaded[0].Find("key"u8).AccessClock;
-        Assert.Equal(remembered, saving.Policy.CountsUses ? LfuCounter.At(clock, loading.NowMs, 1) : KeyLastAccessClock.IdleSeconds(clock, loading.NowMs));
+        Assert.Equal(remembered, saving.Policy.IsLfu ? LfuCounter.At(clock, loading.NowMs, 1) : KeyLastAccessClock.IdleSeconds(clock, loading.NowMs));
     }
 
     [Fact]
     public void A_key_that_is_used_while_the_file_is_written_is_not_idle()
     {
         var use = new AccessClockConverter(EvictionPolicy.Named("allkeys-lru"), DecayMinutes: 1, 1_700_000_000_000);
-        Assert.Equal(0, use.FactsOf(KeyLastAccessClock.At(use.NowMs + 60_000), RdbKeyMetadata.None).IdleSeconds);
+        Assert.Equal(0, use.MetadataOf(KeyLastAccessClock.At(use.NowMs + 60_000), RdbKeyMetadata.None).IdleSeconds);
     }
 
     [Fact]

@@ -165,7 +165,7 @@ public sealed class StreamSnapshotTests
                 stream.Groups.SetSeen(group, consumer, random.Next());
                 break;
             case < 14:
-                stream.Groups.SetPosition(group, id, StreamGroup.UnknownRead);
+                stream.Groups.SetPosition(group, id, StreamGroup.UnknownEntriesRead);
                 break;
             default:
                 stream.Groups.SetPending(group, consumer, id, random.Next(), random.Next(5));

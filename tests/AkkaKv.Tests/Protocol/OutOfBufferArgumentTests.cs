@@ -50,7 +50,7 @@ public sealed unsafe class OutOfBufferArgumentTests : IDisposable
             arrived += piece;
             end += piece;
             Parse();
-            if (!parser.MayReceiveElsewhere || random.Next(2) == 0)
+            if (!parser.MayUseExternalBuffer || random.Next(2) == 0)
             {
                 continue;
             }
@@ -64,7 +64,7 @@ public sealed unsafe class OutOfBufferArgumentTests : IDisposable
             input.AsSpan(arrived, length - there).CopyTo(new Span<byte>(memory + there, length - there));
             arrived += length - there;
             end = from;
-            parser.ReceivedElsewhere((nint)memory);
+            parser.SetExternalArgument((nint)memory);
             Parse();
         }
 

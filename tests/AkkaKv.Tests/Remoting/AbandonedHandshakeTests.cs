@@ -112,7 +112,7 @@ public sealed class AbandonedHandshakeTests
         node.Sys.ActorSelection(new RootActorPath(address) / "user" / "echo").Tell("first");
         using var stream = new CloseAfterHandshakeStream(await listener.AcceptSocketAsync());
         await new NodeHandshake(TestNodeActorSystem.Secret, address.WithProtocol("tcp").ToString())
-            .AnswerAsync(stream, objection: null, CancellationToken.None);
+            .RespondAsync(stream, objection: null, CancellationToken.None);
 
         await node.ExpectMsgAsync<AssociationErrorEvent>(Deadline);
     }
@@ -126,7 +126,7 @@ public sealed class AbandonedHandshakeTests
         await socket.ConnectAsync(IPAddress.Loopback, node.Address.Port!.Value);
         var stream = new NetworkStream(socket, ownsSocket: true);
         await new NodeHandshake(TestNodeActorSystem.Secret, inTheNameOf.Address.WithProtocol("tcp").ToString())
-            .CallAsync(stream, node.Address.WithProtocol("tcp").ToString(), CancellationToken.None);
+            .InitiateAsync(stream, node.Address.WithProtocol("tcp").ToString(), CancellationToken.None);
         await LengthPrefixedFrames.WriteAsync(stream, Greeting(inTheNameOf), CancellationToken.None);
         await events.FishForMessageAsync<AssociatedEvent>(associated => associated.IsInbound, Deadline);
         return stream;

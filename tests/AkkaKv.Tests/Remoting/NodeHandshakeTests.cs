@@ -24,8 +24,8 @@ public sealed class NodeHandshakeTests
     public async Task A_caller_with_another_secret_is_refused_and_learns_nothing_for_guessing_secrets()
     {
         var (near, far) = Connect();
-        var answering = Record.ExceptionAsync(() => new NodeHandshake("the right one", Called).AnswerAsync(far, null, default));
-        var refused = await Assert.ThrowsAsync<NodeRefusedException>(() => new NodeHandshake("a wrong one", Caller).CallAsync(near, Called, default))
+        var answering = Record.ExceptionAsync(() => new NodeHandshake("the right one", Called).RespondAsync(far, null, default));
+        var refused = await Assert.ThrowsAsync<NodeRefusedException>(() => new NodeHandshake("a wrong one", Caller).InitiateAsync(near, Called, default))
             .WaitAsync(Deadline);
 
         Assert.Equal("association refused by the other side: the secure cookies differ (akkakv.cluster.secret)", refused.Message);
@@ -50,7 +50,7 @@ public sealed class NodeHandshakeTests
     public async Task The_previous_release_is_refused_as_incompatible()
     {
         var (near, far) = Connect();
-        var answering = Record.ExceptionAsync(() => new NodeHandshake("a secret", Called).AnswerAsync(far, null, default));
+        var answering = Record.ExceptionAsync(() => new NodeHandshake("a secret", Called).RespondAsync(far, null, default));
         await LengthPrefixedFrames.WriteAsync(near, [1, .. "AKKA"u8, 1, 27, .. "akka.tcp://nodes@10.0.0.1:1"u8, .. new byte[60]], default);
 
         Assert.Equal([5, (byte)ConnectionRefusalReason.OtherVersion], await LengthPrefixedFrames.ReadAsync(near, 100, default).WaitAsync(Deadline));
@@ -65,7 +65,7 @@ public sealed class NodeHandshakeTests
     public async Task Another_protocol_is_refused_at_its_first_bytes(string said)
     {
         var (near, far) = Connect();
-        var answering = Record.ExceptionAsync(() => new NodeHandshake("a secret", Called).AnswerAsync(far, null, default));
+        var answering = Record.ExceptionAsync(() => new NodeHandshake("a secret", Called).RespondAsync(far, null, default));
         await near.WriteAsync(System.Text.Encoding.Latin1.GetBytes(said));
 
         Assert.IsType<InvalidDataException>(await answering.WaitAsync(Deadline));
@@ -95,8 +95,8 @@ public sealed class NodeHandshakeTests
     {
         var (near, far) = Connect();
         object? answer = null;
-        var answering = Record.ExceptionAsync(async () => answer = await new NodeHandshake(calledOnesSecret, Called).AnswerAsync(far, null, default));
-        var call = await Record.ExceptionAsync(() => new NodeHandshake(callersSecret, Caller).CallAsync(near, meant, default)).WaitAsync(Deadline);
+        var answering = Record.ExceptionAsync(async () => answer = await new NodeHandshake(calledOnesSecret, Called).RespondAsync(far, null, default));
+        var call = await Record.ExceptionAsync(() => new NodeHandshake(callersSecret, Caller).InitiateAsync(near, meant, default)).WaitAsync(Deadline);
         return (call, await answering.WaitAsync(Deadline) ?? answer);
     }
 

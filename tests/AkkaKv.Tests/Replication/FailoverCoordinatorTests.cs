@@ -135,7 +135,7 @@ public sealed class FailoverCoordinatorTests
 
     private List<string> Watch(long now, long offset, bool owesAnswers = false)
     {
-        _failover.Watch(now, offset, _roster, owesAnswers, _outbox);
+        _failover.CheckProgress(now, offset, _roster, owesAnswers, _outbox);
         return Take();
     }
 

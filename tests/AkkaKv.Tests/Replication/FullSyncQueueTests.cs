@@ -28,9 +28,9 @@ public sealed class FullSyncQueueTests
     {
         var queue = new FullSyncQueue(new FullSyncSettings());
         Ask(queue, 0, 1);
-        queue.Ask(0, 2, isAlone: false, _outbox, format: 1);
+        queue.Enqueue(0, 2, isAlone: false, _outbox, format: 1);
         Ask(queue, 0, 3);
-        queue.Ask(0, 4, isAlone: false, _outbox, format: 1);
+        queue.Enqueue(0, 4, isAlone: false, _outbox, format: 1);
         Assert.Equal(["begin 2 4"], Written(queue, 1, isLast: true));
         Assert.Equal(["begin 3"], Written(queue, 2, isLast: true));
     }
@@ -123,7 +123,7 @@ public sealed class FullSyncQueueTests
         var queue = new FullSyncQueue((settings ?? new FullSyncSettings()) with { DelayMs = 1, ReplicasMax = replicas });
         for (var replica = 1; replica <= replicas; replica++)
         {
-            queue.Ask(0, replica, isAlone: false, _outbox);
+            queue.Enqueue(0, replica, isAlone: false, _outbox);
         }
 
         Assert.StartsWith("begin 1", Take()[0]);
@@ -133,7 +133,7 @@ public sealed class FullSyncQueueTests
 
     private List<string> Ask(FullSyncQueue queue, long now, long replica, bool isAlone = false)
     {
-        queue.Ask(now, replica, isAlone, _outbox);
+        queue.Enqueue(now, replica, isAlone, _outbox);
         return Take();
     }
 

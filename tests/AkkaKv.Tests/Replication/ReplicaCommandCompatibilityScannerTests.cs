@@ -63,9 +63,9 @@ public sealed class ReplicaCommandCompatibilityScannerTests
         for (var size = 1; size <= stream.Length; size++)
         {
             var screen = new ReplicaCommandCompatibilityScanner(dialect);
-            Assert.InRange(stream.Chunk(size).Sum(piece => screen.Pass(piece)), Harmless.Length, Harmless.Length + unknown.Length - 1);
-            Assert.Equal("key"u8.ToArray(), screen.Obstacle!.Key);
-            Assert.Equal(feature, screen.Obstacle.Feature);
+            Assert.InRange(stream.Chunk(size).Sum(piece => screen.Scan(piece)), Harmless.Length, Harmless.Length + unknown.Length - 1);
+            Assert.Equal("key"u8.ToArray(), screen.Incompatibility!.Key);
+            Assert.Equal(feature, screen.Incompatibility.Feature);
         }
     }
 
@@ -94,14 +94,14 @@ public sealed class ReplicaCommandCompatibilityScannerTests
     public void Commands_that_the_replica_understands_pass(ReceiverFormatSupport dialect, string command)
     {
         var stream = Encoding.Latin1.GetBytes(Harmless + Encode(command.Split(' ')) + Harmless);
-        Assert.Equal(stream.Length, new ReplicaCommandCompatibilityScanner(dialect).Pass(stream));
+        Assert.Equal(stream.Length, new ReplicaCommandCompatibilityScanner(dialect).Scan(stream));
     }
 
     [Fact]
     public void No_write_of_a_module_reaches_a_replica_without_modules() => Assert.All(
         CommandTable.Default.Rows.Where(row => row.Module is not null && row.Has(CommandFlags.Write)),
         row => Assert.Equal(
-            0, new ReplicaCommandCompatibilityScanner(ReceiverFormatSupport.CurrentWithoutModules).Pass(Encoding.ASCII.GetBytes(Encode(row.Name, "key")))));
+            0, new ReplicaCommandCompatibilityScanner(ReceiverFormatSupport.CurrentWithoutModules).Scan(Encoding.ASCII.GetBytes(Encode(row.Name, "key")))));
 
     private static string Encode(params string[] words) => $"*{words.Length}\r\n" + string.Concat(words.Select(word => $"${word.Length}\r\n{word}\r\n"));
 }

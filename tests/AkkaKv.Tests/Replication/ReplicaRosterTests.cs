@@ -20,7 +20,7 @@ public sealed class ReplicaRosterTests
         Assert.Equal(40, _roster.Find("A", 6380)?.Offset);
 
         // Deliver a late acknowledgement from the replica's old connection, sent before the replica lost power. It must not count.
-        _roster.Acknowledge(1, 120, 5_000 + AttachedReplicaList.TwinAfterMs - 1);
+        _roster.Acknowledge(1, 120, 5_000 + AttachedReplicaList.OldConnectionGraceMs - 1);
         Assert.Null(_roster.FindSynced(100));
     }
 
@@ -31,7 +31,7 @@ public sealed class ReplicaRosterTests
         Attach(2, acked: 100, now: 0);
         Assert.Equal(1, _roster.CountAcked(100));
 
-        _roster.Acknowledge(1, 100, AttachedReplicaList.TwinAfterMs);
+        _roster.Acknowledge(1, 100, AttachedReplicaList.OldConnectionGraceMs);
 
         Assert.Equal(2, _roster.CountAcked(100));
     }

@@ -120,7 +120,7 @@ public sealed class LostMasterTests() : RouterTestBase(shards: 1)
     public void Requests_are_held_while_a_master_hands_over()
     {
         Client.Ask("PING");
-        World.Loop.MasterLeaves("");
+        World.Loop.OnHandoverAnnounced("");
         Assert.Equal("", Client.Ask("INCR k"));
 
         Assert.Equal(["INCR k"], World.Replace().Requests);

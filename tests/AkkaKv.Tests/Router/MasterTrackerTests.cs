@@ -27,8 +27,8 @@ public sealed class MasterTrackerTests
     {
         _choice.OnReport(Recent, 0);
 
-        Assert.False(_choice.OnReport(Old, MasterTracker.ForgottenAfterMs - 1));
-        Assert.True(_choice.OnReport(Old, MasterTracker.ForgottenAfterMs));
+        Assert.False(_choice.OnReport(Old, MasterTracker.IgnoreOlderEpochsMs - 1));
+        Assert.True(_choice.OnReport(Old, MasterTracker.IgnoreOlderEpochsMs));
 
         Assert.Equal(Old, _choice.Current);
     }

@@ -44,7 +44,7 @@ public sealed class RouterStatusTests() : RouterTestBase(shards: 1), IClusterSta
     public void A_router_is_not_ready_while_all_its_masters_refuse_everything(int shardCount, bool isReady)
     {
         World = new RouterSimulation(shardCount);
-        World.Master.Node.Engine.Shard.Refusal = QuorumAccessState.NoCertainty;
+        World.Master.Node.Engine.Shard.Refusal = QuorumAccessState.OffsetsUnknown;
         Assert.Equal(isReady, Probe());
 
         World.Master.Node.Engine.Shard.Refusal = null;

@@ -37,19 +37,19 @@ public sealed class ClusterIdChoiceTests
         var choice = new ClusterIdSelector(sentinel, ["s1", "s2", "s3"]);
         for (long now = 0; now < 10_000; now += 1_000)
         {
-            choice.HearSentinel("s1", Pending, now);
-            choice.HearSentinel("s2", Pending, now);
+            choice.RecordSentinel("s1", Pending, now);
+            choice.RecordSentinel("s2", Pending, now);
             if (third is not null)
             {
-                choice.HearSentinel("s3", third, now);
+                choice.RecordSentinel("s3", third, now);
             }
 
             foreach (var (port, id) in dataNodes.Index())
             {
-                choice.HearDataNode(new ShardNode("host", port), id, new NodeBootstrapReport("", ShardSize: 3, HasQuorum: true, MapVersion: 0), now);
+                choice.RecordDataNode(new ShardNode("host", port), id, new NodeBootstrapReport("", ShardSize: 3, HasQuorum: true, MapVersion: 0), now);
             }
 
-            var (creates, recalled) = (choice.MayCreate(now), choice.Recall(now));
+            var (creates, recalled) = (choice.MayCreate(now), choice.MostReportedId(now));
             if (creates || recalled is not null)
             {
                 return (creates, recalled);

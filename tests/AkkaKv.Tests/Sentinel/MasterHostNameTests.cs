@@ -52,7 +52,7 @@ public class MasterHostNameTests
     {
         foreach (var sentinel in _world.Sentinels)
         {
-            sentinel.Feed(new SentinelIdentityChanged(new SentinelIdentity(sentinel.Id, new HostPort("127.0.0.1", 26000)) { TellsAddresses = true }));
+            sentinel.Feed(new SentinelIdentityChanged(new SentinelIdentity(sentinel.Id, new HostPort("127.0.0.1", 26000)) { ReportsIpAddresses = true }));
             sentinel.Feed(new HostNameResolved("db1", "10.0.0.1"));
             Assert.Equal(new HostPort("10.0.0.1", 7001), sentinel.Summary!.Address);
         }

@@ -230,7 +230,7 @@ public sealed class SlotMapConsensusTests
 
         public void Start(int i) => _sentinels[i] ??= new SlotMapConsensus(Name(i), _voters, _disks[i], ["a", "b"], _now, (ulong)_random.NextInt64())
         {
-            Witnesses = _withWitnesses ? new ExistingClusterDetector() : null,
+            DataNodeReports = _withWitnesses ? new ExistingClusterDetector() : null,
         };
 
         public string? ObstacleOf(int i) => _sentinels[i]?.Obstacle;
@@ -242,16 +242,16 @@ public sealed class SlotMapConsensusTests
             {
                 foreach (int port in ports)
                 {
-                    sentinel.Witnesses!.Hear(
+                    sentinel.DataNodeReports!.Record(
                         new ShardNode("host", port), new NodeBootstrapReport(shard, ShardSize: 3, HasQuorum: true, map?.Version ?? 0), _now);
                 }
 
                 if (map is not null)
                 {
-                    sentinel.Witnesses!.Hear(map);
+                    sentinel.DataNodeReports!.Record(map);
                 }
 
-                sentinel.WitnessesChanged(_now);
+                sentinel.OnDataNodeReportsChanged(_now);
             }
         }
 

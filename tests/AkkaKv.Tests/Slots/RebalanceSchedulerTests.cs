@@ -80,11 +80,11 @@ public sealed class RebalanceSchedulerTests
         var (sharing, view, plans) = HundredShards();
         foreach (Shard shard in view.Shards)
         {
-            Assert.Null(sharing.Hear(new ShardLoad(shard.Name, 0, 0), view, 5_000));
+            Assert.Null(sharing.OnLoadReport(new ShardLoad(shard.Name, 0, 0), view, 5_000));
         }
 
         Assert.InRange(plans.Count, 8, 9);
-        Assert.Equal("s7", sharing.Hear(new ShardLoad("s7", 0, 0) { Leaves = true }, view, 5_000)?.From);
+        Assert.Equal("s7", sharing.OnLoadReport(new ShardLoad("s7", 0, 0) { Leaves = true }, view, 5_000)?.From);
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class RebalanceSchedulerTests
         {
             foreach (Shard shard in view.Shards)
             {
-                share ??= sharing.Hear(new ShardLoad(shard.Name, 0, shard.Name == "s7" ? 100_000 : 1_000), view, now);
+                share ??= sharing.OnLoadReport(new ShardLoad(shard.Name, 0, shard.Name == "s7" ? 100_000 : 1_000), view, now);
             }
         }
 
@@ -115,7 +115,7 @@ public sealed class RebalanceSchedulerTests
         var sharing = new RebalanceScheduler(IsEmptied, _ => true, (_, _) => true);
         foreach (string name in names)
         {
-            sharing.Hear(new ShardLoad(name, 0, 0), view, 0);
+            sharing.OnLoadReport(new ShardLoad(name, 0, 0), view, 0);
         }
 
         plans.Clear();
@@ -140,10 +140,10 @@ public sealed class RebalanceSchedulerTests
         {
             foreach (string name in names)
             {
-                sharing.Hear(Load(name, now), shards, now);
+                sharing.OnLoadReport(Load(name, now), shards, now);
             }
 
-            if (sharing.Hear(Load(names[0], now), shards.With(_map), now) is { } share)
+            if (sharing.OnLoadReport(Load(names[0], now), shards.With(_map), now) is { } share)
             {
                 Give(share, now);
             }

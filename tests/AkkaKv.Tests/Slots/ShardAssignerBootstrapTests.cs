@@ -20,7 +20,7 @@ public sealed class ShardAssignerBootstrapTests : IShardAssignerHost
         {
             foreach (var node in nodes)
             {
-                assignments.Hear(node, "shard1", now);
+                assignments.RecordReport(node, "shard1", now);
             }
 
             assignments.Tick(view, isNew: true, now);

@@ -41,7 +41,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
         var assignments = Sentinel(turn: 0, startedAt: 0);
         HearOthers(assignments, StopAt);
         assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 0, View, StopAt + 100);
-        assignments.Hear(Leaving.Master, Leaving.Name, StopAt + 1_000);
+        assignments.RecordReport(Leaving.Master, Leaving.Name, StopAt + 1_000);
         Assert.Equal(NodeStopDecision.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_100));
 
         HearOthers(assignments, StopAt + 4_000);
@@ -106,8 +106,8 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
         {
             if (hasHeardMembers)
             {
-                assignments.Hear(Leaving.Master, Leaving.Name, now);
-                assignments.HearMemberState(Leaving.Master, isWhole: true, [.. Leaving.Nodes.Select(node => node.ToString())]);
+                assignments.RecordReport(Leaving.Master, Leaving.Name, now);
+                assignments.RecordMemberState(Leaving.Master, isWhole: true, [.. Leaving.Nodes.Select(node => node.ToString())]);
             }
 
             foreach (var node in Leaving.Replicas)
@@ -132,13 +132,13 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     public void A_node_stays_until_a_majority_of_the_others_has_every_write()
     {
         var assignments = Sentinel(turn: 0, startedAt: 0);
-        assignments.Hear(Leaving.Replicas[1], Leaving.Name, StopAt);
-        assignments.HearMemberState(Leaving.Replicas[1], isWhole: false, []);
+        assignments.RecordReport(Leaving.Replicas[1], Leaving.Name, StopAt);
+        assignments.RecordMemberState(Leaving.Replicas[1], isWhole: false, []);
         assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 0, View, StopAt);
         Assert.Equal(NodeStopDecision.Stay, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_000, View, StopAt + 1_000));
 
         HearOthers(assignments, StopAt + 1_200);
-        assignments.HearMemberState(Leaving.Replicas[1], isWhole: true, []);
+        assignments.RecordMemberState(Leaving.Replicas[1], isWhole: true, []);
 
         Assert.Equal(NodeStopDecision.Go, assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, 1_300, View, StopAt + 1_300));
     }
@@ -149,7 +149,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
         var assignments = Sentinel(turn: 0, startedAt: 0);
         var wiped = Leaving.Replicas[1];
         NodeStopDecision? AskAfter(long waitedMs) => assignments.MayLeave(Leaving.Replicas[0], Leaving.Name, waitedMs, View, StopAt + waitedMs);
-        assignments.Hear(wiped, "", StopAt);
+        assignments.RecordReport(wiped, "", StopAt);
         AskAfter(0);
         Assert.Equal(NodeStopDecision.Stay, AskAfter(1_000));
 
@@ -157,7 +157,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
         Assert.Equal(NodeStopDecision.Stay, AskAfter(1_600));
 
         HearOthers(assignments, StopAt + 3_000);
-        assignments.HearMemberState(wiped, isWhole: true, []);
+        assignments.RecordMemberState(wiped, isWhole: true, []);
         Assert.Equal(NodeStopDecision.Go, AskAfter(3_500));
     }
 
@@ -171,8 +171,8 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     {
         var assignments = Sentinel(turn: 0, startedAt: 0);
         var other = View.Shards[0];
-        assignments.Hear(other.Master, other.Name, StopAt);
-        assignments.Hear(other.Master, [.. other.Nodes.Select(node => node.ToString())], View, StopAt);
+        assignments.RecordReport(other.Master, other.Name, StopAt);
+        assignments.RecordReport(other.Master, [.. other.Nodes.Select(node => node.ToString())], View, StopAt);
         foreach (var node in other.Replicas.Where(_ => wereToldToStop))
         {
             assignments.MayLeave(node, other.Name, 0, View, StopAt);
@@ -186,7 +186,7 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
 
         if (shardOfRunningNode is not null)
         {
-            assignments.Hear(new ShardNode("127.0.0.1", 8000), shardOfRunningNode, StopAt + 10_000);
+            assignments.RecordReport(new ShardNode("127.0.0.1", 8000), shardOfRunningNode, StopAt + 10_000);
         }
 
         Assert.Equal(expected, assignments.MayLeave(Leaving.Master, Leaving.Name, 1_000, view, StopAt + 11_000));
@@ -197,15 +197,15 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     {
         var assignments = Sentinel(turn: 0, startedAt: 0);
         var other = View.Shards[0];
-        assignments.Hear(other.Master, other.Name, StopAt);
-        assignments.Hear(other.Master, [.. other.Nodes.Select(node => node.ToString())], View, StopAt);
+        assignments.RecordReport(other.Master, other.Name, StopAt);
+        assignments.RecordReport(other.Master, [.. other.Nodes.Select(node => node.ToString())], View, StopAt);
         var view = new ClusterView(View.Map, [other with { Replicas = [] }, Leaving]);
         foreach (var node in Leaving.Nodes)
         {
             assignments.MayLeave(node, Leaving.Name, 0, view, StopAt + 10_000);
         }
 
-        assignments.Hear(other.Master, "", StopAt + 10_000);
+        assignments.RecordReport(other.Master, "", StopAt + 10_000);
 
         Assert.Equal(NodeStopDecision.Stay, assignments.MayLeave(Leaving.Master, Leaving.Name, 1_000, view, StopAt + 11_000));
     }
@@ -262,8 +262,8 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     {
         var assignments = new ShardAssigner(this, nodesPerShard: 3, replaceAfterMs: 600_000, turn);
         assignments.Tick(View, isNew: false, startedAt);
-        assignments.Hear(Leaving.Master, Leaving.Name, StopAt);
-        assignments.Hear(Leaving.Master, [.. Leaving.Nodes.Select(node => node.ToString())], View, StopAt);
+        assignments.RecordReport(Leaving.Master, Leaving.Name, StopAt);
+        assignments.RecordReport(Leaving.Master, [.. Leaving.Nodes.Select(node => node.ToString())], View, StopAt);
         return assignments;
     }
 
@@ -272,8 +272,8 @@ public sealed class ShardAssignerLeaveTests : IShardAssignerHost
     /// </summary>
     private static void HearOthers(ShardAssigner assignments, long now)
     {
-        assignments.Hear(Leaving.Master, Leaving.Name, now);
-        assignments.Hear(Leaving.Replicas[1], Leaving.Name, now);
+        assignments.RecordReport(Leaving.Master, Leaving.Name, now);
+        assignments.RecordReport(Leaving.Replicas[1], Leaving.Name, now);
     }
 
     private static Shard ShardAt(string name, int port) =>

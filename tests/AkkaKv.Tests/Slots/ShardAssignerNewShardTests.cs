@@ -64,7 +64,7 @@ public sealed class ShardAssignerNewShardTests : IShardAssignerHost
         Run(view, 500, areWhole: false);
         foreach (var node in Added.Replicas.Take(emptyReplicas))
         {
-            _assignments.HearConfiguredMembers(node, [.. Added.Nodes.Select(member => member.ToString())]);
+            _assignments.RecordConfiguredMembers(node, [.. Added.Nodes.Select(member => member.ToString())]);
         }
 
         Run(view, 15_500, areWhole: false);
@@ -108,8 +108,8 @@ public sealed class ShardAssignerNewShardTests : IShardAssignerHost
         {
             foreach (var (node, shard) in _shards)
             {
-                _assignments.Hear(node, shard, _now);
-                _assignments.HearMemberState(node, areWhole || shard == First.Name, []);
+                _assignments.RecordReport(node, shard, _now);
+                _assignments.RecordMemberState(node, areWhole || shard == First.Name, []);
             }
 
             _assignments.Tick(view, isNew: false, _now);

@@ -48,7 +48,7 @@ public sealed class ShardAssignerReplacementTests : IShardAssignerHost
         Start(inShard: Nodes[1..3], spares: Nodes[..1]);
         var view = ViewOf(Nodes[..3]);
         Run(view, 500);
-        _assignments.HearMemberState(Nodes[1], isWhole: true, _members);
+        _assignments.RecordMemberState(Nodes[1], isWhole: true, _members);
 
         Run(view, 2_000);
 
@@ -70,7 +70,7 @@ public sealed class ShardAssignerReplacementTests : IShardAssignerHost
     {
         Start(inShard: Nodes[1..2], spares: [Nodes[0], .. Nodes[2..5]]);
         Run(ViewOf(Nodes[..2]), 500);
-        _assignments.HearConfiguredMembers(Nodes[1], _members);
+        _assignments.RecordConfiguredMembers(Nodes[1], _members);
 
         Run(ViewOf(Nodes[..2]), 10_000);
 
@@ -190,10 +190,10 @@ public sealed class ShardAssignerReplacementTests : IShardAssignerHost
         {
             foreach (var (node, shard) in _shards)
             {
-                _assignments.Hear(node, shard, _now);
+                _assignments.RecordReport(node, shard, _now);
             }
 
-            _assignments.Hear(Nodes[0], _members, view, _now);
+            _assignments.RecordReport(Nodes[0], _members, view, _now);
             _assignments.Tick(view, isNew: false, _now);
         }
     }

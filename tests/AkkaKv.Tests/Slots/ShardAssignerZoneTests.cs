@@ -41,7 +41,7 @@ public sealed class ShardAssignerZoneTests : IShardAssignerHost
         Run(5_000);
         var node = Nodes[5];
         _conditions[node] = _conditions[node] with { Zone = trouble == "earlier release" ? null : "", Source = trouble == "link down" ? null : Nodes[3] };
-        _assignments.HearMemberState(node, isWhole: trouble != "lost writes", []);
+        _assignments.RecordMemberState(node, isWhole: trouble != "lost writes", []);
         _view = _view.With(_view.Shards[1] with { Replicas = [Nodes[4], node with { IsDown = trouble == "down" }] });
 
         Run(120_000);
@@ -136,9 +136,9 @@ public sealed class ShardAssignerZoneTests : IShardAssignerHost
         {
             foreach (var (node, condition) in _conditions)
             {
-                _assignments.Hear(node, _view.Shards.Single(shard => shard.Has(node.Host, node.Port)).Name, _now);
-                _assignments.HearCondition(node, condition);
-                _assignments.Hear(node, condition.Members, _view, _now);
+                _assignments.RecordReport(node, _view.Shards.Single(shard => shard.Has(node.Host, node.Port)).Name, _now);
+                _assignments.RecordCondition(node, condition);
+                _assignments.RecordReport(node, condition.Members, _view, _now);
             }
 
             _assignments.Tick(_view, isNew: false, _now);

@@ -15,7 +15,7 @@ public sealed class ShutdownWithoutSentinelTests
         Assert.Equal(ShutdownPermissionNextAction.AskAll, _wait.Next(1_000));
         for (long now = 4_000; now < TimeoutMs; now += 1_000)
         {
-            _wait.HearOtherShard(now - 1_000);
+            _wait.OnOtherShardReply(now - 1_000);
             Assert.Equal(ShutdownPermissionNextAction.WarnAndAskAll, _wait.Next(now));
         }
 
@@ -25,7 +25,7 @@ public sealed class ShutdownWithoutSentinelTests
     [Fact]
     public void A_node_stops_within_seconds_when_the_whole_cluster_stops()
     {
-        _wait.HearSentinel(500);
+        _wait.OnSentinelReply(500);
 
         Assert.Equal(ShutdownPermissionNextAction.AskSentinels, _wait.Next(600));
         Assert.Equal(ShutdownPermissionNextAction.StopAlone, _wait.Next(4_500));

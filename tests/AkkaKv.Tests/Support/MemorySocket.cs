@@ -19,9 +19,9 @@ internal sealed class MemorySocket : ConnectedSocket
 
     public bool IsClosed { get; private set; }
 
-    public override IPEndPoint RemoteEndPoint => Nowhere;
+    public override IPEndPoint RemoteEndPoint => NoEndPoint;
 
-    public override IPEndPoint LocalEndPoint => Nowhere;
+    public override IPEndPoint LocalEndPoint => NoEndPoint;
 
     public override bool IsUnix => false;
 

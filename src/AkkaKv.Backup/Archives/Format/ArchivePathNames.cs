@@ -9,7 +9,7 @@ internal static partial class ArchivePathNames
     public const string Follower = "follow";
     public const string Base = "base.rdb";
     public const string ManifestPrefix = "manifest-";
-    public const string SparePrefix = "spare-";
+    public const string FallbackManifestPrefix = "spare-";
 
     /// <summary>The name of the marker file for a one-off backup whose manifest has not been written yet.</summary>
     public const string Unfinished = "unfinished";

@@ -9,7 +9,7 @@ namespace AkkaKv.Backup.Archives.Writing;
 /// </summary>
 internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, ManifestPageWriter pages, ArchiveOptions options, CancellationToken stop)
 {
-    private const long SpareIntervalMs = 10_000;
+    private const long FallbackIntervalMs = 10_000;
     private const long PruneIntervalMinMs = 1_000;
     private const long PruneIntervalMaxMs = 600_000;
 
@@ -17,8 +17,8 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Ma
     private readonly EventLoopConditionVariable _cleaned = new(files.Loop);
     private Manifest _manifest = backup.Manifest;
     private Task _cleaning = Task.CompletedTask;
-    private long _spareSequence = backup.Manifest.Sequence;
-    private long _nextSpareMs = long.MinValue;
+    private long _fallbackSequence = backup.Manifest.Sequence;
+    private long _nextFallbackMs = long.MinValue;
     private long _nextPruneMs = long.MinValue;
 
     public long? KeepFromMs { get; set; }
@@ -45,7 +45,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Ma
 
     public async Task StoreAsync(PendingArchiveAdditions batch)
     {
-        if (batch.IsEmpty && (!options.IsContinuous || _spareSequence == _manifest.Sequence))
+        if (batch.IsEmpty && (!options.IsContinuous || _fallbackSequence == _manifest.Sequence))
         {
             return;
         }
@@ -54,7 +54,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Ma
         if (options.IsContinuous)
         {
             var hasPruned = batch.Points.Count > 0 && await TryPruneAsync();
-            await CommitAsync(writesSpare: hasPruned || batch.IsAwaited || files.Loop.NowMs >= _nextSpareMs);
+            await CommitAsync(writesSpare: hasPruned || batch.IsAwaited || files.Loop.NowMs >= _nextFallbackMs);
         }
         else if (_manifest.NewestPoint() is not null)
         {
@@ -79,7 +79,7 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Ma
             return;
         }
 
-        (_spareSequence, _nextSpareMs) = (_manifest.Sequence, files.Loop.NowMs + SpareIntervalMs);
+        (_fallbackSequence, _nextFallbackMs) = (_manifest.Sequence, files.Loop.NowMs + FallbackIntervalMs);
         var unused = _builder.TakeUnused();
         Clean(() => DeleteAsync(unused));
     }

@@ -51,7 +51,7 @@ internal static class ManifestCommitter
             : ArchivePathNames.Unfinished;
         var isDeleted = backup.IsContinuous
             ? manifest.Sequence > 1
-                && !entries.Files.Any(file => file == predecessor || ArchivePathNames.SequenceOf(file, ArchivePathNames.SparePrefix) is not null)
+                && !entries.Files.Any(file => file == predecessor || ArchivePathNames.SequenceOf(file, ArchivePathNames.FallbackManifestPrefix) is not null)
             : entries.Files.Contains(ArchivePathNames.Deleting) || !entries.Files.Contains(predecessor);
         if (isOvertaken || isDeleted)
         {
@@ -61,7 +61,7 @@ internal static class ManifestCommitter
 
         if (writesSpare)
         {
-            await files.TryCreateAsync(ArchivePathNames.Root(backup.Name, ArchivePathNames.SparePrefix, manifest.Sequence), bytes, stop);
+            await files.TryCreateAsync(ArchivePathNames.Root(backup.Name, ArchivePathNames.FallbackManifestPrefix, manifest.Sequence), bytes, stop);
         }
 
         await files.DeleteAsync([.. UnusedArchiveFiles.ListObsolete(backup.Name, entries, manifest.Sequence, writesSpare ? manifest.Sequence : null)], stop);

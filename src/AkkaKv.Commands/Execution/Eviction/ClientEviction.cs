@@ -77,7 +77,7 @@ internal sealed class ClientEviction(CommandEngine engine)
             excess -= bytes;
             engine.Statistics.EvictedClients++;
             engine.Server.Log(2, $"Evicting client {session.Id} ({session.Address}), which takes {bytes} bytes: maxmemory-clients is exceeded");
-            engine.Closing.Dismiss(session, "evicted: maxmemory-clients is exceeded");
+            engine.Closing.AbortWithoutReconnect(session, "evicted: maxmemory-clients is exceeded");
         }
     }
 }

@@ -11,7 +11,7 @@ internal sealed class EvictionPool
     public const int Size = 16;
 
     // The largest key buffer, in bytes, that an entry of the eviction pool keeps for reuse when the pool is cleared.
-    private const int KeptRoom = 4096;
+    private const int KeptKeyBytesMax = 4096;
 
     // The pool's eviction candidates. Used entries come first, by ascending score.
     private readonly EvictionCandidate[] _slots = new EvictionCandidate[Size];
@@ -76,7 +76,7 @@ internal sealed class EvictionPool
         _count = 0;
         foreach (EvictionCandidate slot in _slots)
         {
-            slot.GiveUpRoomBeyond(KeptRoom);
+            slot.ReleaseBufferOver(KeptKeyBytesMax);
         }
     }
 }
@@ -106,7 +106,7 @@ internal sealed class EvictionCandidate
         Score = score;
     }
 
-    public void GiveUpRoomBeyond(int length)
+    public void ReleaseBufferOver(int length)
     {
         if (_key.Length > length)
         {

@@ -134,7 +134,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
     }
 
     private long Score(KeyValueEntry entry, long nowMs) =>
-        _policy.CountsUses
+        _policy.IsLfu
             ? byte.MaxValue - LfuCounter.At(entry.AccessClock, nowMs, engine.Settings.LfuDecayMinutes)
             : KeyLastAccessClock.IdleSeconds(entry.AccessClock, nowMs);
 

@@ -12,13 +12,13 @@ namespace AkkaKv.Commands.Execution.Eviction;
 internal static class MaxMemoryAccounting
 {
     /// <summary>The bytes that count towards maxmemory now.</summary>
-    public static long Of(CommandEngine engine) => engine.Store.UsedMemory + engine.Replication.BacklogMemory + Remembered(engine) + OfClients(engine);
+    public static long Of(CommandEngine engine) => engine.Store.UsedMemory + engine.Replication.BacklogMemory + SharedOverhead(engine) + OfClients(engine);
 
     /// <summary>The memory of all sessions, and of the connection buffers except those of replicas.</summary>
     public static long OfClients(CommandEngine engine) => engine.Sessions.Bytes + engine.Server.ConnectionMemory;
 
     /// <summary>Memory that belongs to no connection: tracked keys, the texts of scripts and libraries, search cursors and the fixed part of indexes.</summary>
-    public static long Remembered(CommandEngine engine) =>
+    public static long SharedOverhead(CommandEngine engine) =>
         engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.Indexes.ManagedBytes;
 
     /// <summary>

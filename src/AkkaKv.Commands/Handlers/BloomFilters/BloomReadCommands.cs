@@ -13,7 +13,7 @@ internal static class BloomReadCommands
     private const int RedisFilterBytes = 32;
     private const int RedisLayerBytes = 64;
 
-    private static readonly (byte[] Option, byte[] Name, Func<BloomView, long?> Value)[] Figures =
+    private static readonly (byte[] Option, byte[] Name, Func<BloomView, long?> Value)[] InfoFields =
     [
         ([.. "CAPACITY"u8], [.. "Capacity"u8], filter => CapacityOf(filter)),
         ([.. "SIZE"u8], [.. "Size"u8], filter => RedisFilterBytes + (RedisLayerBytes * filter.LayerCount) + filter.DataBytes),
@@ -53,12 +53,12 @@ internal static class BloomReadCommands
 
         if (context.Args.Count == 3)
         {
-            ReplyOneFigure(context, entry.ReadBloom());
+            ReplyOneInfoField(context, entry.ReadBloom());
             return;
         }
 
-        context.Reply.Map(Figures.Length);
-        foreach ((_, byte[] name, Func<BloomView, long?> value) in Figures)
+        context.Reply.Map(InfoFields.Length);
+        foreach ((_, byte[] name, Func<BloomView, long?> value) in InfoFields)
         {
             context.Reply.SimpleString(name);
             ReplyValue(context.Reply, value(entry.ReadBloom()));
@@ -97,10 +97,10 @@ internal static class BloomReadCommands
         }
     }
 
-    private static void ReplyOneFigure(CommandContext context, BloomView filter)
+    private static void ReplyOneInfoField(CommandContext context, BloomView filter)
     {
         ReplyWriter reply = context.Reply;
-        foreach ((byte[] option, byte[] name, Func<BloomView, long?> value) in Figures)
+        foreach ((byte[] option, byte[] name, Func<BloomView, long?> value) in InfoFields)
         {
             if (!context.IsWord(2, option))
             {

@@ -91,7 +91,7 @@ internal static class ClusterBootstrapCommands
         }
         else if (cluster.Bootstrap is not { } gathering)
         {
-            ClusterCommands.RefuseAsDeclared(context);
+            ClusterCommands.RefuseManualSetup(context);
         }
         else
         {
@@ -155,7 +155,7 @@ internal static class ClusterBootstrapCommands
             return (cluster, gathering);
         }
 
-        ClusterCommands.RefuseAsDeclared(context);
+        ClusterCommands.RefuseManualSetup(context);
         return null;
     }
 

@@ -182,7 +182,7 @@ internal static class ClusterCommands
         }
     }
 
-    public static void OfKey(CommandContext context)
+    public static void GetKeySlot(CommandContext context)
     {
         if (Find(context) is not null)
         {
@@ -238,7 +238,7 @@ internal static class ClusterCommands
     }
 
     /// <summary>Rejects a CLUSTER subcommand for assembling a Redis Cluster by hand, because the sentinels manage this cluster's shards.</summary>
-    internal static void RefuseAsDeclared(CommandContext context) => context.Reply.Error(context.Engine.Cluster!.IsAssignedBySentinels
+    internal static void RefuseManualSetup(CommandContext context) => context.Reply.Error(context.Engine.Cluster!.IsAssignedBySentinels
         ? "ERR The sentinels manage the shards and their slots, so this command is not supported"u8
         : "ERR The shards and their nodes are declared in akkakv.shards, and the sentinels manage them, so this command is not supported"u8);
 

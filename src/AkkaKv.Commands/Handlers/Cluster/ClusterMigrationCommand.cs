@@ -37,7 +37,7 @@ internal static class ClusterMigrationCommand
         {
             context.Reply.Error(UnknownArgument);
         }
-        else if (TryReadChoice(context, out string? id))
+        else if (TryReadTaskSelector(context, out string? id))
         {
             if (isCancel)
             {
@@ -181,7 +181,7 @@ internal static class ClusterMigrationCommand
     }
 
     /// <summary>Parses the "ID id" or "ALL" arguments that select the tasks of CLUSTER MIGRATION. For ALL, the id is null.</summary>
-    private static bool TryReadChoice(CommandContext context, out string? id)
+    private static bool TryReadTaskSelector(CommandContext context, out string? id)
     {
         id = null;
         bool isOne = context.IsWord(3, "ID"u8);

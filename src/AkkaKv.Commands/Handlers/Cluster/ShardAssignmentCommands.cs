@@ -16,7 +16,7 @@ internal static class ShardAssignmentCommands
     /// <summary>CLUSTER MEET host port [port]. In a running cluster it is not needed: nodes with the cluster's secret and seeds find each other.</summary>
     public static void Meet(CommandContext context)
     {
-        if (FindArranged(context) is not { } cluster)
+        if (FindSentinelManagedCluster(context) is not { } cluster)
         {
             return;
         }
@@ -40,7 +40,7 @@ internal static class ShardAssignmentCommands
             return;
         }
 
-        if (FindArranged(context) is not { } cluster || ClusterCommands.FindKnown(context) is null)
+        if (FindSentinelManagedCluster(context) is not { } cluster || ClusterCommands.FindKnown(context) is null)
         {
             return;
         }
@@ -82,7 +82,7 @@ internal static class ShardAssignmentCommands
     /// <summary>CLUSTER RESET [HARD or SOFT]: this node belongs to no shard any more.</summary>
     public static void Reset(CommandContext context)
     {
-        if (FindArranged(context) is not { } cluster)
+        if (FindSentinelManagedCluster(context) is not { } cluster)
         {
             return;
         }
@@ -115,7 +115,7 @@ internal static class ShardAssignmentCommands
     /// <summary>CLUSTER FORGET id has no effect. The sentinels detect a lost node, and forget it once another node has replaced it.</summary>
     public static void Forget(CommandContext context)
     {
-        if (FindArranged(context) is not { } cluster)
+        if (FindSentinelManagedCluster(context) is not { } cluster)
         {
             return;
         }
@@ -147,7 +147,7 @@ internal static class ShardAssignmentCommands
             return;
         }
 
-        if (FindArranged(context) is not { } cluster)
+        if (FindSentinelManagedCluster(context) is not { } cluster)
         {
             return;
         }
@@ -168,7 +168,7 @@ internal static class ShardAssignmentCommands
     private static bool HasSlots(ClusterState cluster, CommandContext context) =>
         !context.Engine.Replication.IsReplica && cluster.View.Map is { } map && map.RangesOf(cluster.ShardName).Count > 0;
 
-    private static ClusterState? FindArranged(CommandContext context)
+    private static ClusterState? FindSentinelManagedCluster(CommandContext context)
     {
         if (ClusterCommands.Find(context) is not { } cluster)
         {
@@ -180,7 +180,7 @@ internal static class ShardAssignmentCommands
             return cluster;
         }
 
-        ClusterCommands.RefuseAsDeclared(context);
+        ClusterCommands.RefuseManualSetup(context);
         return null;
     }
 }

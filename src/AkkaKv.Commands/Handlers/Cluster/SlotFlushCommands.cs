@@ -41,7 +41,7 @@ internal static class SlotFlushCommands
         }
         else if (cluster is not null && !cluster.Owns(slot))
         {
-            AnswerForForeign(context, cluster, [slot]);
+            ReplyForForeignSlots(context, cluster, [slot]);
         }
         else if (cluster is not null && (cluster.Holds(slot) || cluster.IsAwaited(slot, context.Engine.Server.TimestampNanoseconds / 1_000_000)))
         {
@@ -76,7 +76,7 @@ internal static class SlotFlushCommands
         }
         else
         {
-            AnswerForForeign(context, cluster, SlotArguments.Each(ranges));
+            ReplyForForeignSlots(context, cluster, SlotArguments.Each(ranges));
         }
     }
 
@@ -106,10 +106,10 @@ internal static class SlotFlushCommands
     /// Replies to a request to flush slots that another shard owns. Keys left behind by a slot move are already being removed, so the reply is OK. Any other
     /// key in those slots may be the only copy, so it causes an error.
     /// </summary>
-    private static void AnswerForForeign(CommandContext context, ClusterState cluster, IEnumerable<int> slots)
+    private static void ReplyForForeignSlots(CommandContext context, ClusterState cluster, IEnumerable<int> slots)
     {
         ForeignSlotKeys foreign = context.Engine.ForeignKeys;
-        int needed = slots.FirstOrDefault(slot => foreign.CountOf(slot) > 0 && !foreign.Proofs.AllowsRemoval(slot), -1);
+        int needed = slots.FirstOrDefault(slot => foreign.CountOf(slot) > 0 && !foreign.DeletionTracker.AllowsRemoval(slot), -1);
         if (needed < 0)
         {
             context.Reply.Ok();

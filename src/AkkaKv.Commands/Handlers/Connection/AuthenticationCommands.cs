@@ -101,10 +101,10 @@ internal static class AuthenticationCommands
 
         session.Name = name ?? session.Name;
         session.Reply.RespVersion = version;
-        WriteGreeting(context, session, version);
+        WriteHelloReply(context, session, version);
     }
 
-    private static void WriteGreeting(CommandContext context, ClientSession session, int version)
+    private static void WriteHelloReply(CommandContext context, ClientSession session, int version)
     {
         ReplyWriter reply = context.Reply;
         var zone = context.Settings.Get(Setting.AvailabilityZone);

@@ -54,7 +54,7 @@ internal static class ClientCommands
         // A router opens connections to several shards for one client, and normally only one shard shows that client in CLIENT LIST. List the client's
         // connection to another shard too while that connection is blocked, so that the router can report the client as blocked.
         foreach (ClientSession session in sessions.Where(
-            session => RouterReconnectHistory.IsClientTo(context.Session, session)
+            session => RouterReconnectHistory.IsListedFor(context.Session, session)
                 || session is { Router.Role: RouterConnectionRole.Extra, Blocked: not null }))
         {
             ClientDescription.Append(text, session, context.NowMs, session == context.Session ? context.Args : default, context.Settings.RepliesAsRedis8);

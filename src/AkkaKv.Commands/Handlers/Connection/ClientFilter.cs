@@ -24,12 +24,12 @@ internal sealed class ClientFilter
     private readonly CommandContext _context;
     private readonly Dictionary<string, Func<ClientSession, bool>> _tests = new(StringComparer.Ordinal);
     private int _index = FirstArgument;
-    private bool _skipsOwn;
+    private bool _skipsCaller;
 
     private ClientFilter(CommandContext context, bool skipsOwn)
     {
         _context = context;
-        _skipsOwn = skipsOwn;
+        _skipsCaller = skipsOwn;
     }
 
     /// <summary>Whether the CLIENT KILL or CLIENT LIST filter matches only blocked clients (FLAGS b).</summary>
@@ -56,7 +56,7 @@ internal sealed class ClientFilter
         return filter;
     }
 
-    public bool Matches(ClientSession session) => (!_skipsOwn || session != _context.Session) && _tests.Values.All(test => test(session));
+    public bool Matches(ClientSession session) => (!_skipsCaller || session != _context.Session) && _tests.Values.All(test => test(session));
 
     private static string? FindName(ReadOnlySpan<byte> word)
     {
@@ -169,7 +169,7 @@ internal sealed class ClientFilter
 
     private string? ReadSkip(ReadOnlySpan<byte> value)
     {
-        _skipsOwn = Ascii.EqualsIgnoreCase(value, "yes"u8);
-        return _skipsOwn || Ascii.EqualsIgnoreCase(value, "no"u8) ? null : SyntaxError;
+        _skipsCaller = Ascii.EqualsIgnoreCase(value, "yes"u8);
+        return _skipsCaller || Ascii.EqualsIgnoreCase(value, "no"u8) ? null : SyntaxError;
     }
 }

@@ -37,7 +37,7 @@ internal static class ClientKillCommand
         context.Reply.Integer(Close(
             context,
             filter.WantsBlocked,
-            session => filter.Matches(session) && !(own.IsSentinel && (session.FindsMasterItself || context.Engine.DemotedMasterClients.KnowsRole(session)))));
+            session => filter.Matches(session) && !(own.IsSentinel && (session.DetectsRoleChanges || context.Engine.DemotedMasterClients.KnowsRole(session)))));
     }
 
     private static int Close(CommandContext context, bool wantsBlocked, Func<ClientSession, bool> chosen)
@@ -47,7 +47,7 @@ internal static class ClientKillCommand
         {
             // CLIENT KILL normally matches a router's client only on the shard that shows it in CLIENT LIST. A filter for blocked clients must match on other
             // shards too, because only the shard where the client is blocked knows that it is.
-            bool counts = RouterReconnectHistory.IsClientTo(context.Session, session)
+            bool counts = RouterReconnectHistory.IsListedFor(context.Session, session)
                 || (wantsBlocked && session.Router is { Role: RouterConnectionRole.Extra });
             if (session.IsClosing || !counts || !chosen(session))
             {
@@ -58,12 +58,12 @@ internal static class ClientKillCommand
             if (session == context.Session)
             {
                 // A client that kills itself still gets the reply.
-                context.Engine.Routers.Dismiss(session);
+                context.Engine.Routers.RecordDeliberateClose(session);
                 session.IsClosing = true;
             }
             else
             {
-                context.Engine.Closing.Dismiss(session, "CLIENT KILL");
+                context.Engine.Closing.AbortWithoutReconnect(session, "CLIENT KILL");
             }
         }
 

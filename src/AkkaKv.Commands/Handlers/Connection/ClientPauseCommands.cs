@@ -76,7 +76,7 @@ internal static class ClientPauseCommands
         {
             session.Reply.Error("UNBLOCKED client unblocked via CLIENT UNBLOCK"u8);
             context.Engine.Statistics.RecordError(session.Reply.LastErrorCode);
-            context.Engine.Calls.GaveUp(session, failed: true);
+            context.Engine.Calls.RecordAbortedWait(session, failed: true);
             context.Engine.Unblock(session);
         }
         else

@@ -31,7 +31,7 @@ internal static class RoutedClientCommand
         }
         else if (context.Session.Router is not { } link || !TrustedRouterCommands.TryRun(context, link))
         {
-            Introduce(context);
+            MarkRouted(context);
         }
     }
 
@@ -39,7 +39,7 @@ internal static class RoutedClientCommand
     /// CLIENT ROUTED id: marks the connection as coming from a router, and sets its client id, so that the router's client has the same id on every master.
     /// Only masters serve routed connections: a replica refuses their requests, and the router retries them on the new master.
     /// </summary>
-    private static void Introduce(CommandContext context)
+    private static void MarkRouted(CommandContext context)
     {
         if (context.Args.Count != 3)
         {
@@ -122,7 +122,7 @@ internal static class RoutedClientCommand
         };
         context.Reply.Array(3);
         context.Reply.Bulk(engine.Server.Facts.RunId);
-        context.Reply.Integer(engine.Routers.WasDismissed(id) ? 1 : 0);
+        context.Reply.Integer(engine.Routers.WasClosedDeliberately(id) ? 1 : 0);
         context.Reply.Integer(engine.Replication.IsReplica ? 1 : 0);
     }
 }

@@ -38,14 +38,14 @@ internal static class CuckooReadCommands
         CuckooScanDumpHeader header = filter.Header;
         ReplyWriter reply = context.Reply;
         reply.Map(8);
-        ReplyFigure(reply, "Size"u8, RedisFilterBytes + (RedisLayerBytes * filter.LayerCount) + filter.DataBytes);
-        ReplyFigure(reply, "Number of buckets"u8, (long)header.Buckets);
-        ReplyFigure(reply, "Number of filters"u8, filter.LayerCount);
-        ReplyFigure(reply, "Number of items inserted"u8, (long)header.Items);
-        ReplyFigure(reply, "Number of items deleted"u8, (long)header.Deletions);
-        ReplyFigure(reply, "Bucket size"u8, header.BucketSize);
-        ReplyFigure(reply, "Expansion rate"u8, header.Expansion);
-        ReplyFigure(reply, "Max iterations"u8, header.IterationsMax);
+        ReplyInfoField(reply, "Size"u8, RedisFilterBytes + (RedisLayerBytes * filter.LayerCount) + filter.DataBytes);
+        ReplyInfoField(reply, "Number of buckets"u8, (long)header.Buckets);
+        ReplyInfoField(reply, "Number of filters"u8, filter.LayerCount);
+        ReplyInfoField(reply, "Number of items inserted"u8, (long)header.Items);
+        ReplyInfoField(reply, "Number of items deleted"u8, (long)header.Deletions);
+        ReplyInfoField(reply, "Bucket size"u8, header.BucketSize);
+        ReplyInfoField(reply, "Expansion rate"u8, header.Expansion);
+        ReplyInfoField(reply, "Max iterations"u8, header.IterationsMax);
     }
 
     public static void Debug(CommandContext context)
@@ -73,7 +73,7 @@ internal static class CuckooReadCommands
         }
     }
 
-    private static void ReplyFigure(ReplyWriter reply, ReadOnlySpan<byte> name, long value)
+    private static void ReplyInfoField(ReplyWriter reply, ReadOnlySpan<byte> name, long value)
     {
         reply.SimpleString(name);
         reply.Integer(value);

@@ -25,7 +25,7 @@ internal sealed class GeoPolygon
     public GeoPoint Center { get; }
 
     /// <summary>The distance in metres from the polygon's center to the farthest corner of its bounding box.</summary>
-    public double Reach => Math.Max(
+    public double BoundingRadius => Math.Max(
         Math.Max(DistanceTo(Bounds.West, Bounds.North), DistanceTo(Bounds.East, Bounds.North)),
         Math.Max(DistanceTo(Bounds.West, Bounds.South), DistanceTo(Bounds.East, Bounds.South)));
 

@@ -16,7 +16,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
     public GeoPolygon? Polygon { get; init; }
 
     /// <summary>The distance in metres from the search area's center to its farthest point.</summary>
-    private double Reach => Polygon?.Reach ?? Unit * (IsBox ? Math.Sqrt((Width / 2 * (Width / 2)) + (Height / 2 * (Height / 2))) : Width);
+    private double SearchRadius => Polygon?.BoundingRadius ?? Unit * (IsBox ? Math.Sqrt((Width / 2 * (Width / 2)) + (Height / 2 * (Height / 2))) : Width);
 
     /// <summary>Whether a point lies in the shape. If so, also returns its distance from the center in metres.</summary>
     public bool Contains(GeoPoint point, out double distance)
@@ -54,24 +54,24 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
         GeoBounds bounds = Polygon?.Bounds ?? Bounds();
         int step = EstimateStep();
         GeoCell[] cells = CellsAround(step);
-        if (step > 1 && !AreEnough(cells, bounds))
+        if (step > 1 && !CellsCoverBounds(cells, bounds))
         {
             cells = CellsAround(--step);
         }
 
         if (step >= 2)
         {
-            DropUseless(cells, bounds);
+            DropCellsOutsideBounds(cells, bounds);
         }
 
         return cells;
     }
 
-    private static bool AreEnough(GeoCell[] cells, GeoBounds bounds) =>
+    private static bool CellsCoverBounds(GeoCell[] cells, GeoBounds bounds) =>
         !(cells[1].Bounds.North < bounds.North || cells[2].Bounds.South > bounds.South
             || cells[3].Bounds.East < bounds.East || cells[4].Bounds.West > bounds.West);
 
-    private static void DropUseless(GeoCell[] cells, GeoBounds bounds)
+    private static void DropCellsOutsideBounds(GeoCell[] cells, GeoBounds bounds)
     {
         GeoBounds middle = cells[0].Bounds;
         Drop(middle.South < bounds.South, 2, 7, 8);
@@ -116,7 +116,7 @@ internal readonly record struct GeoShape(GeoPoint Center, double Width, double H
     /// <summary>Estimates the finest geohash precision at which a 3 by 3 block of cells covers the search area.</summary>
     private int EstimateStep()
     {
-        double reach = Reach;
+        double reach = SearchRadius;
         if (reach == 0)
         {
             return GeoCell.MaxStep;

@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Handlers.Hashes;
 internal sealed class ChangedHashFieldTracker(CommandContext context)
 {
     /// <summary>The largest capacity at which the list of changed hash fields is reused for the next command instead of being released.</summary>
-    private const int KeptMax = 4096;
+    private const int RetainedCapacityMax = 4096;
 
     /// <summary>An expiry time in the year 3084, which both Redis and Valkey accept for a hash field.</summary>
     private const long DistantExpiryMs = 1L << 45;
@@ -22,7 +22,7 @@ internal sealed class ChangedHashFieldTracker(CommandContext context)
     public ChangedHashFieldTracker Begin()
     {
         _arguments.Clear();
-        if (_arguments.Capacity > KeptMax)
+        if (_arguments.Capacity > RetainedCapacityMax)
         {
             _arguments = [];
         }
@@ -31,7 +31,7 @@ internal sealed class ChangedHashFieldTracker(CommandContext context)
     }
 
     /// <summary>Resets the list of changed hash fields to just the field at the given argument index.</summary>
-    public ChangedHashFieldTracker Only(int argument)
+    public ChangedHashFieldTracker ResetTo(int argument)
     {
         Begin().Add(argument);
         return this;

@@ -112,6 +112,6 @@ internal static class FieldCounterCommands
     private static void Store(CommandContext context, ReadOnlySpan<byte> key, KeyValueEntry entry, ReadOnlySpan<byte> value, ReadOnlySpan<byte> eventName)
     {
         context.OpenHash(key, entry).Set(context.Args[2], value, keepsExpiry: true);
-        context.ChangedFields.Only(2).End(eventName);
+        context.ChangedFields.ResetTo(2).End(eventName);
     }
 }

@@ -40,7 +40,7 @@ internal static class FieldWriteCommands
         }
 
         hash.Set(context.Args[2], context.Args[3]);
-        context.ChangedFields.Only(2).End("hset"u8);
+        context.ChangedFields.ResetTo(2).End("hset"u8);
         context.Reply.Integer(1);
     }
 

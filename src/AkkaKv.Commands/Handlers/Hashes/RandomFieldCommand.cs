@@ -10,7 +10,7 @@ internal static class RandomFieldCommand
 {
     // If HRANDFIELD asks for more than the hash's size divided by this number, one pass over the hash is cheaper than picking random fields until enough
     // distinct ones are found.
-    private const int WalkFromPart = 3;
+    private const int FullScanDivisor = 3;
 
     public static void Execute(CommandContext context)
     {
@@ -55,13 +55,13 @@ internal static class RandomFieldCommand
         {
             count = Math.Min(count, hash.Count);
             Begin(context, count, withValues);
-            if (count > hash.Count / WalkFromPart)
+            if (count > hash.Count / FullScanDivisor)
             {
                 WriteByWalk(context, hash, count, withValues);
             }
             else
             {
-                WriteByDrawing(context, hash, count, withValues);
+                WriteByRandomPicks(context, hash, count, withValues);
             }
         }
     }
@@ -104,7 +104,7 @@ internal static class RandomFieldCommand
         }
     }
 
-    private static void WriteByDrawing(CommandContext context, HashView hash, long wanted, bool withValues)
+    private static void WriteByRandomPicks(CommandContext context, HashView hash, long wanted, bool withValues)
     {
         HashSet<byte[]> drawn = new(ByteKeyComparer.Instance);
         HashSet<byte[]>.AlternateLookup<ReadOnlySpan<byte>> names = drawn.GetAlternateLookup<ReadOnlySpan<byte>>();

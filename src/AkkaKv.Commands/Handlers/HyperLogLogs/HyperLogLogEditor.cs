@@ -7,7 +7,7 @@ namespace AkkaKv.Commands.Handlers.HyperLogLogs;
 internal ref struct HyperLogLogEditor
 {
     // How many extra bytes are reserved each time a sparse HyperLogLog grows, so that it is not resized for every element.
-    private const int Room = 24;
+    private const int GrowthSlackBytes = 24;
 
     private readonly CommandContext _context;
     private readonly ReadOnlySpan<byte> _key;
@@ -66,7 +66,7 @@ internal ref struct HyperLogLogEditor
 
             if (_buffer.Length < _length + SparseRegisters.MaxGrowth)
             {
-                _buffer = _context.OpenString(_key, _length + Room);
+                _buffer = _context.OpenString(_key, _length + GrowthSlackBytes);
             }
 
             long limit = _context.Settings.HllSparseMaxBytes - header;

@@ -101,7 +101,7 @@ internal static class HyperLogLogInspection
             if (added == next)
             {
                 next *= 10;
-                if (Fault(plain, dense, sparse.AsSpan(0, sparseLength), added) is { } fault)
+                if (FindSelfTestFailure(plain, dense, sparse.AsSpan(0, sparseLength), added) is { } fault)
                 {
                     context.Reply.Error($"TESTFAILED {fault} after {added} elements");
                     return;
@@ -132,7 +132,7 @@ internal static class HyperLogLogInspection
         }
     }
 
-    private static string? Fault(ReadOnlySpan<byte> plain, ReadOnlySpan<byte> dense, ReadOnlySpan<byte> sparse, int added)
+    private static string? FindSelfTestFailure(ReadOnlySpan<byte> plain, ReadOnlySpan<byte> dense, ReadOnlySpan<byte> sparse, int added)
     {
         Span<byte> sparseRegisters = stackalloc byte[HyperLogLogFormat.RegisterCount];
         sparseRegisters.Clear();

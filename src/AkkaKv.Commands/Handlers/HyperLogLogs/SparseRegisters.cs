@@ -16,10 +16,10 @@ internal static class SparseRegisters
     public const int MaxGrowth = 3;
 
     // The maximum size in bytes of the up to three runs that result from splitting one run of a sparse HyperLogLog.
-    private const int MaxDivided = 5;
+    private const int MaxSplitBytes = 5;
 
     // How many runs of a sparse HyperLogLog are checked for merging after a register has changed.
-    private const int JoinedRuns = 5;
+    private const int RunsCheckedForMerge = 5;
 
     /// <summary>Writes the sparse registers of an empty HyperLogLog.</summary>
     public static void WriteEmpty(Span<byte> runs) => SparseRegisterRun.WriteZeros(runs, HyperLogLogFormat.RegisterCount);
@@ -38,7 +38,7 @@ internal static class SparseRegisters
     public static int Raise(Span<byte> buffer, int length, in SparseRegisterLocation position, int register, byte value, long maxLength)
     {
         SparseRegisterRun run = position.Run;
-        Span<byte> divided = stackalloc byte[MaxDivided];
+        Span<byte> divided = stackalloc byte[MaxSplitBytes];
         int before = register - position.FirstRegister;
         int behind = run.Length - 1 - before;
         int size = WriteRun(divided, run.Value, before);
@@ -135,7 +135,7 @@ internal static class SparseRegisters
     private static int Join(Span<byte> runs, int length, int from)
     {
         int at = from;
-        for (int left = JoinedRuns; left > 0 && at < length; left--)
+        for (int left = RunsCheckedForMerge; left > 0 && at < length; left--)
         {
             SparseRegisterRun run = SparseRegisterRun.Read(runs[..length], at);
             if (run.Value != 0 && at + 1 < length)

@@ -19,7 +19,7 @@ internal static class CommandDescription
             reply.SimpleString(System.Text.Encoding.ASCII.GetBytes(name));
         }
 
-        (int first, int last, int step) = PlainRange(row);
+        (int first, int last, int step) = LegacyKeyRange(row);
         reply.Integer(first);
         reply.Integer(last);
         reply.Integer(step);
@@ -114,7 +114,7 @@ internal static class CommandDescription
     /// Returns the argument positions of a command's first and last key and the step between keys, as COMMAND INFO reports them for clients that predate key
     /// specifications. All are 0 if the keys do not form a simple range.
     /// </summary>
-    public static (int First, int Last, int Step) PlainRange(CommandRow row)
+    public static (int First, int Last, int Step) LegacyKeyRange(CommandRow row)
     {
         KeySpec? spec = row.Keys.FirstOrDefault(spec => spec is { Begin: KeyStartAtPosition, Find: KeyArgumentRange });
         if (spec is not { Begin: KeyStartAtPosition begin, Find: KeyArgumentRange range } || !ReferenceEquals(spec, row.Keys[0]))
@@ -122,7 +122,7 @@ internal static class CommandDescription
             return (0, 0, 0);
         }
 
-        return (begin.Position, LastOfAll(row, begin.Position, range.Last), range.Step);
+        return (begin.Position, LastKeyPosition(row, begin.Position, range.Last), range.Step);
     }
 
     public static string GroupName(CommandGroup group) => group switch
@@ -135,7 +135,7 @@ internal static class CommandDescription
     /// Returns the argument position of a command's last key; a negative position counts from the end. Adjacent key specifications, as in RENAME and BITOP, are
     /// treated as one range.
     /// </summary>
-    private static int LastOfAll(CommandRow row, int begin, int lastFromBegin)
+    private static int LastKeyPosition(CommandRow row, int begin, int lastFromBegin)
     {
         int last = lastFromBegin < 0 ? lastFromBegin : begin + lastFromBegin;
         foreach (KeySpec spec in row.Keys.Skip(1))

@@ -73,7 +73,7 @@ internal static class ServerInfoSections
         text.Section("Clients");
         text.Field("connected_clients", context.Session.Router is null
             ? engine.Sessions.ClientCount
-            : engine.Sessions.All.Count(session => session.Kind == SessionKind.Normal && RouterReconnectHistory.IsClientTo(context.Session, session)));
+            : engine.Sessions.All.Count(session => session.Kind == SessionKind.Normal && RouterReconnectHistory.IsListedFor(context.Session, session)));
         text.Field("cluster_connections", 0);
         text.Field("maxclients", engine.Settings.MaxClients);
         text.Field("client_recent_max_input_buffer", maxInput);

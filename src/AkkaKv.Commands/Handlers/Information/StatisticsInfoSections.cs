@@ -50,7 +50,7 @@ internal static class StatisticsInfoSections
         text.Field("latest_fork_usec", 0);
         text.Field("total_forks", 0);
         text.Field("migrate_cached_sockets", 0);
-        text.Field("slave_expires_tracked_keys", engine.Expiry.OfReplica.Count);
+        text.Field("slave_expires_tracked_keys", engine.Expiry.WritableReplicaExpiry.Count);
         text.Field("active_defrag_hits", counted.DefragmentationMoves);
         text.Field("active_defrag_misses", counted.DefragmentationMisses);
         text.Field("active_defrag_key_hits", counted.DefragmentationMoves);

@@ -16,7 +16,7 @@ internal sealed class JsonCommandBuffers
     private bool _hasUsedLists;
 
     [field: ThreadStatic]
-    public static JsonCommandBuffers OfThread => field ??= new JsonCommandBuffers();
+    public static JsonCommandBuffers ForCurrentThread => field ??= new JsonCommandBuffers();
 
     public JsonPath Path { get; } = new();
 
@@ -32,9 +32,9 @@ internal sealed class JsonCommandBuffers
     /// <summary>Whether the running command has edited a JSON document and has not yet reported the change to the engine.</summary>
     public bool HasEdited { get; set; }
 
-    public List<int> Positions => Used(_positions);
+    public List<int> Positions => MarkUsed(_positions);
 
-    public EditStableJsonLocations NamedLocations => Used(_namedLocations);
+    public EditStableJsonLocations NamedLocations => MarkUsed(_namedLocations);
 
     /// <summary>Returns a reused buffer of JSON values, all initially missing. A command can use one such buffer at a time.</summary>
     public Span<JsonValue> Values(int count) => Filled(_values, count, default);
@@ -66,7 +66,7 @@ internal sealed class JsonCommandBuffers
         list.Capacity = Math.Min(list.Capacity, KeptLength);
     }
 
-    private T Used<T>(T buffer)
+    private T MarkUsed<T>(T buffer)
     {
         _hasUsedLists = true;
         return buffer;
@@ -74,7 +74,7 @@ internal sealed class JsonCommandBuffers
 
     private Span<T> Filled<T>(List<T> list, int count, T initial)
     {
-        CollectionsMarshal.SetCount(Used(list), count);
+        CollectionsMarshal.SetCount(MarkUsed(list), count);
         Span<T> items = CollectionsMarshal.AsSpan(list);
         items.Fill(initial);
         return items;

@@ -17,7 +17,7 @@ internal readonly ref struct JsonCommandContext(CommandContext context)
 
     public CommandContext Context { get; } = context;
 
-    public JsonCommandBuffers Workspace { get; } = JsonCommandBuffers.OfThread;
+    public JsonCommandBuffers Workspace { get; } = JsonCommandBuffers.ForCurrentThread;
 
     public ReplyWriter Reply => Context.Reply;
 

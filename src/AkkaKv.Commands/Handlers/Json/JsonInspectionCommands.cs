@@ -76,7 +76,7 @@ internal static class JsonInspectionCommands
         limit.Add(entry);
         for (int i = 0, count = BeginReply(request); i < count && limit.MayContinue(); i++)
         {
-            if (IsOrNull(request, request.Matches[i], JsonKind.Object))
+            if (RequireKindOrReplyNull(request, request.Matches[i], JsonKind.Object))
             {
                 context.Reply.Array(request.Matches[i].Count);
                 foreach (JsonChild member in request.Matches[i])
@@ -110,7 +110,7 @@ internal static class JsonInspectionCommands
 
         for (int i = 0, count = BeginReply(request); i < count; i++)
         {
-            if (IsOrNull(request, request.Matches[i], JsonKind.Array))
+            if (RequireKindOrReplyNull(request, request.Matches[i], JsonKind.Array))
             {
                 context.Reply.Integer(IndexOf(request.Matches[i], wanted, start, stop));
             }
@@ -159,7 +159,7 @@ internal static class JsonInspectionCommands
         for (int i = 0, count = BeginReply(request); i < count; i++)
         {
             JsonValue value = request.Matches[i];
-            if (IsOrNull(request, value, kind))
+            if (RequireKindOrReplyNull(request, value, kind))
             {
                 context.Reply.Integer(kind == JsonKind.String ? value.Text.Length : value.Count);
             }
@@ -203,7 +203,7 @@ internal static class JsonInspectionCommands
         return request.Matches.Count;
     }
 
-    private static bool IsOrNull(in JsonCommandContext request, JsonValue value, JsonKind kind)
+    private static bool RequireKindOrReplyNull(in JsonCommandContext request, JsonValue value, JsonKind kind)
     {
         if (value.Kind != kind)
         {

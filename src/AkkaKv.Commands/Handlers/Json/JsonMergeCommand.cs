@@ -50,7 +50,7 @@ internal static class JsonMergeCommand
 
         for (int match = 0; match < request.Matches.Count; match++)
         {
-            if (!JsonSetPlanner.TryKeep(request, editor.Root, match))
+            if (!JsonSetPlanner.TryRecordLocation(request, editor.Root, match))
             {
                 return false;
             }

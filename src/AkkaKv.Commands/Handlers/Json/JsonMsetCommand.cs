@@ -56,7 +56,7 @@ internal static class JsonMsetCommand
     /// <summary>The index of JSON.MSET's first key-path-value triplet whose path or value cannot be parsed; -1 if there is none.</summary>
     public static int FindMalformed(in RequestArguments request)
     {
-        JsonCommandBuffers workspace = JsonCommandBuffers.OfThread;
+        JsonCommandBuffers workspace = JsonCommandBuffers.ForCurrentThread;
         for (int triplet = 0; KeyOf(triplet) + 2 < request.Count; triplet++)
         {
             bool isWellFormed = workspace.Path.TryParse(request[KeyOf(triplet) + 1]) && workspace.Parser.TryParse(request[KeyOf(triplet) + 2], out _, out _);
@@ -103,7 +103,7 @@ internal static class JsonMsetCommand
 
             foreach (int match in action == JsonSetAction.None ? [] : request.Matches.OutermostInEditOrder())
             {
-                if (!JsonSetPlanner.TryKeep(request, request.Context.Database.ReadJson(entry), match))
+                if (!JsonSetPlanner.TryRecordLocation(request, request.Context.Database.ReadJson(entry), match))
                 {
                     return false;
                 }

@@ -95,7 +95,7 @@ internal static class JsonSetPlanner
     /// Records where a JSON path matched, by object member names rather than positions, so that the location can still be found after the document is edited.
     /// Returns false if the path's work budget is exceeded.
     /// </summary>
-    public static bool TryKeep(in JsonCommandContext request, JsonValue document, int match) =>
+    public static bool TryRecordLocation(in JsonCommandContext request, JsonValue document, int match) =>
         request.TrySpend(request.Workspace.NamedLocations.Add(document, request.Matches.LocationOf(match)) / 4);
 
     /// <summary>Creates a JSON document, or replaces a whole existing document and keeps its time to live.</summary>

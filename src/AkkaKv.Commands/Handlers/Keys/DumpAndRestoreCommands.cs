@@ -58,9 +58,9 @@ internal static class DumpAndRestoreCommands
         // Load the RESTORE payload under a temporary key first, so that a corrupt payload does not destroy the existing key.
         Span<byte> name = stackalloc byte[NameLength];
         ChooseFreeName(context, name);
-        context.Database.AddsSilently = true;
+        context.Database.SuppressesKeyAdded = true;
         bool isLoaded = DumpPayload.TryLoad(context.Args[3], context.Database, name);
-        context.Database.AddsSilently = false;
+        context.Database.SuppressesKeyAdded = false;
         if (!isLoaded)
         {
             context.Reply.Error("ERR Bad data format"u8);
@@ -70,7 +70,7 @@ internal static class DumpAndRestoreCommands
         if (expireAtMs != Database.NoExpiry && ExpiryChange.IsAlreadyPast(context, expireAtMs))
         {
             context.Database.Remove(name);
-            RemoveInstead(context, key, isThere);
+            DeleteForExpiredRestore(context, key, isThere);
         }
         else
         {
@@ -91,7 +91,7 @@ internal static class DumpAndRestoreCommands
     }
 
     /// <summary>The restored value has already expired, so only the existing key is removed.</summary>
-    private static void RemoveInstead(CommandContext context, ReadOnlySpan<byte> key, bool isThere)
+    private static void DeleteForExpiredRestore(CommandContext context, ReadOnlySpan<byte> key, bool isThere)
     {
         if (!isThere)
         {

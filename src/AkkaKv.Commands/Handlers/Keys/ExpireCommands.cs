@@ -45,7 +45,7 @@ internal static class ExpireCommands
             return;
         }
 
-        if (!ExpiryTime.TryAny(number, inSeconds, absolute, context.NowMs, out long expireAtMs))
+        if (!ExpiryTime.TryConvertSigned(number, inSeconds, absolute, context.NowMs, out long expireAtMs))
         {
             context.ReplyInvalidExpiry();
             return;

@@ -9,7 +9,7 @@ public static class ExpiryTime
     /// Converts the expiry argument of SET, SETEX, PSETEX or GETEX to Unix milliseconds. Returns false unless the number is positive and the result fits in 64
     /// bits; Redis then replies "invalid expire time in '…' command".
     /// </summary>
-    public static bool TryPositive(long number, bool inSeconds, bool absolute, long nowMs, out long expireAtMs)
+    public static bool TryConvertPositive(long number, bool inSeconds, bool absolute, long nowMs, out long expireAtMs)
     {
         expireAtMs = 0;
         if (number <= 0 || (inSeconds && number > long.MaxValue / MillisecondsPerSecond))
@@ -22,7 +22,7 @@ public static class ExpiryTime
     }
 
     /// <summary>For the EXPIRE family: negative numbers are allowed and delete the key at once. Only 64-bit overflow is refused.</summary>
-    public static bool TryAny(long number, bool inSeconds, bool absolute, long nowMs, out long expireAtMs)
+    public static bool TryConvertSigned(long number, bool inSeconds, bool absolute, long nowMs, out long expireAtMs)
     {
         expireAtMs = 0;
         if (inSeconds)

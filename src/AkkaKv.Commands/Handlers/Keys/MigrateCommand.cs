@@ -26,7 +26,7 @@ internal static class MigrateCommand
         }
 
         var output = new OutputBuffer();
-        int preliminaries = WritePreliminaries(context, request, output);
+        int preliminaries = WriteAuthAndSelect(context, request, output);
         if (!TryWriteKeys(context, request, output, out List<MigratingKey> keys))
         {
             output.Clear();
@@ -50,7 +50,7 @@ internal static class MigrateCommand
     }
 
     /// <summary>Writes the commands that MIGRATE sends before the keys: AUTH, if there is a password, and SELECT. Returns how many it wrote.</summary>
-    private static int WritePreliminaries(CommandContext context, MigrationRequest request, OutputBuffer output)
+    private static int WriteAuthAndSelect(CommandContext context, MigrationRequest request, OutputBuffer output)
     {
         int count = 1;
         if (request.PasswordPosition > 0)
@@ -105,7 +105,7 @@ internal static class MigrateCommand
     private static ValkeyMigrationRetry? RetryForValkey(CommandContext context, MigrationRequest request, List<MigratingKey> keys)
     {
         var output = new OutputBuffer();
-        int preliminaries = WritePreliminaries(context, request, output);
+        int preliminaries = WriteAuthAndSelect(context, request, output);
         List<int> replies = [];
         for (int i = 0; i < keys.Count; i++)
         {

@@ -39,7 +39,7 @@ internal static class ObjectCommands
             return;
         }
 
-        if (context.Settings.MaxMemoryPolicy.CountsUses)
+        if (context.Settings.MaxMemoryPolicy.IsLfu)
         {
             context.Reply.Error(
                 "ERR An LFU maxmemory policy is selected, idle time not tracked. Please note that when switching between policies at runtime LRU and LFU "u8
@@ -58,7 +58,7 @@ internal static class ObjectCommands
             return;
         }
 
-        if (!context.Settings.MaxMemoryPolicy.CountsUses)
+        if (!context.Settings.MaxMemoryPolicy.IsLfu)
         {
             context.Reply.Error(
                 "ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching between policies at runtime LRU "u8

@@ -19,7 +19,7 @@ internal static class BlockingPopCommands
     public static void PopFromMany(CommandContext context)
     {
         if (!ListMultiPopRequest.TryRead(context, 2, out ListMultiPopRequest request) || !context.TryReadTimeoutSeconds(1, out long deadlineMs)
-            || FailsToFindList(context, request.FirstKey, request.KeyCount, out int index, out KeyValueEntry entry))
+            || FindListOrReplyError(context, request.FirstKey, request.KeyCount, out int index, out KeyValueEntry entry))
         {
             return;
         }
@@ -36,7 +36,7 @@ internal static class BlockingPopCommands
     private static void Pop(CommandContext context, BlockedPopHandler wait)
     {
         int last = context.Args.Count - 1;
-        if (!context.TryReadTimeoutSeconds(last, out long deadlineMs) || FailsToFindList(context, 1, last - 1, out int index, out KeyValueEntry entry))
+        if (!context.TryReadTimeoutSeconds(last, out long deadlineMs) || FindListOrReplyError(context, 1, last - 1, out int index, out KeyValueEntry entry))
         {
             return;
         }
@@ -54,7 +54,7 @@ internal static class BlockingPopCommands
     /// Finds the first of the command's keys that exists and returns its argument index in <paramref name="index"/>, or 0 if none exists. If that key is not a
     /// list, writes the error reply and returns true.
     /// </summary>
-    private static bool FailsToFindList(CommandContext context, int firstKey, int keyCount, out int index, out KeyValueEntry entry)
+    private static bool FindListOrReplyError(CommandContext context, int firstKey, int keyCount, out int index, out KeyValueEntry entry)
     {
         index = 0;
         entry = default;

@@ -125,7 +125,7 @@ internal static class ListEditCommands
             context.SignalChanged(removed - 1);
             if (count == long.MinValue)
             {
-                context.Engine.Propagation.Respell(2, 0);
+                context.Engine.Propagation.RewriteAsDecimal(2, 0);
             }
         }
 

@@ -38,7 +38,7 @@ internal static class LposCommand
             long index = 0;
             foreach (CollectionElement element in list.Range(0, compared))
             {
-                if (element.Equals(context.Args[2]) && search.Ends(index))
+                if (element.Equals(context.Args[2]) && search.AddMatchAndCheckDone(index))
                 {
                     break;
                 }
@@ -51,7 +51,7 @@ internal static class LposCommand
             long index = length - 1;
             foreach (CollectionElement element in list.Reverse(length - 1, compared))
             {
-                if (element.Equals(context.Args[2]) && search.Ends(index))
+                if (element.Equals(context.Args[2]) && search.AddMatchAndCheckDone(index))
                 {
                     break;
                 }
@@ -158,7 +158,7 @@ internal static class LposCommand
         /// <summary>
         /// Handles a list element that matches LPOS's argument, writing its index unless RANK skips it. Returns true if no more matches are needed.
         /// </summary>
-        public bool Ends(long index)
+        public bool AddMatchAndCheckDone(long index)
         {
             if (_skipped > 0)
             {

@@ -14,10 +14,10 @@ internal static class PushCommands
     public static void PushLast(CommandContext context) => Push(context, ListEnd.Last, onlyIfThere: false);
 
     /// <summary>LPUSHX key element…: pushes only if the list already exists.</summary>
-    public static void PushFirstIfThere(CommandContext context) => Push(context, ListEnd.First, onlyIfThere: true);
+    public static void PushFirstIfExists(CommandContext context) => Push(context, ListEnd.First, onlyIfThere: true);
 
     /// <summary>RPUSHX key element…: pushes only if the list already exists.</summary>
-    public static void PushLastIfThere(CommandContext context) => Push(context, ListEnd.Last, onlyIfThere: true);
+    public static void PushLastIfExists(CommandContext context) => Push(context, ListEnd.Last, onlyIfThere: true);
 
     private static void Push(CommandContext context, ListEnd end, bool onlyIfThere)
     {

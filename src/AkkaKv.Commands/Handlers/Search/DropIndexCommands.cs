@@ -16,7 +16,7 @@ internal static class DropIndexCommands
     public static void Drop(CommandContext context) => Drop(context, deletesDocuments: !HasOption(context, "KEEPDOCS"u8));
 
     /// <summary>Drops a search index if it exists. Only a master sends this command, and it propagates the document deletions separately.</summary>
-    public static void DropIfThere(CommandContext context)
+    public static void DropIfExists(CommandContext context)
     {
         if (context.Engine.Indexes.Find(context.Name(1)) is null)
         {

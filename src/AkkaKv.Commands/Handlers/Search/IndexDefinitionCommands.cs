@@ -88,7 +88,7 @@ internal static class IndexDefinitionCommands
         context.Changed();
     }
 
-    public static void DeleteAliasIfThere(CommandContext context)
+    public static void DeleteAliasIfExists(CommandContext context)
     {
         if (context.Engine.Indexes.HasAlias(context.Name(1)))
         {

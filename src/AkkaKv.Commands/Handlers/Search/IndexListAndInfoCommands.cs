@@ -32,6 +32,6 @@ internal static class IndexListAndInfoCommands
         context.Engine.Indexes.Updates.Apply(context.NowMs);
         CursorTable cursors = context.Engine.Indexes.Cursors;
         var usage = new IndexQueryStatistics(entry.Queries, cursors.CountOf(entry.Definition.Name), CursorTable.CountMax, cursors.Count);
-        IndexInfoReply.Write(context.Reply, entry.Definition, entry.Index.Figures, entry.BuiltShare, usage);
+        IndexInfoReply.Write(context.Reply, entry.Definition, entry.Index.Statistics, entry.BuildProgress, usage);
     }
 }

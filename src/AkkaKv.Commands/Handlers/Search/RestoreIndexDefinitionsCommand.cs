@@ -22,7 +22,7 @@ internal static class RestoreIndexDefinitionsCommand
 
         var wanted = IndexDefinitionSet.Of(
             IndexDefinitionsPayload.Read(context.Args[1]) ?? throw new SearchException("ERR The payload is not a list of index definitions"));
-        IndexDefinitionSet present = Present(context);
+        IndexDefinitionSet present = CurrentDefinitions(context);
         foreach (IndexDefinition definition in wanted.Definitions.Concat(present.Definitions))
         {
             SearchIndexPermissionCheck.Require(context.Session, context.Row, definition, KeyPermissions.Read);
@@ -52,11 +52,11 @@ internal static class RestoreIndexDefinitionsCommand
     {
         if (!HasSlots(context))
         {
-            Replace(context, Present(context), IndexDefinitionSet.Empty);
+            Replace(context, CurrentDefinitions(context), IndexDefinitionSet.Empty);
         }
     }
 
-    private static IndexDefinitionSet Present(CommandContext context) => IndexDefinitionSet.Of(context.Engine.Indexes.GetDefinitionRequests());
+    private static IndexDefinitionSet CurrentDefinitions(CommandContext context) => IndexDefinitionSet.Of(context.Engine.Indexes.GetDefinitionRequests());
 
     private static bool HasSlots(CommandContext context) =>
         context.Engine.Cluster is { View.Map: { } map } cluster && map.RangesOf(cluster.ShardName).Count > 0;

@@ -58,7 +58,7 @@ internal static class SearchCommand
     {
         if (context.IsFromMaster)
         {
-            context.Engine.Server.Log(3, ReplicatedSearchCommands.DescribeLoss(context.Args, error));
+            context.Engine.Server.Log(3, ReplicatedSearchCommands.DescribeSkippedCommand(context.Args, error));
         }
 
         if (context.IsFromMaster && (context.Row.IsInternal || context.Session.IsFromRedis8))

@@ -16,10 +16,10 @@ internal static class ConfigCommands
         var shown = new List<(string Name, string Value)>();
         foreach (ConfigParameter parameter in ConfigTable.All)
         {
-            AddIfAsked(context, parameter.Name, parameter, shown);
+            AddIfMatches(context, parameter.Name, parameter, shown);
             if (parameter.Alias is not null)
             {
-                AddIfAsked(context, parameter.Alias, parameter, shown);
+                AddIfMatches(context, parameter.Alias, parameter, shown);
             }
         }
 
@@ -102,7 +102,7 @@ internal static class ConfigCommands
     /// <summary>Converts text to UTF-8 bytes, because error replies are written with one byte per character.</summary>
     private static string AsBytes(string text) => Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(text));
 
-    private static void AddIfAsked(CommandContext context, string name, ConfigParameter parameter, List<(string Name, string Value)> shown)
+    private static void AddIfMatches(CommandContext context, string name, ConfigParameter parameter, List<(string Name, string Value)> shown)
     {
         byte[] bytes = Encoding.ASCII.GetBytes(name);
         for (int i = 2; i < context.Args.Count; i++)

@@ -113,7 +113,7 @@ internal sealed record MemoryBreakdown
             ReplicaClients = replicas,
             Backlog = backlog,
             AofBuffer = engine.Server.GetAof().BufferMemory,
-            TrackingAndScripts = MaxMemoryAccounting.Remembered(engine),
+            TrackingAndScripts = MaxMemoryAccounting.SharedOverhead(engine),
             ReplicationBuffers = replication.BufferBytes,
             Tables = tables,
             ExpiryIndexes = expiryIndexes,

@@ -56,7 +56,7 @@ internal static class ReplicationCommands
         }
 
         string? error;
-        context.Engine.DemotedMasterClients.Ordering = context.Session;
+        context.Engine.DemotedMasterClients.RoleChangeClient = context.Session;
         if (context.IsWord(1, "NO"u8) && context.IsWord(2, "ONE"u8))
         {
             error = replication.ReplicaOf(null, 0);
@@ -104,14 +104,14 @@ internal static class ReplicationCommands
             && view.Shards.FirstOrDefault(shard => shard.Name != cluster.ShardName && shard.Master.Port == port && shard.Master.Host == host
             && map.RangesOf(shard.Name).Count > 0) is { } other
             ? $"ERR {host}:{port} is the master of {other.Name}, and this node belongs to {cluster.ShardName}"
-            : CheckOutsideMaster(context, cluster, host, port);
+            : CheckExternalMaster(context, cluster, host, port);
     }
 
     /// <summary>
     /// Refuses REPLICAOF from a shard's master to a server outside the cluster: the sentinels would replace that master, and the data that it copied would be
     /// lost. A sentinel's REPLICAOF is allowed, because it may name a cluster node that this node does not know yet.
     /// </summary>
-    private static string? CheckOutsideMaster(CommandContext context, ClusterState cluster, string host, int port) =>
+    private static string? CheckExternalMaster(CommandContext context, ClusterState cluster, string host, int port) =>
         context.Engine.Replication.IsReplica || context.Session.IsSentinel || cluster.View.Find(cluster.ShardName)?.Master.Id != cluster.Self.Id
         || !cluster.View.HasOrAwaitsSlots(cluster.ShardName) || cluster.View.Shards.Any(shard => shard.Has(host, port))
             ? null

@@ -11,7 +11,7 @@ namespace AkkaKv.Commands.Handlers.Sets;
 internal static class RandomMemberCommand
 {
     // The n for which SRANDMEMBER switches strategy: if more than 1/n of the set is requested, one pass over the set is faster than drawing members one by one.
-    private const int WalkFromShare = 3;
+    private const int FullScanDivisor = 3;
 
     /// <summary>Runs SRANDMEMBER.</summary>
     public static void Run(CommandContext context)
@@ -57,7 +57,7 @@ internal static class RandomMemberCommand
         }
         else
         {
-            ReplyDifferent(context, set, Math.Min(count, set.Count));
+            ReplyDistinct(context, set, Math.Min(count, set.Count));
         }
     }
 
@@ -70,20 +70,20 @@ internal static class RandomMemberCommand
         }
     }
 
-    private static void ReplyDifferent(CommandContext context, SetView set, long count)
+    private static void ReplyDistinct(CommandContext context, SetView set, long count)
     {
         context.Reply.Array(count);
         if (count == 1)
         {
             context.Reply.Bulk(set.Random(context.Engine.Random.Next()));
         }
-        else if (set.IsCompact || count > set.Count / WalkFromShare)
+        else if (set.IsCompact || count > set.Count / FullScanDivisor)
         {
-            ReplyPartOfAll(context, set, count);
+            ReplyBySelectionSampling(context, set, count);
         }
         else
         {
-            DrawDifferent(context, set, count);
+            ReplyByRandomPicks(context, set, count);
         }
     }
 
@@ -91,7 +91,7 @@ internal static class RandomMemberCommand
     /// Replies with a random subset of the set's members in one pass, such that all subsets of the requested size are equally likely (selection sampling, Knuth
     /// 3.4.2 S).
     /// </summary>
-    private static void ReplyPartOfAll(CommandContext context, SetView set, long count)
+    private static void ReplyBySelectionSampling(CommandContext context, SetView set, long count)
     {
         long left = set.Count;
         foreach (CollectionElement member in set)
@@ -108,7 +108,7 @@ internal static class RandomMemberCommand
     /// Replies with distinct random members of the set, drawing until it has enough. The members drawn so far are kept in a temporary set in the database's
     /// memory.
     /// </summary>
-    private static void DrawDifferent(CommandContext context, SetView set, long count)
+    private static void ReplyByRandomPicks(CommandContext context, SetView set, long count)
     {
         using SetBuilder drawn = context.Database.BuildSet();
         while (count > 0)

@@ -19,7 +19,7 @@ internal static class SetWriteCommands
         SetEditor set = context.OpenSet(key, entry);
         if (context.Settings.RepliesAsRedis8)
         {
-            set.Expect(context.Args.Count - 2, context.Args[2]);
+            set.PrepareToAdd(context.Args.Count - 2, context.Args[2]);
         }
 
         int added = 0;

@@ -11,7 +11,7 @@ internal static class RandomMemberCommand
 {
     // ZRANDMEMBER scans the whole sorted set once if the requested count is at least the set's size divided by this value. For such counts, a scan is cheaper
     // than drawing random ranks until enough are distinct.
-    private const int WalkFromPart = 3;
+    private const int FullScanDivisor = 3;
 
     public static void Execute(CommandContext context)
     {
@@ -52,13 +52,13 @@ internal static class RandomMemberCommand
 
         count = Math.Min(count, view.Count);
         context.BeginMembers(count, withScores);
-        if (count > view.Count / WalkFromPart)
+        if (count > view.Count / FullScanDivisor)
         {
             WriteByWalk(context, view, count, withScores);
         }
         else
         {
-            WriteByDrawing(context, view, count, withScores);
+            WriteByRandomPicks(context, view, count, withScores);
         }
     }
 
@@ -94,7 +94,7 @@ internal static class RandomMemberCommand
         }
     }
 
-    private static void WriteByDrawing(CommandContext context, SortedSetView view, long wanted, bool withScores)
+    private static void WriteByRandomPicks(CommandContext context, SortedSetView view, long wanted, bool withScores)
     {
         HashSet<long> drawn = [];
         while (drawn.Count < wanted)

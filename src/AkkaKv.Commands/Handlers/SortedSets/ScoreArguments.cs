@@ -83,7 +83,7 @@ internal static class ScoreArguments
     {
         if (!DoubleReader.IsPortable(text))
         {
-            context.Engine.Propagation.Respell(index, value);
+            context.Engine.Propagation.RewriteAsDecimal(index, value);
         }
     }
 

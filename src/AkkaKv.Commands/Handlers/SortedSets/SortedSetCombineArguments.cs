@@ -46,7 +46,7 @@ internal sealed class SortedSetCombineArguments
     public ScoreAggregation Aggregate { get; private set; }
 
     /// <summary>Whether the request has AGGREGATE COUNT, which Redis 7.0 refuses even if a later AGGREGATE overrides it.</summary>
-    public bool NamesCount { get; private set; }
+    public bool HasAggregateCount { get; private set; }
 
     /// <summary>WITHSCORES: the reply includes the members' scores.</summary>
     public bool WithScores { get; private set; }
@@ -196,7 +196,7 @@ internal sealed class SortedSetCombineArguments
             : context.IsWord(index, "COUNT"u8) ? ScoreAggregation.Count
             : null;
         Aggregate = aggregate ?? Aggregate;
-        NamesCount |= aggregate == ScoreAggregation.Count;
+        HasAggregateCount |= aggregate == ScoreAggregation.Count;
         return aggregate is not null;
     }
 }

@@ -72,7 +72,7 @@ internal static class SortedSetCombineCommands
         using SortedSetBuilder result = context.Database.BuildSortedSet();
         operation(context.Database, request, result.Editor);
         context.StoreSortedSet(context.Args[1], result, name);
-        if (request.NamesCount)
+        if (request.HasAggregateCount)
         {
             context.PropagateStored(context.Args[1]);
         }

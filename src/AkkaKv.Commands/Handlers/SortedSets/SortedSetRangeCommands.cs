@@ -55,7 +55,7 @@ internal static class SortedSetRangeCommands
     {
         EncodingLimits limits = context.Store.Limits;
         RankRange range = request.In(view);
-        bool downwards = request.Downwards;
+        bool downwards = request.IsDescending;
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         long left = request.Kind == ZRangeKind.Rank && range.Count > limits.ZsetMaxListpackEntries ? 0 : limits.ZsetMaxListpackEntries;
         for (SortedSetEnumerator walk = view.Walk(downwards ? range.First + range.Count - 1 : range.First, range.Count, downwards); walk.MoveNext();)
@@ -82,6 +82,6 @@ internal static class SortedSetRangeCommands
         }
 
         SortedSetView view = context.Database.ReadSortedSet(entry);
-        context.WriteMembers(view, request.In(view), request.Downwards, request.WithScores);
+        context.WriteMembers(view, request.In(view), request.IsDescending, request.WithScores);
     }
 }

@@ -46,7 +46,7 @@ internal ref struct ZRangeArguments
     public ZRangeKind Kind { get; private set; }
 
     /// <summary>Whether the range is returned in descending order.</summary>
-    public bool Downwards { get; private set; }
+    public bool IsDescending { get; private set; }
 
     /// <summary>The offset argument of LIMIT: how many members of the range to skip.</summary>
     public readonly long Offset => _offset;
@@ -108,7 +108,7 @@ internal ref struct ZRangeArguments
         }
 
         request.Kind = request.Kind == ZRangeKind.Any ? ZRangeKind.Rank : request.Kind;
-        request.Downwards = direction == RangeDirection.Downwards;
+        request.IsDescending = direction == RangeDirection.Downwards;
         return request.IsConsistent(context) && request.TryReadEnds(context, firstEnd);
     }
 
@@ -118,17 +118,17 @@ internal ref struct ZRangeArguments
         if (Kind == ZRangeKind.Rank)
         {
             RankRange range = Clamp(_start, _stop, view.Count);
-            return Downwards ? range with { First = view.Count - range.First - range.Count } : range;
+            return IsDescending ? range with { First = view.Count - range.First - range.Count } : range;
         }
 
-        RankRange all = Kind == ZRangeKind.Score ? view.InRange(_scores) : view.InRange(_members, Downwards);
+        RankRange all = Kind == ZRangeKind.Score ? view.InRange(_scores) : view.InRange(_members, IsDescending);
         if (_offset < 0 || _offset >= all.Count)
         {
             return default;
         }
 
         long count = _limit < 0 ? all.Count - _offset : Math.Min(all.Count - _offset, _limit);
-        return new RankRange(Downwards ? all.First + all.Count - _offset - count : all.First + _offset, count);
+        return new RankRange(IsDescending ? all.First + all.Count - _offset - count : all.First + _offset, count);
     }
 
     private readonly bool IsConsistent(CommandContext context)
@@ -155,7 +155,7 @@ internal ref struct ZRangeArguments
             return context.TryReadInteger(firstEnd, out _start) && context.TryReadInteger(firstEnd + 1, out _stop);
         }
 
-        (int min, int max) = Downwards ? (firstEnd + 1, firstEnd) : (firstEnd, firstEnd + 1);
+        (int min, int max) = IsDescending ? (firstEnd + 1, firstEnd) : (firstEnd, firstEnd + 1);
         return Kind == ZRangeKind.Score
             ? context.TryReadScoreRange(min, max, out _scores)
             : context.TryReadMemberRange(min, max, out _members);

@@ -34,7 +34,7 @@ internal static class SortCommands
         var buffer = new SortBuffer();
         if (entry.Exists)
         {
-            request.SettleOrder(entry.Type, context.IsInScript);
+            request.ForceDeterministicOrder(entry.Type, context.IsInScript);
         }
 
         SortItem[] items = SortInputCollector.Read(context, entry, request, buffer, out (int First, int Count) window);

@@ -49,10 +49,10 @@ internal static class SortPropagation
             return false;
         }
 
-        bool namesField = request.WeightPattern > 0 && NamesField(context.Args[request.WeightPattern]);
+        bool namesField = request.WeightPattern > 0 && RefersToHashField(context.Args[request.WeightPattern]);
         foreach (int pattern in request.Gets)
         {
-            namesField |= NamesField(context.Args[pattern]);
+            namesField |= RefersToHashField(context.Args[pattern]);
         }
 
         return namesField;
@@ -75,5 +75,5 @@ internal static class SortPropagation
         }
     }
 
-    private static bool NamesField(ReadOnlySpan<byte> pattern) => pattern.IndexOf("->"u8) >= 0;
+    private static bool RefersToHashField(ReadOnlySpan<byte> pattern) => pattern.IndexOf("->"u8) >= 0;
 }

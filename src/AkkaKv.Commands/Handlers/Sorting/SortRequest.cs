@@ -112,7 +112,7 @@ internal sealed class SortRequest
     /// Makes SORT sort a set alphabetically, despite a BY that skips sorting, if the result is stored or returned to a script. A set's own order is not
     /// deterministic.
     /// </summary>
-    public void SettleOrder(DataType type, bool isInScript)
+    public void ForceDeterministicOrder(DataType type, bool isInScript)
     {
         if (IsUnsorted && type == DataType.Set && (Target > 0 || isInScript))
         {

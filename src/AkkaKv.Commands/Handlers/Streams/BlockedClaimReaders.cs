@@ -34,7 +34,7 @@ internal sealed class BlockedClaimReaders(CommandEngine engine)
             Database database = engine.Store[blocked.DatabaseIndex];
             foreach (AwaitedKey awaited in blocked.Keys)
             {
-                if (database.Find(awaited.Key) is not { Exists: true, Type: DataType.Stream } entry || !engine.Expiry.Decides(awaited.Key))
+                if (database.Find(awaited.Key) is not { Exists: true, Type: DataType.Stream } entry || !engine.Expiry.IsResponsibleFor(awaited.Key))
                 {
                     continue;
                 }

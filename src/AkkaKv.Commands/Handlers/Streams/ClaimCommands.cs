@@ -41,10 +41,10 @@ internal static class ClaimCommands
             // must advance that counter itself, or the group's lag would be wrong.
             bool isDelivery = context.IsReplicated && StreamIdText.TryParse(context.Args[5], isStrict: true, 0, out StreamId claimed, out _)
                 && claimed == options.LastId;
-            stream.Groups.SetPosition(group, options.LastId, isDelivery ? context.EntriesReadWith(stream.View, group, options.LastId) : group.EntriesRead);
+            stream.Groups.SetPosition(group, options.LastId, isDelivery ? context.EntriesReadAfter(stream.View, group, options.LastId) : group.EntriesRead);
         }
 
-        StreamConsumer consumer = OpenEarly(context, stream, group);
+        StreamConsumer consumer = OpenConsumerBeforeClaim(context, stream, group);
         context.PropagateNothing();
         StreamView view = stream.View;
         DeferredLengthReply array = context.Reply.BeginArray();
@@ -62,7 +62,7 @@ internal static class ClaimCommands
                 if (pending.Exists)
                 {
                     positionChanged &= pending.IsNacked;
-                    Forget(context, stream, group, pending, context.Args[i]);
+                    RemoveDeletedPending(context, stream, group, pending, context.Args[i]);
                 }
 
                 continue;
@@ -79,7 +79,7 @@ internal static class ClaimCommands
             }
 
             consumer = consumer.Exists ? consumer : context.OpenConsumer(stream, group, key, context.Args[3], out _);
-            long deliveries = options.Deliveries ?? GroupReadReplies.Counted(pending.Exists ? pending.Deliveries : 1, !options.JustIds);
+            long deliveries = options.Deliveries ?? GroupReadReplies.NextDeliveryCount(pending.Exists ? pending.Deliveries : 1, !options.JustIds);
             stream.Groups.SetPending(group, consumer, id, options.DeliveredAtMs, deliveries);
             stream.Groups.SetActive(group, consumer, context.NowMs);
             Reply(context.Reply, id, entry, options.JustIds);
@@ -117,7 +117,7 @@ internal static class ClaimCommands
             return;
         }
 
-        StreamConsumer consumer = OpenEarly(context, stream, group);
+        StreamConsumer consumer = OpenConsumerBeforeClaim(context, stream, group);
         context.PropagateNothing();
         StreamView view = stream.View;
         OutputBuffer gathered = new();
@@ -131,7 +131,7 @@ internal static class ClaimCommands
             StreamId id = pending.Id;
             if (!view.TryGetEntry(id, out StreamEntry entry))
             {
-                Forget(context, stream, group, pending, idText[..id.Write(idText)]);
+                RemoveDeletedPending(context, stream, group, pending, idText[..id.Write(idText)]);
                 gone.Add(id);
                 count--;
                 pending = group.SeekPending(id);
@@ -141,7 +141,7 @@ internal static class ClaimCommands
             if (minIdle <= 0 || pending.IsNacked || context.NowMs - pending.DeliveredAtMs >= minIdle)
             {
                 consumer = consumer.Exists ? consumer : context.OpenConsumer(stream, group, key, context.Args[3], out _);
-                long deliveries = GroupReadReplies.Counted(pending.Deliveries, !justIds);
+                long deliveries = GroupReadReplies.NextDeliveryCount(pending.Deliveries, !justIds);
                 stream.Groups.SetPending(group, consumer, id, context.NowMs, deliveries);
                 stream.Groups.SetActive(group, consumer, context.NowMs);
                 Reply(claimed, id, entry, justIds);
@@ -185,11 +185,11 @@ internal static class ClaimCommands
     /// Creates the stream consumer and marks it as seen before XCLAIM or XAUTOCLAIM claims any entry, as Redis 7.2 and later do. Does nothing in Redis 7.0
     /// mode, where the first successful claim creates the consumer.
     /// </summary>
-    private static StreamConsumer OpenEarly(CommandContext context, in StreamEditor stream, StreamGroup group) =>
+    private static StreamConsumer OpenConsumerBeforeClaim(CommandContext context, in StreamEditor stream, StreamGroup group) =>
         context.Settings.RepliesAsRedis8 ? context.OpenAndPropagateConsumer(stream, group, context.Args[1], context.Args[3]) : default;
 
     /// <summary>Removes a deleted entry from the pending list. Replicas do the same when they execute the propagated XCLAIM.</summary>
-    private static void Forget(CommandContext context, in StreamEditor stream, StreamGroup group, PendingEntry pending, ReadOnlySpan<byte> idText)
+    private static void RemoveDeletedPending(CommandContext context, in StreamEditor stream, StreamGroup group, PendingEntry pending, ReadOnlySpan<byte> idText)
     {
         if (pending.IsNacked)
         {

@@ -41,7 +41,7 @@ internal static class ConsumerGroupCommands
             context.SignalModified(key);
         }
 
-        long limited = Limited(context, stream.View, entriesRead);
+        long limited = CapEntriesRead(context, stream.View, entriesRead);
         if (!stream.Groups.TryCreate(context.Args[3], id, limited, out StreamGroup group))
         {
             context.Reply.Error("BUSYGROUP Consumer Group name already exists"u8);
@@ -81,7 +81,7 @@ internal static class ConsumerGroupCommands
 
         // A replica stores the consumer group's entries-read counter exactly as its master sent it. After a wrong ENTRIESREAD option, that counter may exceed
         // the number of entries ever added to the stream.
-        stream.Groups.SetPosition(group, id, context.IsReplicated ? entriesRead : Limited(context, stream.View, entriesRead));
+        stream.Groups.SetPosition(group, id, context.IsReplicated ? entriesRead : CapEntriesRead(context, stream.View, entriesRead));
         if (group.EntriesRead != entriesRead)
         {
             context.PropagatePosition(context.Args[2], group);
@@ -203,7 +203,7 @@ internal static class ConsumerGroupCommands
     /// <remarks>
     /// A replica caps a consumer group's entries-read counter only if its master is Redis 8. The Redis version that the replica itself reports does not matter.
     /// </remarks>
-    private static long Limited(CommandContext context, StreamView stream, long entriesRead) =>
+    private static long CapEntriesRead(CommandContext context, StreamView stream, long entriesRead) =>
         (context.IsReplicated ? context.Session.IsFromRedis8 : context.Settings.RepliesAsRedis8) ? Math.Min(entriesRead, stream.EntriesAdded) : entriesRead;
 
     private static void PropagateCreation(CommandContext context, StreamGroup group)
@@ -252,7 +252,7 @@ internal static class ConsumerGroupCommands
 
     private static bool TryReadOptions(CommandContext context, bool mayMakeStream, out long entriesRead, out bool makesStream)
     {
-        entriesRead = StreamGroup.UnknownRead;
+        entriesRead = StreamGroup.UnknownEntriesRead;
         makesStream = false;
         for (int i = 5; i < context.Args.Count; i++)
         {
@@ -267,7 +267,7 @@ internal static class ConsumerGroupCommands
                     return false;
                 }
 
-                if (entriesRead < StreamGroup.UnknownRead)
+                if (entriesRead < StreamGroup.UnknownEntriesRead)
                 {
                     context.Reply.Error("ERR value for ENTRIESREAD must be positive or -1"u8);
                     return false;

@@ -9,11 +9,11 @@ namespace AkkaKv.Commands.Handlers.Streams;
 internal static class ConsumerGroupLagCalculator
 {
     /// <summary>Computes a consumer group's entries-read counter after the next stream entry is delivered to the group.</summary>
-    public static long EntriesReadWith(this CommandContext context, in StreamView view, StreamGroup group, StreamId next)
+    public static long EntriesReadAfter(this CommandContext context, in StreamView view, StreamGroup group, StreamId next)
     {
         bool isRedis8 = context.Settings.RepliesAsRedis8;
         bool canCount = isRedis8 ? group.LastId >= view.FirstId && !HasGapFrom(view, group.LastId) : !view.HasDeletedFrom(next);
-        return group.EntriesRead != StreamGroup.UnknownRead && canCount ? group.EntriesRead + 1
+        return group.EntriesRead != StreamGroup.UnknownEntriesRead && canCount ? group.EntriesRead + 1
             : view.EntriesAdded == 0 ? group.EntriesRead
             : isRedis8 ? AddedUpTo(view, next)
             : view.AddedUpTo(next);
@@ -33,13 +33,13 @@ internal static class ConsumerGroupLagCalculator
             return true;
         }
 
-        long read = group.EntriesRead != StreamGroup.UnknownRead && !HasGapFrom(view, group.LastId) ? group.EntriesRead : AddedUpTo(view, group.LastId);
+        long read = group.EntriesRead != StreamGroup.UnknownEntriesRead && !HasGapFrom(view, group.LastId) ? group.EntriesRead : AddedUpTo(view, group.LastId);
         lag = view.EntriesAdded - read;
-        return read != StreamGroup.UnknownRead;
+        return read != StreamGroup.UnknownEntriesRead;
     }
 
     private static bool HasGapFrom(in StreamView view, StreamId id) => view.Length > 0 && view.MaxDeletedId != StreamId.Min && id <= view.MaxDeletedId;
 
     private static long AddedUpTo(in StreamView view, StreamId id) =>
-        view.Length > 0 && id != StreamId.Min && id < view.MaxDeletedId ? StreamGroup.UnknownRead : view.AddedUpTo(id);
+        view.Length > 0 && id != StreamId.Min && id < view.MaxDeletedId ? StreamGroup.UnknownEntriesRead : view.AddedUpTo(id);
 }

@@ -10,7 +10,7 @@ internal static class GroupReadReplies
     /// Returns a stream entry's delivery count, plus one if the entry is being delivered now. The count never goes beyond <c>long.MaxValue</c>, the value that
     /// XNACK FATAL sets.
     /// </summary>
-    public static long Counted(long deliveries, bool isDelivered = true) => isDelivered && deliveries < long.MaxValue ? deliveries + 1 : deliveries;
+    public static long NextDeliveryCount(long deliveries, bool isDelivered = true) => isDelivered && deliveries < long.MaxValue ? deliveries + 1 : deliveries;
 
     /// <summary>Whether the group has a pending entry, last delivered at or before the given time, that XREADGROUP CLAIM can take.</summary>
     public static bool HasIdle(in StreamEditor stream, StreamGroup group, long deliveredByMs)
@@ -43,7 +43,7 @@ internal static class GroupReadReplies
         while (hasMore && (count == 0 || written < count) && range.MoveNext())
         {
             StreamEntry entry = range.Current;
-            stream.Groups.SetPosition(group, entry.Id, context.EntriesReadWith(view, group, entry.Id));
+            stream.Groups.SetPosition(group, entry.Id, context.EntriesReadAfter(view, group, entry.Id));
             if (request.Claims)
             {
                 context.Reply.ClaimedEntry(entry, idleMs: 0, deliveries: 0);
@@ -89,7 +89,7 @@ internal static class GroupReadReplies
             if (view.TryGetEntry(pending.Id, out StreamEntry entry))
             {
                 context.Reply.StreamEntry(entry);
-                stream.Groups.SetPending(group, consumer, pending.Id, context.NowMs, Counted(pending.Deliveries));
+                stream.Groups.SetPending(group, consumer, pending.Id, context.NowMs, NextDeliveryCount(pending.Deliveries));
                 if (context.Settings.RepliesAsRedis8)
                 {
                     // Propagate the new delivery count only in Redis 8 mode. Redis 7.0 does not propagate redeliveries, so its replicas count too few, and in
@@ -123,7 +123,7 @@ internal static class GroupReadReplies
                 continue;
             }
 
-            long deliveries = Counted(pending.Deliveries);
+            long deliveries = NextDeliveryCount(pending.Deliveries);
             context.Reply.ClaimedEntry(entry, context.NowMs - pending.DeliveredAtMs, pending.Deliveries);
             stream.Groups.SetPending(group, consumer, entry.Id, context.NowMs, deliveries);
             context.PropagatePending(key, group, consumer.Name, entry.Id, context.NowMs, deliveries);

@@ -262,7 +262,7 @@ internal static class StreamInfoCommands
     {
         ReplyWriter reply = context.Reply;
         reply.Bulk("entries-read"u8);
-        if (group.EntriesRead == StreamGroup.UnknownRead)
+        if (group.EntriesRead == StreamGroup.UnknownEntriesRead)
         {
             reply.NullBulk();
         }

@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 internal static class StreamReadCommands
 {
     // XREAD and XREADGROUP keep the start ids on the stack for up to this many streams.
-    private const int FewStreams = 16;
+    private const int StackStreamsMax = 16;
 
     /// <summary>XREAD [COUNT n] [BLOCK ms] STREAMS key… id….</summary>
     public static void Read(CommandContext context) => Read(context, isForGroup: false);
@@ -67,7 +67,7 @@ internal static class StreamReadCommands
 
             // As in Redis, once XREADGROUP rereads a consumer's pending entries of one stream, the CLAIM option is also ignored for the streams after it.
             request.Claims &= !isHistory;
-            if (!entry.Exists || !HasSomething(context, request, key, entry, ids[i]))
+            if (!entry.Exists || !CanReplyNow(context, request, key, entry, ids[i]))
             {
                 continue;
             }
@@ -115,7 +115,7 @@ internal static class StreamReadCommands
             return;
         }
 
-        Span<StreamId> ids = request.KeyCount <= FewStreams ? stackalloc StreamId[FewStreams] : new StreamId[request.KeyCount];
+        Span<StreamId> ids = request.KeyCount <= StackStreamsMax ? stackalloc StreamId[StackStreamsMax] : new StreamId[request.KeyCount];
         ids = ids[..request.KeyCount];
         if (request.TryReadIds(context, ids) && !TryReply(context, request, ids))
         {
@@ -126,7 +126,7 @@ internal static class StreamReadCommands
     /// <summary>
     /// Whether XREAD or XREADGROUP can reply for this stream without blocking. As in Redis 7.2 and later, the check may also create the consumer.
     /// </summary>
-    private static bool HasSomething(CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, KeyValueEntry entry, StreamId behind)
+    private static bool CanReplyNow(CommandContext context, in StreamReadRequest request, ReadOnlySpan<byte> key, KeyValueEntry entry, StreamId behind)
     {
         StreamView view = context.Database.ReadStream(entry);
         if (!request.IsForGroup)

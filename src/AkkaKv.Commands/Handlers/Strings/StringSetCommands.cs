@@ -181,7 +181,7 @@ internal static class StringSetCommands
             return false;
         }
 
-        if (ExpiryTime.TryPositive(number, inSeconds, absolute, context.NowMs, out expireAtMs))
+        if (ExpiryTime.TryConvertPositive(number, inSeconds, absolute, context.NowMs, out expireAtMs))
         {
             return true;
         }

@@ -35,7 +35,7 @@ internal sealed class IncrementalSimilaritySearch
     {
         (_engine, _database, _key, _identity) = (context.Engine, context.Database.Index, context.Args[1].ToArray(), set.GetIdentity());
         (_query, _limits, _options) = (query.ToArray(), limits, options);
-        _filter = options.HasFilter ? VectorCommandScratchBuffers.OfThread.Filter.Text.ToArray() : null;
+        _filter = options.HasFilter ? VectorCommandScratchBuffers.ForCurrentThread.Filter.Text.ToArray() : null;
     }
 
     private VectorSetView Set =>

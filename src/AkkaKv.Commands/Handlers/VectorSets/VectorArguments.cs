@@ -31,7 +31,7 @@ internal static class VectorArguments
     }
 
     /// <summary>Whether a vector's components and length are finite, so that every distance to the vector is a number.</summary>
-    public static bool IsMeasurable(ReadOnlySpan<float> vector)
+    public static bool HasFiniteNorm(ReadOnlySpan<float> vector)
     {
         double squaredLength = 0;
         foreach (double component in vector)
@@ -76,7 +76,7 @@ internal static class VectorArguments
             return false;
         }
 
-        vector = VectorCommandScratchBuffers.OfThread.Vector(bytes.Length / sizeof(float));
+        vector = VectorCommandScratchBuffers.ForCurrentThread.Vector(bytes.Length / sizeof(float));
         bytes.CopyTo(MemoryMarshal.AsBytes(vector));
         return true;
     }
@@ -91,7 +91,7 @@ internal static class VectorArguments
             return false;
         }
 
-        vector = VectorCommandScratchBuffers.OfThread.Vector((int)count);
+        vector = VectorCommandScratchBuffers.ForCurrentThread.Vector((int)count);
         for (int component = 0; component < vector.Length; component++)
         {
             if (!DoubleReader.TryParse(args[first + component], out double value))

@@ -12,7 +12,7 @@ internal sealed class VectorCommandScratchBuffers
     private VectorCommandScratchBuffers() => Evaluator = new FilterEvaluator(Filter);
 
     [field: ThreadStatic]
-    public static VectorCommandScratchBuffers OfThread => field ??= new VectorCommandScratchBuffers();
+    public static VectorCommandScratchBuffers ForCurrentThread => field ??= new VectorCommandScratchBuffers();
 
     public CompiledFilterExpression Filter { get; } = new();
 
@@ -24,16 +24,16 @@ internal sealed class VectorCommandScratchBuffers
     /// <summary>
     /// Returns the reusable buffer for a command's input vector. Each call returns the same memory, so a command can use only one such vector at a time.
     /// </summary>
-    public Span<float> Vector(int dimensions) => Room(ref _input, dimensions);
+    public Span<float> Vector(int dimensions) => EnsureLength(ref _input, dimensions);
 
     public Span<float> Project(ReadOnlySpan<float> vector, int dimensions)
     {
-        Span<float> projected = Room(ref _projected, dimensions);
+        Span<float> projected = EnsureLength(ref _projected, dimensions);
         VectorProjection.Apply(vector, projected);
         return projected;
     }
 
-    private static Span<float> Room(ref float[] buffer, int length)
+    private static Span<float> EnsureLength(ref float[] buffer, int length)
     {
         buffer = buffer.Length < length ? new float[length] : buffer;
         return buffer.AsSpan(0, length);

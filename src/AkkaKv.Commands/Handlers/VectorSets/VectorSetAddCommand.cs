@@ -44,7 +44,8 @@ internal static class VectorSetAddCommand
         VectorSetParameters shape = reduced == 0
             ? new(vector.Length, options.Quantization, options.M)
             : new((int)reduced, options.Quantization, options.M, vector.Length);
-        if ((entry.Exists ? Agrees(context, shape, entry.ReadVectorSet().Shape) : MayCreate(context, shape)) && TryPrepare(context, shape, ref vector))
+        if ((entry.Exists ? RequireMatchingParameters(context, shape, entry.ReadVectorSet().Shape) : MayCreate(context, shape))
+            && TryPrepare(context, shape, ref vector))
         {
             Add(context, entry, shape, context.Args[index], vector, options);
         }
@@ -89,7 +90,7 @@ internal static class VectorSetAddCommand
         : context.IsWord(index, "BIN"u8) ? Quantization.Binary
         : null;
 
-    private static bool Agrees(CommandContext context, VectorSetParameters asked, VectorSetParameters set)
+    private static bool RequireMatchingParameters(CommandContext context, VectorSetParameters asked, VectorSetParameters set)
     {
         if (!context.Require(asked.Quantization == set.Quantization, "ERR asked quantization mismatch with existing vector set"u8)
             || !context.Require(asked.M == set.M, "ERR asked M value mismatch with existing vector set"u8))
@@ -129,8 +130,8 @@ internal static class VectorSetAddCommand
             return false;
         }
 
-        vector = shape.ProjectedFrom == 0 ? vector : VectorCommandScratchBuffers.OfThread.Project(vector, shape.Dimensions);
-        if (VectorArguments.IsMeasurable(vector))
+        vector = shape.ProjectedFrom == 0 ? vector : VectorCommandScratchBuffers.ForCurrentThread.Project(vector, shape.Dimensions);
+        if (VectorArguments.HasFiniteNorm(vector))
         {
             return true;
         }

@@ -81,7 +81,7 @@ internal static class VectorSetInspectionCommands
             return;
         }
 
-        Span<float> vector = VectorCommandScratchBuffers.OfThread.Vector(shape.Dimensions);
+        Span<float> vector = VectorCommandScratchBuffers.ForCurrentThread.Vector(shape.Dimensions);
         element.CopyVectorTo(vector);
         context.Reply.Array(vector.Length);
         foreach (float component in vector)

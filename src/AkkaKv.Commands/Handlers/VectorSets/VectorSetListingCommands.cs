@@ -8,7 +8,7 @@ namespace AkkaKv.Commands.Handlers.VectorSets;
 /// <summary>VRANGE and VRANDMEMBER, which list the names of a vector set's elements.</summary>
 internal static class VectorSetListingCommands
 {
-    private const int KeptRanks = 4096;
+    private const int ReusedRanksMax = 4096;
 
     /// <summary>VRANGE key start end [count].</summary>
     public static void Range(CommandContext context)
@@ -114,7 +114,7 @@ internal static class VectorSetListingCommands
     /// </summary>
     private static void ReplyDistinct(CommandContext context, VectorSetView set, int count)
     {
-        HashSet<int> drawn = count <= KeptRanks ? VectorCommandScratchBuffers.OfThread.Drawn : new(count);
+        HashSet<int> drawn = count <= ReusedRanksMax ? VectorCommandScratchBuffers.ForCurrentThread.Drawn : new(count);
         drawn.Clear();
         context.Reply.Array(count);
         for (int last = set.Count - count; last < set.Count; last++)

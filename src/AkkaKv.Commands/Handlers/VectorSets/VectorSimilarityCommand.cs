@@ -66,7 +66,7 @@ internal static class VectorSimilarityCommand
             return false;
         }
 
-        FilterEvaluator? filter = options.HasFilter ? VectorCommandScratchBuffers.OfThread.Evaluator : null;
+        FilterEvaluator? filter = options.HasFilter ? VectorCommandScratchBuffers.ForCurrentThread.Evaluator : null;
         filter?.Begin(set.Count, mustBeShort ? ShortFilterSteps : long.MaxValue);
         VectorMatches matches = limits.IsExact
             ? set.Scan(query, limits.Count, filter)
@@ -105,7 +105,7 @@ internal static class VectorSimilarityCommand
         if (context.IsWord(index, "ELE"u8))
         {
             index += 2;
-            query = VectorCommandScratchBuffers.OfThread.Vector(shape.Dimensions);
+            query = VectorCommandScratchBuffers.ForCurrentThread.Vector(shape.Dimensions);
             if (!context.Require(set.TryFind(context.Args[index - 1], out VectorElement element), "ERR element not found in set"u8))
             {
                 return false;
@@ -128,10 +128,10 @@ internal static class VectorSimilarityCommand
                 return false;
             }
 
-            query = VectorCommandScratchBuffers.OfThread.Project(query, shape.Dimensions);
+            query = VectorCommandScratchBuffers.ForCurrentThread.Project(query, shape.Dimensions);
         }
 
-        return context.Require(VectorArguments.IsMeasurable(query), VectorArguments.InvalidVector);
+        return context.Require(VectorArguments.HasFiniteNorm(query), VectorArguments.InvalidVector);
     }
 
     private static bool TryReadOptions(CommandContext context, int first, out VectorSimilarityOptions options)
@@ -187,7 +187,7 @@ internal static class VectorSimilarityCommand
 
     private static bool TryCompile(CommandContext context, ReadOnlySpan<byte> filter)
     {
-        FilterCompileError problem = VectorCommandScratchBuffers.OfThread.Filter.Compile(filter, out int errorAt);
+        FilterCompileError problem = VectorCommandScratchBuffers.ForCurrentThread.Filter.Compile(filter, out int errorAt);
         if (problem == FilterCompileError.None)
         {
             return true;

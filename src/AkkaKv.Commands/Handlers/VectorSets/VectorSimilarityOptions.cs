@@ -16,28 +16,28 @@ internal struct VectorSimilarityOptions()
     public bool IsExact;
     public bool HasFilter;
 
-    private readonly int Details => (WithScores ? 1 : 0) + (WithAttributes ? 1 : 0);
+    private readonly int ExtraFieldCount => (WithScores ? 1 : 0) + (WithAttributes ? 1 : 0);
 
     public readonly bool IsNearEnough(float distance) => distance / 2 <= (float)Epsilon;
 
     public readonly void ReplyHead(ReplyWriter reply, int count)
     {
-        if (Details > 0 && reply.RespVersion == 3)
+        if (ExtraFieldCount > 0 && reply.RespVersion == 3)
         {
             reply.Map(count);
         }
         else
         {
-            reply.Array((long)count * (1 + Details));
+            reply.Array((long)count * (1 + ExtraFieldCount));
         }
     }
 
     public readonly void ReplyMatch(ReplyWriter reply, ReadOnlySpan<byte> name, float distance, ReadOnlySpan<byte> attributes)
     {
         reply.Bulk(name);
-        if (Details > 1 && reply.RespVersion == 3)
+        if (ExtraFieldCount > 1 && reply.RespVersion == 3)
         {
-            reply.Array(Details);
+            reply.Array(ExtraFieldCount);
         }
 
         if (WithScores)

@@ -18,7 +18,7 @@ internal static class RoutedSearchRequests
     /// Wraps the handler of a command that describes search indexes. A shard without slots does not receive index changes, so it answers a router with
     /// TRYAGAIN, which makes the router wait for the next slot map.
     /// </summary>
-    public static CommandHandler OfOwners(CommandHandler handler) => SearchCommand.Of(context =>
+    public static CommandHandler OnlyOnSlotOwners(CommandHandler handler) => SearchCommand.Of(context =>
     {
         if (context is { Session.IsRouted: true, Engine.Cluster.HasSlots: false })
         {

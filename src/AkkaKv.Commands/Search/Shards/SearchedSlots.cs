@@ -24,7 +24,7 @@ internal sealed class SearchedSlots
     {
         SlotMap map = RequireAny(cluster);
         (_cluster, _checkedMap, _spans) = (cluster, map, map.SpansOf(cluster.ShardName));
-        if (cluster.IsHolding || cluster.MovesLeftBehind.Any() || _spans.Any(span => cluster.IsAwaited(span.Range.First, monotonicMs)))
+        if (cluster.IsHolding || cluster.OrphanedMoves.Any() || _spans.Any(span => cluster.IsAwaited(span.Range.First, monotonicMs)))
         {
             throw new SearchException(Moving);
         }

@@ -35,5 +35,5 @@ public static class ShardQueryProtocol
     /// <summary>
     /// The number of fixed arguments at the start of a router's request for one stage of a sharded search query. The data for that stage follows them.
     /// </summary>
-    public const int HeadCount = 6;
+    public const int FixedArgumentCount = 6;
 }

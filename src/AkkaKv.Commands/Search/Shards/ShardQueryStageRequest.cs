@@ -18,7 +18,7 @@ internal sealed record ShardQueryStageRequest(string Name, string Fingerprint, R
     private const int FingerprintBytes = 16;
 
     /// <summary>The index of the argument at which the client's original search request starts within the router's request to a shard.</summary>
-    public int RequestAt => ShardQueryProtocol.HeadCount + Inputs.Length;
+    public int RequestAt => ShardQueryProtocol.FixedArgumentCount + Inputs.Length;
 
     /// <summary>Parses a router's request for one query stage; null if the running command is a whole query.</summary>
     /// <exception cref="SearchException">The request is not in the form that a router sends.</exception>
@@ -30,7 +30,7 @@ internal sealed record ShardQueryStageRequest(string Name, string Fingerprint, R
             return null;
         }
 
-        int countMax = Math.Min(Slots.SlotMap.ShardsMax, args.Count - ShardQueryProtocol.HeadCount - RequestCountMin);
+        int countMax = Math.Min(Slots.SlotMap.ShardsMax, args.Count - ShardQueryProtocol.FixedArgumentCount - RequestCountMin);
         if (countMax < 0 || context.Name(3) is not (ShardQueryProtocol.Begin or ShardQueryProtocol.Score or ShardQueryProtocol.Merge)
             || !DecimalNumber.TryParse(args[5], out long count) || count < 0 || count > countMax)
         {
@@ -40,7 +40,7 @@ internal sealed record ShardQueryStageRequest(string Name, string Fingerprint, R
         var inputs = new ReadOnlyMemory<byte>[count];
         for (int i = 0; i < count; i++)
         {
-            inputs[i] = args[ShardQueryProtocol.HeadCount + i].ToArray();
+            inputs[i] = args[ShardQueryProtocol.FixedArgumentCount + i].ToArray();
         }
 
         return new ShardQueryStageRequest(context.Name(3), context.Name(4), inputs);

@@ -9,7 +9,7 @@ namespace AkkaKv.Keyspace.Values.CuckooFilters;
 public readonly unsafe struct CuckooEditor
 {
     // A cuckoo filter tries to empty and free its newest sub-filter once the number of deletions exceeds this fraction of the number of remaining items.
-    private const double CompactedFromShare = 0.1;
+    private const double CompactionDeletionRatio = 0.1;
 
     private readonly StoredValueHandle _location;
 
@@ -66,7 +66,7 @@ public readonly unsafe struct CuckooEditor
         *slot = CuckooBuckets.Free;
         root->Items--;
         root->Deletions++;
-        if (root->Chain.Count > 1 && root->Deletions > root->Items * CompactedFromShare)
+        if (root->Chain.Count > 1 && root->Deletions > root->Items * CompactionDeletionRatio)
         {
             Compact(allLayers: false);
         }
@@ -130,7 +130,7 @@ public readonly unsafe struct CuckooEditor
         for (var index = 0; slots[index..].IndexOfAnyExcept(CuckooBuckets.Free) is >= 0 and var skipped; index++)
         {
             index += skipped;
-            if (TryStoreBefore(layer, oldest, new CuckooItem(slots[index], (ulong)(index / layer->Shape.Size))))
+            if (TryStoreInOlderLayer(layer, oldest, new CuckooItem(slots[index], (ulong)(index / layer->Shape.Size))))
             {
                 slots[index] = CuckooBuckets.Free;
             }
@@ -143,7 +143,7 @@ public readonly unsafe struct CuckooEditor
         return isEmptied;
     }
 
-    private static bool TryStoreBefore(ProbabilisticFilterLayer<CuckooBuckets>* end, ProbabilisticFilterLayer<CuckooBuckets>* oldest, CuckooItem item)
+    private static bool TryStoreInOlderLayer(ProbabilisticFilterLayer<CuckooBuckets>* end, ProbabilisticFilterLayer<CuckooBuckets>* oldest, CuckooItem item)
     {
         for (var layer = oldest; layer < end; layer++)
         {

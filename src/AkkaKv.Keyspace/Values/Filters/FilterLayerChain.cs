@@ -34,11 +34,11 @@ internal unsafe struct FilterLayerChain<TShape>
     public readonly ProbabilisticFilterLayer<TShape>* Newest => Layers + Count - 1;
 
     /// <summary>Adds a zero-filled layer to the filter. The filter stays unchanged if memory runs out.</summary>
-    public void Append(NativeHeap heap, int length, in TShape shape) => NativeMemory.Clear(AppendUndefined(heap, length, shape), (nuint)length);
+    public void Append(NativeHeap heap, int length, in TShape shape) => NativeMemory.Clear(AppendUninitialized(heap, length, shape), (nuint)length);
 
     /// <summary>Adds a layer with a copy of <paramref name="data"/> to the filter.</summary>
     public void Append(NativeHeap heap, ReadOnlySpan<byte> data, in TShape shape) =>
-        data.CopyTo(new Span<byte>(AppendUndefined(heap, data.Length, shape), data.Length));
+        data.CopyTo(new Span<byte>(AppendUninitialized(heap, data.Length, shape), data.Length));
 
     public void RemoveNewest(NativeHeap heap)
     {
@@ -80,7 +80,7 @@ internal unsafe struct FilterLayerChain<TShape>
         return default;
     }
 
-    private byte* AppendUndefined(NativeHeap heap, int length, in TShape shape)
+    private byte* AppendUninitialized(NativeHeap heap, int length, in TShape shape)
     {
         MakeRoom(heap);
         var data = Take(heap, length, out var sizeClass);

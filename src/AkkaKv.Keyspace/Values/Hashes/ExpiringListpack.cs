@@ -77,7 +77,7 @@ internal readonly ref struct ExpiringListpack(StoredValueHandle location)
                 break;
             }
 
-            at = Listpack.Behind(pack, expiryAt);
+            at = Listpack.OffsetAfter(pack, expiryAt);
         }
 
         return at;
@@ -101,7 +101,7 @@ internal readonly ref struct ExpiringListpack(StoredValueHandle location)
             return true;
         }
 
-        packed.Replace(Listpack.Behind(packed.Pack, at), value);
+        packed.Replace(Listpack.OffsetAfter(packed.Pack, at), value);
         if (!keepsExpiry && ExpiryOf(packed.Pack, at) != Database.NoExpiry)
         {
             SetExpiry(at, Database.NoExpiry);
@@ -120,7 +120,7 @@ internal readonly ref struct ExpiringListpack(StoredValueHandle location)
         var expiry = expireAtMs == Database.NoExpiry ? Never : expireAtMs;
         packed.Replace(ExpiryAt(packed.Pack, at), new CollectionElement(expiry));
         var pack = location.Bytes;
-        var behind = Listpack.Behind(pack, ExpiryAt(pack, at));
+        var behind = Listpack.OffsetAfter(pack, ExpiryAt(pack, at));
         var target = InsertionOffset(pack, expiry, except: at);
         if (target > behind)
         {
@@ -132,7 +132,7 @@ internal readonly ref struct ExpiringListpack(StoredValueHandle location)
         }
     }
 
-    private static int ExpiryAt(ReadOnlySpan<byte> pack, int at) => Listpack.Behind(pack, Listpack.Behind(pack, at));
+    private static int ExpiryAt(ReadOnlySpan<byte> pack, int at) => Listpack.OffsetAfter(pack, Listpack.OffsetAfter(pack, at));
 
     /// <summary>The listpack offset of the first hash field that expires after the given time, or of the listpack's end.</summary>
     private static int InsertionOffset(ReadOnlySpan<byte> pack, long expiry, int except)
@@ -152,7 +152,7 @@ internal readonly ref struct ExpiringListpack(StoredValueHandle location)
                 return at;
             }
 
-            at = Listpack.Behind(pack, expiryAt);
+            at = Listpack.OffsetAfter(pack, expiryAt);
         }
 
         return end;
@@ -174,7 +174,7 @@ internal readonly ref struct ExpiringListpack(StoredValueHandle location)
         var rewritten = new ListpackAppender(buffer);
         for (var at = Listpack.First(old); at >= 0;)
         {
-            var value = Listpack.Behind(old, at);
+            var value = Listpack.OffsetAfter(old, at);
             rewritten.Add(Listpack.Get(old, at));
             rewritten.Add(Listpack.Get(old, value));
             if (layout == ValueLayout.ExpiringPacked)
@@ -182,7 +182,7 @@ internal readonly ref struct ExpiringListpack(StoredValueHandle location)
                 rewritten.Add(Never);
             }
 
-            at = Listpack.Next(old, entriesPerField == 2 ? value : Listpack.Behind(old, value));
+            at = Listpack.Next(old, entriesPerField == 2 ? value : Listpack.OffsetAfter(old, value));
         }
 
         location.Convert(layout, buffer.AsSpan(0, rewritten.Finish()));

@@ -214,7 +214,7 @@ public readonly unsafe ref struct HashEditor
         var at = HashView.Find(packed.Pack, name);
         if (at >= 0)
         {
-            packed.Replace(Listpack.Behind(packed.Pack, at), CollectionElement.Canonical(value));
+            packed.Replace(Listpack.OffsetAfter(packed.Pack, at), CollectionElement.Canonical(value));
         }
         else
         {

@@ -61,11 +61,11 @@ public ref struct HashEnumerator
         }
 
         _field = _next;
-        _value = Listpack.Behind(_pack, _field);
-        _next = Listpack.Behind(_pack, _value);
+        _value = Listpack.OffsetAfter(_pack, _field);
+        _next = Listpack.OffsetAfter(_pack, _value);
         if (_hasExpiries)
         {
-            _next = Listpack.Behind(_pack, _next);
+            _next = Listpack.OffsetAfter(_pack, _next);
         }
 
         return true;

@@ -13,14 +13,14 @@ internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICol
 
     public override ReadOnlySpan<byte> Name => "hash"u8;
 
-    internal override uint RedisNumber => 4;
+    internal override uint RedisObjectType => 4;
 
     protected override ReadOnlySpan<byte> AddCommand => "HSET"u8;
 
     public override ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) =>
         !entry.IsCompact ? "hashtable"u8 : entry.HasExpiringFields ? "listpackex"u8 : "listpack"u8;
 
-    public override bool HoldsNothing(Database database, KeyValueEntry entry) => database.ReadHash(entry).Count == 0;
+    public override bool IsEmptyCollection(Database database, KeyValueEntry entry) => database.ReadHash(entry).Count == 0;
 
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => !entry.IsCompact && database.ReadHash(entry).Count > LazyFreeThreshold;
 

@@ -11,16 +11,16 @@ namespace AkkaKv.Keyspace.Values.Hashes;
 public readonly unsafe ref struct HashView
 {
     // A timestamp earlier than any expiry, used as the current time so that no hash field counts as expired.
-    private const long BeforeAll = long.MinValue;
+    private const long BeforeAnyExpiryMs = long.MinValue;
 
     // How many random picks of a hash field may hit expired fields before the hash is scanned for a live one instead.
-    private const int DrawsAtRandom = 16;
+    private const int RandomTriesMax = 16;
 
     private readonly KeyValueMemoryBlock _block;
     private readonly KeyHasher? _hasher;
     private readonly long _nowMs;
 
-    internal HashView(KeyValueMemoryBlock block, KeyHasher? hasher, long nowMs = BeforeAll)
+    internal HashView(KeyValueMemoryBlock block, KeyHasher? hasher, long nowMs = BeforeAnyExpiryMs)
     {
         Debug.Assert(block.Type == DataType.Hash);
         _block = block;
@@ -104,7 +104,7 @@ public readonly unsafe ref struct HashView
         {
             var pack = Pack;
             var at = Find(pack, CollectionElement.Canonical(field));
-            value = at < 0 ? default : Listpack.Get(pack, Listpack.Behind(pack, at));
+            value = at < 0 ? default : Listpack.Get(pack, Listpack.OffsetAfter(pack, at));
             return at >= 0;
         }
 
@@ -133,7 +133,7 @@ public readonly unsafe ref struct HashView
             }
 
             expireAtMs = ExpiringListpack.ExpiryOf(pack, at);
-            value = Listpack.Get(pack, Listpack.Behind(pack, at));
+            value = Listpack.Get(pack, Listpack.OffsetAfter(pack, at));
         }
         else
         {
@@ -191,7 +191,7 @@ public readonly unsafe ref struct HashView
         var pack = Pack;
         var index = (int)Math.BigMul(random, (ulong)Listpack.Count(pack) / 2, out _);
         var at = Listpack.Seek(pack, index * 2);
-        return new HashField(Listpack.Get(pack, at), Listpack.Get(pack, Listpack.Behind(pack, at)));
+        return new HashField(Listpack.Get(pack, at), Listpack.Get(pack, Listpack.OffsetAfter(pack, at)));
     }
 
     /// <summary>
@@ -203,7 +203,7 @@ public readonly unsafe ref struct HashView
         if (!IsPacked)
         {
             var walker = new HashScanState<TState> { State = ref state, Visit = visit, NowMs = _nowMs };
-            return TableIteration.Scan(Fields.Table, cursor, ref walker, static (ref HashScanState<TState> it, KeyValueEntry entry) => it.See(entry));
+            return TableIteration.Scan(Fields.Table, cursor, ref walker, static (ref HashScanState<TState> it, KeyValueEntry entry) => it.VisitField(entry));
         }
 
         foreach (var field in this)
@@ -221,7 +221,7 @@ public readonly unsafe ref struct HashView
     {
         // For a hash stored as a hash table, draw random fields until one has not expired. For a listpack, or if all draws hit expired fields, iterate to a
         // random index instead.
-        for (var draw = 0; !IsPacked && draw < DrawsAtRandom; draw++)
+        for (var draw = 0; !IsPacked && draw < RandomTriesMax; draw++)
         {
             var drawn = TableIteration.Random(Fields.Table, random).Entry;
             if (!drawn.HasExpiry || _nowMs <= drawn.ExpireAtMs)
@@ -248,7 +248,7 @@ public readonly unsafe ref struct HashView
         public HashFieldVisitor<TState> Visit;
         public long NowMs;
 
-        public readonly void See(KeyValueEntry entry)
+        public readonly void VisitField(KeyValueEntry entry)
         {
             if (!entry.IsExpired(NowMs))
             {

@@ -142,7 +142,7 @@ internal static unsafe class JsonBinaryFormat
     /// Makes the fixed-size cell that represents a JSON value point to separately allocated memory. That memory holds either one encoded value or the children
     /// of a large array or object.
     /// </summary>
-    public static void Refer(byte* cell, byte tag, byte* block, byte sizeClass) => Write(cell, tag, (ulong)block | ((ulong)sizeClass << AddressBits));
+    public static void WriteReference(byte* cell, byte tag, byte* block, byte sizeClass) => Write(cell, tag, (ulong)block | ((ulong)sizeClass << AddressBits));
 
     /// <summary>Reads the number that follows a JSON value's tag byte.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]

@@ -237,7 +237,7 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, LargeJsonHea
         var before = heap.UsedBytes;
         var block = heap.Allocate(size, out var sizeClass);
         root->Bytes += heap.UsedBytes - before;
-        JsonBinaryFormat.Refer(cell, tag, block, sizeClass);
+        JsonBinaryFormat.WriteReference(cell, tag, block, sizeClass);
         return block;
     }
 

@@ -157,11 +157,11 @@ internal sealed unsafe class JsonBuilder
         names.Clear();
         var end = Length;
         var distinct = 0;
-        for (var name = start; name < end; name = Behind(Behind(name)))
+        for (var name = start; name < end; name = OffsetAfter(OffsetAfter(name)))
         {
             ref var slot = ref SlotOf(names, name);
             distinct += slot.FirstName == 0 ? 1 : 0;
-            slot = new MemberNameTableEntry(slot.FirstName == 0 ? name : slot.FirstName, Behind(name));
+            slot = new MemberNameTableEntry(slot.FirstName == 0 ? name : slot.FirstName, OffsetAfter(name));
         }
 
         if (distinct == members)
@@ -171,7 +171,7 @@ internal sealed unsafe class JsonBuilder
 
         // Append a copy of the JSON object's members, with duplicate names merged, to the buffer. Then move that copy over the original members.
         _bytes.Reserve(end - start);
-        for (var name = start; name < end; name = Behind(Behind(name)))
+        for (var name = start; name < end; name = OffsetAfter(OffsetAfter(name)))
         {
             var slot = SlotOf(names, name);
             if (slot.FirstName != name)
@@ -200,7 +200,7 @@ internal sealed unsafe class JsonBuilder
         return ref names[slot];
     }
 
-    private int Behind(int value) => value + JsonBinaryFormat.SizeOf(_bytes.Start + value);
+    private int OffsetAfter(int value) => value + JsonBinaryFormat.SizeOf(_bytes.Start + value);
 
     /// <summary>
     /// An entry of the hash table that detects duplicate member names in a JSON object. It holds the offsets of a name's first occurrence and of its last

@@ -9,7 +9,8 @@ internal static class JsonEscapes
     public const int LongestEscape = 6;
 
     /// <summary>The bytes that must be escaped in a JSON string: the quote, the backslash and the control characters.</summary>
-    public static readonly SearchValues<byte> Needed = SearchValues.Create([(byte)'"', (byte)'\\', .. Enumerable.Range(0, ' ').Select(code => (byte)code)]);
+    public static readonly SearchValues<byte> BytesToEscape = SearchValues.Create(
+        [(byte)'"', (byte)'\\', .. Enumerable.Range(0, ' ').Select(code => (byte)code)]);
 
     /// <summary>The letter of a byte's short JSON escape, such as n for a line feed; 0 if the byte needs a <c>\u</c> escape.</summary>
     public static byte LetterOf(byte code) => code switch
@@ -39,7 +40,7 @@ internal static class JsonEscapes
     public static long EscapedLength(ReadOnlySpan<byte> text)
     {
         long length = text.Length;
-        for (int at; (at = text.IndexOfAny(Needed)) >= 0; text = text[(at + 1)..])
+        for (int at; (at = text.IndexOfAny(BytesToEscape)) >= 0; text = text[(at + 1)..])
         {
             length += LetterOf(text[at]) == 0 ? LongestEscape - 1 : 1;
         }

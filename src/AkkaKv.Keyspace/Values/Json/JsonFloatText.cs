@@ -9,7 +9,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 internal static class JsonFloatText
 {
     /// <summary>The buffer size in bytes that formatting a JSON float needs.</summary>
-    public const int Room = 32;
+    public const int BufferSize = 32;
 
     private const int PlainDigitsMax = 16;
     private const int PlainLeadingZerosMax = 4;
@@ -17,7 +17,7 @@ internal static class JsonFloatText
     /// <summary>Writes a finite double and returns the number of bytes.</summary>
     public static int Write(double value, Span<byte> target)
     {
-        Span<byte> text = stackalloc byte[Room];
+        Span<byte> text = stackalloc byte[BufferSize];
         Math.Abs(value).TryFormat(text, out var length, default, CultureInfo.InvariantCulture);
         text = text[..length];
         var exponent = 0;
@@ -43,7 +43,7 @@ internal static class JsonFloatText
     /// </summary>
     public static int Write(int digits, int scale, Span<byte> target)
     {
-        Span<byte> text = stackalloc byte[Room];
+        Span<byte> text = stackalloc byte[BufferSize];
         var length = CanonicalInteger.Write(Math.Abs((long)digits), text);
         return Write(digits < 0, text[..length], length - scale, target);
     }

@@ -170,7 +170,7 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
         _at++;
         for (var start = -1; ;)
         {
-            var length = _text[_at..].IndexOfAny(JsonEscapes.Needed);
+            var length = _text[_at..].IndexOfAny(JsonEscapes.BytesToEscape);
             if (length < 0)
             {
                 return FailAtEnd();

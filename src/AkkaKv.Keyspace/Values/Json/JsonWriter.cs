@@ -190,7 +190,7 @@ public sealed unsafe class JsonWriter
 
     private void WriteNumber(JsonValue number)
     {
-        Span<byte> text = stackalloc byte[JsonFloatText.Room];
+        Span<byte> text = stackalloc byte[JsonFloatText.BufferSize];
         int length;
         if (number.Kind == JsonKind.Integer)
         {
@@ -215,7 +215,7 @@ public sealed unsafe class JsonWriter
     private void WriteString(ReadOnlySpan<byte> text)
     {
         Append((byte)'"');
-        for (int at; (at = text.IndexOfAny(JsonEscapes.Needed)) >= 0; text = text[(at + 1)..])
+        for (int at; (at = text.IndexOfAny(JsonEscapes.BytesToEscape)) >= 0; text = text[(at + 1)..])
         {
             Append(text[..at]);
             var code = text[at];

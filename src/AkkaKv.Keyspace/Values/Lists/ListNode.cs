@@ -64,7 +64,7 @@ internal readonly unsafe struct ListNode
     public int RoomBefore => Start - HeadSize;
 
     /// <summary>The number of free bytes after the last element in this node of a large list.</summary>
-    public int RoomBehind => Capacity - End;
+    public int RoomAfter => Capacity - End;
 
     /// <summary>
     /// One bit for each running snapshot, which records whether that snapshot has visited the list node; see <see cref="Snapshots.DatabaseSnapshot"/>.
@@ -107,7 +107,7 @@ internal readonly unsafe struct ListNode
     /// <summary>Appends listpack-encoded elements to this node of a large list. The node must have room for them.</summary>
     public void Append(ReadOnlySpan<byte> entries, int count)
     {
-        Debug.Assert(entries.Length <= RoomBehind);
+        Debug.Assert(entries.Length <= RoomAfter);
         entries.CopyTo(new Span<byte>(Address + End, entries.Length));
         _head->End += entries.Length;
         _head->Count += count;
@@ -125,7 +125,7 @@ internal readonly unsafe struct ListNode
     /// <summary>Appends an element of the given encoded size to this node of a large list. The node must have room for it.</summary>
     public void Append(CollectionElement element, int size)
     {
-        Debug.Assert(size <= RoomBehind);
+        Debug.Assert(size <= RoomAfter);
         ListpackEntry.Write(new Span<byte>(Address + End, size), element);
         _head->End += size;
         _head->Count++;
@@ -146,8 +146,8 @@ internal readonly unsafe struct ListNode
     /// </summary>
     public int Insert(int at, CollectionElement element, int size)
     {
-        Debug.Assert(at >= Start && at <= End && (size <= RoomBefore || size <= RoomBehind));
-        if (size <= RoomBefore && (at - Start <= End - at || size > RoomBehind))
+        Debug.Assert(at >= Start && at <= End && (size <= RoomBefore || size <= RoomAfter));
+        if (size <= RoomBefore && (at - Start <= End - at || size > RoomAfter))
         {
             Move(Start, Start - size, at - Start);
             _head->Start -= size;

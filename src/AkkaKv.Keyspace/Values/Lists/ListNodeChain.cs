@@ -11,13 +11,13 @@ namespace AkkaKv.Keyspace.Values.Lists;
 internal readonly unsafe ref struct ListNodeChain(LargeListHeader* root, NativeHeap heap, ListNodeLimit limit)
 {
     // The smallest initial capacity of a list node, in bytes.
-    private const int FirstLength = 512;
+    private const int InitialCapacityMin = 512;
 
     // The initial capacity of a new first or last list node is the list's size divided by this number, so that a list that stays small wastes little memory.
-    private const int NewNodeShare = 4;
+    private const int NewNodeDivisor = 4;
 
     // A list with a single node is reallocated smaller when its used bytes fall below the node's capacity divided by this number.
-    private const int ShrinkShare = 8;
+    private const int ShrinkDivisor = 8;
 
     /// <summary>Appends an element to the list.</summary>
     public void PushLast(CollectionElement element)
@@ -25,7 +25,7 @@ internal readonly unsafe ref struct ListNodeChain(LargeListHeader* root, NativeH
         var before = heap.UsedBytes;
         var size = ListpackEntry.Size(element);
         var node = root->Last;
-        if (node.IsNull || !Admits(node, size) || (node.RoomBehind < size && !TryMakeRoom(ref node, size, behind: true)))
+        if (node.IsNull || !Admits(node, size) || (node.RoomAfter < size && !TryMakeRoom(ref node, size, behind: true)))
         {
             node = NewNode(size);
             root->LinkLast(node);
@@ -46,7 +46,7 @@ internal readonly unsafe ref struct ListNodeChain(LargeListHeader* root, NativeH
         if (node.IsNull || !Admits(node, size) || (node.RoomBefore < size && !TryMakeRoom(ref node, size, behind: false)))
         {
             node = NewNode(size);
-            node.SetRoomBefore(node.RoomBehind);
+            node.SetRoomBefore(node.RoomAfter);
             root->LinkBetween(default, node, root->First);
         }
 
@@ -213,7 +213,7 @@ internal readonly unsafe ref struct ListNodeChain(LargeListHeader* root, NativeH
         }
 
         var wanted = Math.Min(Math.Max(room * 2L, (long)node.Length + size), limit.Length);
-        if (node.Length + size + (behind ? node.RoomBefore : node.RoomBehind) > wanted)
+        if (node.Length + size + (behind ? node.RoomBefore : node.RoomAfter) > wanted)
         {
             wanted = limit.Length;
         }
@@ -228,7 +228,7 @@ internal readonly unsafe ref struct ListNodeChain(LargeListHeader* root, NativeH
         var larger = ListNode.Create(heap, length);
         var free = larger.Capacity - ListNode.HeadSize - node.Length;
         Debug.Assert(free >= size);
-        var other = Math.Min(behind ? node.RoomBefore : node.RoomBehind, free - size);
+        var other = Math.Min(behind ? node.RoomBefore : node.RoomAfter, free - size);
         larger.SetRoomBefore(behind ? other : free - other);
         larger.Append(node.Entries, node.Count);
         Replace(node, larger);
@@ -238,7 +238,7 @@ internal readonly unsafe ref struct ListNodeChain(LargeListHeader* root, NativeH
     /// <summary>Allocates a new first or last list node with room for an element of the given size.</summary>
     private ListNode NewNode(int size)
     {
-        var length = Math.Min(Math.Max(root->Bytes / NewNodeShare, FirstLength), limit.Length);
+        var length = Math.Min(Math.Max(root->Bytes / NewNodeDivisor, InitialCapacityMin), limit.Length);
         return ListNode.Create(heap, (int)Math.Max(length, size));
     }
 
@@ -302,10 +302,10 @@ internal readonly unsafe ref struct ListNodeChain(LargeListHeader* root, NativeH
         }
 
         BeforeChange(node);
-        if (node.RoomBefore < size && node.RoomBehind < size)
+        if (node.RoomBefore < size && node.RoomAfter < size)
         {
             var offset = at - node.Start;
-            if (node.RoomBefore + node.RoomBehind >= size)
+            if (node.RoomBefore + node.RoomAfter >= size)
             {
                 node.SetRoomBefore(roomBefore: 0);
             }
@@ -377,12 +377,12 @@ internal readonly unsafe ref struct ListNodeChain(LargeListHeader* root, NativeH
 
         var node = root->First;
         var room = node.Capacity - ListNode.HeadSize;
-        if (room <= FirstLength || node.Length >= room / ShrinkShare)
+        if (room <= InitialCapacityMin || node.Length >= room / ShrinkDivisor)
         {
             return;
         }
 
-        var smaller = ListNode.Create(heap, Math.Max(FirstLength, node.Length * 2));
+        var smaller = ListNode.Create(heap, Math.Max(InitialCapacityMin, node.Length * 2));
         smaller.SetRoomBefore((smaller.Capacity - ListNode.HeadSize - node.Length) / 2);
         smaller.Append(node.Entries, node.Count);
         Replace(node, smaller);

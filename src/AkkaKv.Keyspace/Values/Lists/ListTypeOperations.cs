@@ -9,7 +9,7 @@ namespace AkkaKv.Keyspace.Values.Lists;
 /// <summary>Implements the per-type operations for lists. A large list is saved and moved incrementally, one quicklist node at a time.</summary>
 internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncrementalSaveOperations, ICollectionOperations
 {
-    private const long WalkedFromNodes = 16;
+    private const long IncrementalSaveNodesMin = 16;
 
     // The kinds of quicklist nodes in RDB files.
     private const ulong PlainNode = 1;
@@ -19,19 +19,19 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
 
     public override ReadOnlySpan<byte> Name => "list"u8;
 
-    internal override uint RedisNumber => 1;
+    internal override uint RedisObjectType => 1;
 
     public override ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) => "quicklist"u8;
 
     public override ReadOnlySpan<byte> Redis8EncodingOf(KeyValueEntry entry) =>
         !entry.IsCompact && RootOf(entry.Block)->IsQuicklist ? "quicklist"u8 : "listpack"u8;
 
-    public override bool HoldsNothing(Database database, KeyValueEntry entry) => database.ReadList(entry).Count == 0;
+    public override bool IsEmptyCollection(Database database, KeyValueEntry entry) => database.ReadList(entry).Count == 0;
 
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry)
     {
         var nodes = 0;
-        for (var pieces = database.ReadList(entry).Pieces; nodes <= LazyFreeThreshold && pieces.MoveNext();)
+        for (var pieces = database.ReadList(entry).Runs; nodes <= LazyFreeThreshold && pieces.MoveNext();)
         {
             nodes++;
         }
@@ -50,8 +50,8 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
 
     public HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
 
-    public bool IsWorthWalking(KeyValueMemoryBlock entry) =>
-        RootOf(entry)->NodeCount >= WalkedFromNodes || CostOf(entry) >= IIncrementalSaveOperations.AlwaysWalkedFromBytes;
+    public bool ShouldSaveIncrementally(KeyValueMemoryBlock entry) =>
+        RootOf(entry)->NodeCount >= IncrementalSaveNodesMin || CostOf(entry) >= IIncrementalSaveOperations.AlwaysIncrementalBytesMin;
 
     public uint* SnapshotLinkOf(KeyValueMemoryBlock entry) => &RootOf(entry)->SnapshotLink;
 

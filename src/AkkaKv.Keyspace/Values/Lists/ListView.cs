@@ -34,7 +34,7 @@ public readonly unsafe ref struct ListView
     }
 
     /// <summary>Enumerates the runs of listpack entries in which the list is stored, for saving it. A compact list is a single run.</summary>
-    public ListpackRunEnumerator Pieces => IsPacked ? new ListpackRunEnumerator(Pack) : new ListpackRunEnumerator(Root->First);
+    public ListpackRunEnumerator Runs => IsPacked ? new ListpackRunEnumerator(Pack) : new ListpackRunEnumerator(Root->First);
 
     private LargeListHeader* Root => (LargeListHeader*)_block.ValueAddress;
 
@@ -100,7 +100,7 @@ public readonly unsafe ref struct ListView
         if (IsPacked)
         {
             var pack = Pack;
-            return new ListReverseEnumerator(_block.ValueAddress + Listpack.Behind(pack, Listpack.Seek(pack, (int)first)), count);
+            return new ListReverseEnumerator(_block.ValueAddress + Listpack.OffsetAfter(pack, Listpack.Seek(pack, (int)first)), count);
         }
 
         var node = FindNode(Root, ref first);

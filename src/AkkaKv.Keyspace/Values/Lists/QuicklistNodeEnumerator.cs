@@ -10,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.Lists;
 /// <param name="plainLength">Elements of at least this many bytes become plain nodes; see <see cref="EncodingLimits.ListPlainLength"/>.</param>
 public ref struct QuicklistNodeEnumerator(ListView list, long plainLength)
 {
-    private ListpackRunEnumerator _pieces = list.Pieces;
+    private ListpackRunEnumerator _runs = list.Runs;
     private ReadOnlySpan<byte> _rest;
     private int _restCount;
 
@@ -31,13 +31,13 @@ public ref struct QuicklistNodeEnumerator(ListView list, long plainLength)
     {
         while (_restCount == 0)
         {
-            if (!_pieces.MoveNext())
+            if (!_runs.MoveNext())
             {
                 return false;
             }
 
-            _rest = _pieces.Entries;
-            _restCount = _pieces.Count;
+            _rest = _runs.Entries;
+            _restCount = _runs.Count;
         }
 
         // Skip the search for long elements if the remaining entries together are shorter than the threshold for a plain quicklist node. That is safe because

@@ -68,7 +68,7 @@ internal static class Listpack
 
     /// <summary>The offset of the listpack entry after the given one; -1 if there is none.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static int Next(ReadOnlySpan<byte> pack, int at) => AtOrNone(pack, Behind(pack, at));
+    public static int Next(ReadOnlySpan<byte> pack, int at) => AtOrNone(pack, OffsetAfter(pack, at));
 
     /// <summary>The offset of the listpack entry before the given entry or before the end (<see cref="TotalBytes"/> - 1); -1 if there is none.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
@@ -131,7 +131,7 @@ internal static class Listpack
 
     /// <summary>The offset just after a listpack entry: the next entry, or the terminator (<see cref="TotalBytes"/> - 1).</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public static int Behind(ReadOnlySpan<byte> pack, int at)
+    public static int OffsetAfter(ReadOnlySpan<byte> pack, int at)
     {
         Debug.Assert(at >= HeadSize && at < TotalBytes(pack) - 1);
         return at + ListpackEntry.SizeAt(in EntryAt(pack, at));
@@ -209,7 +209,7 @@ internal static class Listpack
     public static int Replace(Span<byte> buffer, int at, CollectionElement element)
     {
         var total = TotalBytes(buffer);
-        var behind = Behind(buffer, at);
+        var behind = OffsetAfter(buffer, at);
         var size = ListpackEntry.Size(element);
         if (behind - at != size)
         {
@@ -230,7 +230,7 @@ internal static class Listpack
         var deleted = 0;
         for (; deleted < count && behind < total - 1; deleted++)
         {
-            behind = Behind(buffer, behind);
+            behind = OffsetAfter(buffer, behind);
         }
 
         buffer[behind..total].CopyTo(buffer[at..]);

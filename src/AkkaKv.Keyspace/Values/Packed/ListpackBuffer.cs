@@ -3,7 +3,7 @@ namespace AkkaKv.Keyspace.Values.Packed;
 /// <summary>A reusable buffer that turns encoded entries into a complete listpack by adding the header and the terminator.</summary>
 internal sealed class ListpackBuffer
 {
-    private const int LargestKept = 1 << 20;
+    private const int RetainedBytesMax = 1 << 20;
 
     private byte[] _pack = [];
 
@@ -12,7 +12,7 @@ internal sealed class ListpackBuffer
     {
         var length = entries.Length + Listpack.EmptySize;
         var pack = _pack.Length >= length ? _pack : new byte[Math.Max(length, 16 * 1024)];
-        if (pack.Length <= LargestKept)
+        if (pack.Length <= RetainedBytesMax)
         {
             _pack = pack;
         }

@@ -39,7 +39,7 @@ internal readonly ref struct ListpackValueEditor(StoredValueHandle location)
     public void Replace(int at, CollectionElement element)
     {
         var bytes = location.Bytes;
-        var added = ListpackEntry.Size(element) - (Listpack.Behind(bytes, at) - at);
+        var added = ListpackEntry.Size(element) - (Listpack.OffsetAfter(bytes, at) - at);
         if (added > 0)
         {
             bytes = location.Resize(bytes.Length + added);

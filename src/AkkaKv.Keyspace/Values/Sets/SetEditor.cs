@@ -151,7 +151,7 @@ public readonly unsafe ref struct SetEditor
     /// </summary>
     /// <param name="count">The number of members that will be added to the set.</param>
     /// <param name="first">The first member to add, which determines the encoding of an empty set.</param>
-    public void Expect(long count, ReadOnlySpan<byte> first)
+    public void PrepareToAdd(long count, ReadOnlySpan<byte> first)
     {
         var staysIntset = View.IsIntset && count <= _location.Limits.SetMaxIntsetEntries;
         if (View.Count == 0)

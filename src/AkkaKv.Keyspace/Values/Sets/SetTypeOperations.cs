@@ -16,7 +16,7 @@ internal sealed unsafe class SetTypeOperations : HashTableValueOperations, IColl
 
     public override ReadOnlySpan<byte> Name => "set"u8;
 
-    internal override uint RedisNumber => 2;
+    internal override uint RedisObjectType => 2;
 
     protected override ReadOnlySpan<byte> AddCommand => "SADD"u8;
 
@@ -24,7 +24,7 @@ internal sealed unsafe class SetTypeOperations : HashTableValueOperations, IColl
 
     public override ReadOnlySpan<byte> Redis8EncodingOf(KeyValueEntry entry) => entry.IsCompact && !entry.IsIntset ? "listpack"u8 : EncodingOf(entry);
 
-    public override bool HoldsNothing(Database database, KeyValueEntry entry) => database.ReadSet(entry).Count == 0;
+    public override bool IsEmptyCollection(Database database, KeyValueEntry entry) => database.ReadSet(entry).Count == 0;
 
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => !entry.IsIntset && database.ReadSet(entry).Count > LazyFreeThreshold;
 

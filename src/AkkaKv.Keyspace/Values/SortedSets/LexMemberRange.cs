@@ -78,6 +78,6 @@ public readonly ref struct LexMemberRange(LexRangeLimit min, LexRangeLimit max)
         !_min.IsLowest && (_min.IsHighest || member.SequenceCompareTo(_min.Member) < (_min.IsExcluded ? 1 : 0));
 
     /// <summary>Whether a sorted set member sorts after the end of the lexicographic range.</summary>
-    public bool IsBehind(ReadOnlySpan<byte> member) =>
+    public bool IsAfter(ReadOnlySpan<byte> member) =>
         !_max.IsHighest && (_max.IsLowest || member.SequenceCompareTo(_max.Member) > (_max.IsExcluded ? -1 : 0));
 }

@@ -12,7 +12,7 @@ internal static class ListpackScoreEncoding
     /// <summary>The size in bytes of a buffer that can hold any sorted set score as text.</summary>
     public const int MaxLength = 32;
 
-    private const double WholeLimit = 1L << 62;
+    private const double IntegerScoreMax = 1L << 62;
 
     /// <summary>
     /// Encodes a sorted set score as a listpack element. If the encoding is text, it is written to <paramref name="scratch"/>, which must have
@@ -21,7 +21,7 @@ internal static class ListpackScoreEncoding
     public static CollectionElement Write(double score, Span<byte> scratch)
     {
         Debug.Assert(!double.IsNaN(score));
-        if (Math.Abs(score) <= WholeLimit && score == (long)score)
+        if (Math.Abs(score) <= IntegerScoreMax && score == (long)score)
         {
             return new CollectionElement((long)score);
         }

@@ -43,7 +43,7 @@ internal readonly unsafe struct OrderStatisticTree(OrderStatisticTreeHeader* roo
             node = node->ChildAt(index)->Child;
         }
 
-        return rank + node->Below(bound);
+        return rank + node->CountBelow(bound);
     }
 
     /// <summary>The element at a rank; none if the rank is out of range.</summary>
@@ -149,7 +149,7 @@ internal readonly unsafe struct OrderStatisticTree(OrderStatisticTreeHeader* roo
     {
         if (root->Top == null || root->Top->IsFull)
         {
-            RaiseTop();
+            GrowRoot();
         }
 
         var path = stackalloc SortedSetBranchEntry*[MaxHeight];
@@ -169,7 +169,7 @@ internal readonly unsafe struct OrderStatisticTree(OrderStatisticTreeHeader* roo
         }
 
         // Update the subtree counts only after every tree node on the path has room for the new element, because making room may run out of memory.
-        var position = node->Below(bound);
+        var position = node->CountBelow(bound);
         while (height-- > 0)
         {
             path[height]->Count++;
@@ -188,7 +188,7 @@ internal readonly unsafe struct OrderStatisticTree(OrderStatisticTreeHeader* roo
     {
         var firsts = stackalloc SortedSetBranchEntry*[MaxHeight];
         var firstCount = 0;
-        TreeNodeRebalancer.LowerTop(root, heap);
+        TreeNodeRebalancer.CollapseRoot(root, heap);
         var node = root->Top;
         while (!node->IsLeaf)
         {
@@ -240,7 +240,7 @@ internal readonly unsafe struct OrderStatisticTree(OrderStatisticTreeHeader* roo
             node = node->ChildAt(node->ChildFor(bound))->Child;
         }
 
-        var position = node->Below(bound) - 1;
+        var position = node->CountBelow(bound) - 1;
         Expect(position >= 0 && node->At(position)->Element.Address == element.Address);
 
         // The first element of a B+ tree leaf cannot be changed in place, because branch nodes above the leaf hold a copy of that element.
@@ -260,7 +260,7 @@ internal readonly unsafe struct OrderStatisticTree(OrderStatisticTreeHeader* roo
         return true;
     }
 
-    private void RaiseTop()
+    private void GrowRoot()
     {
         var old = root->Top;
         if (old == null)

@@ -18,7 +18,7 @@ internal static class PackedSortedSet
     public static int At(ReadOnlySpan<byte> pack, int rank) => Listpack.Seek(pack, rank * 2);
 
     /// <summary>The listpack offset of the next sorted set member; -1 if there is none.</summary>
-    public static int Next(ReadOnlySpan<byte> pack, int at) => Listpack.Next(pack, Listpack.Behind(pack, at));
+    public static int Next(ReadOnlySpan<byte> pack, int at) => Listpack.Next(pack, Listpack.OffsetAfter(pack, at));
 
     /// <summary>The listpack offset of the previous sorted set member; -1 if there is none.</summary>
     public static int Previous(ReadOnlySpan<byte> pack, int at)
@@ -29,7 +29,7 @@ internal static class PackedSortedSet
 
     public static CollectionElement MemberAt(ReadOnlySpan<byte> pack, int at) => Listpack.Get(pack, at);
 
-    public static double ScoreAt(ReadOnlySpan<byte> pack, int at) => ListpackScoreEncoding.Read(Listpack.Get(pack, Listpack.Behind(pack, at)));
+    public static double ScoreAt(ReadOnlySpan<byte> pack, int at) => ListpackScoreEncoding.Read(Listpack.Get(pack, Listpack.OffsetAfter(pack, at)));
 
     /// <summary>The rank of the sorted set member at a listpack offset.</summary>
     public static int RankOf(ReadOnlySpan<byte> pack, int at)

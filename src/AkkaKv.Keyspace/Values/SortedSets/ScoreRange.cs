@@ -14,5 +14,5 @@ public readonly record struct ScoreRange(double Min, double Max, bool WithoutMin
     public bool IsBefore(double score) => WithoutMin ? score <= Min : score < Min;
 
     /// <summary>Whether a sorted set score is above the upper end of the range.</summary>
-    public bool IsBehind(double score) => WithoutMax ? score >= Max : score > Max;
+    public bool IsAfter(double score) => WithoutMax ? score >= Max : score > Max;
 }

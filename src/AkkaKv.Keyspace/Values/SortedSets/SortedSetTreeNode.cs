@@ -73,7 +73,7 @@ internal unsafe struct SortedSetTreeNode
     }
 
     /// <summary>Counts the entries of this B+ tree node that sort before the given bound.</summary>
-    public int Below<TBound>(TBound bound, int from = 0)
+    public int CountBelow<TBound>(TBound bound, int from = 0)
         where TBound : struct, ITreeRangeBoundary, allows ref struct
     {
         int low = from, high = _count;
@@ -117,7 +117,7 @@ internal unsafe struct SortedSetTreeNode
     public int ChildFor<TBound>(TBound bound)
         where TBound : struct, ITreeRangeBoundary, allows ref struct
     {
-        var index = Below(bound, from: 1) - 1;
+        var index = CountBelow(bound, from: 1) - 1;
         PrefetchChild(index);
         return index;
     }
@@ -172,7 +172,7 @@ internal unsafe struct SortedSetTreeNode
     }
 
     /// <summary>Inserts this leaf into the B+ tree's linked list of leaves, after the given leaf.</summary>
-    public void LinkBehind(SortedSetTreeNode* leaf)
+    public void LinkAfter(SortedSetTreeNode* leaf)
     {
         var self = (SortedSetTreeNode*)Unsafe.AsPointer(ref this);
         Previous = leaf;

@@ -20,13 +20,13 @@ internal sealed unsafe class SortedSetTypeOperations : HashTableValueOperations,
 
     public override ReadOnlySpan<byte> Name => "zset"u8;
 
-    internal override uint RedisNumber => 3;
+    internal override uint RedisObjectType => 3;
 
     protected override ReadOnlySpan<byte> AddCommand => "ZADD"u8;
 
     public override ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) => entry.IsCompact ? "listpack"u8 : "skiplist"u8;
 
-    public override bool HoldsNothing(Database database, KeyValueEntry entry) => database.ReadSortedSet(entry).Count == 0;
+    public override bool IsEmptyCollection(Database database, KeyValueEntry entry) => database.ReadSortedSet(entry).Count == 0;
 
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) =>
         !entry.IsCompact && database.ReadSortedSet(entry).Count > LazyFreeThreshold;

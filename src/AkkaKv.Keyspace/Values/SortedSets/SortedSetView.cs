@@ -96,7 +96,7 @@ public readonly unsafe ref struct SortedSetView
         for (var at = Listpack.First(_pack); at >= 0; at = PackedSortedSet.Next(_pack, at), behind++)
         {
             var score = PackedSortedSet.ScoreAt(_pack, at);
-            if (range.IsBehind(score))
+            if (range.IsAfter(score))
             {
                 break;
             }
@@ -163,7 +163,7 @@ public readonly unsafe ref struct SortedSetView
         Span<byte> scratch = stackalloc byte[CollectionElement.ScratchSize];
         var count = PackedSortedSet.Count(_pack);
         if (count == 0 || range.IsBefore(PackedSortedSet.MemberAt(_pack, PackedSortedSet.At(_pack, count - 1)).AsBytes(scratch))
-            || range.IsBehind(PackedSortedSet.MemberAt(_pack, PackedSortedSet.At(_pack, 0)).AsBytes(scratch)))
+            || range.IsAfter(PackedSortedSet.MemberAt(_pack, PackedSortedSet.At(_pack, 0)).AsBytes(scratch)))
         {
             return default;
         }
@@ -172,11 +172,11 @@ public readonly unsafe ref struct SortedSetView
         for (var walk = Walk(downwards ? count - 1 : 0, count, downwards); walk.MoveNext();)
         {
             var member = walk.Member.AsBytes(scratch);
-            if (found == 0 && (downwards ? range.IsBehind(member) : range.IsBefore(member)))
+            if (found == 0 && (downwards ? range.IsAfter(member) : range.IsBefore(member)))
             {
                 skipped++;
             }
-            else if (downwards ? range.IsBefore(member) : range.IsBehind(member))
+            else if (downwards ? range.IsBefore(member) : range.IsAfter(member))
             {
                 break;
             }

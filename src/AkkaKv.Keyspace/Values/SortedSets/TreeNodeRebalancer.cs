@@ -24,11 +24,11 @@ internal static unsafe class TreeNodeRebalancer
         {
             Split(parent, index, 1, heap);
         }
-        else if (index > 0 && IsRoomy(parent->ChildAt(index - 1)->Child))
+        else if (index > 0 && HasSpareCapacity(parent->ChildAt(index - 1)->Child))
         {
             Rebalance(parent, index - 1);
         }
-        else if (index + 1 < parent->Count && IsRoomy(parent->ChildAt(index + 1)->Child))
+        else if (index + 1 < parent->Count && HasSpareCapacity(parent->ChildAt(index + 1)->Child))
         {
             Rebalance(parent, index);
         }
@@ -71,7 +71,7 @@ internal static unsafe class TreeNodeRebalancer
     }
 
     /// <summary>Reduces the B+ tree's height by removing the root as long as it is an inner node with a single child.</summary>
-    public static void LowerTop(OrderStatisticTreeHeader* root, NativeHeap heap)
+    public static void CollapseRoot(OrderStatisticTreeHeader* root, NativeHeap heap)
     {
         while (!root->Top->IsLeaf && root->Top->Count == 1)
         {
@@ -82,7 +82,7 @@ internal static unsafe class TreeNodeRebalancer
     }
 
     // Whether a B+ tree node has at least an eighth of its capacity free, and so can take entries from a sibling. A fuller node would soon be full again.
-    private static bool IsRoomy(SortedSetTreeNode* node) => node->Count <= node->Capacity - (node->Capacity / 8);
+    private static bool HasSpareCapacity(SortedSetTreeNode* node) => node->Count <= node->Capacity - (node->Capacity / 8);
 
     /// <summary>Splits a B+ tree node by moving its entries from index <paramref name="at"/> onwards to a new right sibling.</summary>
     private static void Split(SortedSetTreeNode* parent, int index, int at, NativeHeap heap)
@@ -91,7 +91,7 @@ internal static unsafe class TreeNodeRebalancer
         var right = left->IsLeaf ? SortedSetTreeNode.CreateLeaf(heap, SortedSetTreeNode.LeafCapacity) : SortedSetTreeNode.CreateBranch(heap);
         if (right->IsLeaf)
         {
-            right->LinkBehind(left);
+            right->LinkAfter(left);
         }
 
         var moved = left->MoveTo(right, at, left->Count - at, 0);

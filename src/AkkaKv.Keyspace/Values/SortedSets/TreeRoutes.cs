@@ -24,7 +24,7 @@ internal readonly unsafe ref struct TreePathByMember(double score, ReadOnlySpan<
     {
     }
 
-    public int IndexIn(SortedSetTreeNode* leaf) => leaf->Below(_bound) - 1;
+    public int IndexIn(SortedSetTreeNode* leaf) => leaf->CountBelow(_bound) - 1;
 }
 
 /// <summary>The path through a sorted set's B+ tree to the element with a given rank.</summary>

@@ -13,7 +13,7 @@ internal unsafe struct ConsumerGroupState
     /// <summary>The id of the last stream entry that was delivered to the consumer group.</summary>
     public StreamId LastId;
 
-    /// <summary>How many entries the group has read, or <see cref="StreamGroup.UnknownRead"/>.</summary>
+    /// <summary>How many entries the group has read, or <see cref="StreamGroup.UnknownEntriesRead"/>.</summary>
     public long EntriesRead;
 
     /// <summary>

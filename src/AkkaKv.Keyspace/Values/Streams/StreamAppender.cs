@@ -20,7 +20,7 @@ internal static unsafe class StreamAppender
         var last = nodes.Last;
         if (last.Exists && IsFull(StreamNode.Of(last), size, limits))
         {
-            last.Value = new StreamBlock(last.Value).Fitted(heap).Address;
+            last.Value = new StreamBlock(last.Value).ShrinkToFit(heap).Address;
             last = default;
         }
 
@@ -93,7 +93,7 @@ internal static unsafe class StreamAppender
                 return false;
             }
 
-            at = Listpack.Behind(node.Pack, at);
+            at = Listpack.OffsetAfter(node.Pack, at);
         }
 
         return true;

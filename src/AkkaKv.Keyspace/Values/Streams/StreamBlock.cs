@@ -13,7 +13,7 @@ internal readonly unsafe struct StreamBlock(byte* block)
     private const int HeadSize = 8;
 
     // When a stream node's listpack must grow, its size divided by this number is allocated in addition, so that it is not reallocated for every new entry.
-    private const int HeadroomShare = 2;
+    private const int HeadroomDivisor = 2;
 
     public byte* Address => block;
 
@@ -68,7 +68,7 @@ internal readonly unsafe struct StreamBlock(byte* block)
             return this;
         }
 
-        var larger = Allocate(heap, pack.Length + added + (Math.Min(pack.Length, Listpack.MaxSafeSize / 4) / HeadroomShare));
+        var larger = Allocate(heap, pack.Length + added + (Math.Min(pack.Length, Listpack.MaxSafeSize / 4) / HeadroomDivisor));
         pack.CopyTo(larger.Buffer);
         Free(heap);
         return larger;
@@ -77,7 +77,7 @@ internal readonly unsafe struct StreamBlock(byte* block)
     /// <summary>
     /// Shrinks a stream node's allocation to fit its listpack. Returns the new allocation, or the existing one if it has little unused space.
     /// </summary>
-    public StreamBlock Fitted(NativeHeap heap)
+    public StreamBlock ShrinkToFit(NativeHeap heap)
     {
         var pack = Pack;
         if (pack.Length > SizeClasses.MaxSize - HeadSize ? Buffer.Length - pack.Length < pack.Length / 8

@@ -47,7 +47,7 @@ internal sealed class StreamCommandRewriter(ICommandWriter commands) : IIncremen
         for (var at = node.EntriesAt; at >= 0 && at < end;)
         {
             var stored = node.EntryAt(at);
-            at = node.Behind(stored);
+            at = node.NextEntryOffset(stored);
             if (stored.IsDeleted)
             {
                 continue;

@@ -235,7 +235,7 @@ public readonly unsafe ref struct StreamEditor
     {
         var at = Listpack.First(buffer);
         Listpack.Replace(buffer, at, new CollectionElement(count));
-        Listpack.Replace(buffer, Listpack.Behind(buffer, at), new CollectionElement(deleted));
+        Listpack.Replace(buffer, Listpack.OffsetAfter(buffer, at), new CollectionElement(deleted));
     }
 
     private int TrimWithin(IdTreeCursor position, in StreamTrimOptions trim)
@@ -253,7 +253,7 @@ public readonly unsafe ref struct StreamEditor
                 break;
             }
 
-            at = node.Behind(entry);
+            at = node.NextEntryOffset(entry);
             if (entry.IsDeleted)
             {
                 continue;
@@ -291,7 +291,7 @@ public readonly unsafe ref struct StreamEditor
                 break;
             }
 
-            at = node.Behind(entry);
+            at = node.NextEntryOffset(entry);
             var decision = entry.IsDeleted ? TrimDecision.Keep : filter.Decide(entry.Id);
             isStopped = decision == TrimDecision.Stop;
             if (decision != TrimDecision.Remove)

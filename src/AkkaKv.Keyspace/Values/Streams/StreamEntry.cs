@@ -55,9 +55,9 @@ public readonly ref struct StreamEntry
             }
 
             _field = _nextField;
-            _value = _hasMasterFields ? _nextValue : Listpack.Behind(_pack, _field);
-            _nextValue = Listpack.Behind(_pack, _value);
-            _nextField = _hasMasterFields ? Listpack.Behind(_pack, _field) : _nextValue;
+            _value = _hasMasterFields ? _nextValue : Listpack.OffsetAfter(_pack, _field);
+            _nextValue = Listpack.OffsetAfter(_pack, _value);
+            _nextField = _hasMasterFields ? Listpack.OffsetAfter(_pack, _field) : _nextValue;
             return true;
         }
     }

@@ -8,7 +8,7 @@ namespace AkkaKv.Keyspace.Values.Streams;
 public readonly unsafe struct StreamGroup
 {
     /// <summary>The value of <see cref="EntriesRead"/> when the count is unknown.</summary>
-    public const long UnknownRead = -1;
+    public const long UnknownEntriesRead = -1;
 
     private readonly KeyValueMemoryBlock _element;
     private readonly KeyHasher? _hasher;
@@ -28,7 +28,7 @@ public readonly unsafe struct StreamGroup
     /// <summary>The id of the last entry that was delivered to the consumer group.</summary>
     public StreamId LastId => State->LastId;
 
-    /// <summary>How many entries the consumer group has read, or <see cref="UnknownRead"/>.</summary>
+    /// <summary>How many entries the consumer group has read, or <see cref="UnknownEntriesRead"/>.</summary>
     public long EntriesRead => State->EntriesRead;
 
     /// <summary>The number of entries delivered to the consumer group and not yet acknowledged.</summary>

@@ -24,8 +24,8 @@ internal readonly unsafe struct StreamIdTree(IdTreeHeader* root, NativeHeap? hea
     // The maximum height of the stream id tree. Every tree node except the rightmost ones has at least 8 ids, so a tree of this height would not fit into any
     // memory.
     private const int MaxHeight = 24;
-    private const int ScarceCount = IdTreeNode.MaxCapacity / 4;
-    private const int JoinedCount = IdTreeNode.MaxCapacity * 3 / 4;
+    private const int UnderfullCount = IdTreeNode.MaxCapacity / 4;
+    private const int MergedCountMax = IdTreeNode.MaxCapacity * 3 / 4;
 
     /// <summary>The number of stream ids in the tree.</summary>
     public long Count => root->Count;
@@ -127,7 +127,7 @@ internal readonly unsafe struct StreamIdTree(IdTreeHeader* root, NativeHeap? hea
 
         root->Count--;
         IdTreeNode.Remove(node, index);
-        while (height > 0 && node->Count <= ScarceCount)
+        while (height > 0 && node->Count <= UnderfullCount)
         {
             var branch = branches[--height];
             if (!TryJoin(branch, indexes[height]))
@@ -138,7 +138,7 @@ internal readonly unsafe struct StreamIdTree(IdTreeHeader* root, NativeHeap? hea
             node = branch;
         }
 
-        LowerTop();
+        CollapseRoot();
         return true;
     }
 
@@ -152,7 +152,7 @@ internal readonly unsafe struct StreamIdTree(IdTreeHeader* root, NativeHeap? hea
             IdTreeNode.Move(node, kept, right, node->Count - kept);
             if (node->Level == 0)
             {
-                LinkBehind(node, right);
+                LinkAfter(node, right);
             }
 
             if (index > kept || right->Count == 0)
@@ -195,11 +195,11 @@ internal readonly unsafe struct StreamIdTree(IdTreeHeader* root, NativeHeap? hea
             return true;
         }
 
-        if (index + 1 < branch->Count && child->Count + ChildAt(branch, index + 1)->Count <= JoinedCount)
+        if (index + 1 < branch->Count && child->Count + ChildAt(branch, index + 1)->Count <= MergedCountMax)
         {
             index++;
         }
-        else if (index == 0 || child->Count + ChildAt(branch, index - 1)->Count > JoinedCount)
+        else if (index == 0 || child->Count + ChildAt(branch, index - 1)->Count > MergedCountMax)
         {
             return false;
         }
@@ -222,7 +222,7 @@ internal readonly unsafe struct StreamIdTree(IdTreeHeader* root, NativeHeap? hea
         IdTreeNode.Remove(branch, index);
     }
 
-    private void LowerTop()
+    private void CollapseRoot()
     {
         while (root->Top != null && (root->Top->Count == 0 || (root->Top->Level > 0 && root->Top->Count == 1)))
         {
@@ -270,7 +270,7 @@ internal readonly unsafe struct StreamIdTree(IdTreeHeader* root, NativeHeap? hea
 
     private static IdTreeNode* ChildAt(IdTreeNode* branch, int index) => (IdTreeNode*)IdTreeNode.Values(branch)[index];
 
-    private static void LinkBehind(IdTreeNode* leaf, IdTreeNode* right)
+    private static void LinkAfter(IdTreeNode* leaf, IdTreeNode* right)
     {
         right->Previous = leaf;
         right->Next = leaf->Next;

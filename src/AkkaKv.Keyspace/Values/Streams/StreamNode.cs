@@ -23,11 +23,11 @@ internal readonly ref struct StreamNode
         MasterId = masterId;
         var at = Listpack.First(pack);
         Count = (int)IntegerAt(pack, at);
-        at = Listpack.Behind(pack, at);
+        at = Listpack.OffsetAfter(pack, at);
         Deleted = (int)IntegerAt(pack, at);
-        at = Listpack.Behind(pack, at);
+        at = Listpack.OffsetAfter(pack, at);
         FieldCount = (int)IntegerAt(pack, at);
-        FieldsAt = Listpack.Behind(pack, at);
+        FieldsAt = Listpack.OffsetAfter(pack, at);
     }
 
     /// <summary>The stream node's whole listpack.</summary>
@@ -49,7 +49,7 @@ internal readonly ref struct StreamNode
     public int FieldsAt { get; }
 
     /// <summary>The listpack offset of the stream node's first entry; the listpack's end if there is none.</summary>
-    public int EntriesAt => Listpack.Behind(Pack, Skip(Pack, FieldsAt, FieldCount));
+    public int EntriesAt => Listpack.OffsetAfter(Pack, Skip(Pack, FieldsAt, FieldCount));
 
     public static unsafe StreamNode Of(IdTreeCursor position) => new(new StreamBlock(position.Value).Pack, position.Id);
 
@@ -57,18 +57,18 @@ internal readonly ref struct StreamNode
     public StreamNodeEntry EntryAt(int at)
     {
         var flags = (int)IntegerAt(Pack, at);
-        var msAt = Listpack.Behind(Pack, at);
-        var sequenceAt = Listpack.Behind(Pack, msAt);
+        var msAt = Listpack.OffsetAfter(Pack, at);
+        var sequenceAt = Listpack.OffsetAfter(Pack, msAt);
         var id = new StreamId(
             MasterId.Ms + (ulong)IntegerAt(Pack, msAt), MasterId.Sequence + (ulong)IntegerAt(Pack, sequenceAt));
-        var bodyAt = Listpack.Behind(Pack, sequenceAt);
+        var bodyAt = Listpack.OffsetAfter(Pack, sequenceAt);
         return (flags & SameFieldsFlag) != 0
             ? new StreamNodeEntry(at, flags, id, FieldCount, bodyAt)
-            : new StreamNodeEntry(at, flags, id, (int)IntegerAt(Pack, bodyAt), Listpack.Behind(Pack, bodyAt));
+            : new StreamNodeEntry(at, flags, id, (int)IntegerAt(Pack, bodyAt), Listpack.OffsetAfter(Pack, bodyAt));
     }
 
     /// <summary>The listpack offset of the stream entry after the given one; -1 if there is none.</summary>
-    public int Behind(in StreamNodeEntry entry)
+    public int NextEntryOffset(in StreamNodeEntry entry)
     {
         var elements = entry.HasMasterFields ? entry.FieldCount : entry.FieldCount * 2;
         return Listpack.Next(Pack, Skip(Pack, entry.BodyAt, elements));
@@ -118,7 +118,7 @@ internal readonly ref struct StreamNode
             var entry = EntryAt(EntriesAt);
             while (entry.IsDeleted)
             {
-                entry = EntryAt(Behind(entry));
+                entry = EntryAt(NextEntryOffset(entry));
             }
 
             return entry.Id;
@@ -140,7 +140,7 @@ internal readonly ref struct StreamNode
         for (var at = EntriesAt; at >= 0;)
         {
             var entry = EntryAt(at);
-            at = Behind(entry);
+            at = NextEntryOffset(entry);
             if (entry.IsDeleted)
             {
                 continue;
@@ -164,7 +164,7 @@ internal readonly ref struct StreamNode
 
     private void CopyElements(int start, int end, ref ListpackAppender copy)
     {
-        for (var at = start; at < end; at = Listpack.Behind(Pack, at))
+        for (var at = start; at < end; at = Listpack.OffsetAfter(Pack, at))
         {
             copy.Add(Listpack.Get(Pack, at));
         }
@@ -174,7 +174,7 @@ internal readonly ref struct StreamNode
     {
         for (; count > 0; count--)
         {
-            at = Listpack.Behind(pack, at);
+            at = Listpack.OffsetAfter(pack, at);
         }
 
         return at;

@@ -51,7 +51,7 @@ public ref struct StreamRange
             }
 
             _entry = _node.EntryAt(_next);
-            _next = _backwards ? _node.Before(_next) : _node.Behind(_entry);
+            _next = _backwards ? _node.Before(_next) : _node.NextEntryOffset(_entry);
 
             // Skip a deleted stream entry before checking for the end of the range, because after XSETID it may be followed by entries with lower ids.
             if (_entry.IsDeleted)

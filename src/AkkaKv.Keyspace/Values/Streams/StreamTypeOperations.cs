@@ -8,11 +8,11 @@ namespace AkkaKv.Keyspace.Values.Streams;
 /// <summary>Implements the per-type operations, such as saving and freeing, for streams and their consumer groups.</summary>
 internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrementalSaveOperations, ICollectionOperations
 {
-    private const long WalkedFromNodes = 16;
+    private const long IncrementalSaveNodesMin = 16;
 
     // A snapshot saves a stream of at least this many bytes incrementally. The limit is in bytes because a stream with few entries can still be large, if its
     // consumer groups have many pending entries.
-    private const long WalkedFromBytes = 64 * 1024;
+    private const long IncrementalSaveBytesMin = 64 * 1024;
 
     // The maximum size in bytes of a stream that is sent as one serialised payload when keys are rewritten as commands, as in a slot move. One payload is
     // faster than many commands, and at this size does not block for long.
@@ -22,11 +22,11 @@ internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrem
 
     public override ReadOnlySpan<byte> Name => "stream"u8;
 
-    internal override uint RedisNumber => 6;
+    internal override uint RedisObjectType => 6;
 
     public override ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) => "stream"u8;
 
-    public override bool HoldsNothing(Database database, KeyValueEntry entry) => false;
+    public override bool IsEmptyCollection(Database database, KeyValueEntry entry) => false;
 
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => database.ReadStream(entry).NodeCount > LazyFreeThreshold;
 
@@ -41,7 +41,8 @@ internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrem
 
     public HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
 
-    public bool IsWorthWalking(KeyValueMemoryBlock entry) => RootOf(entry)->Nodes.Count >= WalkedFromNodes || CostOf(entry) >= WalkedFromBytes;
+    public bool ShouldSaveIncrementally(KeyValueMemoryBlock entry) =>
+        RootOf(entry)->Nodes.Count >= IncrementalSaveNodesMin || CostOf(entry) >= IncrementalSaveBytesMin;
 
     public uint* SnapshotLinkOf(KeyValueMemoryBlock entry) => &RootOf(entry)->SnapshotLink;
 

@@ -4,7 +4,7 @@ namespace AkkaKv.Keyspace.Values.Streams;
 public static class StreamValueAccessor
 {
     // The maximum number of expired idempotent-XADD ids that one call removes. Removing this many takes some tens of microseconds.
-    private const int IdsExpiredAtOnce = 200;
+    private const int IdExpiryBatchSize = 200;
 
     /// <summary>Reads the stream of an entry from the database or a snapshot.</summary>
     public static StreamView ReadStream(this Database database, KeyValueEntry entry) => new(entry.Block, database.Contents.Hasher);
@@ -21,7 +21,7 @@ public static class StreamValueAccessor
             return false;
         }
 
-        database.EditStream(database.Find(streams.NextKey)).Producers.ExpireSome(nowMs, IdsExpiredAtOnce);
+        database.EditStream(database.Find(streams.NextKey)).Producers.ExpireSome(nowMs, IdExpiryBatchSize);
         return true;
     }
 

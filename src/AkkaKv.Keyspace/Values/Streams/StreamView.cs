@@ -144,8 +144,8 @@ public readonly unsafe ref struct StreamView
     public bool HasDeletedFrom(StreamId id) => Length > 0 && MaxDeletedId != StreamId.Min && FirstId <= MaxDeletedId && id <= MaxDeletedId;
 
     /// <summary>
-    /// How many entries were ever added to the stream up to the given id; <see cref="StreamGroup.UnknownRead"/> if that cannot be derived from the stream's
-    /// metadata.
+    /// How many entries were ever added to the stream up to the given id; <see cref="StreamGroup.UnknownEntriesRead"/> if that cannot be derived from the
+    /// stream's metadata.
     /// </summary>
     public long AddedUpTo(StreamId id)
     {
@@ -172,7 +172,7 @@ public readonly unsafe ref struct StreamView
             }
         }
 
-        return StreamGroup.UnknownRead;
+        return StreamGroup.UnknownEntriesRead;
     }
 
     /// <summary>How many stream entries a consumer group has not read yet; false if that is not known.</summary>
@@ -184,9 +184,9 @@ public readonly unsafe ref struct StreamView
             return true;
         }
 
-        var read = group.EntriesRead != StreamGroup.UnknownRead && !HasDeletedFrom(group.LastId) ? group.EntriesRead : AddedUpTo(group.LastId);
+        var read = group.EntriesRead != StreamGroup.UnknownEntriesRead && !HasDeletedFrom(group.LastId) ? group.EntriesRead : AddedUpTo(group.LastId);
         lag = EntriesAdded - read;
-        return read != StreamGroup.UnknownRead;
+        return read != StreamGroup.UnknownEntriesRead;
     }
 }
 

@@ -15,13 +15,13 @@ internal sealed class StringTypeOperations : ValueTypeOperations
 
     public override ReadOnlySpan<byte> Name => "string"u8;
 
-    internal override uint RedisNumber => 0;
+    internal override uint RedisObjectType => 0;
 
     public override ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) => EncodingOf(entry, EmbeddedLengthMax);
 
     public override ReadOnlySpan<byte> Redis8EncodingOf(KeyValueEntry entry) => EncodingOf(entry, EmbeddedWithKeyLengthMax - entry.Key.Length);
 
-    public override bool HoldsNothing(Database database, KeyValueEntry entry) => false;
+    public override bool IsEmptyCollection(Database database, KeyValueEntry entry) => false;
 
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => false;
 

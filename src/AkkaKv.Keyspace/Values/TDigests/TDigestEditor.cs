@@ -123,7 +123,7 @@ public readonly ref struct TDigestEditor
     {
         var length = TDigestView.SizeOf(count);
         _location.Block.SetValueLength(length);
-        if (StoredValueHandle.IsWorthKeeping(_location.Block, length))
+        if (StoredValueHandle.ShouldShrinkInPlace(_location.Block, length))
         {
             return;
         }

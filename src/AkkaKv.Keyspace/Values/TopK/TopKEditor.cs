@@ -38,7 +38,7 @@ public readonly ref struct TopKEditor
         // Allocate first, so that nothing has changed if memory runs out.
         MakeRoom(item.Length);
         var list = View;
-        var leaders = list.Leaders;
+        var leaders = list.HeapItems;
         var fingerprint = TopKView.FingerprintOf(item);
         var count = CountInBuckets(list, item, fingerprint, increment);
         expelled = default;
@@ -131,7 +131,7 @@ public readonly ref struct TopKEditor
 
         using var kept = new PooledBuffer<byte>(list.ItemBytes);
         var end = 0;
-        foreach (var leader in list.Leaders)
+        foreach (var leader in list.HeapItems)
         {
             list.Text.Slice(leader.TextStart, leader.Length).CopyTo(kept.Span[end..]);
             end += leader.Length;
@@ -141,7 +141,7 @@ public readonly ref struct TopKEditor
         list = View;
         kept.Span.CopyTo(list.Text);
         list.Head.TextEnd = 0;
-        foreach (ref var leader in list.Leaders)
+        foreach (ref var leader in list.HeapItems)
         {
             leader.TextStart = list.Head.TextEnd;
             list.Head.TextEnd += leader.Length;

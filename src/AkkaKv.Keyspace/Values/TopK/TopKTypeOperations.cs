@@ -49,7 +49,7 @@ internal sealed class TopKTypeOperations() : ModuleTypeOperations("TopK-TYPE", v
         digest.Mix(MemoryMarshal.AsBytes(list.Buckets));
         for (var position = 0; position < list.K; position++)
         {
-            var leader = list.Leaders[position] with { TextStart = 0 };
+            var leader = list.HeapItems[position] with { TextStart = 0 };
             digest.Mix(MemoryMarshal.AsBytes(new ReadOnlySpan<TopKHeapItem>(in leader)));
             digest.Mix(list.ItemAt(position));
         }
@@ -78,7 +78,7 @@ internal sealed class TopKTypeOperations() : ModuleTypeOperations("TopK-TYPE", v
         var longest = 0;
         for (var position = 0; position < list.K; position++)
         {
-            var leader = list.Leaders[position];
+            var leader = list.HeapItems[position];
             image.Span[position] = new RdbTopKHeapItem(leader.Fingerprint, (uint)leader.Length, Pointer: 0, leader.Count, Padding: 0);
             longest = Math.Max(longest, leader.Length);
         }

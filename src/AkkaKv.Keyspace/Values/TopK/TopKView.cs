@@ -44,15 +44,15 @@ public readonly ref struct TopKView
 
     internal ref TopKHeader Head => ref MemoryMarshal.AsRef<TopKHeader>(_bytes);
 
-    internal Span<TopKBucket> Buckets => MemoryMarshal.Cast<byte, TopKBucket>(_bytes[TopKHeader.Size..LeadersStart]);
+    internal Span<TopKBucket> Buckets => MemoryMarshal.Cast<byte, TopKBucket>(_bytes[TopKHeader.Size..HeapItemsStart]);
 
-    internal Span<TopKHeapItem> Leaders => MemoryMarshal.Cast<byte, TopKHeapItem>(_bytes[LeadersStart..TextStart]);
+    internal Span<TopKHeapItem> HeapItems => MemoryMarshal.Cast<byte, TopKHeapItem>(_bytes[HeapItemsStart..TextStart]);
 
     internal Span<byte> Text => _bytes[TextStart..];
 
     internal int TextStart => SizeOf(K, Width, Depth);
 
-    private int LeadersStart => SizeOf(0, Width, Depth);
+    private int HeapItemsStart => SizeOf(0, Width, Depth);
 
     /// <summary>Whether a top-k list with this k, width and depth is within the size limits.</summary>
     public static bool Allows(long k, long width, long depth) =>
@@ -81,14 +81,14 @@ public readonly ref struct TopKView
             }
         }
 
-        return highest > 0 && highest < Leaders[0].Count && Find(item, fingerprint) >= 0 ? 0 : highest;
+        return highest > 0 && highest < HeapItems[0].Count && Find(item, fingerprint) >= 0 ? 0 : highest;
     }
 
     /// <summary>The top-k item at an index of the list's min-heap.</summary>
-    public ReadOnlySpan<byte> ItemAt(int position) => Text.Slice(Leaders[position].TextStart, Leaders[position].Length);
+    public ReadOnlySpan<byte> ItemAt(int position) => Text.Slice(HeapItems[position].TextStart, HeapItems[position].Length);
 
     /// <summary>The count of the top-k item at an index of the min-heap, as of the last time that item was added.</summary>
-    public uint CountAt(int position) => Leaders[position].Count;
+    public uint CountAt(int position) => HeapItems[position].Count;
 
     /// <summary>
     /// Ranks the items of the top-k list: returns the heap indexes of those with a non-zero count, highest count first. Equal counts keep their heap order.
@@ -96,7 +96,7 @@ public readonly ref struct TopKView
     /// <param name="room">A buffer for the result, with room for <see cref="K"/> indexes into the top-k list's heap.</param>
     public ReadOnlySpan<long> Rank(Span<long> room)
     {
-        var leaders = Leaders;
+        var leaders = HeapItems;
         var listed = 0;
         for (var position = 0; position < leaders.Length; position++)
         {
@@ -123,7 +123,7 @@ public readonly ref struct TopKView
     /// <summary>The index of an item in the top-k list's min-heap, or -1 if the item is not listed.</summary>
     internal int Find(ReadOnlySpan<byte> item, uint fingerprint)
     {
-        var leaders = Leaders;
+        var leaders = HeapItems;
         for (var position = 0; position < leaders.Length; position++)
         {
             if (leaders[position].Fingerprint == fingerprint && ItemAt(position).SequenceEqual(item))
@@ -139,8 +139,8 @@ public readonly ref struct TopKView
     internal void Put(int position, ReadOnlySpan<byte> item, uint fingerprint, uint count)
     {
         item.CopyTo(Text[Head.TextEnd..]);
-        Head.ItemBytes += item.Length - Leaders[position].Length;
-        Leaders[position] = new TopKHeapItem(fingerprint, count, Head.TextEnd, item.Length);
+        Head.ItemBytes += item.Length - HeapItems[position].Length;
+        HeapItems[position] = new TopKHeapItem(fingerprint, count, Head.TextEnd, item.Length);
         Head.TextEnd += item.Length;
     }
 }

@@ -11,7 +11,7 @@ internal abstract unsafe class HashTableValueOperations : ValueTypeOperations, I
 {
     // A value whose hash table has at least this many elements is written to a snapshot incrementally. A smaller one is copied or written at once, which is too
     // quick to delay requests.
-    private const long WalkedFromElements = 512;
+    private const long IncrementalSaveElementsMin = 512;
 
     /// <summary>The name of the command that adds elements to a value of this type, such as SADD.</summary>
     protected abstract ReadOnlySpan<byte> AddCommand { get; }
@@ -32,8 +32,8 @@ internal abstract unsafe class HashTableValueOperations : ValueTypeOperations, I
 
     public abstract void RewritePart(ReadOnlySpan<byte> key, in LargeValueSnapshotPart part, IRecreateValueCommandSink output);
 
-    public bool IsWorthWalking(KeyValueMemoryBlock entry) =>
-        TableOf(entry)->Count >= WalkedFromElements || CostOf(entry) >= IIncrementalSaveOperations.AlwaysWalkedFromBytes;
+    public bool ShouldSaveIncrementally(KeyValueMemoryBlock entry) =>
+        TableOf(entry)->Count >= IncrementalSaveElementsMin || CostOf(entry) >= IIncrementalSaveOperations.AlwaysIncrementalBytesMin;
 
     public uint* SnapshotLinkOf(KeyValueMemoryBlock entry) => &TableOf(entry)->SnapshotLink;
 

@@ -13,10 +13,10 @@ internal unsafe interface IIncrementalSaveOperations : IMultiBlockValueOperation
     /// Snapshots visit a value of at least this many bytes incrementally even if it has few elements, so that no RESTORE payload exceeds the size limit of an
     /// argument.
     /// </summary>
-    const long AlwaysWalkedFromBytes = 64 * 1024 * 1024;
+    const long AlwaysIncrementalBytesMin = 64 * 1024 * 1024;
 
     /// <summary>Whether the value is too large to copy or visit in one piece, so that snapshots visit it incrementally.</summary>
-    bool IsWorthWalking(KeyValueMemoryBlock entry);
+    bool ShouldSaveIncrementally(KeyValueMemoryBlock entry);
 
     /// <summary>
     /// Returns a pointer to the large value's id in the <see cref="LargeValueSnapshotRegistry"/>, which lists under that id the snapshots that are iterating

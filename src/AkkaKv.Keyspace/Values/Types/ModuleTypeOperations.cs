@@ -25,7 +25,7 @@ internal abstract class ModuleTypeOperations(string moduleName, int version) : V
     public override bool IsCopiedByRedis => false;
 
     /// <summary>Redis's object type number for module values, OBJ_MODULE.</summary>
-    internal sealed override uint RedisNumber => 5;
+    internal sealed override uint RedisObjectType => 5;
 
     /// <summary>
     /// Deserializes a value of this module type from its RDB fields, and stores it under a new key. An implementation must read all the fields.
@@ -35,7 +35,7 @@ internal abstract class ModuleTypeOperations(string moduleName, int version) : V
 
     public override ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry) => "raw"u8;
 
-    public override bool HoldsNothing(Database database, KeyValueEntry entry) => false;
+    public override bool IsEmptyCollection(Database database, KeyValueEntry entry) => false;
 
     public override bool CountsAsLazyFree(Database database, KeyValueEntry entry) => false;
 

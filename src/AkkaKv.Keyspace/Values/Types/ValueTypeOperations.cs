@@ -28,7 +28,7 @@ public abstract class ValueTypeOperations
     public virtual bool IsCopiedByRedis => true;
 
     /// <summary>Redis's internal object type number for this data type. A value's DEBUG DIGEST starts from that number.</summary>
-    internal abstract uint RedisNumber { get; }
+    internal abstract uint RedisObjectType { get; }
 
     /// <summary>What OBJECT ENCODING answers: the encoding that Redis 7.0 would have chosen.</summary>
     public abstract ReadOnlySpan<byte> EncodingOf(KeyValueEntry entry);
@@ -37,7 +37,7 @@ public abstract class ValueTypeOperations
     public virtual ReadOnlySpan<byte> Redis8EncodingOf(KeyValueEntry entry) => EncodingOf(entry);
 
     /// <summary>Whether the value is empty and keys of this type vanish with their last element.</summary>
-    public abstract bool HoldsNothing(Database database, KeyValueEntry entry);
+    public abstract bool IsEmptyCollection(Database database, KeyValueEntry entry);
 
     /// <summary>Whether Redis would free the value in the background, which is what INFO's <c>lazyfreed_objects</c> counts.</summary>
     public abstract bool CountsAsLazyFree(Database database, KeyValueEntry entry);

@@ -47,14 +47,15 @@ public static class ValueTypeRegistry
     internal static IMultiBlockValueOperations StructureOf(KeyValueMemoryBlock entry)
     {
         Debug.Assert(entry.IsStructured);
-        return Structures[(int)entry.Type] ?? throw Lacks(entry.Type, nameof(IMultiBlockValueOperations));
+        return Structures[(int)entry.Type] ?? throw MissingInterfaceError(entry.Type, nameof(IMultiBlockValueOperations));
     }
 
     /// <summary>Whether a snapshot can save a value of this data type incrementally, instead of all at once.</summary>
     internal static bool HasParts(DataType type) => Parts[(int)type] is not null;
 
     /// <summary>The operations for saving a value of this data type incrementally. The type must support that; see <see cref="HasParts"/>.</summary>
-    internal static IIncrementalSaveOperations PartsOf(DataType type) => Parts[(int)type] ?? throw Lacks(type, nameof(IIncrementalSaveOperations));
+    internal static IIncrementalSaveOperations PartsOf(DataType type) =>
+        Parts[(int)type] ?? throw MissingInterfaceError(type, nameof(IIncrementalSaveOperations));
 
     /// <summary>Finds the data type that RDB files store under the given module type name; null if there is none.</summary>
     internal static ModuleTypeOperations? FindModule(string name) => Table.OfType<ModuleTypeOperations>().FirstOrDefault(type => type.ModuleName == name);
@@ -64,5 +65,6 @@ public static class ValueTypeRegistry
             ? table
             : throw new InvalidOperationException("The table of value types must have one row for each DataType, in its order and without gaps.");
 
-    private static UnreachableException Lacks(DataType type, string operations) => new($"The value type {type} does not implement {operations}.");
+    private static UnreachableException MissingInterfaceError(DataType type, string operations) =>
+        new($"The value type {type} does not implement {operations}.");
 }

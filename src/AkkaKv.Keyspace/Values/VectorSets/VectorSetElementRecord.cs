@@ -38,7 +38,8 @@ internal readonly unsafe ref struct VectorSetElementRecord(ReadOnlySpan<byte> by
     {
         var shape = set->Shape;
         MemoryMarshal.Write(record, new VectorRecordHeader(
-            Version, shape.Quantization, node->Level, shape.Dimensions, shape.ProjectedFrom, shape.M, node->Id, node->BaseRoom, node->UpperRoom, node->Scale));
+            Version, shape.Quantization, node->Level, shape.Dimensions, shape.ProjectedFrom, shape.M, node->Id, node->BaseLinkCapacity, node->UpperLinkCapacity,
+            node->Scale));
         set->Graph.VectorOf(node).CopyTo(record[sizeof(VectorRecordHeader)..]);
         var length = sizeof(VectorRecordHeader) + set->Graph.Format.Bytes;
         for (var layer = 0; layer <= node->Level; layer++)

@@ -108,7 +108,7 @@ internal sealed unsafe class VectorSetLoader(VectorSetHeader* set, VectorSetAllo
             var room = TakeAtMost(fields, SavedLinksMax);
             Expect(count <= room, "a node has more links than room for them");
             ref var needed = ref layer == 0 ? ref baseRoom : ref upperRoom;
-            needed = Math.Max(needed, Math.Max(count, Math.Min(room, 2 * set->Graph.RoomIn(layer))));
+            needed = Math.Max(needed, Math.Max(count, Math.Min(room, 2 * set->Graph.LinkCapacityIn(layer))));
             _links.Add((ulong)count);
             for (var index = 0; index < count; index++)
             {

@@ -15,7 +15,7 @@ internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("v
 
     public override DataType Type => DataType.VectorSet;
 
-    public override bool HoldsNothing(Database database, KeyValueEntry entry) => entry.ReadVectorSet().Count == 0;
+    public override bool IsEmptyCollection(Database database, KeyValueEntry entry) => entry.ReadVectorSet().Count == 0;
 
     public override void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields) => VectorSetLoader.Load(database, key, fields);
 

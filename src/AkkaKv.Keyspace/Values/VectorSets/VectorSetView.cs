@@ -45,7 +45,7 @@ public readonly unsafe ref struct VectorSetView
     public int ComparisonsPerStep => IncrementalGraphSearch.ComparisonsPerStep(_root->Graph.Format);
 
     /// <summary>An estimate of how many vector comparisons a search makes for each element that it visits in the HNSW graph.</summary>
-    public int ComparisonsPerVisit => _root->Graph.RoomIn(1) / 2;
+    public int ComparisonsPerVisit => _root->Graph.LinkCapacityIn(1) / 2;
 
     internal HnswGraphHeader* Graph => &_root->Graph;
 

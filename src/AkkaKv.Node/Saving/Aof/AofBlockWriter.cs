@@ -27,11 +27,11 @@ internal sealed class AofBlockWriter(ReplicationCursor scout)
         var start = file.Length;
         try
         {
-            WritePieces(file, next, length, Sum(next, length).Write(_gathered, start));
+            WritePieces(file, next, length, ComputeChecksum(next, length).Write(_gathered, start));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            TakeBack(file, start);
+            RollBack(file, start);
             throw;
         }
 
@@ -39,7 +39,7 @@ internal sealed class AofBlockWriter(ReplicationCursor scout)
     }
 
     /// <summary>Truncates the append-only file to the given length. If the truncation fails, it is retried before the next write.</summary>
-    public void TakeBack(IAofFile file, long length)
+    public void RollBack(IAofFile file, long length)
     {
         _validLength = length;
         try
@@ -62,7 +62,7 @@ internal sealed class AofBlockWriter(ReplicationCursor scout)
         _validLength = null;
     }
 
-    private AofChecksum Sum(ReplicationCursor from, long length)
+    private AofChecksum ComputeChecksum(ReplicationCursor from, long length)
     {
         AofChecksum checksum = default;
         for (scout.GoTo(from); checksum.Length < length;)

@@ -20,10 +20,10 @@ internal sealed class AofCommitCoordinator
     private readonly AofProgress _progress;
     private readonly GroupCommitFsync _atRoundEnd;
     private readonly FsyncedOffsets _fsyncedOffsets = new();
-    private readonly FsyncedOffsets _keptOffsets = new();
+    private readonly FsyncedOffsets _durableOffsets = new();
     private FsyncPolicy _policy;
     private bool _hasTimestamps;
-    private bool _keepsByFsync;
+    private bool _isFsyncAlways;
 
     /// <param name="context">The data node's services for saving and loading.</param>
     /// <param name="policy">The <c>appendfsync</c> setting.</param>
@@ -54,8 +54,8 @@ internal sealed class AofCommitCoordinator
     /// <remarks>
     /// After a failed fsync the system may drop the pages that it could not write. Until the file is rewritten, only memory is certain to have every write.
     /// </remarks>
-    public (long Offset, DurabilityLevel By) Kept => (_keptOffsets.Reached,
-        Stream is { HasUnrepairedFsyncFailure: true } ? DurabilityLevel.Memory : _keepsByFsync ? DurabilityLevel.Disk : DurabilityLevel.System);
+    public (long Offset, DurabilityLevel By) Durable => (_durableOffsets.Reached,
+        Stream is { HasUnrepairedFsyncFailure: true } ? DurabilityLevel.Memory : _isFsyncAlways ? DurabilityLevel.Disk : DurabilityLevel.System);
 
     /// <inheritdoc cref="AofMonitor.Delays"/>
     public long Delays => _monitor.Delays;
@@ -102,7 +102,7 @@ internal sealed class AofCommitCoordinator
     {
         _commits.Use(null);
         _fsyncedOffsets.Reset();
-        _keptOffsets.Reset();
+        _durableOffsets.Reset();
         Stream?.End();
         Stream = null;
     }
@@ -146,17 +146,17 @@ internal sealed class AofCommitCoordinator
         if (_host.GetAofPosition() is { } position)
         {
             stream.AppendPosition(position);
-            stream.Writer.TryWriteHere();
+            stream.Writer.TryWriteInline();
 
             // When appendfsync changes to "always", reset the offset that counts as durable, because earlier writes may not be fsynced yet.
-            if (stream.IsAlways && !_keepsByFsync)
+            if (stream.IsAlways && !_isFsyncAlways)
             {
-                _keptOffsets.Reset();
+                _durableOffsets.Reset();
             }
 
-            _keepsByFsync = stream.IsAlways;
-            _keptOffsets.Note(stream.EndOffset, replicationOffset, stream.AnswerableOffset);
-            if (_keptOffsets.Reached < replicationOffset)
+            _isFsyncAlways = stream.IsAlways;
+            _durableOffsets.Note(stream.EndOffset, replicationOffset, stream.AnswerableOffset);
+            if (_durableOffsets.Reached < replicationOffset)
             {
                 stream.Writer.Await();
             }
@@ -174,7 +174,7 @@ internal sealed class AofCommitCoordinator
         }
 
         // A replica leaves the fsync to the writer, so that it can keep applying the stream meanwhile.
-        if (_host.Engine.Replication.IsReplica || !_atRoundEnd.Takes(stream))
+        if (_host.Engine.Replication.IsReplica || !_atRoundEnd.TrySchedule(stream))
         {
             stream.EndTurn();
         }
@@ -221,13 +221,13 @@ internal sealed class AofCommitCoordinator
             return;
         }
 
-        if (stream.Writer.TryFsyncHere())
+        if (stream.Writer.TryFsyncInline())
         {
             OnProgress();
         }
         else
         {
-            _atRoundEnd.Leave(stream);
+            _atRoundEnd.Exclude(stream);
         }
     }
 
@@ -247,7 +247,7 @@ internal sealed class AofCommitCoordinator
         _host.Engine.Events.FsyncProgressed(_context.UnixMs);
         if (_commits.IsEmpty && !_host.AwaitsFsync)
         {
-            stream.Writer.AwaitNothing();
+            stream.Writer.EndAwait();
         }
     }
 }

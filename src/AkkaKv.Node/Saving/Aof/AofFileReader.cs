@@ -51,7 +51,7 @@ internal sealed class AofFileReader
     /// <param name="length">The number of bytes to checksum.</param>
     /// <param name="known">The bytes that the caller has already read from <paramref name="offset"/> on.</param>
     /// <exception cref="IOException">The append-only file cannot be read.</exception>
-    public AofChecksum Sum(long offset, long length, ReadOnlySpan<byte> known)
+    public AofChecksum ComputeChecksum(long offset, long length, ReadOnlySpan<byte> known)
     {
         var checksum = default(AofChecksum).With(known[..(int)Math.Min(known.Length, length)]);
         while (checksum.Length < length && Read(offset + checksum.Length, length - checksum.Length) is { IsEmpty: false } piece)

@@ -15,7 +15,7 @@ internal sealed class AofMonitor(ILog log)
     /// <summary>Reports to the engine's latency monitor the longest write and the longest fsync of the append-only file since the previous call.</summary>
     public static void ObserveLatency(AofStream stream, CommandEngine engine, long nowMs)
     {
-        var (write, fsync) = stream.Writer.TakeLongest();
+        var (write, fsync) = stream.Writer.TakeMaxLatencies();
         engine.ObserveLatency("aof-write", write, nowMs);
         if (stream.Writer.Policy == FsyncPolicy.Always)
         {

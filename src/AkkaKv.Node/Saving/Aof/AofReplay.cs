@@ -23,7 +23,7 @@ internal sealed class AofReplay : IDisposable
     private readonly RequestBatch _batch = new();
     private byte[] _buffer = new byte[ChunkSize];
     private AofPosition? _position;
-    private bool _hasRest;
+    private bool _hasCommandsAfterPosition;
 
     /// <param name="clock">The clock that gives the time at which replayed commands are executed.</param>
     /// <param name="store">The store to load into.</param>
@@ -44,7 +44,7 @@ internal sealed class AofReplay : IDisposable
     public bool VerifiesChecksums { get; init; } = true;
 
     /// <summary>The replication position of the data loaded from the append-only file; null if the file records no position after its last command.</summary>
-    public AofPosition? Position => _hasRest ? null : _position;
+    public AofPosition? Position => _hasCommandsAfterPosition ? null : _position;
 
     /// <summary>The number of replayed commands that returned an error. Redis ignores such errors too.</summary>
     public long FailedCount { get; private set; }
@@ -160,7 +160,7 @@ internal sealed class AofReplay : IDisposable
             Execute(session, start, position, bufferAt, ref wholeUntil);
             if (session.Transaction is null && AofPosition.TryRead(bytes.Slice(position, (int)length), _position, out var recorded))
             {
-                (_position, _hasRest) = (recorded, false);
+                (_position, _hasCommandsAfterPosition) = (recorded, false);
             }
 
             start = position += (int)length;
@@ -197,7 +197,7 @@ internal sealed class AofReplay : IDisposable
             return true;
         }
 
-        if (VerifiesChecksums && reader.Sum(offset + lineLength, expected.Length, bytes[lineLength..]) != expected)
+        if (VerifiesChecksums && reader.ComputeChecksum(offset + lineLength, expected.Length, bytes[lineLength..]) != expected)
         {
             return reader.IsTornAt(offset) ? true : throw At(offset, "wrong checksum of the commands");
         }
@@ -263,7 +263,7 @@ internal sealed class AofReplay : IDisposable
 
             // Once a command changes the data, the last replication position recorded in the file is out of date. SELECT and commands queued in an open
             // transaction change nothing.
-            _hasRest = _hasRest || (session.Transaction is null && !Ascii.EqualsIgnoreCase(request[0], "SELECT"u8));
+            _hasCommandsAfterPosition = _hasCommandsAfterPosition || (session.Transaction is null && !Ascii.EqualsIgnoreCase(request[0], "SELECT"u8));
             offset += request.Raw.Length;
         }
 

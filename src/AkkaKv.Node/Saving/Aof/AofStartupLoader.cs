@@ -108,7 +108,7 @@ internal sealed class AofStartupLoader(
 
             using (var replay = new AofReplay(machine.Clock, store, replaySettings, log) { VerifiesChecksums = settings.Get(Setting.RdbChecksum) })
             {
-                var files = directory.Manifest.Loaded.ToList();
+                var files = directory.Manifest.FilesToLoad.ToList();
                 Interlocked.Exchange(ref _totalBytes, files.Sum(LengthOf));
 
                 // Find the last non-empty append-only file: a failed switch to a new incremental file can leave an empty one after it.
@@ -209,7 +209,7 @@ internal sealed class AofStartupLoader(
             path, FileMode.Open, isLast && !IsLive ? FileAccess.ReadWrite : FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
         var size = handle.Length;
         Span<byte> magic = stackalloc byte[8];
-        var isRdb = RdbReader.IsBegunBy(magic[..handle.Read(magic, 0)]);
+        var isRdb = RdbReader.StartsWithMagic(magic[..handle.Read(magic, 0)]);
 
         // A base file named as RDB must begin like an RDB. Otherwise an empty or zeroed base would be read as a file without commands.
         if (!isRdb && path.EndsWith(".base.rdb", StringComparison.Ordinal))

@@ -22,8 +22,8 @@ internal sealed class AofStream
     private bool _isInsideCommand;
     private AofPosition? _position;
     private long _notedAt;
-    private int _doubtsAtSwitch;
-    private int _doubtsSettled;
+    private int _fsyncFailuresAtSwitch;
+    private int _fsyncFailuresRepaired;
 
     /// <param name="machine">Provides the clock and the worker threads.</param>
     /// <param name="file">The file to append to.</param>
@@ -57,7 +57,7 @@ internal sealed class AofStream
     /// Whether an fsync of the append-only file has failed and the affected bytes could not be written again. A later fsync does not make them durable; only an
     /// AOF rewrite does.
     /// </summary>
-    public bool HasUnrepairedFsyncFailure => _writer.UnrepairedFsyncFailures != _doubtsSettled;
+    public bool HasUnrepairedFsyncFailure => _writer.UnrepairedFsyncFailures != _fsyncFailuresRepaired;
 
     /// <summary>The offset up to which the append-only file's stream is known to survive a loss of power.</summary>
     public long DurableOffset => _writer.Fsynced is var fsynced && !HasUnrepairedFsyncFailure ? fsynced : 0;
@@ -146,7 +146,7 @@ internal sealed class AofStream
         var last = _notedAt == EndOffset ? _position : null;
         _annotatedSecond = 0;
         _position = null;
-        _doubtsAtSwitch = _writer.UnrepairedFsyncFailures;
+        _fsyncFailuresAtSwitch = _writer.UnrepairedFsyncFailures;
         string? problem = null;
         _writer.Add(new AofWriterAction.SwitchAofFile(EndOffset, open, error => problem = error));
         if (last is { } position)
@@ -160,7 +160,7 @@ internal sealed class AofStream
     /// <summary>
     /// Called when a new AOF base file has replaced the files from before the last <see cref="SwitchTo"/>, so that their failed fsyncs no longer matter.
     /// </summary>
-    public void Rewritten() => _doubtsSettled = _doubtsAtSwitch;
+    public void Rewritten() => _fsyncFailuresRepaired = _fsyncFailuresAtSwitch;
 
     /// <summary>Ends the stream of commands. The writer closes the append-only file once it is fsynced.</summary>
     public void End() => _writer.Add(new AofWriterAction.CloseAofFile(EndOffset));

@@ -12,16 +12,16 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <remarks>
 /// The append-only file's writer has a worker of its own, so the keyspace never waits long for the disk. Each step of the worker is one write, one fsync or one
 /// queued action. Writing a few bytes takes no longer than waking the worker, so the keyspace's thread does that itself while the worker sleeps
-/// (<see cref="TryWriteHere"/>). The thread that uses <see cref="_output"/> holds <see cref="_work"/>.
+/// (<see cref="TryWriteInline"/>). The thread that uses <see cref="_output"/> holds <see cref="_work"/>.
 /// </remarks>
 internal sealed class AofWriter
 {
     /// <summary>The most bytes that the keyspace's thread writes to the append-only file itself, because all clients wait during that write.</summary>
-    private const int HereBytesMax = 64 * 1024;
+    private const int InlineBytesMax = 64 * 1024;
 
     /// <summary>
     /// If a write to the append-only file takes this long, the keyspace's thread leaves all disk I/O to the background worker for the next
-    /// <see cref="SpareMs"/> milliseconds.
+    /// <see cref="InlineBackOffMs"/> milliseconds.
     /// </summary>
     private const long SlowWriteMs = 10;
 
@@ -31,7 +31,7 @@ internal sealed class AofWriter
     /// </summary>
     private const long SlowFsyncMs = 25;
 
-    private const long SpareMs = 1000;
+    private const long InlineBackOffMs = 1000;
 
     private const int Busy = 0;
     private const int Idle = 1;
@@ -44,12 +44,12 @@ internal sealed class AofWriter
     private readonly OpenAofFile _output;
     private readonly BackgroundFsync _background;
     private readonly AofWriteSchedule _pacing = new();
-    private readonly AofWriterActionQueue _orders = new();
+    private readonly AofWriterActionQueue _actions = new();
     private readonly Action _changed;
     private long _released;
     private long _urgentUntil;
     private long _busySinceMs;
-    private long _spareUntilMs;
+    private long _noInlineUntilMs;
     private int _state = Idle;
     private int _isAwaited;
     private int _failures;
@@ -97,7 +97,7 @@ internal sealed class AofWriter
     public long BusySinceMs => Volatile.Read(ref _busySinceMs);
 
     /// <summary>Whether a write or an fsync is under way.</summary>
-    public bool IsAtDisk => BusySinceMs != 0 || _background.IsRunning;
+    public bool IsIoInProgress => BusySinceMs != 0 || _background.IsRunning;
 
     /// <summary>The <c>appendfsync</c> setting.</summary>
     public FsyncPolicy Policy
@@ -126,7 +126,7 @@ internal sealed class AofWriter
 
     private bool FsyncsAtOnce => _pacing is { Policy: FsyncPolicy.Always, IsFsyncSuspended: false };
 
-    private bool IsFileFree => !_workerHasFile && !_background.IsRunning && _orders.First is null;
+    private bool IsFileFree => !_workerHasFile && !_background.IsRunning && _actions.First is null;
 
     /// <summary>
     /// Allows the command stream to be written to the append-only file up to the given offset. The offset must lie between two commands and outside a
@@ -147,7 +147,7 @@ internal sealed class AofWriter
     /// <summary>
     /// Writes the pending bytes on the appending thread. Leaves them to the worker if they need an fsync at once or the write could take long.
     /// </summary>
-    public void TryWriteHere()
+    public void TryWriteInline()
     {
         if (Policy == FsyncPolicy.Always && !IsFsyncSuspended)
         {
@@ -155,7 +155,7 @@ internal sealed class AofWriter
         }
 
         var now = _clock.MonotonicMs;
-        if (now < _spareUntilMs || _background.IsRunning || Error is not null || !_work.TryEnter())
+        if (now < _noInlineUntilMs || _background.IsRunning || Error is not null || !_work.TryEnter())
         {
             return;
         }
@@ -164,7 +164,7 @@ internal sealed class AofWriter
         try
         {
             var waiting = CountReleased();
-            if (waiting is 0 or > HereBytesMax || !IsFileFree)
+            if (waiting is 0 or > InlineBytesMax || !IsFileFree)
             {
                 return;
             }
@@ -173,7 +173,7 @@ internal sealed class AofWriter
             Try(AofWriterStep.Write, waiting);
             if (_clock.MonotonicMs - now >= SlowWriteMs)
             {
-                _spareUntilMs = now + SpareMs;
+                _noInlineUntilMs = now + InlineBackOffMs;
             }
         }
         finally
@@ -195,10 +195,10 @@ internal sealed class AofWriter
     /// <remarks>
     /// No client is answered before the fsync, so fsyncing on the appending thread makes no client wait longer, and it saves two thread switches.
     /// </remarks>
-    public bool TryFsyncHere()
+    public bool TryFsyncInline()
     {
         var now = _clock.MonotonicMs;
-        if (Policy != FsyncPolicy.Always || IsFsyncSuspended || now < _spareUntilMs || Error is not null || !_work.TryEnter())
+        if (Policy != FsyncPolicy.Always || IsFsyncSuspended || now < _noInlineUntilMs || Error is not null || !_work.TryEnter())
         {
             return false;
         }
@@ -206,7 +206,7 @@ internal sealed class AofWriter
         try
         {
             var waiting = CountReleased();
-            if (waiting > HereBytesMax || !IsFileFree)
+            if (waiting > InlineBytesMax || !IsFileFree)
             {
                 return false;
             }
@@ -228,7 +228,7 @@ internal sealed class AofWriter
 
             if (_clock.MonotonicMs - now >= SlowFsyncMs)
             {
-                _spareUntilMs = now + SpareMs;
+                _noInlineUntilMs = now + InlineBackOffMs;
             }
 
             if (Error is null)
@@ -246,7 +246,7 @@ internal sealed class AofWriter
     }
 
     /// <summary>
-    /// Tells the append-only file's writer that someone is waiting for it. Until <see cref="AwaitNothing"/>, it does not delay writes for batching, and reports
+    /// Tells the append-only file's writer that someone is waiting for it. Until <see cref="EndAwait"/>, it does not delay writes for batching, and reports
     /// every completed write and fsync. The caller must check the written and fsynced offsets after this call.
     /// </summary>
     public void Await()
@@ -260,12 +260,12 @@ internal sealed class AofWriter
     /// <summary>
     /// Cancels <see cref="Await"/>. Call it when no reply to a client and no confirmation to the master is waiting for the append-only file any more.
     /// </summary>
-    public void AwaitNothing() => Volatile.Write(ref _isAwaited, 0);
+    public void EndAwait() => Volatile.Write(ref _isAwaited, 0);
 
     /// <summary>Queues an action that the append-only file's writer performs once the command stream is on disk up to the action's offset.</summary>
     public void Add(AofWriterAction order)
     {
-        _orders.Add(order);
+        _actions.Add(order);
         _worker.Wake();
     }
 
@@ -286,8 +286,8 @@ internal sealed class AofWriter
         return Fsynced >= offset ? null : Error ?? "the disk failed";
     }
 
-    /// <inheritdoc cref="OpenAofFile.TakeLongest"/>
-    public (long Write, long Fsync) TakeLongest() => _output.TakeLongest();
+    /// <inheritdoc cref="OpenAofFile.TakeMaxLatencies"/>
+    public (long Write, long Fsync) TakeMaxLatencies() => _output.TakeMaxLatencies();
 
     private long CountReleased() => Math.Max(0, Volatile.Read(ref _released) - _output.Written);
 
@@ -303,7 +303,7 @@ internal sealed class AofWriter
             // Count the writable bytes before reading the queue of actions. In the other order, a queued switch to a new file could be missed, and bytes that
             // belong in the new file would go to the old one.
             var released = CountReleased();
-            var order = _orders.First;
+            var order = _actions.First;
             (_pacing.Policy, _pacing.IsFsyncSuspended) = (Policy, IsFsyncSuspended);
             (_pacing.IsAwaited, _pacing.IsFsyncing) = (Volatile.Read(ref _isAwaited) == 1, _background.IsRunning);
             var waiting = order is null ? released : order.Offset - Written;
@@ -340,7 +340,7 @@ internal sealed class AofWriter
 
     private WorkerNextStep Perform(AofWriterAction order)
     {
-        _orders.RemoveFirst();
+        _actions.RemoveFirst();
         if (order.Perform(_output.File) is not { } next)
         {
             _background.End();

@@ -4,7 +4,7 @@ namespace AkkaKv.Node.Saving.Aof;
 internal sealed class AofWriterActionQueue
 {
     private readonly Lock _gate = new();
-    private readonly Queue<AofWriterAction> _orders = [];
+    private readonly Queue<AofWriterAction> _actions = [];
 
     /// <summary>The oldest pending action of the append-only file's writer, or null.</summary>
     public AofWriterAction? First
@@ -13,7 +13,7 @@ internal sealed class AofWriterActionQueue
         {
             lock (_gate)
             {
-                return _orders.TryPeek(out var order) ? order : null;
+                return _actions.TryPeek(out var order) ? order : null;
             }
         }
     }
@@ -23,7 +23,7 @@ internal sealed class AofWriterActionQueue
     {
         lock (_gate)
         {
-            _orders.Enqueue(order);
+            _actions.Enqueue(order);
         }
     }
 
@@ -32,7 +32,7 @@ internal sealed class AofWriterActionQueue
     {
         lock (_gate)
         {
-            _orders.Dequeue();
+            _actions.Dequeue();
         }
     }
 }

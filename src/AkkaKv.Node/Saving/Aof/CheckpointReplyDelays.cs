@@ -26,5 +26,5 @@ internal sealed class CheckpointReplyDelays
     public bool EndAll() => _active.RemoveAll(static _ => true) > 0;
 
     /// <summary>Whether the backup checkpoint with the given number, or an older one, is still delaying client replies.</summary>
-    public bool LastsUpTo(long number) => _active.Count > 0 && _active[0].Number <= number;
+    public bool HasActiveUpTo(long number) => _active.Count > 0 && _active[0].Number <= number;
 }

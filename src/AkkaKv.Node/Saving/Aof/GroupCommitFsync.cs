@@ -13,34 +13,34 @@ namespace AkkaKv.Node.Saving.Aof;
 internal sealed class GroupCommitFsync(INetwork network, IMailbox keyspace, Action fsync) : IKeyspaceWorkItem
 {
     private Action? _post;
-    private long _leftAt = -1;
-    private bool _isComing;
+    private long _excludedOffset = -1;
+    private bool _isScheduled;
 
     /// <summary>
     /// Whether group commit will fsync the bytes appended to the append-only file, at the end of the socket thread's event loop iteration. If not, the caller
     /// must wake the file's background writer.
     /// </summary>
-    public bool Takes(AofStream stream)
+    public bool TrySchedule(AofStream stream)
     {
-        if (_isComing || stream is not { IsAlways: true, WaitingBytes: > 0 } || stream.EndOffset == _leftAt)
+        if (_isScheduled || stream is not { IsAlways: true, WaitingBytes: > 0 } || stream.EndOffset == _excludedOffset)
         {
-            return _isComing;
+            return _isScheduled;
         }
 
-        _isComing = network.TryAtEndOfRound(_post ??= () => keyspace.Post(this));
-        return _isComing;
+        _isScheduled = network.TryAtEndOfRound(_post ??= () => keyspace.Post(this));
+        return _isScheduled;
     }
 
     /// <summary>Resets the group commit state when the node starts a new stream of writes to the append-only file.</summary>
-    public void Reset() => _leftAt = -1;
+    public void Reset() => _excludedOffset = -1;
 
     /// <summary>Excludes the bytes appended so far from group commit, so that the append-only file's background writer fsyncs them instead.</summary>
-    public void Leave(AofStream stream) => _leftAt = stream.EndOffset;
+    public void Exclude(AofStream stream) => _excludedOffset = stream.EndOffset;
 
     /// <inheritdoc/>
     public void Execute(KeyspaceWorkContext turn)
     {
-        _isComing = false;
+        _isScheduled = false;
         fsync();
     }
 }

@@ -64,7 +64,7 @@ internal sealed class NodeAof
     /// The replication offset up to which writes are in the append-only file, and how durable they are under the <c>appendfsync</c> setting. The offset is null
     /// if there is no usable file.
     /// </summary>
-    public (long? Offset, DurabilityLevel By) Kept => !IsComplete || _context.Host.GetAofPosition() is null ? (null, DurabilityLevel.Memory) : _feed.Kept;
+    public (long? Offset, DurabilityLevel By) Durable => !IsComplete || _context.Host.GetAofPosition() is null ? (null, DurabilityLevel.Memory) : _feed.Durable;
 
     /// <summary>Continues appending to the last incremental append-only file after the data were loaded.</summary>
     public void Continue(IAofFile increment)
@@ -209,7 +209,7 @@ internal sealed class NodeAof
         BaseSize = _baseSize,
         BufferLength = Stream?.WaitingBytes ?? 0,
         BufferMemory = Stream is { WaitingBytes: > 0 } stream ? stream.MemoryUsage : 0,
-        PendingFsyncs = Stream is { Writer.IsAtDisk: true } ? 1 : 0,
+        PendingFsyncs = Stream is { Writer.IsIoInProgress: true } ? 1 : 0,
         DelayedFsyncs = _feed.Delays,
         CurrentRewriteKeys = _rewrite.KeyCount,
         CurrentRewriteKeysTotal = _rewrite.KeysTotal,

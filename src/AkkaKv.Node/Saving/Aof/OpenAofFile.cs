@@ -23,7 +23,7 @@ internal sealed class OpenAofFile
     private long _fsyncedLength;
     private long _written;
     private long _fsynced;
-    private int _doubts;
+    private int _unrepairedFsyncFailures;
     private long _writeNanosecondsMax;
     private long _fsyncNanosecondsMax;
 
@@ -53,13 +53,13 @@ internal sealed class OpenAofFile
     public bool HasUnsynced => _written > _fsynced;
 
     /// <summary>How often an fsync has failed for bytes that could not be written again. Only a rewrite makes those bytes durable.</summary>
-    public int UnrepairedFsyncFailures => Volatile.Read(ref _doubts);
+    public int UnrepairedFsyncFailures => Volatile.Read(ref _unrepairedFsyncFailures);
 
     /// <summary>Whether the last fsync failed.</summary>
     public bool IsFsyncFailing { get; private set; }
 
     /// <summary>The longest write and the longest fsync since the last call, in nanoseconds. Safe from any thread.</summary>
-    public (long Write, long Fsync) TakeLongest() =>
+    public (long Write, long Fsync) TakeMaxLatencies() =>
         (Interlocked.Exchange(ref _writeNanosecondsMax, 0), Interlocked.Exchange(ref _fsyncNanosecondsMax, 0));
 
     /// <summary>Appends the next bytes of the command stream to the append-only file, as one checksummed block.</summary>
@@ -78,7 +78,7 @@ internal sealed class OpenAofFile
             _unsynced.GoTo(_next);
         }
 
-        Remember(ref _writeNanosecondsMax, start);
+        RecordLatency(ref _writeNanosecondsMax, start);
     }
 
     /// <summary>Fsyncs the append-only file on the calling thread.</summary>
@@ -104,17 +104,17 @@ internal sealed class OpenAofFile
         _unsynced.GoTo(_next);
         _fsyncedLength = _file.Length;
         Volatile.Write(ref _fsynced, _written);
-        Remember(ref _fsyncNanosecondsMax, start);
+        RecordLatency(ref _fsyncNanosecondsMax, start);
     }
 
     /// <summary>Applies the result of a background fsync of the append-only file.</summary>
     public void Apply(in BackgroundFsync.FsyncResult fsync)
     {
-        Remember(ref _fsyncNanosecondsMax, fsync.BegunAtNanoseconds);
+        RecordLatency(ref _fsyncNanosecondsMax, fsync.BegunAtNanoseconds);
         if (fsync.Failure is not null)
         {
             // The bytes whose fsync failed are no longer in memory, so they cannot be written again.
-            Interlocked.Increment(ref _doubts);
+            Interlocked.Increment(ref _unrepairedFsyncFailures);
             IsFsyncFailing = true;
             return;
         }
@@ -146,16 +146,16 @@ internal sealed class OpenAofFile
     {
         if (_unsynced.Offset != _fsynced)
         {
-            Interlocked.Increment(ref _doubts);
+            Interlocked.Increment(ref _unrepairedFsyncFailures);
             return;
         }
 
-        _blocks.TakeBack(_file, _fsyncedLength);
+        _blocks.RollBack(_file, _fsyncedLength);
         _next.GoTo(_unsynced);
         Volatile.Write(ref _written, _fsynced);
     }
 
-    private void Remember(ref long max, long start)
+    private void RecordLatency(ref long max, long start)
     {
         var nanoseconds = _clock.Nanoseconds - start;
         if (nanoseconds > Volatile.Read(ref max))

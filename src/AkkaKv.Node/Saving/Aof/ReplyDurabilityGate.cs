@@ -101,7 +101,7 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
     /// Sends the held replies that are ready, and returns whether any remain. Replies held by CHECKPOINT MARK for a backup are released from that wait first,
     /// because a failover does not wait for a backup.
     /// </summary>
-    public bool OwesAnswers()
+    public bool HasHeldReplies()
     {
         Checkpoints.EndAll();
         ReleaseReady();
@@ -165,7 +165,7 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
         var inFile = Stream?.AnswerableOffset ?? long.MaxValue;
         while (queue.TryPeek(out var held))
         {
-            if (Checkpoints.LastsUpTo(held.Checkpoint))
+            if (Checkpoints.HasActiveUpTo(held.Checkpoint))
             {
                 return;
             }
@@ -206,7 +206,7 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
             return false;
         }
 
-        stream.Writer.TryWriteHere();
+        stream.Writer.TryWriteInline();
         if (!stream.HoldsReplies(isAfterWrite))
         {
             return false;

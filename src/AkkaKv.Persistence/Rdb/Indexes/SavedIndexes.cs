@@ -22,7 +22,7 @@ public sealed class SavedIndexes
     public List<byte[][]> Requests { get; } = [];
 
     /// <summary>Whether the search indexes were saved by Redis, which supports index options that AkkaKv refuses.</summary>
-    public bool AreForeign { get; private set; }
+    public bool AreFromRedis { get; private set; }
 
     /// <summary>One message for each part of a search module's data that was left out.</summary>
     public IReadOnlyList<string> Losses =>
@@ -80,7 +80,7 @@ public sealed class SavedIndexes
 
     private void ReadIndexes(RdbModuleFieldBuffer fields, ulong count)
     {
-        AreForeign = true;
+        AreFromRedis = true;
         for (; count > 0; count--)
         {
             var index = new RedisIndexReader(fields);

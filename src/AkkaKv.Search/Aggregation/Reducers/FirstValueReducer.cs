@@ -40,7 +40,7 @@ internal sealed class FirstValueReducer(int column, SortColumn? by, AggregationB
     public override ExpressionValue ResultOf(int group) =>
         StateOf(group).Fourth is { Kind: not ExpressionValueKind.Missing } value ? value : ExpressionValue.Null;
 
-    protected override int BytesBeside(ExpressionValue[] row) => row[AggregationPipeline.KeyColumn].Length + (by is { } key ? row[key.Column].Length : 0);
+    protected override int ExtraBytesRead(ExpressionValue[] row) => row[AggregationPipeline.KeyColumn].Length + (by is { } key ? row[key.Column].Length : 0);
 
     protected override void Add(int group, in ExpressionValue value, ExpressionValue[] row)
     {

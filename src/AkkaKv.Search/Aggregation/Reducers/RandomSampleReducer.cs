@@ -28,7 +28,7 @@ internal sealed class RandomSampleReducer(int column, int size, AggregationBudge
         return _items.Finish().AsList(SampleOf(group).Count);
     }
 
-    protected override int BytesBeside(ExpressionValue[] row) => row[AggregationPipeline.KeyColumn].Length;
+    protected override int ExtraBytesRead(ExpressionValue[] row) => row[AggregationPipeline.KeyColumn].Length;
 
     protected override void Add(int group, in ExpressionValue value, ExpressionValue[] row)
     {

@@ -54,13 +54,13 @@ internal abstract class Reducer(int column)
     /// <summary>
     /// The number of bytes that the reducer reads from a row in addition to the value being aggregated. They are charged to the query's work budget.
     /// </summary>
-    protected virtual int BytesBeside(ExpressionValue[] row) => 0;
+    protected virtual int ExtraBytesRead(ExpressionValue[] row) => 0;
 
     protected abstract void Add(int group, in ExpressionValue value, ExpressionValue[] row);
 
     private void TryAdd(int group, in ExpressionValue value, RowExpressionContext evaluation)
     {
-        if (evaluation.TrySpend((long)ValueBytes + value.Length + BytesBeside(evaluation.Row)))
+        if (evaluation.TrySpend((long)ValueBytes + value.Length + ExtraBytesRead(evaluation.Row)))
         {
             Add(group, value, evaluation.Row);
         }

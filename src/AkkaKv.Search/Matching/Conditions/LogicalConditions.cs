@@ -16,7 +16,7 @@ internal sealed class MatchAllCondition(MatchContext context, double weight) : Q
 
 internal sealed class NotCondition(MatchContext context, QueryMatchCondition child) : QueryMatchCondition(context, weight: 0)
 {
-    public override ConditionCost Effort { get; } = child.Effort;
+    public override ConditionCost Cost { get; } = child.Cost;
 
     public override bool Test() => !child.Test();
 }
@@ -24,7 +24,7 @@ internal sealed class NotCondition(MatchContext context, QueryMatchCondition chi
 /// <summary>A query condition that combines the scores, word positions and distances of its matching children.</summary>
 internal abstract class CompositeCondition(MatchContext context, double weight, QueryMatchCondition[] children) : QueryMatchCondition(context, weight)
 {
-    public override ConditionCost Effort { get; } = children.Length == 0 ? ConditionCost.Lookup : children.Max(child => child.Effort);
+    public override ConditionCost Cost { get; } = children.Length == 0 ? ConditionCost.Lookup : children.Max(child => child.Cost);
 
     protected QueryMatchCondition[] Children => children;
 
@@ -83,7 +83,7 @@ internal sealed class OptionalClauseCondition(MatchContext context, double weigh
 
 internal sealed class AndCondition(MatchContext context, AndQueryNode node, QueryMatchCondition[] children) : CompositeCondition(context, node.Weight, children)
 {
-    private readonly QueryMatchCondition[] _cheapestFirst = [.. children.OrderBy(child => child.Effort)];
+    private readonly QueryMatchCondition[] _cheapestFirst = [.. children.OrderBy(child => child.Cost)];
 
     public override IReadOnlyList<byte[]>? NeededTerms { get; } = children.Select(child => child.NeededTerms).FirstOrDefault(terms => terms is not null);
 

@@ -23,7 +23,7 @@ internal abstract class QueryMatchCondition(MatchContext context, double weight)
     /// </summary>
     public CandidateDocuments? Candidates { get; protected set; }
 
-    public virtual ConditionCost Effort => ConditionCost.Lookup;
+    public virtual ConditionCost Cost => ConditionCost.Lookup;
 
     /// <summary>A short list of search terms such that every matching document contains at least one of them; null if the condition has no such list.</summary>
     public virtual IReadOnlyList<byte[]>? NeededTerms => null;

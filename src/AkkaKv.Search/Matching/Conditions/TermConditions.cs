@@ -10,7 +10,7 @@ namespace AkkaKv.Search.Matching.Conditions;
 internal abstract class TermCondition(MatchContext context, double weight, byte[] name) : QueryMatchCondition(context, weight)
 {
     private long _termsVersion = -1;
-    private double? _rarity;
+    private double? _idf;
 
     public override IReadOnlyList<byte[]> NeededTerms => [name];
 
@@ -33,7 +33,7 @@ internal abstract class TermCondition(MatchContext context, double weight, byte[
 
     protected ReadOnlySpan<ulong> Occurrences => TermOccurrence.Find(Context.Record.Occurrences, Term);
 
-    protected double Rarity => _rarity ??= Context.Scoring.RarityOf(Term);
+    protected double Idf => _idf ??= Context.Scoring.IdfOf(Term);
 
     public override IEnumerable<WorkYieldPoint> Plan(long limit)
     {
@@ -58,7 +58,7 @@ internal abstract class TermCondition(MatchContext context, double weight, byte[
 /// <summary>A query condition that a word or stem occurs in one of the given text fields.</summary>
 internal sealed class WordCondition(MatchContext context, double weight, byte[] name, UInt128 fields) : TermCondition(context, weight, name)
 {
-    public override double Score() => Context.ScoreOfWord(Weight, Rarity, Occurrences);
+    public override double Score() => Context.ScoreOfWord(Weight, Idf, Occurrences);
 
     public override void AddPositions(List<int> positions) => Context.AddPositions(fields, Occurrences, positions);
 
@@ -68,7 +68,7 @@ internal sealed class WordCondition(MatchContext context, double weight, byte[] 
 internal sealed class TagCondition(MatchContext context, TagField field, byte[] tag)
     : TermCondition(context, weight: 1, IndexTermEncoding.Of(TermKind.Tag, field.Number, tag))
 {
-    public override double Score() => Context.Scoring.OfTerm(Weight, Rarity, 1, Context.Record);
+    public override double Score() => Context.Scoring.OfTerm(Weight, Idf, 1, Context.Record);
 
     public override bool Test()
     {
@@ -103,7 +103,7 @@ internal abstract class PatternCondition(MatchContext context, double weight, Te
     // A cost estimate for query planning: scanning this many index terms costs as much as testing one candidate document.
     private const int TermsPerCandidate = 8;
 
-    public override ConditionCost Effort => ConditionCost.Pattern;
+    public override ConditionCost Cost => ConditionCost.Pattern;
 
     protected TermExpansion Expansion => expansion;
 
@@ -169,7 +169,7 @@ internal sealed class WordPatternCondition(MatchContext context, WordQueryNode n
         foreach (Range word in _words)
         {
             ReadOnlySpan<ulong> occurrences = Context.Record.Occurrences[word];
-            _scores.Add(Context.ScoreOfWord(1, Context.Scoring.RarityOf(TermOccurrence.TermOf(occurrences[0])), occurrences));
+            _scores.Add(Context.ScoreOfWord(1, Context.Scoring.IdfOf(TermOccurrence.TermOf(occurrences[0])), occurrences));
         }
 
         // Sort the terms' scores before summing them. Servers store terms in different orders, and the order would change the last digit of the floating-point

@@ -75,7 +75,7 @@ internal sealed class VectorRangeCondition(MatchContext context, VectorRangeQuer
     private readonly double _radius = node.Field.Type == VectorType.Float64 ? node.Radius : (float)node.Radius;
     private double _distance;
 
-    public override ConditionCost Effort => ConditionCost.Vector;
+    public override ConditionCost Cost => ConditionCost.Vector;
 
     /// <summary>The cost of computing one vector distance, in the work units that decide when a query yields.</summary>
     public static int UnitsOf(VectorField field) => 2 + (field.VectorBytes / 256);

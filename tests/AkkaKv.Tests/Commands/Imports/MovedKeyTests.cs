@@ -194,7 +194,7 @@ public sealed class MovedKeyTests : IDisposable
         TestClient connection = _target.StartImport();
         var dump = new SnapshotCommandDump(_source.Store.TryBeginSnapshot(inParts: true)!, _ => true, _source.NowMs, SystemClock.Instance,
             SystemBackgroundWorkRunner.Instance)
-        { CountsUses = _source.Settings.MaxMemoryPolicy.CountsUses };
+        { UsesLfu = _source.Settings.MaxMemoryPolicy.IsLfu };
         while (!dump.IsComplete)
         {
             _target.Send(connection, dump.WritePiece());

@@ -19,7 +19,7 @@ public class ExpiryTests
     [InlineData(long.MaxValue, false, true, true, long.MaxValue)]
     public void An_expiry_that_is_set_with_a_value_must_be_positive_and_fit(long number, bool seconds, bool absolute, bool valid, long at)
     {
-        Assert.Equal(valid, ExpiryTime.TryPositive(number, seconds, absolute, Now, out long expireAtMs));
+        Assert.Equal(valid, ExpiryTime.TryConvertPositive(number, seconds, absolute, Now, out long expireAtMs));
         Assert.True(!valid || at == expireAtMs);
     }
 
@@ -31,7 +31,7 @@ public class ExpiryTests
     [InlineData(long.MaxValue / 1000, true, true, true, long.MaxValue / 1000 * 1000)]
     public void An_expiry_that_is_set_on_a_key_may_lie_in_the_past(long number, bool seconds, bool absolute, bool valid, long at)
     {
-        Assert.Equal(valid, ExpiryTime.TryAny(number, seconds, absolute, Now, out long expireAtMs));
+        Assert.Equal(valid, ExpiryTime.TryConvertSigned(number, seconds, absolute, Now, out long expireAtMs));
         Assert.True(!valid || at == expireAtMs);
     }
 

@@ -44,10 +44,10 @@ public sealed class QuerySchedulerTests : IDisposable
     public void An_index_is_built_without_any_query()
     {
         SearchIndexCatalogEntry entry = _node.Engine.Indexes.Find("i")!;
-        Work(() => entry.BuiltShare > 0.5);
+        Work(() => entry.BuildProgress > 0.5);
         Assert.False(entry.IsBuilt);
         Work(() => entry.IsBuilt);
-        Assert.Equal(Documents, entry.Index.Figures.Documents);
+        Assert.Equal(Documents, entry.Index.Statistics.Documents);
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class QuerySchedulerTests : IDisposable
     public void The_query_of_a_client_that_has_hung_up_ends_within_a_second()
     {
         Start(_searcher, Count);
-        _node.Engine.Closing.HangUp(_searcher.Session);
+        _node.Engine.Closing.HandleHalfClose(_searcher.Session);
         _node.Server.TimestampNanoseconds += 1_000_000_000;
         Assert.StartsWith("(error) Timeout limit was reached", Finish(_searcher).ToString());
     }

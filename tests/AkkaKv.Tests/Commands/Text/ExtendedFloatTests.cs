@@ -96,7 +96,7 @@ public class ExtendedFloatTests
     public void Seconds_become_milliseconds_rounded_up(string seconds, long milliseconds)
     {
         Assert.True(ExtendedFloatReader.TryParse(Encoding.Latin1.GetBytes(seconds), out ExtendedFloat value));
-        Assert.True(value.TryGetThousandfoldCeiling(out long ceiling));
+        Assert.True(value.TryGetCeilingTimes1000(out long ceiling));
         Assert.Equal(milliseconds, ceiling);
     }
 
@@ -108,6 +108,6 @@ public class ExtendedFloatTests
     public void Seconds_too_many_for_64_bits_of_milliseconds_are_refused(string seconds)
     {
         Assert.True(ExtendedFloatReader.TryParse(Encoding.Latin1.GetBytes(seconds), out ExtendedFloat value));
-        Assert.False(value.TryGetThousandfoldCeiling(out _));
+        Assert.False(value.TryGetCeilingTimes1000(out _));
     }
 }

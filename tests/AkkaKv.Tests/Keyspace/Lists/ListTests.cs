@@ -123,7 +123,7 @@ public sealed class ListTests
         }
 
         var largest = 0;
-        for (var piece = editor.View.Pieces; piece.MoveNext();)
+        for (var piece = editor.View.Runs; piece.MoveNext();)
         {
             largest = Math.Max(largest, piece.Entries.Length);
         }
@@ -196,7 +196,7 @@ public sealed class ListTests
     private static int Nodes(ListView view)
     {
         var count = 0;
-        for (var piece = view.Pieces; piece.MoveNext();)
+        for (var piece = view.Runs; piece.MoveNext();)
         {
             count++;
         }

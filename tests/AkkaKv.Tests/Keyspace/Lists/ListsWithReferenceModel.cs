@@ -213,7 +213,7 @@ internal sealed class ListsWithReferenceModel(int seed, int lengthWanted) : IDis
         Assert.False(view.TryGet(model.Count, out _) || view.TryGet(-1 - model.Count, out _));
 
         var pieces = 0L;
-        for (var piece = view.Pieces; piece.MoveNext();)
+        for (var piece = view.Runs; piece.MoveNext();)
         {
             Assert.False(piece.Entries.IsEmpty);
             pieces += piece.Count;

@@ -99,7 +99,7 @@ internal sealed class SortedSetWithReferenceModel : IDisposable
         }
 
         var range = new ScoreRange(random.Next(-20, 20), random.Next(-20, 20), random.Next(2) == 0, random.Next(2) == 0);
-        var inRange = ordered.Where(element => !range.IsBefore(element.Score) && !range.IsBehind(element.Score)).ToList();
+        var inRange = ordered.Where(element => !range.IsBefore(element.Score) && !range.IsAfter(element.Score)).ToList();
         var found = view.InRange(range);
         Assert.Equal(inRange.Count, found.Count);
         Assert.Equal(inRange, Elements(view.Walk(found.First, found.Count, downwards: false)));

@@ -105,7 +105,7 @@ internal sealed class ExpectedSnapshot : IDisposable
         for (var at = node.EntriesAt; at >= 0 && at < node.Pack.Length - 1;)
         {
             var entry = node.EntryAt(at);
-            at = node.Behind(entry);
+            at = node.NextEntryOffset(entry);
             if (entry.IsDeleted)
             {
                 continue;

@@ -25,7 +25,8 @@ public sealed class AofDirectoryTests : IDisposable
 
     private string[] Files => [.. Directory.GetFiles(_directory.DirectoryPath).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)];
 
-    private IEnumerable<string> Named => _directory.Manifest.Loaded.Select(file => file.Name).Append("appendonly.aof.manifest").Order(StringComparer.Ordinal);
+    private IEnumerable<string> Named =>
+        _directory.Manifest.FilesToLoad.Select(file => file.Name).Append("appendonly.aof.manifest").Order(StringComparer.Ordinal);
 
     public void Dispose() => _folder.Delete(recursive: true);
 
@@ -78,7 +79,7 @@ public sealed class AofDirectoryTests : IDisposable
         _faults.Enqueue(FileRenameFailurePoint.BeforeRename);
         Assert.Throws<IOException>(() => Write((AofRewriteKind)kind));
         Assert.Equal(1, _directory.Manifest.Base!.Sequence);
-        Assert.All(_directory.Manifest.Loaded, file => Assert.Contains(file.Name, Files));
+        Assert.All(_directory.Manifest.FilesToLoad, file => Assert.Contains(file.Name, Files));
         Assert.Equal(2, Restarted().Base!.Sequence);
         Write((AofRewriteKind)kind);
         Assert.Equal(3, Restarted().Base!.Sequence);
@@ -102,7 +103,7 @@ public sealed class AofDirectoryTests : IDisposable
         using var fresh = _directory.BeginFresh();
         _directory.BeginIncrement(_directory.Manifest.Increments[^1]).Dispose();
         WriteBase(AofRewriteKind.Fresh);
-        Assert.Equal(["appendonly.aof.2.base.rdb", "appendonly.aof.3.incr.aof"], Restarted().Loaded.Select(file => file.Name));
+        Assert.Equal(["appendonly.aof.2.base.rdb", "appendonly.aof.3.incr.aof"], Restarted().FilesToLoad.Select(file => file.Name));
     }
 
     private AofDirectory Open() => new(new FailingRenames(_faults), _folder.FullName, "appendonlydir", "appendonly.aof");
@@ -116,8 +117,8 @@ public sealed class AofDirectoryTests : IDisposable
 
     private void AssertInFsync(AofManifest expected)
     {
-        Assert.Equal(expected.Loaded, _directory.Manifest.Loaded);
-        Assert.Equal(expected.Loaded, Restarted().Loaded);
+        Assert.Equal(expected.FilesToLoad, _directory.Manifest.FilesToLoad);
+        Assert.Equal(expected.FilesToLoad, Restarted().FilesToLoad);
         Assert.Equal(Named, Files.Where(name => !name.StartsWith("temp-", StringComparison.Ordinal)));
     }
 

@@ -59,9 +59,9 @@ public sealed class AofManifestTests
     public void A_rewrite_begins_an_increment_and_ends_with_a_base_that_has_everything_before_it()
     {
         var manifest = Parse("file appendonly.aof.1.base.rdb seq 1 type b\nfile appendonly.aof.1.incr.aof seq 1 type i\n").WithIncrement(Names);
-        Assert.Equal(["appendonly.aof.1.base.rdb", "appendonly.aof.1.incr.aof", "appendonly.aof.2.incr.aof"], manifest.Loaded.Select(file => file.Name));
+        Assert.Equal(["appendonly.aof.1.base.rdb", "appendonly.aof.1.incr.aof", "appendonly.aof.2.incr.aof"], manifest.FilesToLoad.Select(file => file.Name));
         manifest = manifest.WithBase(Names);
-        Assert.Equal(["appendonly.aof.2.base.rdb", "appendonly.aof.2.incr.aof"], manifest.Loaded.Select(file => file.Name));
+        Assert.Equal(["appendonly.aof.2.base.rdb", "appendonly.aof.2.incr.aof"], manifest.FilesToLoad.Select(file => file.Name));
         Assert.Equal(["appendonly.aof.1.base.rdb", "appendonly.aof.1.incr.aof"], manifest.History.Select(file => file.Name));
         Assert.Equal("file appendonly.aof.2.base.rdb seq 2 type b\nfile appendonly.aof.2.incr.aof seq 2 type i\n", manifest.WithoutHistory().ToText());
     }
@@ -70,9 +70,9 @@ public sealed class AofManifestTests
     public void A_base_of_another_history_comes_with_an_increment_of_its_own()
     {
         var manifest = Parse("file appendonly.aof.1.base.rdb seq 1 type b\nfile appendonly.aof.5.incr.aof seq 5 type i\n").WithBaseAndIncrement(Names);
-        Assert.Equal(["appendonly.aof.2.base.rdb", "appendonly.aof.6.incr.aof"], manifest.Loaded.Select(file => file.Name));
+        Assert.Equal(["appendonly.aof.2.base.rdb", "appendonly.aof.6.incr.aof"], manifest.FilesToLoad.Select(file => file.Name));
         Assert.Equal(2, manifest.History.Count);
-        Assert.Equal(["appendonly.aof.3.base.rdb"], manifest.WithBaseOnly(Names).Loaded.Select(file => file.Name));
+        Assert.Equal(["appendonly.aof.3.base.rdb"], manifest.WithBaseOnly(Names).FilesToLoad.Select(file => file.Name));
     }
 
     [Fact]
@@ -108,7 +108,7 @@ public sealed class AofManifestTests
             try
             {
                 var manifest = AofManifest.Parse(bytes.ToArray());
-                Assert.All(manifest.Loaded, file => Assert.DoesNotContain('/', file.Name));
+                Assert.All(manifest.FilesToLoad, file => Assert.DoesNotContain('/', file.Name));
                 Assert.Equal(manifest.ToText(), Parse(manifest.ToText() is { Length: > 0 } text ? text : "# nothing\n").ToText());
             }
             catch (AofFormatException)

@@ -36,7 +36,7 @@ public sealed class AofStreamTests
         Assert.False(stream.HoldsReplies(isAfterWrite: false));
         Until(() =>
         {
-            stream.Writer.TryWriteHere();
+            stream.Writer.TryWriteInline();
             return !stream.HoldsReplies(isAfterWrite: true);
         });
         Assert.Equal("one", Commands(_file.Written));
@@ -50,9 +50,9 @@ public sealed class AofStreamTests
         var stream = Open(FsyncPolicy.EverySecond);
         _file.CanFsync.Reset();
         Write(stream, "one");
-        Until(() => stream.Writer is { IsAtDisk: true, BusySinceMs: 0 });
+        Until(() => stream.Writer is { IsIoInProgress: true, BusySinceMs: 0 });
         Write(stream, "two");
-        stream.Writer.TryWriteHere();
+        stream.Writer.TryWriteInline();
         stream.Writer.Await();
         Until(() => stream.Writer.Written == 6);
         Assert.Equal(0, stream.Writer.Fsynced);

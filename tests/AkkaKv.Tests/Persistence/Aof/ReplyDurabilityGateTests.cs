@@ -95,9 +95,9 @@ public sealed class ReplyDurabilityGateTests
         Assert.False(Holds("ping", isAfterWrite: false, isAboutData: false));
         _quorum.AnswerableOffset = 19;
         Assert.Equal(["a released"], Look());
-        Assert.True(_gate.OwesAnswers());
+        Assert.True(_gate.HasHeldReplies());
         _quorum.AnswerableOffset = 20;
-        Assert.False(_gate.OwesAnswers());
+        Assert.False(_gate.HasHeldReplies());
         Assert.Equal(["a released", "b released"], _events);
     }
 

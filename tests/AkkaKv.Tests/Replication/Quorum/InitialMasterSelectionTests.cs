@@ -80,7 +80,7 @@ public class InitialMasterSelectionTests
         var master = Master(epoch: 1, isWhole: true, lease: 5_000);
         Hear(master, "b:1", epoch: 0, offset: 0);
         Pass(master, 60_000);
-        Assert.True(master.IsPastForgotten);
+        Assert.True(master.IsQuorumRecordLost);
         Assert.Null(master.NextMark());
     }
 
@@ -92,7 +92,7 @@ public class InitialMasterSelectionTests
         Assert.Null(master.NextMark());
         Assert.Equal(1_002, master.EpochNeeded);
 
-        master.Lead(1_002, hasPast: false, isEstablished: false);
+        master.RecordLease(1_002, hasPast: false, isEstablished: false);
         Hear(master, "b:1", epoch: 2, offset: 50, isWhole: true);
         Assert.Equal(1_002, master.NextMark()!.Epoch);
     }
@@ -112,7 +112,7 @@ public class InitialMasterSelectionTests
     public void A_node_with_more_data_blocks_a_bootstrap_permanently_only_if_a_mark_names_it(string superior, bool leads)
     {
         var master = Master(epoch: 1, isWhole: true, lease: AfterLoss);
-        master.Declare(["a:1", "b:1", superior]);
+        master.SetConfiguredMembers(["a:1", "b:1", superior]);
         Hear(master, "b:1", epoch: 0, offset: 0);
         Hear(master, superior, epoch: 1, offset: 900, isWhole: true);
         Pass(master, 10_000);
@@ -151,13 +151,13 @@ public class InitialMasterSelectionTests
         var standing = new QuorumMemberState("a:1");
         standing.Restore(epoch, epoch > 0 ? Members : [], isWhole);
         var master = new QuorumLeadership(standing, Members);
-        master.Lead(lease, hasPast: false, isEstablished: false);
+        master.RecordLease(lease, hasPast: false, isEstablished: false);
         return master;
     }
 
     private static ReplicaHandshake Hear(QuorumLeadership master, string name, long epoch, long offset, bool isWhole = false, bool hasKeys = false)
     {
-        var handshake = new ReplicaHandshake { HeardInEpoch = master.Epoch };
+        var handshake = new ReplicaHandshake { LeaseEpochAtHandshake = master.Epoch };
         var statement = new QuorumMemberHello(name, new EpochAndOffset(epoch, offset), isWhole, "token") { HasKeys = hasKeys };
         Assert.Null(handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(statement.Encode())));
         master.RecordPosition(handshake, PsyncDecision.Full(FullSyncReason.OtherHistory), offset: master.HasKeys ? 0 : 100);

@@ -67,7 +67,7 @@ internal sealed class QuorumJournalFixture
     public void Mark(long epoch, params string[] members)
     {
         History.Buffer.Append(new byte[50]);
-        Standing.Lead(new QuorumEpochMarker(epoch, members.Length > 0 ? members : Members));
+        Standing.ApplyOwnMark(new QuorumEpochMarker(epoch, members.Length > 0 ? members : Members));
         Journal.Marked();
     }
 
@@ -75,7 +75,7 @@ internal sealed class QuorumJournalFixture
     public void Write(DurabilityLevel by)
     {
         History.Buffer.Append(new byte[100]);
-        Journal.SetKept(by == DurabilityLevel.Memory ? null : History.Offset, by);
+        Journal.SetDurable(by == DurabilityLevel.Memory ? null : History.Offset, by);
     }
 
     private sealed class RecordingLog : ILog

@@ -16,7 +16,7 @@ public class QuorumLeadershipTests
     public void The_first_master_of_a_shard_writes_its_quorum_mark_when_a_majority_follows_it()
     {
         var (leadership, _) = Create(isWhole: false, epoch: 0);
-        leadership.Lead(1, hasPast: false, isEstablished: false);
+        leadership.RecordLease(1, hasPast: false, isEstablished: false);
         Assert.Null(leadership.NextMark());
         leadership.RecordPosition(Handshake("b:1", epoch: 0, offset: 0, isWhole: false, heardIn: 1), NeedsAll, 100);
         for (var now = 0; now <= 3_000; now += 100)
@@ -31,7 +31,7 @@ public class QuorumLeadershipTests
     public void A_later_master_needs_a_majority_that_has_lost_no_writes_and_is_not_ahead_of_it()
     {
         var (leadership, _) = Create(isWhole: true, epoch: 3);
-        leadership.Lead(4, hasPast: true, isEstablished: true);
+        leadership.RecordLease(4, hasPast: true, isEstablished: true);
         leadership.RecordPosition(Handshake("b:1", epoch: 3, offset: 90, isWhole: false, heardIn: 4), Continues, 100);
         Assert.Null(leadership.NextMark());
         leadership.RecordPosition(Handshake("c:1", epoch: 3, offset: 101, isWhole: true, heardIn: 4), NeedsAll, 100);
@@ -57,7 +57,7 @@ public class QuorumLeadershipTests
     public void Member_reports_from_before_the_lease_do_not_count()
     {
         var (leadership, _) = Create(isWhole: true, epoch: 3);
-        leadership.Lead(4, hasPast: true, isEstablished: true);
+        leadership.RecordLease(4, hasPast: true, isEstablished: true);
         ReplicaHandshake early = Handshake("b:1", epoch: 3, offset: 90, isWhole: true, heardIn: 0);
         leadership.RecordPosition(early, Continues, 100);
         Assert.Null(leadership.NextMark());
@@ -68,7 +68,7 @@ public class QuorumLeadershipTests
     public void Before_the_mark_no_replica_data_are_replaced_and_a_real_Redis_waits()
     {
         var (leadership, _) = Create(isWhole: true, epoch: 3);
-        leadership.Lead(4, hasPast: true, isEstablished: true);
+        leadership.RecordLease(4, hasPast: true, isEstablished: true);
         ReplicaHandshake member = Handshake("b:1", epoch: 3, offset: 90, isWhole: true, heardIn: 4);
         Assert.False(leadership.Admits(member, NeedsAll));
         Assert.True(leadership.Admits(member, Continues));
@@ -82,16 +82,16 @@ public class QuorumLeadershipTests
     public void An_offset_is_committed_once_a_majority_has_confirmed_both_it_and_the_quorum_mark()
     {
         var (leadership, _) = Create(isWhole: true, epoch: 3);
-        leadership.Lead(4, hasPast: true, isEstablished: true);
+        leadership.RecordLease(4, hasPast: true, isEstablished: true);
         ReplicaHandshake member = Handshake("b:1", epoch: 3, offset: 90, isWhole: true, heardIn: 4);
         Mark(leadership, member, 150);
         leadership.Attach(7, member);
         leadership.Acknowledge(7, 120);
-        leadership.Count(200);
+        leadership.UpdateCommittedOffset(200);
         Assert.Equal(-1, leadership.CommittedOffset);
         Assert.False(leadership.IsServing);
         leadership.Acknowledge(7, 180);
-        leadership.Count(200);
+        leadership.UpdateCommittedOffset(200);
         Assert.Equal(180, leadership.CommittedOffset);
         Assert.True(leadership.HasCommitted(180));
         Assert.False(leadership.HasCommitted(181));
@@ -101,21 +101,21 @@ public class QuorumLeadershipTests
     public void A_node_that_lost_writes_counts_again_once_it_confirms_the_mark_that_readmits_it()
     {
         var (leadership, _) = Create(isWhole: true, epoch: 3);
-        leadership.Lead(4, hasPast: true, isEstablished: true);
+        leadership.RecordLease(4, hasPast: true, isEstablished: true);
         Mark(leadership, Handshake("b:1", epoch: 3, offset: 90, isWhole: true, heardIn: 4), 150);
         ReplicaHandshake forgetful = Handshake("c:1", epoch: 2, offset: 10, isWhole: false, heardIn: 4);
         leadership.Attach(8, forgetful);
         leadership.Acknowledge(8, 160);
-        leadership.Count(160);
+        leadership.UpdateCommittedOffset(160);
         Assert.Equal(-1, leadership.CommittedOffset);
         QuorumEpochMarker mark = leadership.NextMark()!;
         Assert.Equal(forgetful.Member!.Token, mark.Readmitted);
         leadership.Marked(mark, 200);
         leadership.Acknowledge(8, 199);
-        leadership.Count(200);
+        leadership.UpdateCommittedOffset(200);
         Assert.Equal(-1, leadership.CommittedOffset);
         leadership.Acknowledge(8, 200);
-        leadership.Count(200);
+        leadership.UpdateCommittedOffset(200);
         Assert.Equal(200, leadership.CommittedOffset);
     }
 
@@ -125,13 +125,13 @@ public class QuorumLeadershipTests
         var standing = new QuorumMemberState("a:1");
         standing.Restore(3, Members, isWhole: true);
         var leadership = new QuorumLeadership(standing, ["a:1", "b:1", "d:1"]);
-        leadership.Lead(4, hasPast: true, isEstablished: true);
+        leadership.RecordLease(4, hasPast: true, isEstablished: true);
         ReplicaHandshake b = Handshake("b:1", epoch: 3, offset: 90, isWhole: true, heardIn: 4);
         ReplicaHandshake d = Handshake("d:1", epoch: 0, offset: 0, isWhole: true, heardIn: 4);
         Mark(leadership, b, 150);
         leadership.Attach(1, b);
         leadership.Acknowledge(1, 150);
-        leadership.Count(150);
+        leadership.UpdateCommittedOffset(150);
 
         // The quorum's member list must not change yet: the new member has not caught up, and the member that it replaces stays until then.
         Assert.Null(leadership.NextMark());
@@ -143,7 +143,7 @@ public class QuorumLeadershipTests
         Assert.Null(leadership.NextMark());
         leadership.Acknowledge(1, 200);
         leadership.Acknowledge(2, 200);
-        leadership.Count(200);
+        leadership.UpdateCommittedOffset(200);
         Assert.Equal(["a:1", "b:1", "d:1"], leadership.NextMark()!.Members);
     }
 
@@ -166,15 +166,15 @@ public class QuorumLeadershipTests
     {
         var standing = new QuorumMemberState("a:1");
         standing.Restore(2, Members, isWhole: false);
-        standing.Introduce("now", 10);
+        standing.CreateHello("now", 10);
         standing.ApplyMark(new QuorumEpochMarker(3, Members, "before"));
-        Assert.False(standing.IsWhole);
+        Assert.False(standing.HasAllConfirmedWrites);
         standing.ApplyMark(new QuorumEpochMarker(3, Members, "now"));
-        Assert.True(standing.IsWhole);
+        Assert.True(standing.HasAllConfirmedWrites);
         standing.DataReplaced(masterEpoch: 4, Members);
-        Assert.True(standing.IsWhole);
+        Assert.True(standing.HasAllConfirmedWrites);
         standing.DataReplaced(masterEpoch: 0, members: []);
-        Assert.False(standing.IsWhole);
+        Assert.False(standing.HasAllConfirmedWrites);
     }
 
     [Fact]
@@ -184,7 +184,7 @@ public class QuorumLeadershipTests
         standing.Restore(2, Members, isWhole: true);
         standing.BecomeMaster(100);
         Assert.Equal(new EpochAndOffset(2, 100), standing.At(137));
-        standing.Lead(new QuorumEpochMarker(3, Members));
+        standing.ApplyOwnMark(new QuorumEpochMarker(3, Members));
         Assert.Equal(new EpochAndOffset(3, 150), standing.At(150));
         Assert.True(new EpochAndOffset(3, 1) > new EpochAndOffset(2, 1_000));
     }
@@ -207,7 +207,7 @@ public class QuorumLeadershipTests
         var handshake = new ReplicaHandshake();
         string statement = new QuorumMemberHello(name, new EpochAndOffset(epoch, offset), isWhole, $"token-of-{name[0]}").Encode();
         Assert.Null(handshake.Apply("capa"u8, Encoding.ASCII.GetBytes(statement)));
-        handshake.HeardInEpoch = heardIn;
+        handshake.LeaseEpochAtHandshake = heardIn;
         return handshake;
     }
 }

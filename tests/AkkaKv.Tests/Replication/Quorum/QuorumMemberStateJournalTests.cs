@@ -24,7 +24,7 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
         var node = Start();
         node.Standing.BecomeMaster(node.History.Offset);
         node.Load(files);
-        Assert.Equal(new EpochAndOffset(3, files.Offset), node.Standing.Introduce("token", files.Offset + 10).Position);
+        Assert.Equal(new EpochAndOffset(3, files.Offset), node.Standing.CreateHello("token", files.Offset + 10).Position);
     }
 
     [Fact]
@@ -33,17 +33,17 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
         var files = Member(DurabilityLevel.System).AppendOnlyFile;
         var loading = Start();
         loading.Journal.FollowHistory();
-        loading.Journal.SetKept(null, DurabilityLevel.Memory);
+        loading.Journal.SetDurable(null, DurabilityLevel.Memory);
         loading.Journal.Ended(0);
-        Assert.True(Start().Load(files).Standing.IsWhole);
+        Assert.True(Start().Load(files).Standing.HasAllConfirmedWrites);
     }
 
     [Fact]
     public void A_master_that_is_killed_while_it_waits_for_its_role_still_counts_for_the_quorum()
     {
         var files = Member(DurabilityLevel.System).AppendOnlyFile;
-        Start().Load(files, keepsStream: false).Journal.SetKept(null, DurabilityLevel.Memory);
-        Assert.True(Start().Load(files).Standing.IsWhole);
+        Start().Load(files, keepsStream: false).Journal.SetDurable(null, DurabilityLevel.Memory);
+        Assert.True(Start().Load(files).Standing.HasAllConfirmedWrites);
     }
 
     [Fact]
@@ -55,7 +55,7 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
         node.Mark(4, "a:1", "b:1", "d:1");
 
         var standing = Start().Load(files).Standing;
-        Assert.Equal((3, true), (standing.Epoch, standing.IsWhole));
+        Assert.Equal((3, true), (standing.Epoch, standing.HasAllConfirmedWrites));
         Assert.Equal(QuorumJournalFixture.Members, standing.Members);
     }
 
@@ -66,11 +66,11 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
         var files = node.AppendOnlyFile;
         node.History.Promote(SystemRandom.Instance.NextReplicationId());
         node.Journal.FollowHistory();
-        node.Journal.SetKept(files.Offset, DurabilityLevel.System);
+        node.Journal.SetDurable(files.Offset, DurabilityLevel.System);
         node.Mark(4);
 
         var standing = Start().Load(files).Standing;
-        Assert.Equal((3, true), (standing.Epoch, standing.IsWhole));
+        Assert.Equal((3, true), (standing.Epoch, standing.HasAllConfirmedWrites));
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
         RepairWrites();
         node.Journal.Retry(nowMs: 2_000);
         Assert.True(node.Journal.MayConfirm);
-        Assert.False(Start(Rebooted).Load(before.AppendOnlyFile).Standing.IsWhole);
+        Assert.False(Start(Rebooted).Load(before.AppendOnlyFile).Standing.HasAllConfirmedWrites);
     }
 
     [Fact]
@@ -120,7 +120,7 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
         node.Journal.DataReplaced();
         Assert.True(node.Journal.MayConfirm);
         Assert.False(File.Exists(FilePath));
-        Assert.False(Start().Load(files).Standing.IsWhole);
+        Assert.False(Start().Load(files).Standing.HasAllConfirmedWrites);
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
         Assert.True(node.Journal.MayConfirm);
         node.Journal.Ended(0);
         RepairWrites();
-        Assert.True(Start().Load(node.AppendOnlyFile).Standing.IsWhole);
+        Assert.True(Start().Load(node.AppendOnlyFile).Standing.HasAllConfirmedWrites);
     }
 
     [Theory]
@@ -141,9 +141,9 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
     public void A_higher_durability_level_is_recorded_only_when_the_file_has_all_earlier_confirmed_writes(bool hasCaughtUp)
     {
         var node = Member(DurabilityLevel.System);
-        node.Journal.SetKept(0, DurabilityLevel.Disk);
-        node.Journal.SetKept(node.History.Offset - (hasCaughtUp ? 0 : 1), DurabilityLevel.Disk);
-        Assert.Equal(hasCaughtUp, Start(Rebooted).Load(node.AppendOnlyFile).Standing.IsWhole);
+        node.Journal.SetDurable(0, DurabilityLevel.Disk);
+        node.Journal.SetDurable(node.History.Offset - (hasCaughtUp ? 0 : 1), DurabilityLevel.Disk);
+        Assert.Equal(hasCaughtUp, Start(Rebooted).Load(node.AppendOnlyFile).Standing.HasAllConfirmedWrites);
     }
 
     [Fact]
@@ -156,7 +156,7 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
         node.Write(DurabilityLevel.Memory);
         node.History.Promote(SystemRandom.Instance.NextReplicationId());
         node.Journal.FollowHistory();
-        Assert.True(Start(Rebooted).Load(files).Standing.IsWhole);
+        Assert.True(Start(Rebooted).Load(files).Standing.HasAllConfirmedWrites);
     }
 
     [Theory]
@@ -187,7 +187,7 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
 
         var node = Start().Load(backup);
         Assert.False(node.Verdict.KeepsHistory);
-        Assert.False(node.Standing.IsWhole);
+        Assert.False(node.Standing.HasAllConfirmedWrites);
         Assert.Contains("SENTINEL ACCEPT-DATA-LOSS shard1", Assert.Single(node.Log).Text, StringComparison.Ordinal);
     }
 
@@ -199,7 +199,7 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
         before.Write(DurabilityLevel.System);
         before.Mark(3);
         var node = Start(Rebooted).Load(files);
-        Assert.Equal((3, false, true), (node.Standing.Epoch, node.Standing.IsWhole, node.Verdict.KeepsHistory));
+        Assert.Equal((3, false, true), (node.Standing.Epoch, node.Standing.HasAllConfirmedWrites, node.Verdict.KeepsHistory));
         Assert.Matches("machine has restarted.*SENTINEL ACCEPT-DATA-LOSS shard1", Assert.Single(node.Log).Text);
     }
 
@@ -227,7 +227,7 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
             FilePath,
             $$"""{"format":1,"epoch":3,"members":["a:1","b:1","c:1"],"is-whole":true,"history":"{{history}}","marked-at":10,"ended-at":{{endedAt}},"stream-database":0,"kept-by":"System","boot":"first boot"}""");
         var standing = Start(boot).Load(new LoadedDataSummary(history, offset, IsAppendOnly: true, HasKeys: true)).Standing;
-        Assert.Equal((3, isWhole), (standing.Epoch, standing.IsWhole));
+        Assert.Equal((3, isWhole), (standing.Epoch, standing.HasAllConfirmedWrites));
     }
 
     [Theory]
@@ -238,7 +238,7 @@ public sealed class QuorumMemberStateJournalTests : IDisposable
     {
         var files = Member(DurabilityLevel.System).AppendOnlyFile;
         File.WriteAllText(FilePath, content);
-        Assert.False(Start().Load(files).Standing.IsWhole);
+        Assert.False(Start().Load(files).Standing.HasAllConfirmedWrites);
     }
 
     private QuorumJournalFixture Start(string boot = QuorumJournalFixture.Boot) => new(_directory.FullName, boot);

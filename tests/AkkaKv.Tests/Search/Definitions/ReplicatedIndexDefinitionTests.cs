@@ -72,7 +72,7 @@ public sealed class ReplicatedIndexDefinitionTests : IDisposable
             Assert.Equal(Describe(Of(target)), Describe(Of(replica)));
         }
 
-        Assert.Empty(followed.Losses);
+        Assert.Empty(followed.SkipErrors);
 
         string Draw()
         {

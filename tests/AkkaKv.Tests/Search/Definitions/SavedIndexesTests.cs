@@ -50,7 +50,7 @@ public sealed class SavedIndexesTests : IDisposable
                     "FT.CREATE second ON HASH PREFIX 1  SCORE 1 SCHEMA price NUMERIC",
                 ],
                 Lines(saved.Requests));
-            Assert.Empty(IndexDefinitionSet.Of(saved).Losses);
+            Assert.Empty(IndexDefinitionSet.Of(saved).SkipErrors);
             Assert.Equal(1, _store[0].Count);
         }
     }
@@ -93,8 +93,8 @@ public sealed class SavedIndexesTests : IDisposable
 
         Assert.StartsWith("FT.CREATE similar ", Assert.Single(Lines(indexes.Requests)));
         string[] named = ["\"german\"", "synonyms of the search index \"similar\"", "\"hints\"", "dictionaries", "Valkey", "\"shapes\"", "\"vamana\""];
-        Assert.Equal(named.Length, indexes.Losses.Count);
-        Assert.All(named.Zip(indexes.Losses), pair => Assert.Contains(pair.First, pair.Second));
+        Assert.Equal(named.Length, indexes.SkipErrors.Count);
+        Assert.All(named.Zip(indexes.SkipErrors), pair => Assert.Contains(pair.First, pair.Second));
         Assert.Equal(2, _store[0].Count);
         Assert.Equal(Database.NoExpiry, _store[0].Find("later"u8).ExpireAtMs);
     }

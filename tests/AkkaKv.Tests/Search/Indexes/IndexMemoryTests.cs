@@ -44,20 +44,20 @@ public sealed class IndexMemoryTests
     {
         const int Count = 5000;
         using var store = new IndexedStoreFixture(Schema(Tag("id"), Numeric("n")));
-        long empty = store.Index.Figures.TotalBytes;
+        long empty = store.Index.Statistics.TotalBytes;
         for (int number = 0; number < Count; number++)
         {
             store.SetHash($"key:{number}", "id", $"id{number}", "n", $"{number}");
         }
 
-        Assert.InRange(store.Index.Figures.TotalBytes / Count, 150, 240);
-        Assert.Equal(store.Store.UsedMemory, store.Store[0].UsedMemory + store.Index.Figures.TotalBytes);
+        Assert.InRange(store.Index.Statistics.TotalBytes / Count, 150, 240);
+        Assert.Equal(store.Store.UsedMemory, store.Store[0].UsedMemory + store.Index.Statistics.TotalBytes);
         for (int number = 0; number < Count; number++)
         {
             store.Delete($"key:{number}");
         }
 
-        Assert.Equal(empty, store.Index.Figures.TotalBytes);
+        Assert.Equal(empty, store.Index.Statistics.TotalBytes);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class IndexMemoryTests
             }
         }
 
-        Assert.InRange(store.Index.Figures.DocumentIdMax, 10, 120);
+        Assert.InRange(store.Index.Statistics.DocumentIdMax, 10, 120);
         running.Dispose();
     }
 
@@ -114,7 +114,7 @@ public sealed class IndexMemoryTests
         const int Count = 1500;
         var memory = new LimitedMemorySource();
         using var store = new IndexedStoreFixture(Schema(Text("t"), Numeric("n")), memory);
-        long empty = store.Index.Figures.TotalBytes;
+        long empty = store.Index.Statistics.TotalBytes;
         for (int number = 0; number < Count; number++)
         {
             store.SetHash($"k{number}", "t", $"common old{number}", "n", "-1");
@@ -153,7 +153,7 @@ public sealed class IndexMemoryTests
             store.Delete($"k{number}");
         }
 
-        Assert.Equal(empty, store.Index.Figures.TotalBytes);
+        Assert.Equal(empty, store.Index.Statistics.TotalBytes);
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class IndexingTests
         store.SetHash("a", "t", "x");
         store.SetHash("a", "t", "x", field, value);
 
-        IndexStatistics figures = store.Index.Figures;
+        IndexStatistics figures = store.Index.Statistics;
         Assert.Equal("", store.Find("@t:{x}"));
         Assert.Equal((0, 1, error, "a"), (figures.Documents, figures.Failures, figures.LastError, figures.LastErrorKey));
         Assert.Equal(new FieldIndexingFailures(1, error, "a"), figures.Fields[store.Index.Definition.FindField(field)!.Number]);
@@ -42,7 +42,7 @@ public sealed class IndexingTests
         store.SetJson("a", json);
 
         Assert.Equal("", store.Find("*"));
-        Assert.StartsWith(error, store.Index.Figures.LastError);
+        Assert.StartsWith(error, store.Index.Statistics.LastError);
     }
 
     [Fact]
@@ -82,7 +82,7 @@ public sealed class IndexingTests
         store.SetHash("a:2", "n", "1");
         store.SetJson("b:2", """{"n":2}""");
 
-        Assert.Equal(("a:1 b:1", 0), (store.Find("*"), store.Index.Figures.Failures));
+        Assert.Equal(("a:1 b:1", 0), (store.Find("*"), store.Index.Statistics.Failures));
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class IndexingTests
         store.SetHash("1", "a", "", "c", "Word");
         store.SetHash("2", "a", "word", "b", "");
 
-        Assert.Equal(("1", "2", 2), (store.Find("@a:\"\""), store.Find("word"), store.Index.Figures.Records));
+        Assert.Equal(("1", "2", 2), (store.Find("@a:\"\""), store.Find("word"), store.Index.Statistics.Records));
         Assert.True(store.Index.Documents.TryGetSortText(0, store.Index.Definition.Fields[2], 0, out ReadOnlySpan<byte> text));
         Assert.Equal("Word", Encoding.Latin1.GetString(text));
     }
@@ -137,6 +137,6 @@ public sealed class IndexingTests
         using var store = new IndexedStoreFixture(JsonSchema(Text("t")));
         store.SetJson("a", "{\"t\":[" + string.Join(',', Enumerable.Repeat("\"x\"", FieldValueValidator.BytesMax / TermCollector.ValueGap)) + "]}");
 
-        Assert.Equal((0, "The indexed values are larger than 32 MB"), (store.Index.Figures.Documents, store.Index.Figures.LastError));
+        Assert.Equal((0, "The indexed values are larger than 32 MB"), (store.Index.Statistics.Documents, store.Index.Statistics.LastError));
     }
 }

@@ -43,7 +43,7 @@ public sealed class MatchingPropertyTests
         }
 
         documents.Keys.ToList().ForEach(store.Delete);
-        Assert.Equal((0, 0, 0), (store.Index.Figures.Documents, store.Index.Figures.Terms, store.Index.Figures.Records));
+        Assert.Equal((0, 0, 0), (store.Index.Statistics.Documents, store.Index.Statistics.Terms, store.Index.Statistics.Records));
     }
 
     [Theory]

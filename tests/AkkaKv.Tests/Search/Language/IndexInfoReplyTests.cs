@@ -55,7 +55,7 @@ public sealed class IndexInfoReplyTests
 
     [Fact]
     public void Every_additive_figure_is_in_the_reply() =>
-        Assert.All(IndexInfoReply.AdditiveFigures, name => Assert.Contains($"{name} ", Print(Info(respVersion: 2, builtShare: 1))));
+        Assert.All(IndexInfoReply.AdditiveFields, name => Assert.Contains($"{name} ", Print(Info(respVersion: 2, builtShare: 1))));
 
     private static RespValue Info(int respVersion, double builtShare)
     {

@@ -126,8 +126,8 @@ public sealed class VectorIndexTests
     {
         field.LinkAll();
         var graph = field.Index.Graph;
-        var copies = field.Query().CopiesWithin(() => double.PositiveInfinity).ToList();
-        Assert.Equal((field.Documents.Count - copies.Count, copies.Count), (graph->Count, field.Index.Copies.Count));
+        var copies = field.Query().DuplicatesWithin(() => double.PositiveInfinity).ToList();
+        Assert.Equal((field.Documents.Count - copies.Count, copies.Count), (graph->Count, field.Index.Duplicates.Count));
         foreach (var document in field.Documents.Except(copies))
         {
             var node = field.Index.NodeOf(document);

@@ -65,7 +65,7 @@ public sealed class VectorSearchTests
         field.LinkAll();
         var query = field.Query(new double[8]);
         Assert.InRange(field.Index.GraphCount, 1200, 1220);
-        Assert.Equal((1799, true), (field.Index.GraphCount + field.Index.Copies.Count, field.Index.SuitsGraph(64)));
+        Assert.Equal((1799, true), (field.Index.GraphCount + field.Index.Duplicates.Count, field.Index.SuitsGraph(64)));
         Assert.InRange(field.Recall(ef: 30), 0.96, 1);
         Assert.Equal([0, 0, 0, 0, 0, 0, 0, 0], Run(accept => query.Nearest(Request(8), null, accept)).Select(hit => hit.Distance));
         Assert.Equal(599, Run(accept => query.Within(0, null, null, accept)).Count);

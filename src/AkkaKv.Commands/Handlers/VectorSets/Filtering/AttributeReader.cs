@@ -14,16 +14,16 @@ internal static class AttributeReader
     /// <summary>Returns the position in the JSON text of the value of the first top-level member with the given name; -1 if there is none.</summary>
     public static int Find(ReadOnlySpan<byte> json, ReadOnlySpan<byte> name)
     {
-        for (int at = AfterMark(json, 0, '{'); Is(json, at, '"');)
+        for (int at = AfterPunctuation(json, 0, '{'); Is(json, at, '"');)
         {
             int nameEnd = EndOfString(json, at);
-            int value = AfterMark(json, nameEnd, ':');
+            int value = AfterPunctuation(json, nameEnd, ':');
             if (value < 0 || json[(at + 1)..(nameEnd - 1)].SequenceEqual(name))
             {
                 return value;
             }
 
-            at = AfterMark(json, EndOfValue(json, value), ',');
+            at = AfterPunctuation(json, EndOfValue(json, value), ',');
         }
 
         return -1;
@@ -48,7 +48,7 @@ internal static class AttributeReader
     /// <summary>
     /// Skips the expected punctuation character and the blanks around it in the JSON text. Returns the position after them, or -1 if the character is missing.
     /// </summary>
-    public static int AfterMark(ReadOnlySpan<byte> json, int at, char mark)
+    public static int AfterPunctuation(ReadOnlySpan<byte> json, int at, char mark)
     {
         at = at < 0 ? at : AfterBlanks(json, at);
         return Is(json, at, mark) ? AfterBlanks(json, at + 1) : -1;
@@ -134,7 +134,7 @@ internal static class AttributeReader
     /// </summary>
     private static int EndOfScalarArrays(ReadOnlySpan<byte> json, int at)
     {
-        for (int depth = 0; at >= 0; at = AfterMark(json, at, ','))
+        for (int depth = 0; at >= 0; at = AfterPunctuation(json, at, ','))
         {
             bool hasOpened = false;
             for (; Is(json, at, '['); at = AfterBlanks(json, at + 1))

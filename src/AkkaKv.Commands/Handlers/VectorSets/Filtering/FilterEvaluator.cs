@@ -179,7 +179,7 @@ internal sealed class FilterEvaluator(CompiledFilterExpression program) : IAttri
     private bool IsInArray(in FilterValue wanted, int start, ReadOnlySpan<byte> json)
     {
         int kept = _unescapedLength;
-        for (int at = AttributeReader.AfterMark(json, start, '['); at >= 0 && json[at] != ']'; at = AttributeReader.AfterMark(json, at, ','))
+        for (int at = AttributeReader.AfterPunctuation(json, start, '['); at >= 0 && json[at] != ']'; at = AttributeReader.AfterPunctuation(json, at, ','))
         {
             at = AttributeReader.Read(json, at, out FilterValue item);
             bool isEqual = AreEqual(wanted, Unescaped(item, json), json);

@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Values.Json.Paths;
 /// <summary>Locations in a JSON document, stored by member name rather than position so that they can be found again after any edit.</summary>
 public sealed class EditStableJsonLocations
 {
-    private const int KeptLength = 4096;
+    private const int RetainedCapacityMax = 4096;
     private const int IsElement = -1;
 
     // The path segments of the stored JSON locations: for an object member the offset and length of its name, for an array element its index.
@@ -68,7 +68,7 @@ public sealed class EditStableJsonLocations
         _steps.Clear();
         _ends.Clear();
         _names.Clear();
-        if (_steps.Capacity > KeptLength || _ends.Capacity > KeptLength || _names.Capacity > 8 * KeptLength)
+        if (_steps.Capacity > RetainedCapacityMax || _ends.Capacity > RetainedCapacityMax || _names.Capacity > 8 * RetainedCapacityMax)
         {
             _steps.Capacity = _ends.Capacity = _names.Capacity = 0;
         }

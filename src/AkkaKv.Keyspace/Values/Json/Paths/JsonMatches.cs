@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Values.Json.Paths;
 /// </summary>
 public sealed class JsonMatches
 {
-    private const int KeptLength = 1024;
+    private const int RetainedCapacityMax = 1024;
 
     private readonly Comparison<int> _inEditOrder;
     private readonly Comparison<int> _byParent;
@@ -99,9 +99,9 @@ public sealed class JsonMatches
     public void Trim()
     {
         Clear();
-        if (_matches.Length > KeptLength || _positions.Length > 8 * KeptLength)
+        if (_matches.Length > RetainedCapacityMax || _positions.Length > 8 * RetainedCapacityMax)
         {
-            (_matches, _positions, _order) = (new JsonPathMatch[KeptLength], new int[8 * KeptLength], new int[KeptLength]);
+            (_matches, _positions, _order) = (new JsonPathMatch[RetainedCapacityMax], new int[8 * RetainedCapacityMax], new int[RetainedCapacityMax]);
         }
     }
 

@@ -13,11 +13,11 @@ namespace AkkaKv.Keyspace.Values.Json.Paths;
 /// </remarks>
 public sealed class JsonPath
 {
-    private const int KeptNodes = 256;
-    private const int KeptTextLength = 4096;
+    private const int RetainedNodesMax = 256;
+    private const int RetainedTextLength = 4096;
 
     // How many bytes of the path an error message quotes on each side of the position.
-    private const int ShownMax = 128;
+    private const int ErrorContextBytesMax = 128;
 
     private CompiledJsonPathNode[] _nodes = new CompiledJsonPathNode[16];
     private byte[] _text = new byte[128];
@@ -55,7 +55,7 @@ public sealed class JsonPath
         int length = prefix.Length + text.Length;
         if (length > _text.Length)
         {
-            _text = new byte[Math.Max(length, KeptTextLength)];
+            _text = new byte[Math.Max(length, RetainedTextLength)];
         }
 
         (_text[0], _text[1]) = ((byte)'$', (byte)'.');
@@ -80,8 +80,9 @@ public sealed class JsonPath
     /// </summary>
     public string DescribeError(ReadOnlySpan<byte> text)
     {
-        string path = Encoding.Latin1.GetString(PrefixOf(text)) + Encoding.Latin1.GetString(text[..Math.Min(text.Length, _errorPosition + ShownMax)]);
-        string before = path[Math.Max(0, _errorPosition - ShownMax).._errorPosition];
+        string path = Encoding.Latin1.GetString(PrefixOf(text)) + Encoding.Latin1.GetString(
+            text[..Math.Min(text.Length, _errorPosition + ErrorContextBytesMax)]);
+        string before = path[Math.Max(0, _errorPosition - ErrorContextBytesMax).._errorPosition];
         string shown = _errorPosition == path.Length ? $"{before} <<<<----" : $"{before} ---->>>> {path[_errorPosition..]}";
         return $"Error occurred on position {_errorPosition}, \"{shown}\", {_errorReason}.";
     }
@@ -98,14 +99,14 @@ public sealed class JsonPath
     public void Trim()
     {
         (FirstStep, _nodeCount) = (CompiledJsonPathNode.None, 0);
-        if (_nodes.Length > KeptNodes)
+        if (_nodes.Length > RetainedNodesMax)
         {
-            _nodes = new CompiledJsonPathNode[KeptNodes];
+            _nodes = new CompiledJsonPathNode[RetainedNodesMax];
         }
 
-        if (_text.Length > KeptTextLength)
+        if (_text.Length > RetainedTextLength)
         {
-            _text = new byte[KeptTextLength];
+            _text = new byte[RetainedTextLength];
         }
     }
 

@@ -7,7 +7,7 @@ namespace AkkaKv.Keyspace.Values.Json.Paths;
 /// </summary>
 public sealed class JsonPathEvaluator
 {
-    private const int KeptTerms = 1024;
+    private const int RetainedTermsMax = 1024;
 
     /// <summary>
     /// A special value for the nesting depth, used while the operand of a JSON path filter is evaluated. It turns off tracking of where in the document the
@@ -91,10 +91,10 @@ public sealed class JsonPathEvaluator
     public void Trim()
     {
         Matches.Trim();
-        if (_terms.Capacity > KeptTerms)
+        if (_terms.Capacity > RetainedTermsMax)
         {
             _terms.Clear();
-            _terms.Capacity = KeptTerms;
+            _terms.Capacity = RetainedTermsMax;
         }
     }
 
@@ -154,7 +154,7 @@ public sealed class JsonPathEvaluator
 
         if (at == CompiledJsonPathNode.None)
         {
-            Keep(value, depth);
+            AddMatch(value, depth);
             return;
         }
 
@@ -245,7 +245,7 @@ public sealed class JsonPathEvaluator
         return depth + 1;
     }
 
-    private void Keep(JsonValue value, int depth)
+    private void AddMatch(JsonValue value, int depth)
     {
         int locationLength = _keepsLocations && depth != InTerm ? depth : 0;
         if (!_budget.HasRoomFor(Matches.Cells + ((_terms.Count + 1L) * JsonPathLimits.MatchCells) + locationLength))
@@ -282,7 +282,7 @@ public sealed class JsonPathEvaluator
 
         int start = _terms.Count;
         int leftCount = Evaluate(condition.First, current);
-        bool holds = condition.Kind == PathNodeKind.Exists ? leftCount > 0 : Compares(condition, start, leftCount, current);
+        bool holds = condition.Kind == PathNodeKind.Exists ? leftCount > 0 : EvaluateComparison(condition, start, leftCount, current);
         _terms.RemoveRange(start, _terms.Count - start);
         return holds;
     }
@@ -291,7 +291,7 @@ public sealed class JsonPathEvaluator
     /// Evaluates a comparison in a JSON path filter. Each operand may have several values, and the comparison holds if it holds for any pair of them; <c>!=</c>
     /// is the negation of <c>==</c>.
     /// </summary>
-    private bool Compares(in CompiledJsonPathNode condition, int leftStart, int leftCount, JsonValue current)
+    private bool EvaluateComparison(in CompiledJsonPathNode condition, int leftStart, int leftCount, JsonValue current)
     {
         bool isNegated = condition.Kind == PathNodeKind.NotEqual;
         int rightStart = _terms.Count;

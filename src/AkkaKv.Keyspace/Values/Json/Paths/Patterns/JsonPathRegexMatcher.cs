@@ -36,7 +36,7 @@ internal sealed class JsonPathRegexMatcher(JsonPathStepBudget budget)
         {
             Rune.DecodeFromUtf8(text, out Rune rune, out int length);
             Reach(0);
-            if (Spread(states, before, text.IsEmpty ? null : rune, out int waitingCount, out long steps))
+            if (FollowEpsilonTransitions(states, before, text.IsEmpty ? null : rune, out int waitingCount, out long steps))
             {
                 return budget.TrySpend(steps);
             }
@@ -86,7 +86,7 @@ internal sealed class JsonPathRegexMatcher(JsonPathStepBudget budget)
     /// Follows the regex automaton's empty transitions from its pending states, and collects the states that consume a character. Returns true if the pattern
     /// has matched.
     /// </summary>
-    private bool Spread(RegexAutomatonState[] states, Rune? before, Rune? after, out int waitingCount, out long steps)
+    private bool FollowEpsilonTransitions(RegexAutomatonState[] states, Rune? before, Rune? after, out int waitingCount, out long steps)
     {
         for ((waitingCount, steps) = (0, 1); _pendingCount > 0; steps++)
         {

@@ -16,7 +16,7 @@ internal sealed class RegexPatternCache(JsonPathStepBudget budget)
     /// The maximum number of automaton states for a regular expression in a JSON path, if another server, such as the master, has already accepted the command.
     /// It roughly matches RedisJSON's own limit.
     /// </summary>
-    private const int ForeignStatesMax = 1 << 19;
+    private const int UnbudgetedStatesMax = 1 << 19;
 
     // The cached regular expressions, most recently used first.
     private readonly List<CachedRegex> _patterns = [];
@@ -25,9 +25,9 @@ internal sealed class RegexPatternCache(JsonPathStepBudget budget)
     /// <summary>
     /// The number of regular expressions at the front of the cache whose compilation cost has already been charged to the current command's budget.
     /// </summary>
-    private int _paid;
+    private int _chargedCount;
 
-    public void Begin() => _paid = 0;
+    public void Begin() => _chargedCount = 0;
 
     /// <summary>Whether <paramref name="pattern"/> occurs in <paramref name="text"/>. As in RedisJSON, an invalid pattern occurs nowhere.</summary>
     public bool IsMatch(ReadOnlySpan<byte> text, ReadOnlySpan<byte> pattern) => Find(pattern)?.States is { } states && _matcher.IsMatch(states, text);
@@ -40,7 +40,7 @@ internal sealed class RegexPatternCache(JsonPathStepBudget budget)
             index++;
         }
 
-        bool isPaid = index < _paid;
+        bool isPaid = index < _chargedCount;
         if ((budget.IsLimited && source.Length > JsonPathLimits.PatternLengthMax && !budget.Fail(JsonPathFailure.PatternTooLarge))
             || !budget.TrySpend(isPaid ? 1 + (source.Length / 16) : (long)source.Length * CompilationStepsPerByte))
         {
@@ -59,13 +59,13 @@ internal sealed class RegexPatternCache(JsonPathStepBudget budget)
         }
 
         _patterns.Insert(0, pattern);
-        _paid = isPaid ? _paid : Math.Min(_paid + 1, Capacity);
+        _chargedCount = isPaid ? _chargedCount : Math.Min(_chargedCount + 1, Capacity);
         return isPaid || budget.TrySpend(pattern.Size) ? pattern : null;
     }
 
     private CachedRegex? Compile(ReadOnlySpan<byte> source)
     {
-        var compiler = new JsonPathRegexCompiler(Encoding.UTF8.GetString(source), budget.IsLimited ? JsonPathLimits.PatternStatesMax : ForeignStatesMax);
+        var compiler = new JsonPathRegexCompiler(Encoding.UTF8.GetString(source), budget.IsLimited ? JsonPathLimits.PatternStatesMax : UnbudgetedStatesMax);
         RegexAutomatonState[]? states = compiler.Compile();
         if (compiler.IsTooLarge && budget.IsLimited)
         {

@@ -8,7 +8,7 @@ namespace AkkaKv.Backup.Copying;
 /// Marks the target cluster of a copy as incomplete before any of its hash slots are cleared for reloading. A later promotion of that cluster can then detect
 /// that the reload was interrupted.
 /// </summary>
-internal sealed class RebuildMarkingReplayTarget(ClusterRestoreTarget target, JobProgress progress) : IReplayTarget
+internal sealed class CopyReloadTarget(ClusterRestoreTarget target, JobProgress progress) : IReplayTarget
 {
     /// <summary>How many times the cluster copy job has cleared a set of hash slots on the target cluster.</summary>
     public long Clears { get; private set; }
