@@ -26,11 +26,8 @@ namespace AkkaKv.Sentinel;
 /// </remarks>
 public sealed class SlotMapConsensus
 {
-    /// <summary>The timeout of a Paxos ballot. A ballot that takes longer has been superseded by a higher one, or has reached too few sentinels.</summary>
-    private const long BallotMaxMs = 500;
-
     /// <summary>How long after a sentinel starts it can assume that every Paxos ballot that it took part in before the restart has ended.</summary>
-    private const long OldBallotsEndedMs = 2 * (BallotMaxMs + BallotBackOff.ShortMaxMs);
+    private const long OldBallotsEndedMs = 2 * (BallotTimeout.MaxMs + BallotBackOff.ShortMaxMs);
 
     /// <summary>The interval at which the agreed slot map is sent again, for sentinels that missed it.</summary>
     private const long RepeatMs = 5_000;
@@ -40,6 +37,7 @@ public sealed class SlotMapConsensus
     private readonly SlotMap? _first;
     private readonly long _startedAt;
     private readonly BallotBackOff _backOff;
+    private readonly BallotTimeout _timeout = new();
     private readonly HashSet<string> _promised = new(StringComparer.Ordinal);
     private readonly HashSet<string> _votersWithoutState = new(StringComparer.Ordinal);
     private readonly HashSet<string> _accepted = new(StringComparer.Ordinal);
@@ -61,6 +59,7 @@ public sealed class SlotMapConsensus
     private bool _hasNoSlotMap;
     private string? _missingReports;
     private long _now;
+    private long _ballotOpenedAt;
     private long _ballotEndsAt;
     private long _tryAt;
     private long _repeatAt = long.MaxValue;
@@ -132,8 +131,9 @@ public sealed class SlotMapConsensus
             throw new InvalidOperationException("Only a voter can change the slot map.");
         }
 
+        // A master repeats its request until the map has changed. A new ballot for each repetition would cancel the running one before slow voters answer.
+        _tryAt = IsProposing ? _tryAt : _now;
         _wanted = next;
-        _tryAt = _now;
     }
 
     /// <summary>
@@ -156,7 +156,7 @@ public sealed class SlotMapConsensus
         {
             // A data node has seen a newer slot map, but wait before opening a Paxos ballot to learn it. Usually the message that announces the map is only
             // late, and its arrival cancels the ballot.
-            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _backOff.DrawShort());
+            _tryAt = Math.Min(_tryAt, _now + (2 * _timeout.Ms) + _backOff.DrawShort());
         }
     }
 
@@ -169,6 +169,11 @@ public sealed class SlotMapConsensus
         // Check the Paxos ballot's timeout before handling the message, so that an answer that arrives too late is ignored.
         if (_now >= _ballotEndsAt)
         {
+            if (_ballot != Ballot.None)
+            {
+                _timeout.TimedOut(_ballot);
+            }
+
             (_ballot, _proposed) = (Ballot.None, null);
         }
 
@@ -248,7 +253,7 @@ public sealed class SlotMapConsensus
         // because it now grants write leases only to masters that have that version.
         if (proposed.Map.Version > (Chosen?.Version ?? 0))
         {
-            _tryAt = Math.Min(_tryAt, _now + (2 * BallotMaxMs) + _backOff.DrawShort());
+            _tryAt = Math.Min(_tryAt, _now + (2 * _timeout.Ms) + _backOff.DrawShort());
         }
 
         Answer(proposed.SenderId, new SlotMapAccepted(_myId, proposed.Ballot) { PromisesNext = true });
@@ -296,13 +301,10 @@ public sealed class SlotMapConsensus
         return true;
     }
 
-    /// <summary>
-    /// Back off by lengthening only the pause between Paxos ballots. A ballot's timeout must not grow, because <see cref="OldBallotsEndedMs"/> is derived from
-    /// it.
-    /// </summary>
     private void SetDeadlines()
     {
-        _ballotEndsAt = _now + BallotMaxMs + _backOff.DrawShort();
+        _ballotOpenedAt = _now;
+        _ballotEndsAt = _now + _timeout.Ms + _backOff.DrawShort();
         _tryAt = _ballotEndsAt + _backOff.DrawBackOff();
     }
 
@@ -403,6 +405,7 @@ public sealed class SlotMapConsensus
             _ready = (_ballot.Following(), map.Version);
         }
 
+        _timeout.Succeeded(_now - _ballotOpenedAt);
         Learn(_ballot, map);
         End();
         Repeat();
@@ -427,6 +430,7 @@ public sealed class SlotMapConsensus
 
     private void NoteIfLate(Ballot answered)
     {
+        _timeout.Answered(answered);
         if (answered != _ballot && answered > _chosenIn)
         {
             _backOff.RecordFailure(answered);

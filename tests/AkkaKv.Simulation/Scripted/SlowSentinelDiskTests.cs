@@ -3,10 +3,10 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>Tests failover elections when the sentinels' disks take longer to save a vote than the configured election timing allows for.</summary>
+/// <summary>Elections and slot map changes among sentinels whose disks take longer to save a vote than the initial timeouts allow.</summary>
 public sealed class SlowSentinelDiskTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
-    private const long FailoverMaxMs = 25_000;
+    private const long WaitMaxMs = 25_000;
 
     [Theory]
     [InlineData(false, 100)]
@@ -29,15 +29,34 @@ public sealed class SlowSentinelDiskTests(ITestOutputHelper output) : ScriptedTe
 
         Kill(master);
 
-        Await("a new master", () => Master != master, FailoverMaxMs);
+        Await("a new master", () => Master != master, WaitMaxMs);
         AwaitReply("OK", Master, "SET", "key", "value");
     }
 
-    [Fact]
-    public void A_new_cluster_forms_its_shards_and_takes_writes()
+    [Theory]
+    [InlineData(300)]
+    [InlineData(700)]
+    public void Slots_move_and_all_shards_keep_serving(long saveMs)
+    {
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        var (source, target) = (Node(1), Node(4));
+        AwaitReply("OK", Router, "SET", "hello", "1");
+        SlowDownSentinelDisks(saveMs);
+
+        // The key is in slot 866, which the first shard owns.
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", Ask(target, "CLUSTER", "MYID")));
+
+        Await("the key at the target", () => Ask(target, "GET", "hello") == "1", WaitMaxMs);
+        Await("a write to the source", () => Ask(source, "SET", "b", "1") == "OK", WaitMaxMs);
+    }
+
+    [Theory]
+    [InlineData(300)]
+    [InlineData(700)]
+    public void A_new_cluster_forms_its_shards_and_takes_writes(long saveMs)
     {
         Launch(new() { Layout = DataNodeLayout.FoundShards, Shards = 2 });
-        SlowDownSentinelDisks(saveMs: 200);
+        SlowDownSentinelDisks(saveMs);
         World.Run(15_000);
 
         AwaitReply("OK", Router, "SET", "a", "value");
