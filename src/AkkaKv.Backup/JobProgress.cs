@@ -9,6 +9,9 @@ internal sealed class JobProgress
     /// <summary>The job's current phase as one lower-case word, such as "verifying" or "following".</summary>
     public string Phase { get; private set; } = "starting";
 
+    /// <summary>Whether the job is waiting for its first connection to the target cluster.</summary>
+    public bool IsWaitingForTarget { get; set; }
+
     /// <summary>The bytes processed so far in the job's current phase.</summary>
     public long DoneBytes { get; set; }
 

@@ -66,8 +66,10 @@ internal sealed class AclUserRestorer
         }
         catch (BackupException e) when (e.Failure is BackupFailureKind.Other or BackupFailureKind.Denied)
         {
-            Warning = "The target could not save its users to an ACL file. Run CONFIG REWRITE there, or add them to its configuration, "
-                + "so that they survive a restart.";
+            var problem = e.Message.Contains("not configured to use an ACL file", StringComparison.Ordinal)
+                ? "The target uses no ACL file, so the restored users are not saved yet."
+                : "The target could not save its users to an ACL file.";
+            Warning = $"{problem} Run CONFIG REWRITE there, or add them to its configuration, so that they survive a restart.";
         }
     }
 

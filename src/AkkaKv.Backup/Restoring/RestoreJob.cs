@@ -24,7 +24,8 @@ internal static class RestoreJob
         var point = await choice.ChooseAsync(stop);
         while (true)
         {
-            using var cluster = await OpenAsync(loop, access, options with { Description = $"{options.Description}{TimeLabel}{point.TimeMs}" }, stop);
+            using var cluster = await OpenAsync(
+                loop, access, options with { Description = $"{options.Description}{TimeLabel}{point.TimeMs}" }, progress, stop);
             var replayer = new RestorePointReplayer(loop, archive, Limit(cluster, options),
                 progress)
             { Match = options.Match, KeepsOtherFunctions = !options.Replaces };
@@ -63,13 +64,16 @@ internal static class RestoreJob
             throw new BackupException(BackupFailureKind.Usage, "An RDB file holds only one moment. Leave out --at, or restore from an archive");
         }
 
-        using var cluster = await OpenAsync(loop, access, options, stop);
+        using var cluster = await OpenAsync(loop, access, options, progress, stop);
         using var source = new RdbFileSource(loop, paths, Limit(cluster, options), options, progress);
         return await RunAsync(source, cluster, options, progress, stop);
     }
 
-    private static Task<ClusterRestoreTarget> OpenAsync(JobEventLoop loop, ServerConnectionOptions access, RestoreOptions options, CancellationToken stop) =>
-        ClusterRestoreTarget.OpenAsync(
+    private static async Task<ClusterRestoreTarget> OpenAsync(
+        JobEventLoop loop, ServerConnectionOptions access, RestoreOptions options, JobProgress progress, CancellationToken stop)
+    {
+        progress.IsWaitingForTarget = true;
+        var cluster = await ClusterRestoreTarget.OpenAsync(
             loop, access, new TargetClusterOptions
             {
                 Job = JobName,
@@ -77,6 +81,9 @@ internal static class RestoreJob
                 KeepsOtherIndexes = !options.Replaces,
                 UnavailableTimeoutMs = options.UnreachableTimeoutMs,
             }, stop);
+        progress.IsWaitingForTarget = false;
+        return cluster;
+    }
 
     private static IReplayTarget Limit(ClusterRestoreTarget cluster, RestoreOptions options) =>
         options.Match is { } glob ? new KeyFilteredRestoreTarget(cluster, glob) : cluster;

@@ -34,7 +34,7 @@ internal sealed class ServerConnection : IDisposable
         if (!result.IsConnected)
         {
             throw new BackupException(result.Error is AuthenticationException ? BackupFailureKind.Denied : BackupFailureKind.Unreachable,
-                $"Cannot connect to {address}: {result.Error.Message}");
+                $"Cannot connect to {address}: {result.Error.Message.Replace($": {address}", "", StringComparison.Ordinal)}");
         }
 
         var connection = new ServerConnection(address, new BackpressuredSocket(loop, result.Socket, new TrafficCounters()));
@@ -128,7 +128,12 @@ internal sealed class ServerConnection : IDisposable
             return;
         }
 
-        await RequireAsync(logins[^1], stop);
+        if (await CallAsync(logins[^1], stop) is { IsError: true } refused)
+        {
+            throw Refusal(logins[^1][0], refused.Text.Contains("without any password configured", StringComparison.Ordinal)
+                ? $"{refused.Text} This server has no password: give none, and unset REDISCLI_AUTH"
+                : refused.Text);
+        }
     }
 
     private BackupException Broken(string problem)

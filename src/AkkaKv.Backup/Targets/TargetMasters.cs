@@ -55,9 +55,15 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
             {
                 Dispose();
                 var failingMs = loop.NowMs - (firstFailureMs ??= loop.NowMs);
-                if (e is not BackupException { IsTransient: true } || failingMs >= patienceMs)
+                if (e is not BackupException { IsTransient: true })
                 {
                     throw;
+                }
+
+                if (failingMs >= patienceMs)
+                {
+                    throw new BackupException(BackupFailureKind.Unreachable, $"Gave up waiting for the target after {failingMs / 1000} s: "
+                        + $"{e.Message.TrimEnd('.')}. Check the address and that the target serves, then run the command again");
                 }
 
                 if (failingMs >= warningAfterMs)

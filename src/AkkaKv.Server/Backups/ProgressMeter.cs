@@ -31,15 +31,16 @@ internal sealed class ProgressMeter(JobProgress progress, long startedAtMs)
         var rate = (done - first.DoneBytes) * 1000 / Math.Max(1, nowMs - first.AtMs);
         return new ProgressSample(
             phase, done, total > 0 ? Math.Max(total, done) : null, rate, rate > 0 && total > done ? (total - done) * 1000 / rate : null,
-            progress.CompleteUntilMs is { } untilMs ? Math.Max(0, unixMs - untilMs) : null);
+            progress.CompleteUntilMs is { } untilMs ? Math.Max(0, unixMs - untilMs) : null, progress.IsWaitingForTarget);
     }
 }
 
 /// <summary>The progress of a long-running job, such as a backup or restore, at one moment. Unknown values are null.</summary>
-internal sealed record ProgressSample(string Phase, long DoneBytes, long? TotalBytes, long BytesPerSecond, long? RemainingMs, long? LagMs)
+internal sealed record ProgressSample(
+    string Phase, long DoneBytes, long? TotalBytes, long BytesPerSecond, long? RemainingMs, long? LagMs, bool IsWaitingForTarget)
 {
     public override string ToString() => string.Concat(
-        Phase,
+        IsWaitingForTarget ? "waiting for the target" : Phase,
         DoneBytes > 0
             ? $": {ByteSizeFormatter.Format(DoneBytes)}{(TotalBytes is { } total ? $" of {ByteSizeFormatter.Format(total)}" : "")}, "
                 + $"{ByteSizeFormatter.Format(BytesPerSecond)}/s"

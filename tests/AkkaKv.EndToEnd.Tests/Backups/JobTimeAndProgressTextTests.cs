@@ -27,6 +27,14 @@ public sealed class JobTimeAndProgressTextTests
     public void A_duration_has_a_unit(string text, long? milliseconds) => Assert.Equal(milliseconds, CommandLineTimeFormat.ParseDuration(text));
 
     [Fact]
+    public void A_job_that_waits_for_its_target_says_so_and_keeps_its_phase()
+    {
+        var sample = new ProgressMeter(new JobProgress { IsWaitingForTarget = true }, startedAtMs: 0).Read(1_000, unixMs: 0);
+
+        Assert.Equal(("waiting for the target", "starting"), ($"{sample}", sample.Phase));
+    }
+
+    [Fact]
     public void Rate_and_remaining_time_are_those_of_the_current_phase()
     {
         var progress = new JobProgress { DoneBytes = 1 << 30 };

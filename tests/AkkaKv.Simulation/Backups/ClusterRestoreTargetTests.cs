@@ -13,8 +13,10 @@ public sealed class ClusterRestoreTargetTests(ITestOutputHelper output) : Restor
         Start(SingleServer);
         Kill(Entry);
 
-        Assert.Throws<BackupException>(() => Open(patienceMs: 1_000));
+        var failure = Assert.Throws<BackupException>(() => Open(patienceMs: 1_000));
 
+        Assert.Equal(BackupFailureKind.Unreachable, failure.Failure);
+        Assert.Matches("^Gave up waiting for the target after 1 s: Cannot connect to .*run the command again$", failure.Message);
         Assert.Single(Tool.Log, line => line.Contains("Waiting for the target: Cannot connect to", StringComparison.Ordinal));
     }
 

@@ -51,6 +51,25 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(o
     }
 
     [Fact]
+    public void A_restore_waits_for_its_target_and_says_that_users_are_unsaved_without_an_ACL_file()
+    {
+        Start(SingleServer);
+        Do(World, "ACL SETUSER app on nopass +get");
+        Create();
+        Do(World, "ACL DELUSER app");
+        Assert.StartsWith("The target uses no ACL file", Assert.Single(Restore(World, new()).Warnings), StringComparison.Ordinal);
+
+        Kill(Node(1));
+        var progress = new JobProgress();
+        StartRestore(World, new(), progress);
+        World.Run(5_000);
+        Assert.True(progress.IsWaitingForTarget);
+
+        Restart(Node(1));
+        Await("the connection to the target", () => !progress.IsWaitingForTarget);
+    }
+
+    [Fact]
     public void Search_indexes_reach_every_shard_and_those_of_the_target_go_only_when_it_is_replaced()
     {
         Start(SingleServer);

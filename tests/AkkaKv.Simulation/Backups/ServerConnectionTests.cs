@@ -53,6 +53,18 @@ public sealed class ServerConnectionTests(ITestOutputHelper output) : BackupTest
     }
 
     [Fact]
+    public void A_password_for_a_server_without_one_is_refused_with_advice()
+    {
+        Start(SingleServer with { HasPassword = false });
+        var access = new ServerConnectionOptions { Address = AccessTo(World).Address, Password = "needless" };
+
+        var failure = Assert.Throws<BackupException>(() => Run((loop, stop) => CallAsync(loop, access, ["PING"], stop)));
+
+        Assert.Equal(BackupFailureKind.Other, failure.Failure);
+        Assert.EndsWith("unset REDISCLI_AUTH", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Silence_a_closed_connection_and_a_closed_port_are_transient()
     {
         Start(SingleServer);
