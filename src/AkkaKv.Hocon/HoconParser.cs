@@ -62,7 +62,7 @@ public sealed class HoconParser
     /// <summary>Parses an object's fields up to the closing brace, or up to the end of the text if no brace was opened.</summary>
     private void ParseFields(HoconObject owner, IReadOnlyList<string>? path, int? opened)
     {
-        var comma = true; // no comma is allowed before the first field
+        var (comma, isFirst) = (false, true);
         while (true)
         {
             _in.SkipToContent();
@@ -87,7 +87,7 @@ public sealed class HoconParser
             }
             if (_in.Current == ',')
             {
-                if (comma)
+                if (comma || isFirst)
                 {
                     _in.Fail("unexpected ','");
                 }
@@ -96,19 +96,20 @@ public sealed class HoconParser
                 _in.Advance();
                 continue;
             }
-            comma = false;
             if (AtInclude())
             {
                 ParseInclude(owner, path);
             }
             else
             {
-                ParseField(owner, path);
+                ParseField(owner, path, followsComma: comma);
             }
+
+            (comma, isFirst) = (false, false);
         }
     }
 
-    private void ParseField(HoconObject owner, IReadOnlyList<string>? path)
+    private void ParseField(HoconObject owner, IReadOnlyList<string>? path, bool followsComma)
     {
         var at = _in.Position;
         var keys = ParseKey();
@@ -146,7 +147,8 @@ public sealed class HoconParser
             }
             else if (_in.Current != '{')
             {
-                _in.Fail($"expected '=', ':' or '{{' after a key, found {HoconReader.Name(_in.Current)}; a value with a comma must be in double quotes");
+                var advice = followsComma ? "a value with a comma must be in double quotes" : "write a setting as name = value, unlike in a redis.conf";
+                _in.Fail($"expected '=', ':' or '{{' after a key, found {HoconReader.Name(_in.Current)}; {advice}");
             }
 
             ParseValue(value, value, fieldPath);

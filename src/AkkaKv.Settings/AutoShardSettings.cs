@@ -32,8 +32,7 @@ public sealed record AutoShardSettings(int NodesPerShard, TimeSpan LeaveTimeout)
         DeclaredShard.CheckVoters(settings, reader);
         if (!settings.Cluster.Enabled)
         {
-            reader.Report(
-                DeclaredShard.At, "expected nothing, because without akkakv.cluster.port this process has no sentinels that could assign it to a shard");
+            reader.Report(DeclaredShard.At, "needs akkakv.cluster.port, through which the sentinels assign nodes to shards");
         }
 
         QuorumSettings quorum = settings.Replication.Quorum;

@@ -52,7 +52,7 @@ public sealed record DeclaredShard(string Name, IReadOnlyList<HostPort> Nodes)
         }
         if (!settings.Cluster.Enabled)
         {
-            reader.Report(At, "expected nothing, because without akkakv.cluster.port this node cannot get the slot map");
+            reader.Report(At, "needs akkakv.cluster.port, through which this node gets the slot map");
         }
 
         CheckVoters(settings, reader);

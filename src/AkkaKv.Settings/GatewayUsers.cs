@@ -44,9 +44,9 @@ internal static class GatewayUsers
             {
                 reader.Report(path, "expected one line of rules");
             }
-            else if (AclFile.CheckUser(AclFile.AsBytes(name), AclFile.AsBytes(rules), table) is { } error)
+            else if (AclFile.CheckUser(AclFile.AsBytes(name), AclFile.AsBytes(rules), table, out string? rule) is { } error)
             {
-                reader.Report(path, error);
+                reader.Report(path, rule is null ? error : $"{error}: '{rule}'");
             }
 
             lines.Append("user ").Append(AclFile.AsBytes(name)).Append(' ').Append(AclFile.AsBytes(rules)).Append('\n');

@@ -371,6 +371,11 @@ public sealed record NodeSettings
 
     private static string Suggestion(string path, IEnumerable<string> known)
     {
+        if (path.Split('.') is [_, var redisName] && ConfigTable.Find(redisName)?.Path is { } setting)
+        {
+            return $"; did you mean {setting}?";
+        }
+
         string? nearest = known.MinBy(candidate => Distance(path, candidate));
         return nearest is not null && Distance(path, nearest) <= 4 ? $"; did you mean {nearest}?" : "";
     }

@@ -56,7 +56,7 @@ public sealed record QuorumSettings
         if (!settings.Cluster.Enabled || !settings.Replication.Fencing)
         {
             reader.Report($"{At}.nodes",
-                "expected nothing, because without akkakv.cluster.port and akkakv.replication.fencing a master cannot know whether it was replaced");
+                "needs akkakv.cluster.port and akkakv.replication.fencing, without which a master cannot know whether it was replaced");
         }
         else if (!Nodes.Contains(self) && !reader.IsRewritten($"{At}.nodes"))
         {

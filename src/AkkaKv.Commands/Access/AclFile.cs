@@ -22,15 +22,21 @@ public static class AclFile
     /// <param name="name">The user's name.</param>
     /// <param name="rules">The user's ACL rules, separated by spaces.</param>
     /// <param name="table">The commands that the rules can name.</param>
-    public static string? CheckUser(string name, string rules, CommandTable table)
+    public static string? CheckUser(string name, string rules, CommandTable table) => CheckUser(name, rules, table, out _);
+
+    /// <summary>Validates a user's rules, and also returns the invalid rule if it allows or denies commands. Other rules may hold a password.</summary>
+    public static string? CheckUser(string name, string rules, CommandTable table, out string? invalidCommandRule)
     {
+        invalidCommandRule = null;
         if (name.Length == 0 || AclByteStringConverter.HasSpaces(name))
         {
             return "Usernames can't contain spaces or null characters";
         }
 
         AclUser user = new(name, table);
-        return AclUserRules.ApplyAll(user, Words(rules), out _);
+        string? error = AclUserRules.ApplyAll(user, Words(rules), out string invalid);
+        invalidCommandRule = error is not null && invalid is ['+' or '-', ..] ? invalid : null;
+        return error;
     }
 
     /// <summary>Splits a line of an ACL file at spaces.</summary>

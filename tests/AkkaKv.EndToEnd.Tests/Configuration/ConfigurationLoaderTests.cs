@@ -157,7 +157,13 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [InlineData("akkakv.replication.replicaof = db1", "FILE:1: akkakv.replication.replicaof: expected host:port, or nothing, found 'db1'")]
     [InlineData("akkakv.gateway.query-buffer-limit = 5 apples", "FILE:1: akkakv.gateway.query-buffer-limit: expected a size such as")]
     [InlineData("akkakv.gateway.port = [1, 2]", "FILE:1: akkakv.gateway.port: expected a port from 0 to 65535, found '1,2'")]
-    [InlineData("akkakv.gateway.users.bob.rules = \"on >p +nosuch\"", "FILE:1: akkakv.gateway.users.bob.rules: Unknown command or category name in ACL")]
+    [InlineData(
+        "akkakv.gateway.users.bob.rules = \"on >p +nosuch\"", "FILE:1: akkakv.gateway.users.bob.rules: Unknown command or category name in ACL: '+nosuch'")]
+    [InlineData("akkakv.maxmemory = 64mb", "FILE:1: akkakv.maxmemory: is not a setting; did you mean akkakv.keyspace.max-memory?")]
+    [InlineData(
+        "maxmemory 64mb\n", "FILE:1:15: expected '=', ':' or '{' after a key, found end of the line; write a setting as name = value, unlike in a redis.conf")]
+    [InlineData("akkakv.gateway.password = a,b\n",
+        "FILE:1:30: expected '=', ':' or '{' after a key, found end of the line; a value with a comma must be in double quotes")]
     [InlineData("akkakv.gateway.acl-file = \"/nowhere/users.acl\"", "FILE:1: akkakv.gateway.acl-file: expected a file of users that can be read")]
     [InlineData("akkakv.gateway = 7", "FILE:1: akkakv.gateway: is not a setting")]
     [InlineData("akkkv.gateway.port = 7", "FILE:1: akkkv: is not a known section; a file holds akkakv, akka and define")]
@@ -175,7 +181,7 @@ public sealed class ConfigurationLoaderTests : IDisposable
     [InlineData("akkakv.sentinel.masters.m { host = db1, known-replicas = [db2] }",
         "FILE:1: akkakv.sentinel.masters.m.known-replicas: expected a list of \"HOST PORT\"")]
     [InlineData("akkakv.replication.quorum.nodes = [\"a:1\", \"b:1\", \"c:1\"]",
-        "FILE:1: akkakv.replication.quorum.nodes: expected nothing, because without akkakv.cluster.port and akkakv.replication.fencing a master cannot know "
+        "FILE:1: akkakv.replication.quorum.nodes: needs akkakv.cluster.port and akkakv.replication.fencing, without which a master cannot know "
             + "whether it was replaced")]
     [InlineData("akkakv { cluster { port = 7021, secret = 12345678 }, replication.quorum.nodes = [\"a:1\", \"b:1\", \"c:1\"] }",
         "FILE:1: akkakv.replication.quorum.nodes: expected a list that has this data node in it, ")]
@@ -330,9 +336,17 @@ public sealed class ConfigurationLoaderTests : IDisposable
         Assert.Contains(expected, string.Join('\n', Load([file]).Problems), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("on <hunter2")]
+    [InlineData("on #hunter2")]
+    [InlineData("on >my hunter2")]
+    [InlineData("on (+nosuch >hunter2)")]
+    public void An_invalid_rule_that_may_hold_a_password_is_not_quoted(string rules) => Assert.DoesNotContain(
+        "hunter2", Assert.Single(Load(sets: [$"akkakv.gateway.users.bob.rules={rules}"]).Problems), StringComparison.Ordinal);
+
     [Fact]
     public void Shards_need_a_cluster() =>
-        Assert.Contains("akkakv.shards: expected nothing, because without akkakv.cluster.port",
+        Assert.Contains("akkakv.shards: needs akkakv.cluster.port",
             string.Join('\n', Load(sets: ["akkakv.shards=127.0.0.1:6379,127.0.0.1:6380"]).Problems), StringComparison.Ordinal);
 
     [Fact]
