@@ -13,7 +13,12 @@ internal static class FailoverHistory
     /// <summary>Identical events within this time count as one event reported by several sentinels.</summary>
     private const long SameEventMs = 2_000;
 
-    /// <summary>Lists the failovers. All failed attempts of a shard are merged into one entry.</summary>
+    /// <summary>An automatic attempt to replace a master counts as part of a failover that replaces the same master within this time.</summary>
+    private const long SameFailoverMs = 30_000;
+
+    /// <summary>
+    /// Lists the failovers. All failed attempts of a shard are merged into one entry, except those that were part of a successful failover.
+    /// </summary>
     public static FailoverStatus[] Failovers(HealthCheckInput facts)
     {
         var attempts =
@@ -21,9 +26,11 @@ internal static class FailoverHistory
             from master in view.Masters
             from one in master.Failovers
             select new FailoverStatus(master.Name, one.From, one.To, one.IsManual, one.Outcome, one.Epoch, Ago(facts, view, one.AtUnixMs), 1, one.Steps);
+        var successes = attempts.Where(one => one.Outcome == Switched).ToLookup(one => one.Shard);
         return
         [
-            .. attempts.GroupBy(one => (one.Shard, one.Outcome == Switched ? one.Epoch : -1))
+            .. attempts.Where(one => one.Outcome == Switched || !successes[one.Shard].Any(success => IsPartOf(one, success)))
+                .GroupBy(one => (one.Shard, one.Outcome == Switched ? one.Epoch : -1))
                 .Select(like => like.MaxBy(one => one.Epoch)! with { Count = like.Count() })
                 .OrderBy(one => one.AgoMs).ThenByDescending(one => one.Epoch).Take(EntriesMax),
         ];
@@ -44,6 +51,10 @@ internal static class FailoverHistory
 
         return [.. kept];
     }
+
+    /// <summary>Whether a failed attempt lost the election that a successful failover won, or came shortly before it, as after a split vote.</summary>
+    private static bool IsPartOf(FailoverStatus attempt, FailoverStatus success) => attempt.From == success.From
+        && (attempt.Epoch == success.Epoch || (attempt.Epoch < success.Epoch && !attempt.Manual && attempt.AgoMs - success.AgoMs < SameFailoverMs));
 
     /// <summary>
     /// The age of a sentinel's event in milliseconds. It is measured against that sentinel's clock if the sentinel reported its current time.

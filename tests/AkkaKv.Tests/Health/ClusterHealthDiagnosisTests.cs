@@ -132,6 +132,22 @@ public sealed class ClusterHealthDiagnosisTests
     public void Failed_elections_of_all_sentinels_are_one_entry() =>
         Assert.Equal(3, Assert.Single(FailElections(new ObservedClusterBuilder()).Diagnose().Failovers).Count);
 
+    [Theory]
+    [InlineData(5, "n0:6379", 0, false)]
+    [InlineData(4, "n0:6379", 1_000, false)]
+    [InlineData(4, "n0:6379", 600_000, true)]
+    [InlineData(4, "n2:6379", 1_000, true)]
+    [InlineData(6, "n0:6379", 0, true)]
+    public void A_lost_election_of_a_successful_failover_is_no_failed_attempt(long epoch, string from, long earlierMs, bool isListed)
+    {
+        var success = new FailoverOutlook(5, "n0:6379", "n1:6379", false, FailoverHistory.Switched, 0, []);
+        var attempt = new FailoverOutlook(epoch, from, null, false, "-failover-abort-not-elected", -earlierMs, []);
+
+        var failovers = new ObservedClusterBuilder().Shard(shard => shard with { Failovers = [attempt, success] }).Diagnose().Failovers;
+
+        Assert.Equal(isListed ? 2 : 1, failovers.Length);
+    }
+
     [Fact]
     public void The_suggested_command_for_data_loss_is_a_dry_run_on_a_live_sentinel() =>
         Assert.Equal("redis-cli -h s1 -p 26379 sentinel accept-data-loss shard1 dryrun",
