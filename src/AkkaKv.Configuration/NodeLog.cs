@@ -33,7 +33,7 @@ internal static partial class NodeLog
     /// <summary>Warns that this node's directory has no data files, while other nodes' directories under the same data directory do.</summary>
     [LoggerMessage(9, LogLevel.Warning,
         "There are no data files in {Directory}. {DataDir} has data of other nodes: {Others}. "
-            + "To load one of them, set akkakv.name to the name of its directory")]
+            + "This is expected for a new node. To load one of them instead, set akkakv.name to the name of its directory")]
     public static partial void DataOfOthers(ILogger log, string directory, string dataDir, string others);
 
     /// <summary>An append-only file exists, but is disabled in the settings.</summary>

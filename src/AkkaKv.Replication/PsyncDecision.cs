@@ -37,6 +37,18 @@ public readonly record struct PsyncDecision
     /// <summary>Why a full resynchronisation is needed. Not valid for a partial resynchronisation.</summary>
     public FullSyncReason Reason { get; }
 
+    /// <summary><see cref="Reason"/> in words for the master's log, in which "it" is the replica.</summary>
+    public string ReasonText => Reason switch
+    {
+        FullSyncReason.NothingInCommon => "it has no earlier position to continue from",
+        FullSyncReason.OtherHistory => "its replication id is unknown here",
+        FullSyncReason.BeyondSecondOffset => "it has writes of the previous master that this node lacks",
+        FullSyncReason.OutsideBacklog => "its offset is outside the backlog; if this happens often, raise repl-backlog-size",
+        FullSyncReason.OtherHashSeed => "its hash seed differs from this node's",
+        FullSyncReason.UnknownCommandInBacklog => "the backlog has a command that it does not support",
+        _ => throw new InvalidOperationException($"Unknown reason {Reason}"),
+    };
+
     public static PsyncDecision Continue(long offset) => new(true, offset, default);
 
     public static PsyncDecision Full(FullSyncReason reason) => new(false, -1, reason);

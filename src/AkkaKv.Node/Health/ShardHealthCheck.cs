@@ -4,7 +4,8 @@ namespace AkkaKv.Node.Health;
 internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster cluster)
 {
     private const string LossAdvice = "Only if their data is gone for good, start empty nodes at their addresses and accept the loss. "
-        + "The command, which a sentinel's status shows, prints the plan; without dryrun it LOSES the acknowledged writes that the remaining nodes lack. "
+        + "SENTINEL ACCEPT-DATA-LOSS with the shard's name and DRYRUN prints the plan. "
+        + "Without DRYRUN it LOSES the acknowledged writes that the remaining nodes lack. "
         + EmptyShardAdvice;
 
     private const string EmptyShardAdvice =
@@ -44,7 +45,8 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
         if (Master.Info["write_lease"] is "lost" or "awaited")
         {
             return new("no_lease", ProblemSeverity.Down, "The master has no lease and refuses writes",
-                "It must reach the cluster port of a majority of the sentinels, with the same cluster.secret.");
+                "It must reach the cluster port of a majority of the sentinels, with the same cluster.secret. "
+                    + "Also check whether the sentinels' disks are full or very slow.");
         }
 
         if (shard.Present < shard.Majority || Master.Info["quorum_serving"] == "0")

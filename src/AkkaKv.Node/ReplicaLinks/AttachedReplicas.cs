@@ -428,11 +428,11 @@ internal sealed class AttachedReplicas
         }
         else if (feed.Session.Handshake.IsObserver)
         {
-            _context.Log.Info("Snapshot requested by {0} ({1})", replica, decision.Reason);
+            _context.Log.Info("Snapshot requested by {0} ({1})", replica, decision.ReasonText);
         }
         else
         {
-            _context.Log.Info("Full resync requested by replica {0} ({1})", replica, decision.Reason);
+            _context.Log.Info("Full resync requested by replica {0} ({1})", replica, decision.ReasonText);
         }
     }
 

@@ -60,9 +60,9 @@ internal static class QuorumReplicaSelection
         if (newest is null || heard.Count < needed)
         {
             problem = newest is null
-                ? "no data node has reported its quorum state"
-                : $"data nodes that answer and have lost no writes: {heard.Count} of {members.Count}; it takes {needed} to find a node with "
-                    + $"every acknowledged write. {AcceptDataLossPlan.Advice(monitor)}";
+                ? "no data node has reported its quorum state yet. If this lasts, start the shard's data nodes, and check that this sentinel can reach them"
+                : $"{heard.Count} of {members.Count} data nodes answer and have lost no writes, but a safe promotion needs {needed}. "
+                    + $"Start the missing nodes with their files. {AcceptDataLossPlan.Advice(monitor)}{(heard.Count == 0 ? RemovalAdvice(monitor) : "")}";
             return null;
         }
 
@@ -109,6 +109,9 @@ internal static class QuorumReplicaSelection
             : $"replicas that are up and have lost no writes: {whole}; a shard of {Plural.Of(newest.Members.Count, "data node")} needs {newest.Majority}. "
                 + $"{AcceptDataLossPlan.Advice(monitor)}";
     }
+
+    private static string RemovalAdvice(MasterMonitorState monitor) =>
+        $". With automatic shards, if no node has its files, send each sentinel SENTINEL REMOVE {monitor.Settings.Name} instead, and restore a backup";
 
     /// <summary>Whether a node has answered an INFO request sent since the given time, even if it is marked down for another reason.</summary>
     private static bool HasAnsweredInfo(WatchedInstance instance, long since) => instance.Link.IsUp && instance.RefreshAskedAt >= since;

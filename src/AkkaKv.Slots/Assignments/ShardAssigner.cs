@@ -227,6 +227,12 @@ public sealed class ShardAssigner
         }
 
         yield return $"{string.Join(", ", waiting)} {(waiting.Count == 1 ? "is a spare" : "are spares")}; {_roster.NodesPerShard} make a shard";
+        foreach (var lost in _spares.FindLost(view, now))
+        {
+            yield return $"the spares at the addresses of {lost} wait for one of its nodes to return with its files. "
+                + $"If all its files are lost, send each sentinel SENTINEL REMOVE {lost}, and restore a backup";
+        }
+
         if (_spares.FindUnknown(view, now) is { } unknown)
         {
             yield return $"the spares may be members of {unknown}, and are not assigned elsewhere until one of its nodes is back or it is removed";

@@ -46,6 +46,10 @@ internal sealed class SpareNodeAssigner(
     public string? FindUnknown(ClusterView view, long now) => view.Map?.Shards.FirstOrDefault(name =>
         view.HasOrAwaitsSlots(name) && !effects.IsRemoved(name) && !(effects.IsWatched(name) && roster.KnowsMembers(name, now)));
 
+    /// <summary>Finds the shards that have spares among their members but no running node with their files. Those spares wait for an operator.</summary>
+    public IEnumerable<string> FindLost(ClusterView view, long now) => roster.PresentIn("", now)
+        .Select(spare => FindShardOfMember(spare, view)?.Name).OfType<string>().Distinct().Where(name => roster.PresentIn(name, now).Count == 0);
+
     /// <summary>Returns the shards that have lacked a node long enough to be given a spare, each with its remaining replicas.</summary>
     private List<Shard> FindIncomplete(ClusterView view, long now)
     {

@@ -45,6 +45,7 @@ public sealed class RecordedChainTests(ITestOutputHelper output) : BackupRecorde
         Stop(first);
 
         AwaitLog(Node(1), "Snapshot requested by a backup or copy at ");
+        AwaitLog(Node(1), "(it has no earlier position to continue from)");
         AwaitLog(Node(1), "snapshot to send to 1 backup or copy job");
         Ask(client, "FLUSHDB");
         Follow();

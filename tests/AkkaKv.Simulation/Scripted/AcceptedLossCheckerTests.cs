@@ -27,6 +27,20 @@ public sealed class AcceptedLossCheckerTests(ITestOutputHelper output) : Scripte
     }
 
     [Fact]
+    public void When_no_node_is_left_the_sentinels_name_the_command_that_removes_the_shard()
+    {
+        Start(InMemory);
+        Assert.Equal("OK", Ask(Router, "SET", "key", "value"));
+        var isAdvised = false;
+        World.Logged += (_, line) => isAdvised |= line.Contains("0 of 3 data nodes answer", StringComparison.Ordinal)
+            && line.Contains("SENTINEL REMOVE mymaster", StringComparison.Ordinal);
+
+        Kill([Master, .. Replicas]);
+
+        Await("the advice in a log", () => isAdvised);
+    }
+
+    [Fact]
     public void An_accepted_loss_ends_the_pause_after_failovers_that_found_no_candidate()
     {
         Start(InMemory);

@@ -118,6 +118,7 @@ public sealed class ShardAssignerReplacementTests : IShardAssignerHost
         Run(ViewOf(Nodes[..1]), 2 * ReplaceAfterMs);
 
         Assert.All(_shards.Values, Assert.Empty);
+        Assert.Contains(_assignments.Explain(ViewOf(Nodes[..1]), _now), line => line.Contains($"SENTINEL REMOVE {Name}", StringComparison.Ordinal));
     }
 
     [Theory]
