@@ -1,3 +1,5 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
@@ -35,13 +37,23 @@ public sealed class StartupSettingsSyncGate : ISessionHost
     /// </summary>
     private const long KeepRequestingFromShardsMs = 300_000;
 
+    private const int NoticeLevel = 2;
+    private const int WarningLevel = 3;
+
     private bool _isReceived;
+    private bool _hasSavedValues;
     private bool? _wasOpen;
     private long? _streamsSince;
     private long? _servingSince;
 
     /// <summary>Whether the node still refuses clients because it lacks the cluster's users and settings.</summary>
     public bool IsOn { get; private set; } = true;
+
+    /// <summary>Whether the node started without data and saved settings, and therefore takes a master's <see cref="SavedUsersAndConfig"/>.</summary>
+    public bool IsNewNode { get; init; }
+
+    /// <summary>Whether the node has no shard. It does not save what it takes, so that it is still a new node when it restarts with a shard.</summary>
+    public bool IsSpare { get; init; }
 
     /// <inheritdoc/>
     ConnectionBufferSizes ISessionHost.Buffers => default;
@@ -80,26 +92,20 @@ public sealed class StartupSettingsSyncGate : ISessionHost
     /// </summary>
     public void Receive(CommandEngine engine, IReadOnlyList<byte[][]> requests, long nowMs)
     {
-        if (_isReceived)
+        _wasOpen ??= engine.Access.Default.IsOpen;
+        (byte[][][] saved, byte[][][] changed) = SavedUsersAndConfig.Split(requests);
+
+        // Take saved values from a later answer too, because the first one may come from a master that is new itself.
+        if (IsNewNode && !_hasSavedValues && saved.Length > 0)
         {
-            return;
+            _hasSavedValues = true;
+            TakeSaved(engine, saved, nowMs);
         }
 
-        _isReceived = true;
-        _wasOpen ??= engine.Access.Default.IsOpen;
-        List<byte[][]> missing = engine.ShardSettings.FindMissing(requests);
-        if (missing.Count > 0)
+        if (!_isReceived)
         {
-            ClientSession session = engine.Connect(this, "cluster", "", nowMs);
-            session.Kind = SessionKind.Master;
-            session.IsAuthenticated = true;
-            foreach (byte[][] request in missing)
-            {
-                engine.Execute(session, new OwnedRequestArguments(request).View, nowMs);
-            }
-
-            session.Output.Clear();
-            engine.Disconnect(session);
+            _isReceived = true;
+            Execute(engine, engine.ShardSettings.FindMissing(changed), nowMs);
         }
 
         End(engine);
@@ -133,6 +139,36 @@ public sealed class StartupSettingsSyncGate : ISessionHost
     void ISessionHost.Close(string reason)
     {
         // Does nothing, because the internal session has no connection.
+    }
+
+    /// <summary>Applies a master's saved values and saves them here too, because this node will not take them again after a restart.</summary>
+    private void TakeSaved(CommandEngine engine, byte[][][] saved, long nowMs)
+    {
+        engine.ShardSettings.ApplySaved(saved, missing => Execute(engine, missing, nowMs));
+        engine.Server.Log(NoticeLevel, "This node is new, and has taken the users and settings that CONFIG REWRITE saved on a master");
+        if (!IsSpare && ConfigCommands.Save(engine) is { } error)
+        {
+            engine.Server.Log(WarningLevel, $"The cluster's users and settings could not be saved; run CONFIG REWRITE before this node restarts. {error}");
+        }
+    }
+
+    private void Execute(CommandEngine engine, List<byte[][]> requests, long nowMs)
+    {
+        if (requests.Count == 0)
+        {
+            return;
+        }
+
+        ClientSession session = engine.Connect(this, "cluster", "", nowMs);
+        session.Kind = SessionKind.Master;
+        session.IsAuthenticated = true;
+        foreach (byte[][] request in requests)
+        {
+            engine.Execute(session, new OwnedRequestArguments(request).View, nowMs);
+        }
+
+        session.Output.Clear();
+        engine.Disconnect(session);
     }
 
     /// <summary>

@@ -21,6 +21,9 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
     private readonly HashSet<string> _users = new(StringComparer.Ordinal);
     private readonly HashSet<string> _removedUsers = new(StringComparer.Ordinal);
 
+    /// <summary>The users and parameters that were changed and saved before the last start.</summary>
+    public SavedUsersAndConfig Saved { get; } = new(engine);
+
     private ConfiguredPasswords Passwords => engine.Definitions.Passwords;
 
     /// <summary>Whether the command changes shard-wide settings when it comes through a router or from the master.</summary>
@@ -59,6 +62,7 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
                 engine.Routers.UsersChanged();
             }
 
+            Saved.Remove(name);
             if (IsForShard(by))
             {
                 _parameters[name] = value;
@@ -146,8 +150,7 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
     {
         foreach ((string name, string value) in _parameters.Where(parameter => !forOtherShard || parameter.Key != "quorum-nodes"))
         {
-            foreach (byte[][] request in Passwords.Label(
-                ConfiguredPasswords.SubjectOf(ConfigTable.Find(name)), Encode(["CONFIG", "SET", name, value], Encoding.UTF8.GetBytes)))
+            foreach (byte[][] request in RequestsFor(name, value))
             {
                 yield return request;
             }
@@ -164,6 +167,49 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
         foreach (string name in _removedUsers)
         {
             yield return Encode(["ACL", "DELUSER", name], AclByteStringConverter.Bytes);
+        }
+    }
+
+    /// <summary>The requests that set a parameter on another node.</summary>
+    public byte[][][] RequestsFor(string parameter, string value) =>
+        Passwords.Label(ConfiguredPasswords.SubjectOf(ConfigTable.Find(parameter)), Encode(["CONFIG", "SET", parameter, value], Encoding.UTF8.GetBytes));
+
+    /// <summary>The requests that define a user on another node as it is here, or remove it if this node has no such user.</summary>
+    public byte[][][] RequestsFor(string user) => engine.Access.Find(user) is { } found
+        ? Passwords.Label(ConfiguredPasswords.SubjectOf(user), Encode(found))
+        : [Encode(["ACL", "DELUSER", user], AclByteStringConverter.Bytes)];
+
+    /// <summary>
+    /// Applies another node's saved values, except where this node has a newer value that was set through a router. They count as saved here too, so that they
+    /// are passed on only to new nodes.
+    /// </summary>
+    /// <param name="requests">The saved values, from <see cref="SavedUsersAndConfig.GetRequests"/>.</param>
+    /// <param name="execute">Executes requests as if they came from the master.</param>
+    public void ApplySaved(IReadOnlyList<byte[][]> requests, Action<List<byte[][]>> execute)
+    {
+        List<byte[][]> missing = FindMissing(requests);
+
+        // A saved requirepass would replace the newer passwords of the default user. Its label goes with it, or the label would apply to a later request.
+        int password = missing.FindIndex(request => request is [_, _, var name, _] && Ascii.Equals(name, Setting.RequirePass.Name));
+        if (password >= 0 && _users.Contains(AccessControl.DefaultName))
+        {
+            int first = password > 0 && ConfiguredPasswords.IsLabel(missing[password - 1]) ? password - 1 : password;
+            missing.RemoveRange(first, password - first + 1);
+        }
+
+        (string[] parameters, string[] users) = ([.. _parameters.Keys], [.. _users, .. _removedUsers]);
+        execute(missing);
+        foreach (string name in _parameters.Keys.Except(parameters).ToList())
+        {
+            _parameters.Remove(name);
+            Saved.Add(ConfigTable.Find(name)!);
+        }
+
+        foreach (string name in _users.Concat(_removedUsers).Except(users).ToList())
+        {
+            _users.Remove(name);
+            _removedUsers.Remove(name);
+            Saved.AddUser(name);
         }
     }
 

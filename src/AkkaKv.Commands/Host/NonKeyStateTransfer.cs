@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Search;
 
 namespace AkkaKv.Commands.Host;
@@ -22,6 +23,15 @@ public sealed class NonKeyStateTransfer(CommandEngine engine)
 
     /// <summary>The commands that give a new shard the cluster-wide users and settings.</summary>
     public IEnumerable<byte[][]> GetShardSettings() => engine.ShardSettings.GetRequests(forOtherShard: true);
+
+    /// <summary>The answer to a starting node: the saved users and settings, which only a new node takes, then <see cref="GetShardSettings"/>.</summary>
+    public IEnumerable<byte[][]> GetSettingsForStartingNode() => engine.ShardSettings.Saved.GetRequests().Concat(GetShardSettings());
+
+    /// <summary>Records at startup that a parameter's value was saved by CONFIG REWRITE.</summary>
+    public void RecordSavedParameter(ConfigParameter parameter) => engine.ShardSettings.Saved.Add(parameter);
+
+    /// <summary>Records at startup that the users were saved by CONFIG REWRITE, in place of those that the configuration declares.</summary>
+    public void RecordSavedUsers(string declaredLines) => engine.ShardSettings.Saved.AddChangedUsers(declaredLines);
 
     /// <summary>Replaces all function libraries, outside of any command. Returns null, or the error in a library, in which case nothing changes.</summary>
     public string? ReplaceFunctionLibraries(IReadOnlyList<byte[]> libraries) => LoadFunctionLibraries(libraries, keepsOthers: false, replaces: false);

@@ -31,9 +31,13 @@ internal static class StateFiles
         return found;
     }
 
+    /// <summary>Whether a directory contains a data node's data, or a file of settings saved by CONFIG REWRITE.</summary>
+    public static bool HasDataOrSavedSettings(IDisk disk, string directory, NodeSettings settings) =>
+        Data(disk, directory, settings).Count > 0 || disk.FileExists(Path.Combine(directory, "settings.json"));
+
     /// <summary>Whether a directory contains data or state files for any of the roles (data node, sentinel) that the given settings enable.</summary>
     public static bool HasAny(IDisk disk, string directory, NodeSettings settings) =>
-        (settings.Has(RoleSet.Data) && (Data(disk, directory, settings).Count > 0 || disk.FileExists(Path.Combine(directory, "settings.json"))
+        (settings.Has(RoleSet.Data) && (HasDataOrSavedSettings(disk, directory, settings)
             || disk.FileExists(Path.Combine(directory, ShardAssignmentFile.Name))))
         || (settings.Has(RoleSet.Sentinel) && disk.FileExists(Path.Combine(directory, "sentinel.json")));
 }

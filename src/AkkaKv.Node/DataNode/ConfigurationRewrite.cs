@@ -38,6 +38,22 @@ internal sealed class ConfigurationRewrite
         }
     }
 
+    private bool WereUsersRewritten => _settings.Rewritten.Any(path => path.StartsWith(Users, StringComparison.Ordinal));
+
+    /// <summary>Tells the engine at startup which users and settings an earlier CONFIG REWRITE saved, so that it can offer them to new nodes.</summary>
+    public void RecordSaved()
+    {
+        foreach (var parameter in RewritableParameters().Where(WasRewritten))
+        {
+            _engine.Definitions.RecordSavedParameter(parameter);
+        }
+
+        if (WereUsersRewritten && _settings.Get(Setting.AclFile).Length == 0)
+        {
+            _engine.Definitions.RecordSavedUsers(_settings.DeclaredUserLines);
+        }
+    }
+
     /// <summary>Saves the changed settings to the configuration file. Returns an error text, or null.</summary>
     public string? Rewrite() => _settings.ConfigFile switch
     {
@@ -115,8 +131,7 @@ internal sealed class ConfigurationRewrite
     private IEnumerable<(string Path, string? Text)> ChangedUsers()
     {
         var lines = _engine.Definitions.GetUserLines();
-        var wereKept = _settings.Rewritten.Any(path => path.StartsWith(Users, StringComparison.Ordinal));
-        if (_settings.Get(Setting.AclFile).Length > 0 || (lines == _usersAtStart && !wereKept))
+        if (_settings.Get(Setting.AclFile).Length > 0 || (lines == _usersAtStart && !WereUsersRewritten))
         {
             return [];
         }

@@ -23,7 +23,9 @@ internal static class InitialClusterState
         {
             IsAssignedBySentinels = settings.AutoShards is not null || settings.AwaitedCluster is not null,
             Bootstrap = settings.AwaitedCluster is { } awaited ? new ClusterBootstrap(self, awaited.BusPort, nowMs) { IsAnnounced = isAnnounced } : null,
-            SettingsWait = settings.AwaitedCluster is null ? new StartupSettingsSyncGate() : null,
+            SettingsWait = settings.AwaitedCluster is null
+                ? new StartupSettingsSyncGate { IsNewNode = settings.IsNewNode && settings.ConfigFile is null, IsSpare = settings.IsSpare }
+                : null,
             Bootstrapped = settings.Membership?.Cluster,
         };
         if (cluster.Bootstrap is { } gathering)

@@ -33,6 +33,11 @@ internal sealed class SettingChangeHandler(
         }
 
         _rewrite = new ConfigurationRewrite(context.Machine.Disk, context.Settings, turn.Engine, passwords.Saved);
+        if (context.Settings.HasShards)
+        {
+            _rewrite.RecordSaved();
+        }
+
         if (hasReplacedPasswords)
         {
             passwords.SaveAgain();

@@ -68,7 +68,7 @@ internal sealed class ClusterSettingsExchange(
         {
             if (StartupSettingsSyncGate.IsSource(turn.Engine) && !turn.Engine.Replication.IsFenced)
             {
-                Asker.Post(new ClusterSettingsReply([.. turn.Engine.Definitions.GetShardSettings()]));
+                Asker.Post(new ClusterSettingsReply([.. turn.Engine.Definitions.GetSettingsForStartingNode()]));
             }
         }
     }

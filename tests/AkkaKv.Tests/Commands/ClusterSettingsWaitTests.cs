@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Cluster;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
@@ -67,6 +68,35 @@ public sealed class ClusterSettingsWaitTests : IDisposable
     }
 
     [Fact]
+    public void A_saved_password_is_taken_from_a_later_answer_and_does_not_count_as_set_through_a_router()
+    {
+        SavePassword();
+        _new.Engine.Cluster!.SettingsWait!.Receive(_new.Engine, [], _new.NowMs);
+        TestClient early = _new.Connect();
+
+        Fetch();
+
+        Assert.True(early.Session.IsClosing);
+        Assert.Equal("OK", _new.Connect().Line("AUTH saved"));
+        Assert.Empty(_new.Engine.Definitions.GetShardSettings());
+        Assert.Equal(_old.Engine.Definitions.GetSettingsForStartingNode(), _new.Engine.Definitions.GetSettingsForStartingNode());
+    }
+
+    [Fact]
+    public void A_saved_password_does_not_replace_one_from_the_stream()
+    {
+        SavePassword();
+        TestClient master = _new.Connect();
+        master.Session.Kind = SessionKind.Master;
+        master.DoMany("ACL", "SETUSER", "default", ">newer");
+
+        Fetch();
+
+        Assert.Equal("OK", _new.Connect().Line("AUTH newer"));
+        Assert.StartsWith("(error) WRONGPASS", _new.Connect().Line("AUTH saved"));
+    }
+
+    [Fact]
     public void A_replica_whose_master_never_answers_relies_on_its_stream()
     {
         _old.Replication.IsReplica = true;
@@ -93,7 +123,7 @@ public sealed class ClusterSettingsWaitTests : IDisposable
     private static TestNode Create(string shard)
     {
         var node = new TestNode();
-        node.Engine.Cluster = new ClusterState(shard, new ShardNode("10.0.0.1", 7001)) { SettingsWait = new StartupSettingsSyncGate() };
+        node.Engine.Cluster = new ClusterState(shard, new ShardNode("10.0.0.1", 7001)) { SettingsWait = new StartupSettingsSyncGate { IsNewNode = true } };
         node.Engine.Slots.Learn(ClusterView.Unknown.With(SlotMap.Even(["a"])).With(new Shard("a", 0, new ShardNode("10.0.0.1", 7001), [])), 0, node.NowMs);
         return node;
     }
@@ -104,5 +134,11 @@ public sealed class ClusterSettingsWaitTests : IDisposable
         Assert.Equal("OK", _old.Line(request));
     }
 
-    private void Fetch() => _new.Engine.Cluster!.SettingsWait!.Receive(_new.Engine, [.. _old.Engine.Definitions.GetShardSettings()], _new.NowMs);
+    private void SavePassword()
+    {
+        Assert.Equal("OK", _old.Line("CONFIG SET requirepass saved"));
+        _old.Engine.Definitions.RecordSavedParameter(Setting.RequirePass);
+    }
+
+    private void Fetch() => _new.Engine.Cluster!.SettingsWait!.Receive(_new.Engine, [.. _old.Engine.Definitions.GetSettingsForStartingNode()], _new.NowMs);
 }
