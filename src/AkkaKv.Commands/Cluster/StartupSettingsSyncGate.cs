@@ -96,16 +96,25 @@ public sealed class StartupSettingsSyncGate : ISessionHost
         (byte[][][] saved, byte[][][] changed) = SavedUsersAndConfig.Split(requests);
 
         // Take saved values from a later answer too, because the first one may come from a master that is new itself.
-        if (IsNewNode && !_hasSavedValues && saved.Length > 0)
+        bool takesSaved = IsNewNode && !_hasSavedValues && saved.Length > 0;
+        if (takesSaved)
         {
             _hasSavedValues = true;
-            TakeSaved(engine, saved, nowMs);
+            engine.ShardSettings.ApplySaved(saved, missing => Execute(engine, missing, nowMs));
+            engine.Server.Log(NoticeLevel, "This node is new, and has taken the users and settings that CONFIG REWRITE saved on a master");
         }
 
+        bool takesChanged = !_isReceived && changed.Length > 0;
         if (!_isReceived)
         {
             _isReceived = true;
             Execute(engine, engine.ShardSettings.FindMissing(changed), nowMs);
+        }
+
+        // A new node has missed every earlier CONFIG REWRITE. Without this one, it would lack users and settings that the others keep over a full restart.
+        if (IsNewNode && !IsSpare && (takesSaved || takesChanged) && ConfigCommands.Save(engine) is { } error)
+        {
+            engine.Server.Log(WarningLevel, $"The cluster's users and settings could not be saved; run CONFIG REWRITE before this node restarts. {error}");
         }
 
         End(engine);
@@ -139,17 +148,6 @@ public sealed class StartupSettingsSyncGate : ISessionHost
     void ISessionHost.Close(string reason)
     {
         // Does nothing, because the internal session has no connection.
-    }
-
-    /// <summary>Applies a master's saved values and saves them here too, because this node will not take them again after a restart.</summary>
-    private void TakeSaved(CommandEngine engine, byte[][][] saved, long nowMs)
-    {
-        engine.ShardSettings.ApplySaved(saved, missing => Execute(engine, missing, nowMs));
-        engine.Server.Log(NoticeLevel, "This node is new, and has taken the users and settings that CONFIG REWRITE saved on a master");
-        if (!IsSpare && ConfigCommands.Save(engine) is { } error)
-        {
-            engine.Server.Log(WarningLevel, $"The cluster's users and settings could not be saved; run CONFIG REWRITE before this node restarts. {error}");
-        }
     }
 
     private void Execute(CommandEngine engine, List<byte[][]> requests, long nowMs)

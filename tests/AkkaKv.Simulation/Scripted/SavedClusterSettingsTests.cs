@@ -9,10 +9,12 @@ public sealed class SavedClusterSettingsTests(ITestOutputHelper output) : Script
 {
     private readonly List<string> _configuration = ["gateway.users.app.rules=on >secret +get", "gateway.users.retired.rules=on >secret +get"];
 
-    [Fact]
-    public void A_shard_that_is_added_after_a_full_restart_gets_the_saved_values_and_keeps_them()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_added_shard_gets_the_saved_values_and_keeps_them(bool restartsFirst)
     {
-        StartWithSavedValues(shards: 1);
+        StartWithSavedValues(shards: 1, restarts: restartsFirst);
         new SessionFaultInjector(World).Grow();
         AwaitLog(Sentinel, "from shard1 to shard2");
         AwaitOrder();
@@ -96,14 +98,18 @@ public sealed class SavedClusterSettingsTests(ITestOutputHelper output) : Script
         Assert.All(World.DataHosts.Except([master]), node => Assert.Equal("10", ValueOf(node, "lfu-log-factor")));
     }
 
-    private void StartWithSavedValues(int shards, DataNodeLayout layout = DataNodeLayout.FoundShards)
+    private void StartWithSavedValues(int shards, DataNodeLayout layout = DataNodeLayout.FoundShards, bool restarts = true)
     {
         Start(new() { Layout = layout, Shards = shards, DataTuning = _configuration });
         Order(Router, "ACL SETUSER rt on >secret ~* +get", "CONFIG SET lfu-log-factor 9 slowlog-max-len 77");
         Assert.Equal(1, Call(Router, "ACL", "DELUSER", "retired").Integer);
         Order(Router, "CONFIG REWRITE");
         World.Run(1_000);
-        RestartAll();
+        if (restarts)
+        {
+            RestartAll();
+        }
+
         Assert.All(World.DataHosts, AssertHasSavedValues);
     }
 
