@@ -41,7 +41,7 @@ internal sealed class ManualSlotMove(AdminSession session)
     }
 
     /// <summary>Formats the progress of a move from CLUSTER GETSLOTMIGRATIONS.</summary>
-    public static string Progress(RespValue move) => $"{move.Field("slot_ranges")}: {move.Field("state")}, keys sent: {move.Field("keys_sent")}";
+    public static string Progress(RespValue move) => $"{move.Field("slot_ranges")}: {move.Field("state")}, {move.Field("keys_sent")} keys sent";
 
     private async Task MoveAsync(HostPort from, List<SlotRange> slots, ClusterNodesEntry target)
     {
