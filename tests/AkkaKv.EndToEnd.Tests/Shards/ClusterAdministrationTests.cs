@@ -26,7 +26,7 @@ public sealed class ClusterAdministrationTests
         await SaysAsync(0, "gives its 8192 slots", "drain", At(first), "--shard", "--dry-run");
         await SaysAsync(0, $"hands the master role over to {At(first + 1)}", "drain", At(first), "--dry-run");
         Assert.Equal("1", (await RespConnection.OnceAsync(first, "GET", "hello")).Text);
-        await SaysAsync(0, "success, keys sent: 1", "move", At(second), "866");
+        await SaysAsync(0, "success, 1 keys sent", "move", At(second), "866");
         Assert.Equal("1", (await RespConnection.OnceAsync(second, "GET", "hello")).Text);
 
         await SaysAsync(0, "is a replica now", "drain", At(first));
