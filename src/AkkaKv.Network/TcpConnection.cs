@@ -226,7 +226,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
             }
             if (_sendInProgress)
             {
-                output.MoveTo(_queued);
+                output.PackInto(_queued);
                 _held.Queued = _queued.Capacity;
                 _held.Report();
                 return false;

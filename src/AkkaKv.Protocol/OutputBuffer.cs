@@ -103,6 +103,20 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         Append(segment);
     }
 
+    /// <summary>Like <see cref="MoveTo"/>, but copies bytes that fit into the target's last segment, so that short replies do not hold a segment each.</summary>
+    public void PackInto(OutputBuffer target)
+    {
+        if (IsSingleSegment && Length <= target._tail?.Free)
+        {
+            target.Write(First.Span);
+            Clear();
+        }
+        else
+        {
+            MoveTo(target);
+        }
+    }
+
     /// <summary>Appends everything to <paramref name="target"/> in constant time and leaves this buffer empty.</summary>
     public void MoveTo(OutputBuffer target)
     {

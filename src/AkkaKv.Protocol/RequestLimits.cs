@@ -1,6 +1,6 @@
 namespace AkkaKv.Protocol;
 
-/// <summary>The bounds that a request is checked against before memory is taken for it. The values are Redis 7.0's.</summary>
+/// <summary>The bounds that a request is checked against before memory is taken for it. The sizes of a request are Redis 7.0's.</summary>
 public static class RequestLimits
 {
     /// <summary>The most items a request array may announce (INT_MAX, as Redis 7.0). Announcing costs nothing; only arriving items do.</summary>
@@ -20,4 +20,10 @@ public static class RequestLimits
 
     /// <summary>The longest argument that a client may send before it has authenticated, in bytes.</summary>
     public const int UnauthenticatedBulkMax = 16384;
+
+    /// <summary>The most requests that are parsed at a time for a client that has not authenticated. Redis parses one at a time.</summary>
+    public const int UnauthenticatedBatchMax = 64;
+
+    /// <summary>The most bytes of replies that wait for a client that has not authenticated, whatever client-output-buffer-limit allows.</summary>
+    public const int UnauthenticatedOutputMax = 64 * 1024;
 }

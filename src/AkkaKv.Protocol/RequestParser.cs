@@ -36,8 +36,8 @@ public sealed class RequestParser
     public string ErrorMessage { get; private set; } = "";
 
     /// <summary>
-    /// After <see cref="ParseStatus.Error"/>: whether the request would be allowed after authentication. If an earlier request authenticates the client, this
-    /// one must be parsed again.
+    /// After <see cref="ParseStatus.Error"/>: whether the request would be allowed after authentication. If there are earlier requests, it must be parsed
+    /// again when they have run.
     /// </summary>
     public bool IsErrorOfUnauthenticated { get; private set; }
 
@@ -116,6 +116,12 @@ public sealed class RequestParser
             if (allowsShort && !_inRequest && (consumed = ShortRequestParser.Parse(bytes, consumed, batch)) == end)
             {
                 break;
+            }
+
+            // A request of two bytes takes a hundred times that once it is parsed and answered. The caller comes back when the batch has run.
+            if (Unauthenticated && batch.Count >= RequestLimits.UnauthenticatedBatchMax)
+            {
+                return Fail("unauthenticated pipeline length", isOfUnauthenticated: true);
             }
 
             ParseStatus status = _inRequest || bytes[consumed] == '*'

@@ -63,6 +63,12 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     protected bool ReadBatch(CommandEngine engine, ClientSession session)
     {
         _parser.Unauthenticated = engine.MustAuthenticate(session);
+        if (_parser.Unauthenticated && UnsentBytes > RequestLimits.UnauthenticatedOutputMax)
+        {
+            OnUnreadBeforeLogin();
+            return false;
+        }
+
         _parser.BulkLengthMax = engine.Settings.ProtoMaxBulkLength;
         _parser.MultibulkMax = engine.Settings.QueryBufferLimit / RequestLimits.ItemBytesMin;
         Batch.Clear();
@@ -123,6 +129,9 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         Volatile.Write(ref _hasBatch, 1);
         keyspace.Post(this);
     }
+
+    /// <summary>Called instead of parsing more input of a client that has not logged in and does not read its replies.</summary>
+    protected abstract void OnUnreadBeforeLogin();
 
     /// <summary>Adds the connection's request batch to the current <see cref="RequestBatchGroup"/>.</summary>
     protected abstract void JoinRound(bool mayWait);

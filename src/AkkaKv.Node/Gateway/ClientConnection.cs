@@ -439,11 +439,11 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         return !IsClosed && OutputBufferLimitEnforcer.IsBeyondSoftLimit(limit, unsent);
     }
 
-    private void CloseForOutput(KeyspaceWorkContext turn)
+    /// <summary>Disconnects a client that does not read its output. Called inside the keyspace actor.</summary>
+    public void CloseForOutput(KeyspaceWorkContext turn, string limit = "client-output-buffer-limit allows")
     {
         turn.Engine.Statistics.OutputLimitDisconnections++;
-        turn.Engine.Server.Log(3,
-            $"Client {Session.Id} ({Session.ShownAddress}) is disconnected: it does not read its output, which is more than client-output-buffer-limit allows");
+        turn.Engine.Server.Log(3, $"Client {Session.Id} ({Session.ShownAddress}) is disconnected: it does not read its output, which is more than {limit}");
         turn.Engine.Routers.RecordDeliberateClose(Session);
         Close();
     }
@@ -609,6 +609,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
 
     /// <inheritdoc/>
     protected override void JoinRound(bool mayWait) => _context.Round.Add(this, Batch.Count, mayWait);
+
+    /// <inheritdoc/>
+    protected override void OnUnreadBeforeLogin() => _context.Keyspace.Post(new OutputUnreadBeforeLogin(this));
 
     /// <summary>Unblock the client, so that an element it waits for is not popped for a closed connection.</summary>
     protected override void OnPeerEnded() => _context.Keyspace.Post(new ClientHungUp(this));

@@ -19,3 +19,9 @@ internal sealed record ConnectionClosed(ClientConnection Connection) : IKeyspace
 {
     public void Execute(KeyspaceWorkContext turn) => Connection.End(turn);
 }
+
+/// <summary>A client that has not logged in has let too many replies pile up.</summary>
+internal sealed record OutputUnreadBeforeLogin(ClientConnection Connection) : IKeyspaceWorkItem
+{
+    public void Execute(KeyspaceWorkContext turn) => Connection.CloseForOutput(turn, "is allowed before the login");
+}

@@ -55,6 +55,7 @@ internal sealed class SentinelClients(
             SocketNumber = connection.SocketNumber,
         };
         _clients.Add(connection, new ConnectedClient(connection, session));
+        connection.MustLogIn = session.MustLogIn;
         connection.StartReceiving();
     }
 
@@ -169,6 +170,7 @@ internal sealed class SentinelClients(
             return;
         }
         client.Connection.SendOrDisconnect(client.Session.Reply.Output);
+        client.Connection.MustLogIn = client.Session.MustLogIn;
         client.Connection.ResumeReading();
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Protocol;
 using AkkaKv.Routing.Requests;
 
 namespace AkkaKv.Routing.Clients;
@@ -27,6 +28,9 @@ internal sealed class ClientLimits(RoutedClient client)
     /// <summary>A client's memory is added to the router's total in multiples of this size, so clients that use less never touch the shared counter.</summary>
     private const long CountedStep = 64 * 1024;
 
+    /// <summary>When this many bytes of requests wait for a client that has not logged in, reading from it is paused.</summary>
+    private const long UnauthenticatedRequestBytesMax = 4 * 1024;
+
     private OutputBufferLimitEnforcer _output;
     private int _window = WindowMin;
     private int _smallRepliesDue;
@@ -38,7 +42,9 @@ internal sealed class ClientLimits(RoutedClient client)
     /// As in Redis, the router keeps reading from a client that does not read its replies: many libraries send a whole pipeline first. It also keeps reading
     /// from a blocked client, to detect a disconnect.
     /// </summary>
-    public bool WantsRequests => client.Queue.RequestBytes < Loop.Limits.ParkBytesMax || client.UnsentBytes > 0 || client.Queue.Head is { Blocks: true };
+    public bool WantsRequests => client.IsUnauthenticated
+        ? client.Queue.RequestBytes < UnauthenticatedRequestBytesMax
+        : client.Queue.RequestBytes < Loop.Limits.ParkBytesMax || client.UnsentBytes > 0 || client.Queue.Head is { Blocks: true };
 
     private RouterLoop Loop => client.Loop;
 
@@ -109,7 +115,7 @@ internal sealed class ClientLimits(RoutedClient client)
         {
             CloseFor(RouterErrorKind.MemoryLimit, "its requests and replies take more than akkakv.router.client-bytes");
         }
-        else if (client.State.MustLogIn && client.UnsentBytes > PauseBytes)
+        else if (client.IsUnauthenticated && client.UnsentBytes > RequestLimits.UnauthenticatedOutputMax)
         {
             CloseFor(RouterErrorKind.OutputLimit, "it has not logged in, and does not read its output");
         }

@@ -40,7 +40,10 @@ internal sealed class ClientState
     public int LoginCount { get; set; }
 
     /// <summary>Whether the client must log in before anything else.</summary>
-    public bool MustLogIn => IsUserKnown && User is null;
+    public bool MustLogIn => IsUserKnown ? User is null : NeedsPassword && Auth is null;
+
+    /// <summary>Whether a master has asked the client for a login. It counts while the user is not known.</summary>
+    public bool NeedsPassword { get; set; }
 
     /// <summary>
     /// The client's last successful AUTH request, which the router replays to masters that do not trust the router to vouch for the user. It must never be
@@ -100,7 +103,7 @@ internal sealed class ClientState
         (IsUserKnown, User, HasPassword, LoggedInAtMs, _identity) = (true, user, hasPassword, nowMs, null);
 
     /// <summary>Marks the client's ACL user as unknown, for when the master does not tell the router which user the client is logged in as.</summary>
-    public void ForgetUser() => (IsUserKnown, User, _identity) = (false, null, null);
+    public void ForgetUser() => (NeedsPassword, IsUserKnown, User, _identity) = (MustLogIn, false, null, null);
 
     /// <summary>The number of confirmation messages that a master sends in reply to a subscribe or unsubscribe request.</summary>
     public int CountConfirmations(RoutedCommand command, in RequestArguments request) =>

@@ -188,6 +188,12 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         if (!IsTrusted && lane.IsHome)
         {
             state.ForgetUser();
+            if (!Client.Routes.WasAdmitted)
+            {
+                // HELLO without arguments changes nothing and needs no permission, but is refused before the login.
+                Ask(RouterRequestBuilder.Of("HELLO").View,
+                    reply => state.NeedsPassword = reply.IsError && reply.Text.StartsWith("NOAUTH", StringComparison.Ordinal));
+            }
         }
         else if (IsTrusted && !state.IsUserKnown)
         {

@@ -1,4 +1,3 @@
-using System.Text;
 using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Routing.Forwarding;
@@ -90,9 +89,15 @@ internal sealed class RoutedClient : RouterEndpoint
     public override bool WantsInput => !_isPaused;
 
     /// <summary>
-    /// Whether the router is still waiting to learn from a master if a new client must log in. Until then the client's request size is limited. The limit is
-    /// lifted if no master answers in time, so that large requests can be read and answered with an error.
+    /// Whether the limits before the login apply. If no master answers for a new client in time, they are lifted only where the masters are known to need no
+    /// login.
     /// </summary>
+    public bool IsUnauthenticated => State.MustLogIn || (!Routes.WasAdmitted && (IsLoginPending || !Loop.Shards.AllowsUnauthenticated));
+
+    /// <summary>Whether a request that exceeds the limits before the login must wait, because the client may yet be logged in.</summary>
+    private bool MayYetLogIn => IsUnauthenticated && (Routes.WasAdmitted ? Queue.Head is not null : IsLoginPending);
+
+    /// <summary>Whether the router is still waiting to learn from a master if a new client must log in.</summary>
     private bool IsLoginPending => !Routes.WasAdmitted && !Forwarder.HasWaitedTooLong(ConnectedAtMs);
 
     public override void OnConnected(IRouterSocket socket)
@@ -108,7 +113,7 @@ internal sealed class RoutedClient : RouterEndpoint
             return end;
         }
 
-        _parser.Unauthenticated = State.MustLogIn || IsLoginPending;
+        _parser.Unauthenticated = IsUnauthenticated;
         _parser.BulkLengthMax = Loop.Settings.BulkLengthMax;
         _parser.MultibulkMax = Loop.Settings.InputBytesMax / RequestLimits.ItemBytesMin;
         (ActiveAtMs, HasWritesInInput) = (Loop.NowMs, false);
@@ -335,7 +340,7 @@ internal sealed class RoutedClient : RouterEndpoint
 
     private void OnProtocolError()
     {
-        _waitsForLogin = _parser.IsErrorOfUnauthenticated && (Queue.Head is not null || IsLoginPending);
+        _waitsForLogin = _parser.IsErrorOfUnauthenticated && MayYetLogIn;
         if (_waitsForLogin)
         {
             return;
@@ -344,8 +349,11 @@ internal sealed class RoutedClient : RouterEndpoint
         var error = Loop.Requests.TakeEmpty();
         (error.State, error.ArrivedAtNanoseconds) = (RequestState.Answered, Loop.NowNanoseconds);
         Queue.Add(error);
-        Queue.AddReply(error, Encoding.UTF8.GetBytes($"-{_parser.ErrorMessage}\r\n"));
-        Loop.Statistics.Count(RouterErrorKind.Protocol);
+        var cause = _parser.IsErrorOfUnauthenticated && !Routes.WasAdmitted
+            ? RouterErrors.NoMaster
+            : new RouterError(RouterErrorKind.Protocol, _parser.ErrorMessage);
+        Queue.AddReply(error, cause.Reply);
+        Loop.Statistics.Count(cause.Kind);
         _takesNoRequests = true;
     }
 
@@ -374,7 +382,7 @@ internal sealed class RoutedClient : RouterEndpoint
             lane.Own?.ResumeIfPossible();
         }
 
-        _waitsForLogin &= Queue.Head is not null || IsLoginPending;
+        _waitsForLogin &= MayYetLogIn;
         if (_waitsForLogin && IsLoginPending)
         {
             Loop.ReviewAtTick(this);

@@ -73,6 +73,9 @@ public sealed class SentinelSession
     /// <summary>Where replies and events are written; bound to the connection's output.</summary>
     public ReplyWriter Reply { get; }
 
+    /// <summary>Whether the client must log in before anything else.</summary>
+    public bool MustLogIn => !_login.IsAuthenticated;
+
     /// <summary>Whether the client listens to events.</summary>
     public bool IsSubscribed => _subscriptions.IsAny;
 
