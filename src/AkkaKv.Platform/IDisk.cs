@@ -15,6 +15,12 @@ public interface IDisk
     /// <summary>The process id, which keeps this process's temporary files apart from those of other processes on the machine.</summary>
     int ProcessId { get; }
 
+    /// <summary>
+    /// Identifies the mounted file system of a directory, within one boot. The id changes when the file system is mounted again, which after a failure loses
+    /// unsynced data as a reboot does. Empty if the system gives no such proof.
+    /// </summary>
+    string GetMountId(string directory);
+
     /// <summary>Opens a file, without a buffer.</summary>
     /// <param name="path">The path of the file to open.</param>
     /// <param name="mode">Whether the file is created or emptied. <see cref="FileMode.Append"/> is not supported.</param>

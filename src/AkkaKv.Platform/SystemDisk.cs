@@ -6,6 +6,7 @@ namespace AkkaKv.Platform;
 public sealed class SystemDisk : IDisk
 {
     private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
+    private const int FileTooLargeErrno = 27;
 
     private SystemDisk()
     {
@@ -33,6 +34,9 @@ public sealed class SystemDisk : IDisk
 
     /// <inheritdoc/>
     public int ProcessId => Environment.ProcessId;
+
+    /// <inheritdoc/>
+    public string GetMountId(string directory) => OperatingSystem.IsLinux() ? LinuxMountId.Of(directory) : "";
 
     /// <inheritdoc/>
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None,
@@ -73,7 +77,17 @@ public sealed class SystemDisk : IDisk
     public void Move(string source, string target, bool overwrite = false) => File.Move(source, target, overwrite);
 
     /// <inheritdoc/>
-    public void Copy(string source, string target, bool overwrite = false) => File.Copy(source, target, overwrite);
+    public void Copy(string source, string target, bool overwrite = false)
+    {
+        try
+        {
+            File.Copy(source, target, overwrite);
+        }
+        catch (ArgumentOutOfRangeException)
+        {
+            throw FileTooLarge();
+        }
+    }
 
     /// <inheritdoc/>
     public bool TryLink(string source, string target) => !OperatingSystem.IsWindows() && UnixFiles.TryLink(source, target);
@@ -99,6 +113,9 @@ public sealed class SystemDisk : IDisk
         }
     }
 
+    /// <summary>.NET reports EFBIG as a wrong argument. For callers it is a disk error like a full disk.</summary>
+    private static IOException FileTooLarge() => new("File too large", FileTooLargeErrno);
+
     private sealed class OpenFile(FileStream stream) : IDiskFile
     {
         private readonly SafeFileHandle _handle = stream.SafeFileHandle;
@@ -107,9 +124,29 @@ public sealed class SystemDisk : IDisk
 
         public int Read(Span<byte> buffer, long offset) => stream.CanSeek ? RandomAccess.Read(_handle, buffer, offset) : stream.Read(buffer);
 
-        public void Write(ReadOnlySpan<byte> bytes, long offset) => RandomAccess.Write(_handle, bytes, offset);
+        public void Write(ReadOnlySpan<byte> bytes, long offset)
+        {
+            try
+            {
+                RandomAccess.Write(_handle, bytes, offset);
+            }
+            catch (ArgumentOutOfRangeException) when (offset >= 0)
+            {
+                throw FileTooLarge();
+            }
+        }
 
-        public void SetLength(long length) => RandomAccess.SetLength(_handle, length);
+        public void SetLength(long length)
+        {
+            try
+            {
+                RandomAccess.SetLength(_handle, length);
+            }
+            catch (ArgumentOutOfRangeException) when (length >= 0)
+            {
+                throw FileTooLarge();
+            }
+        }
 
         public void Sync()
         {

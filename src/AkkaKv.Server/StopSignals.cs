@@ -21,6 +21,13 @@ internal sealed class StopSignals : IDisposable
     /// <param name="ignoreHangUp">Whether to ignore SIGHUP, so that a server outlives its terminal, as redis-server does.</param>
     public StopSignals(bool ignoreInterrupt = false, bool ignoreHangUp = false)
     {
+        if (!OperatingSystem.IsWindows())
+        {
+            // By default SIGXFSZ kills a process that reaches its limit on file sizes. If it is ignored, the write fails as on a full disk.
+            const PosixSignal FileSizeExceeded = (PosixSignal)25;
+            _registrations.Add(PosixSignalRegistration.Create(FileSizeExceeded, context => context.Cancel = true));
+        }
+
         foreach (PosixSignal signal in (PosixSignal[])[PosixSignal.SIGTERM, PosixSignal.SIGINT, PosixSignal.SIGQUIT, PosixSignal.SIGHUP])
         {
             _registrations.Add(PosixSignalRegistration.Create(signal, context =>

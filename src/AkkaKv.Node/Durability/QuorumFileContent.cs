@@ -5,7 +5,7 @@ namespace AkkaKv.Node.Durability;
 /// still has every write it acknowledged.
 /// </summary>
 /// <remarks>
-/// <see cref="Earlier"/> and <see cref="KeptUntil"/> are optional fields that older releases neither write nor read, so adding them did not change the file's
+/// <see cref="Earlier"/>, <see cref="KeptUntil"/> and <see cref="Mount"/> are optional fields that older releases neither write nor read, so they need no new
 /// format version.
 /// </remarks>
 /// <param name="Format">The version of the file format.</param>
@@ -23,6 +23,7 @@ namespace AkkaKv.Node.Durability;
 /// The node's previous states as a quorum member, oldest first. They are kept as long as the data files may not yet contain the master's latest epoch
 /// announcement or replication id.
 /// </param>
+/// <param name="Mount">The mount id of the node's volume when the file was written; empty if unknown.</param>
 internal sealed record QuorumFileContent(
     int Format,
     long Epoch,
@@ -35,7 +36,8 @@ internal sealed record QuorumFileContent(
     DurabilityLevel KeptBy,
     string Boot,
     long? KeptUntil = null,
-    IReadOnlyList<QuorumMemberStateAtEpoch>? Earlier = null)
+    IReadOnlyList<QuorumMemberStateAtEpoch>? Earlier = null,
+    string? Mount = null)
 {
     public const int CurrentFormat = 1;
 

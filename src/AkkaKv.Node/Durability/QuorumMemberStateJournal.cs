@@ -15,13 +15,11 @@ namespace AkkaKv.Node.Durability;
 /// <param name="standing">The node's quorum membership state, which is persisted in quorum.json.</param>
 /// <param name="history">The node's replication history.</param>
 /// <param name="file">The file quorum.json.</param>
-/// <param name="boot">
-/// The machine's boot id. If it is empty, a node that was killed counts towards a majority again only when a master has readmitted it.
-/// </param>
+/// <param name="cache">The page cache that holds the node's unsynced writes.</param>
 /// <param name="text">Builds the log messages about the node's quorum member state.</param>
 /// <param name="log">The log for messages about the node's quorum member state.</param>
 internal sealed class QuorumMemberStateJournal(
-    QuorumMemberState standing, ReplicationHistory history, QuorumFile file, string boot, QuorumStateLogMessages text, ILog log)
+    QuorumMemberState standing, ReplicationHistory history, QuorumFile file, PageCacheId cache, QuorumStateLogMessages text, ILog log)
 {
     private const long RetryEveryMs = 1_000;
     private const int EarlierMax = 8;
@@ -69,8 +67,8 @@ internal sealed class QuorumMemberStateJournal(
     /// </summary>
     public bool MayConfirm => !_isBlocked && !_hasEnded;
 
-    /// <summary>Whether quorum.json was written since this machine started.</summary>
-    public bool IsSameBoot => boot.Length > 0 && _savedState?.Boot == boot;
+    /// <summary>Whether quorum.json was written since this machine started and mounted the volume.</summary>
+    public bool IsSameCache => _savedState is { } saved && cache.FindLoss(saved) is null;
 
     /// <summary>A message that explains why the node has stopped confirming writes; null if it has not stopped.</summary>
     public string? Problem => _isBlocked ? $"confirms no writes, because quorum.json cannot be written: {_problem}" : null;
@@ -91,7 +89,7 @@ internal sealed class QuorumMemberStateJournal(
     public StartupQuorumStateDecision Examine(LoadedDataSummary files)
     {
         _files = files;
-        return StartupQuorumStateDecision.Of(_savedState, files, boot);
+        return StartupQuorumStateDecision.Of(_savedState, files, cache);
     }
 
     /// <summary>
@@ -248,8 +246,8 @@ internal sealed class QuorumMemberStateJournal(
     {
         var (epoch, members, isWhole, id, markedAt) = _current!;
         var memory = new QuorumFileContent(
-            QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _durability, boot, _durableOffset,
-            [.. _earlierStates]);
+            QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _durability, cache.Boot,
+            _durableOffset, [.. _earlierStates], cache.Mount);
 
         // Skip the fsync if only the epoch or replication id has changed and quorum.json does not claim that writes survive a power loss. A failover then does
         // not wait for the disk.

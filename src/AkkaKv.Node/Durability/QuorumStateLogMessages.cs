@@ -33,6 +33,8 @@ internal sealed class QuorumStateLogMessages(string shardName, string path)
         StartupDataCheckResult.MemoryLost => DescribePossibleLoss("it did not shut down cleanly, and had no complete append-only file"),
         StartupDataCheckResult.MachineRestarted =>
             DescribePossibleLoss("the machine has restarted, and only appendfsync always keeps the last writes through a loss of power"),
+        StartupDataCheckResult.VolumeRemounted => DescribePossibleLoss(
+            "it did not shut down cleanly and its volume may have been mounted again, and only appendfsync always keeps the last writes when a volume fails"),
         StartupDataCheckResult.OtherFiles =>
             $"{DescribePossibleLoss("its data files are not the last ones that it wrote")} The data of a master will replace them. {RestoreSteps}",
         _ => $"the data files are not the ones that this node stopped with, and the other data nodes of the shard would overwrite them. {RestoreSteps} "

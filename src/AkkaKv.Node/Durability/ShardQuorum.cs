@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
@@ -60,7 +61,11 @@ internal sealed class ShardQuorum : IWriteQuorumState
         _replacement = new MasterReplacementMonitor(fence, log);
         ReplyTimeout = _settings.ReplyTimeout;
         MemberState = new QuorumMemberState(new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort).ToString());
-        _journal = IsOn ? new QuorumMemberStateJournal(MemberState, history, _file, machine.Disk.BootId, _logMessages, log) : null;
+        if (IsOn)
+        {
+            var cache = PageCacheId.Read(machine.Disk, settings.StateDirectory, settings.Get(Setting.AppendDirName));
+            _journal = new QuorumMemberStateJournal(MemberState, history, _file, cache, _logMessages, log);
+        }
     }
 
     /// <summary>This node's state as a member of the quorum.</summary>
@@ -184,8 +189,8 @@ internal sealed class ShardQuorum : IWriteQuorumState
         }
     }
 
-    /// <summary>Whether the machine has not rebooted since the node last ran as a quorum member.</summary>
-    public bool IsSameBoot => _journal is { IsSameBoot: true };
+    /// <summary>Whether the page cache has survived since the node last ran as a quorum member.</summary>
+    public bool IsSameCache => _journal is { IsSameCache: true };
 
     /// <summary>Checks the loaded files against quorum.json. Returns why the node must not start with them, or null.</summary>
     /// <param name="files">Describes the data files loaded at startup.</param>

@@ -34,6 +34,9 @@ internal enum StartupDataCheckResult
     /// <summary>The node confirmed writes before they were fsynced, and the machine has restarted since.</summary>
     MachineRestarted,
 
+    /// <summary>The node confirmed writes before they were fsynced, and cannot prove that its volume has stayed mounted since.</summary>
+    VolumeRemounted,
+
     /// <summary>The node cannot verify that its data files are the ones that it last wrote; they may be an older copy.</summary>
     OtherFiles,
 
@@ -61,8 +64,8 @@ internal sealed record StartupQuorumStateDecision(StartupDataCheckResult Kind, Q
     /// <summary>Compares quorum.json with the loaded files.</summary>
     /// <param name="memory">The content of quorum.json; null if the file is missing.</param>
     /// <param name="files">Describes the data files loaded at startup.</param>
-    /// <param name="boot">The machine's current boot id; empty if unknown.</param>
-    public static StartupQuorumStateDecision Of(QuorumFileContent? memory, LoadedDataSummary files, string boot)
+    /// <param name="cache">The page cache that the node uses now.</param>
+    public static StartupQuorumStateDecision Of(QuorumFileContent? memory, LoadedDataSummary files, PageCacheId cache)
     {
         if (memory is null or { Epoch: 0, IsWhole: false, Members.Count: 0 })
         {
@@ -75,7 +78,7 @@ internal sealed record StartupQuorumStateDecision(StartupDataCheckResult Kind, Q
         }
 
         var standing = files.History is { } history ? memory.Find(history, files.Offset) : null;
-        var kind = standing is null ? StartupDataCheckResult.OtherFiles : Compare(memory, files, boot);
+        var kind = standing is null ? StartupDataCheckResult.OtherFiles : Compare(memory, files, cache);
         if (kind == StartupDataCheckResult.OtherFiles && files.HasKeys && memory is { EndedAt: not null, IsWhole: true, KeptBy: not DurabilityLevel.Memory })
         {
             kind = StartupDataCheckResult.Replaced;
@@ -89,7 +92,7 @@ internal sealed record StartupQuorumStateDecision(StartupDataCheckResult Kind, Q
         return new(kind, standing);
     }
 
-    private static StartupDataCheckResult Compare(QuorumFileContent memory, LoadedDataSummary files, string boot)
+    private static StartupDataCheckResult Compare(QuorumFileContent memory, LoadedDataSummary files, PageCacheId cache)
     {
         if (files.Offset >= memory.EndedAt)
         {
@@ -108,12 +111,12 @@ internal sealed record StartupQuorumStateDecision(StartupDataCheckResult Kind, Q
 
         // A power loss may cut off the end of the append-only file, unless it was fsynced at shutdown. In that case, a file that is shorter than expected is no
         // sign that someone replaced it.
-        var hasLostCache = memory.KeptBy == DurabilityLevel.System && (boot.Length == 0 || memory.Boot != boot);
-        if (files.Offset < (memory.KeptUntil ?? memory.EndedAt) && !(hasLostCache && memory.EndedAt is null))
+        var cacheLoss = memory.KeptBy == DurabilityLevel.System ? cache.FindLoss(memory) : null;
+        if (files.Offset < (memory.KeptUntil ?? memory.EndedAt) && !(cacheLoss is not null && memory.EndedAt is null))
         {
             return StartupDataCheckResult.OtherFiles;
         }
 
-        return hasLostCache ? StartupDataCheckResult.MachineRestarted : StartupDataCheckResult.Whole;
+        return cacheLoss ?? StartupDataCheckResult.Whole;
     }
 }

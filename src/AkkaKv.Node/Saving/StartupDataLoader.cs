@@ -233,7 +233,7 @@ internal sealed class StartupDataLoader(
     private AofStartupLoader LoadOfAof(KeyValueStore store, RdbFileLoad? rdb, bool isLive) =>
         new(context.Machine, aof.Directory, store, persistence.AccessClocks, PersistenceNow, EngineConfiguration.Of(settings), rdb,
             _log)
-        { IsLive = isLive, IsSameBoot = replication.Quorum.IsSameBoot };
+        { IsLive = isLive, IsSameCache = replication.Quorum.IsSameCache };
 
     private void End(Exception? failure)
     {

@@ -26,9 +26,9 @@ internal sealed class FileLoggerProvider(string path, ConsoleFormatter formatter
                 File.AppendAllText(path, line.ToString());
             }
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentOutOfRangeException)
         {
-            // Drop the log line, because a full disk must not stop the server. Writing the next line may succeed.
+            // Drop the log line, because a full disk or a limit on the file's size must not stop the server. Writing the next line may succeed.
         }
     }
 

@@ -41,7 +41,7 @@ internal sealed partial class QuorumMemberStateChecker
 
         var checker = new QuorumMemberStateChecker(world, budget);
         world.Starting += checker.OnStarting;
-        world.Damaged += host => checker._byAddress[host.Address].DamagedInBoot = host.Disk.BootId;
+        world.Damaged += host => checker._byAddress[host.Address].DamagedInMount = host.Disk.MountId;
         world.RolledBack += host => checker._byAddress[host.Address].Confirmed = 0;
         world.Logged += checker.OnLogged;
         world.Fabric.Sent += checker.OnSent;
@@ -56,7 +56,7 @@ internal sealed partial class QuorumMemberStateChecker
 
         member.ConfirmedBeforeStart = member.Confirmed;
         member.HasItsLastFiles = !_budget.IsSuspect(host) && new QuorumFile(host.Disk.Mount(), host.Directory).Read() is { IsWhole: true } record
-            && (record.KeptBy == DurabilityLevel.Disk || (record.KeptBy == DurabilityLevel.System && record.Boot == host.Disk.BootId));
+            && (record.KeptBy == DurabilityLevel.Disk || (record.KeptBy == DurabilityLevel.System && record.Mount == host.Disk.MountId));
     }
 
     private void OnLogged(SimulatedHost host, string line)
@@ -69,7 +69,7 @@ internal sealed partial class QuorumMemberStateChecker
         if (start["offset"].Success)
         {
             var offset = long.Parse(start["offset"].Value, CultureInfo.InvariantCulture);
-            if (member.DamagedInBoot == host.Disk.BootId)
+            if (member.DamagedInMount == host.Disk.MountId)
             {
                 _world.Fail("standing", $"{member.Name} has loaded a damaged file, and says that it has lost nothing");
             }
@@ -87,7 +87,7 @@ internal sealed partial class QuorumMemberStateChecker
             member.Confirmed = 0;
         }
 
-        (member.ConfirmedBeforeStart, member.HasItsLastFiles, member.DamagedInBoot) = (0, false, null);
+        (member.ConfirmedBeforeStart, member.HasItsLastFiles, member.DamagedInMount) = (0, false, null);
     }
 
     private void OnSent(SimulatedTcpEndpoint end, ReadOnlySpan<byte> bytes)
@@ -160,9 +160,9 @@ internal sealed partial class QuorumMemberStateChecker
         public bool HasItsLastFiles { get; set; }
 
         /// <summary>
-        /// The boot id of the quorum member's machine when an injected fault damaged its files; null if they are undamaged. The id is recorded because a power
+        /// The mount id of the quorum member's volume when an injected fault damaged its files; null if they are undamaged. The id is recorded because a power
         /// cut can undo the damage.
         /// </summary>
-        public string? DamagedInBoot { get; set; }
+        public string? DamagedInMount { get; set; }
     }
 }

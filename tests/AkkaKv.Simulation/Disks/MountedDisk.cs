@@ -19,6 +19,8 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
 
     private FileTree Tree => HasEnded ? throw DiskErrors.Unmounted() : tree;
 
+    public string GetMountId(string directory) => disk.ShowsMountId ? disk.MountId : "";
+
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share = FileShare.Read, FileOptions options = FileOptions.None,
         UnixFileMode? permissions = null)
     {

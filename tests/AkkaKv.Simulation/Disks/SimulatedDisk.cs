@@ -13,6 +13,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     private readonly FileTree _tree = new();
     private readonly List<MountedDisk> _mounts = [];
     private int _mountCount;
+    private int _cacheLosses;
     private int _operationsBeforeCrash;
     private CrashPoint _crashPoint;
     private Action? _crash;
@@ -22,6 +23,12 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
 
     /// <summary>The machine's boot id, which changes with each <see cref="PowerCut"/>.</summary>
     public string BootId { get; private set; } = NewBootId(random);
+
+    /// <summary>Changes whenever the page cache is lost, by a <see cref="PowerCut"/> or a <see cref="Remount"/>.</summary>
+    public string MountId => $"mount-{_cacheLosses}";
+
+    /// <summary>Whether the system lets processes read <see cref="MountId"/>.</summary>
+    public bool ShowsMountId { get; set; } = true;
 
     /// <summary>The most bytes that the files may take; null for no limit. A write that exceeds it stores what fits and fails with ENOSPC.</summary>
     public long? Capacity { get; set; }
@@ -72,9 +79,16 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     /// <summary>Unmounts the disk and restarts the machine. Whatever was not synced is lost wholly, partly or not at all.</summary>
     public void PowerCut()
     {
+        Remount();
+        BootId = NewBootId(random);
+    }
+
+    /// <summary>The volume has failed and is mounted again. It loses what a <see cref="PowerCut"/> loses, but the boot id stays.</summary>
+    public void Remount()
+    {
         Unmount();
         _tree.CutPower(random);
-        BootId = NewBootId(random);
+        _cacheLosses++;
     }
 
     /// <summary>

@@ -12,6 +12,7 @@ internal static class ProcessFaults
         new("kill-all", (scene, _) => ForEach(scene.World.Hosts, scene, Kill)),
         new("power-cut", CutPower),
         new("power-cut-group", (scene, host) => ForEach(scene.GroupOf(host), scene, CutPower)),
+        new("remount", Remount),
         new("crash-at-disk", CrashAtDisk),
         new("terminate", Terminate),
         new("terminate-all", (scene, _) => ForEach(scene.World.Hosts, scene, Terminate)),
@@ -51,6 +52,20 @@ internal static class ProcessFaults
 
         scene.HoldDown(host);
         host.CutPower();
+        return true;
+    }
+
+    /// <summary>The host's volume fails. Its process is killed, and the volume is mounted again without a reboot.</summary>
+    private static bool Remount(FaultContext scene, SimulatedHost host)
+    {
+        if (!MayCutPower(scene, host))
+        {
+            return false;
+        }
+
+        scene.HoldDown(host);
+        host.Kill();
+        host.Disk.Remount();
         return true;
     }
 

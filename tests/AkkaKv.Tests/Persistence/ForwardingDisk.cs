@@ -9,6 +9,8 @@ internal abstract class ForwardingDisk : IDisk
 
     public string BootId => _real.BootId;
 
+    public string GetMountId(string directory) => _real.GetMountId(directory);
+
     public int ProcessId => _real.ProcessId;
 
     public IDiskFile Open(string path, FileMode mode, FileAccess access, FileShare share, FileOptions options, UnixFileMode? permissions) =>

@@ -82,9 +82,9 @@ internal sealed class AofStartupLoader(
     public bool IsLive { get; init; }
 
     /// <summary>
-    /// Whether the machine has not rebooted since the append-only file was written. If so, zeros at the end of the file cannot be due to a power loss.
+    /// Whether the page cache has survived since the append-only file was written. If so, zeros at the end of the file cannot be due to a power loss.
     /// </summary>
-    public bool IsSameBoot { get; init; }
+    public bool IsSameCache { get; init; }
 
     /// <summary>After loading, the incremental append-only file to append to. <see cref="TakeIncrement"/> transfers its ownership.</summary>
     public IAofFile? Increment { get; private set; }
@@ -230,7 +230,7 @@ internal sealed class AofStartupLoader(
                 + $"the commands of the next files do not follow it");
         }
 
-        if (IsSameBoot && AofTailCheck.IsZeroed(handle, end))
+        if (IsSameCache && AofTailCheck.IsZeroed(handle, end))
         {
             throw new AofFormatException(
                 $"zeros have replaced the data from offset {end} on, although the machine has not restarted: acknowledged writes may be missing");

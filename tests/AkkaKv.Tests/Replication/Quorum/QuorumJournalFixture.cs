@@ -22,7 +22,7 @@ internal sealed class QuorumJournalFixture
     public QuorumJournalFixture(string directory, string boot = Boot)
     {
         var file = new QuorumFile(SystemDisk.Instance, directory);
-        Journal = new QuorumMemberStateJournal(Standing, History, file, boot, new QuorumStateLogMessages("shard1", file.FilePath), _log);
+        Journal = new QuorumMemberStateJournal(Standing, History, file, new(boot, "mount"), new QuorumStateLogMessages("shard1", file.FilePath), _log);
         Journal.Begin();
     }
 
