@@ -54,7 +54,7 @@ public sealed class AttachedReplicaList
     }
 
     /// <summary>Records that a replica has acknowledged the replication stream up to <paramref name="offset"/>.</summary>
-    public void Acknowledge(long number, long offset, long now)
+    public void Acknowledge(long number, long offset, long now, bool cannotWrite = false)
     {
         if (Find(number) is not { } member)
         {
@@ -62,6 +62,7 @@ public sealed class AttachedReplicaList
         }
 
         member.Offset = Math.Max(member.Offset, offset);
+        member.CannotWrite = cannotWrite;
         member.AckedAt = now;
         if (member.SupersededAt is { } since && now - since >= OldConnectionGraceMs)
         {
@@ -134,9 +135,12 @@ public sealed class AttachedReplicaList
     public AttachedReplicaStatus? Find(string address, long port) =>
         _members.FindLast(member => member.IsAt(address, port))?.View(0);
 
-    /// <summary>The first online replica that has confirmed <paramref name="offset"/>; null if there is none.</summary>
+    /// <summary>The first online replica that can write and has confirmed <paramref name="offset"/>; null if there is none.</summary>
     public AttachedReplicaStatus? FindSynced(long offset) =>
-        _members.Find(member => member.Counts && member.Offset >= offset)?.View(0);
+        _members.Find(member => member.Counts && !member.CannotWrite && member.Offset >= offset)?.View(0);
+
+    /// <summary>Whether there are replicas, and none of them can write.</summary>
+    public bool CanNoneWrite => _members.Count > 0 && _members.TrueForAll(member => member.CannotWrite);
 
     /// <summary>Finds a replica by its number. Called for each acknowledgement, so it allocates no closure.</summary>
     private ReplicaRosterEntry? Find(long number)
@@ -171,6 +175,8 @@ public sealed class AttachedReplicaList
         /// <summary>The highest offset that the replica has reported as fsynced; -1 before the first report.</summary>
         public long FsyncedOffset { get; set; } = -1;
 
+        public bool CannotWrite { get; set; }
+
         public long AckedAt { get; set; } = now;
 
         /// <summary>When a newer connection came from the same replica address; null if none did, or if both connections are alive.</summary>
@@ -187,7 +193,7 @@ public sealed class AttachedReplicaList
         /// <summary>Redis shows no lag for a replica that is not online yet.</summary>
         public long LagSeconds(long now) => State == ReplicaState.Online ? (now - AckedAt) / 1000 : 0;
 
-        public AttachedReplicaStatus View(long now) => new(Number, Address, Port, State, Math.Max(0, Offset), LagSeconds(now));
+        public AttachedReplicaStatus View(long now) => new(Number, Address, Port, State, Math.Max(0, Offset), LagSeconds(now)) { CannotWrite = CannotWrite };
     }
 }
 
@@ -198,4 +204,8 @@ public sealed class AttachedReplicaList
 /// <param name="State">The state of the replica's link.</param>
 /// <param name="Offset">The highest replication offset that the replica has acknowledged.</param>
 /// <param name="LagSeconds">Seconds since the replica's last acknowledgement.</param>
-public sealed record AttachedReplicaStatus(long Number, string Address, int Port, ReplicaState State, long Offset, long LagSeconds);
+public sealed record AttachedReplicaStatus(long Number, string Address, int Port, ReplicaState State, long Offset, long LagSeconds)
+{
+    /// <summary>Whether the replica's last acknowledgement said that a disk error would make it refuse writes as a master.</summary>
+    public bool CannotWrite { get; init; }
+}

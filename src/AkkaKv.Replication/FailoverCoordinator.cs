@@ -85,6 +85,12 @@ public sealed class FailoverCoordinator
             return;
         }
 
+        if (!_isForced && CannotWrite(_host, _port, roster))
+        {
+            Abort("A disk error would make the replica refuse writes", outbox);
+            return;
+        }
+
         var synced = _host is null ? roster.FindSynced(offset) : roster.Find(_host, _port);
         if (owesAnswers || synced is null || synced.Offset < offset || synced.State != ReplicaState.Online)
         {
@@ -127,6 +133,9 @@ public sealed class FailoverCoordinator
 
     private string Target => _host is null ? "any replica" : $"{_host}:{_port}";
 
+    private static bool CannotWrite(string? host, long port, AttachedReplicaList roster) =>
+        host is null ? roster.CanNoneWrite : roster.Find(host, port) is { CannotWrite: true };
+
     private string? Refusal(FailoverRequest request, bool isReplica, AttachedReplicaList roster)
     {
         if (IsUnderWay)
@@ -147,6 +156,11 @@ public sealed class FailoverCoordinator
         if (request.IsForced && (request.Host is null || request.TimeoutMs is null))
         {
             return "ERR FAILOVER with force option requires both a timeout and target HOST and IP.";
+        }
+
+        if (!request.IsForced && CannotWrite(request.Host, request.Port, roster))
+        {
+            return "ERR FAILOVER target replica cannot write to its disk, and would refuse writes as a master.";
         }
 
         if (request.Host is null)

@@ -88,10 +88,10 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
     /// <summary>
     /// Builds the REPLCONF ACK for the applied <paramref name="offset"/>, with the <paramref name="fsyncedOffset"/> if there is an append-only file.
     /// </summary>
-    public ReadOnlyMemory<byte> Ack(long offset, long? fsyncedOffset = null)
+    public ReadOnlyMemory<byte> Ack(long offset, long? fsyncedOffset = null, bool cannotWrite = false)
     {
         _ack.ResetWrittenCount();
-        RequestWriter.WriteHeader(_ack, fsyncedOffset is null ? 3 : 5);
+        RequestWriter.WriteHeader(_ack, (fsyncedOffset is null ? 3 : 5) + (cannotWrite ? 2 : 0));
         RequestWriter.WriteArgument(_ack, "REPLCONF"u8);
         RequestWriter.WriteArgument(_ack, "ACK"u8);
         RequestWriter.WriteArgument(_ack, offset);
@@ -99,6 +99,13 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         {
             RequestWriter.WriteArgument(_ack, "FACK"u8);
             RequestWriter.WriteArgument(_ack, fsynced);
+        }
+
+        // Redis and earlier releases ignore what follows the offsets.
+        if (cannotWrite)
+        {
+            RequestWriter.WriteArgument(_ack, "capa"u8);
+            RequestWriter.WriteArgument(_ack, UpstreamLink.CannotWriteFlag);
         }
 
         return _ack.WrittenSpan.ToArray();

@@ -57,6 +57,12 @@ public sealed class UpstreamLink(UpstreamSettings settings)
     /// </summary>
     public long? FsyncedOffset { get; set; }
 
+    /// <summary>Whether a disk error would make the replica refuse writes as a master. Sent with every REPLCONF ACK, so that FAILOVER avoids it.</summary>
+    public bool CannotWrite { get; set; }
+
+    /// <summary>The last argument of a REPLCONF ACK that reports <see cref="CannotWrite"/>.</summary>
+    public static ReadOnlySpan<byte> CannotWriteFlag => "cannot-write"u8;
+
     /// <summary>The latest time at which the host must call <see cref="Step"/> with a <see cref="UpstreamLinkInput.UpstreamTimerTick"/>.</summary>
     public long NextDeadline => State switch
     {
@@ -107,13 +113,13 @@ public sealed class UpstreamLink(UpstreamSettings settings)
                 _appliedOffset = Math.Max(_appliedOffset, applied.Offset);
                 if (isNews && ConfirmsAtOnce && State == UpstreamState.Streaming)
                 {
-                    Send(now, _handshake.Ack(Math.Min(_appliedOffset, ConfirmableOffset), FsyncedOffset), outbox);
+                    Send(now, _handshake.Ack(Math.Min(_appliedOffset, ConfirmableOffset), FsyncedOffset, CannotWrite), outbox);
                 }
 
                 break;
             case UpstreamLinkInput.AckRequested requested when State == UpstreamState.Streaming:
                 _appliedOffset = Math.Max(_appliedOffset, requested.Offset);
-                Send(now, _handshake.Ack(Math.Min(_appliedOffset, ConfirmableOffset), FsyncedOffset), outbox);
+                Send(now, _handshake.Ack(Math.Min(_appliedOffset, ConfirmableOffset), FsyncedOffset, CannotWrite), outbox);
                 break;
             case UpstreamLinkInput.ReconnectNow when State is UpstreamState.Connecting or UpstreamState.AwaitsPong or UpstreamState.AwaitsAnswers:
                 Disconnect("Reconnecting to the master, because the settings have changed", now, outbox);
@@ -354,7 +360,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
         outbox.Add(UpstreamLinkEffect.LinkUp.Instance);
 
         // Send REPLCONF ACK at once: after a diskless snapshot transfer, the master sends no commands until it gets one.
-        Send(now, _handshake.Ack(Math.Min(_appliedOffset, ConfirmableOffset), FsyncedOffset), outbox);
+        Send(now, _handshake.Ack(Math.Min(_appliedOffset, ConfirmableOffset), FsyncedOffset, CannotWrite), outbox);
     }
 
     private void CheckTimers(long now, List<UpstreamLinkEffect> outbox)
@@ -378,7 +384,7 @@ public sealed class UpstreamLink(UpstreamSettings settings)
 
         if (State == UpstreamState.Streaming && now - _lastSentAt >= Settings.AckPeriodMs)
         {
-            Send(now, _handshake.Ack(Math.Min(_appliedOffset, ConfirmableOffset), FsyncedOffset), outbox);
+            Send(now, _handshake.Ack(Math.Min(_appliedOffset, ConfirmableOffset), FsyncedOffset, CannotWrite), outbox);
         }
         else if (State is UpstreamState.ReceivesSnapshot or UpstreamState.Loading && now - _lastSentAt >= KeepAliveMs)
         {

@@ -435,7 +435,7 @@ public sealed class MasterMonitor
             // themselves.
             WatchedMaster { PushesStatus: false } when State.Replicas.Count == 0 => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
             // Poll INFO often if a quorum's master does not push its status over the cluster port, because only INFO then shows whether it still has its lease.
-            WatchedMaster { PushesStatus: false, Quorum: not null } => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
+            WatchedMaster { PushesStatus: false } and ({ Quorum: not null } or { HasLostLease: true }) => Math.Min(timings.InfoPeriodMs, timings.PingPeriodMs),
             _ => timings.InfoPeriodMs,
         };
     }

@@ -145,6 +145,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 if (m.Zone is not null)
                 {
                     writer.Write(m.Zone);
+                    writer.Write(m.CannotWrite);
+                    writer.Write(m.HasLostLease);
                 }
 
                 break;
@@ -285,6 +287,8 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                 Hostname = HasMore(reader) ? reader.ReadString() : "",
                 NodeTimeoutMs = HasMore(reader) ? reader.ReadInt64() : 0,
                 Zone = HasMore(reader) ? reader.ReadString() : null,
+                CannotWrite = HasMore(reader) && reader.ReadBoolean(),
+                HasLostLease = HasMore(reader) && reader.ReadBoolean(),
             },
             BusyHeartbeatManifest => new BusyNodeHeartbeat(reader.ReadString(), reader.ReadInt32(), reader.ReadString(), reader.ReadInt64()),
             MasterManifest => new MasterChanged(reader.ReadString(), reader.ReadString(), reader.ReadInt32(),

@@ -142,6 +142,12 @@ public sealed record DataNodeStatus(
     /// <summary>Whether the replica failed to execute some of its master's commands, so that its data may differ.</summary>
     public bool MayDiffer { get; init; }
 
+    /// <summary>Whether a disk error would make the node refuse writes as a master.</summary>
+    public bool CannotWrite { get; init; }
+
+    /// <summary>Whether the node is a master that refuses writes because it has no lease.</summary>
+    public bool HasLostLease { get; init; }
+
     /// <summary>The node's quorum member state, formatted as the INFO field quorum_standing; empty if the shard has no quorum.</summary>
     public string Quorum { get; init; } = "";
 

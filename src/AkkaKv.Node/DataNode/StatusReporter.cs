@@ -72,6 +72,8 @@ internal sealed class StatusReporter(DataNodeContext context, CommandEngine engi
         {
             MayDiffer = replication.MayDiffer,
             Quorum = _quorum.Text,
+            CannotWrite = engine.Server.CannotWrite,
+            HasLostLease = replication.HasLostLease,
             Hostname = engine.Settings.Get(Setting.ClusterAnnounceHostname),
             NodeTimeoutMs = NodeTimeoutMs,
             Zone = engine.Settings.Get(Setting.AvailabilityZone),

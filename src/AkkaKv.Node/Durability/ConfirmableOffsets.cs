@@ -20,6 +20,13 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
     /// </summary>
     public long Durable => quorum.MayConfirm ? Volatile.Read(ref _durable) : -1;
 
+    /// <summary>Whether a disk error would make this replica refuse writes as a master, which its confirmations say. Safe from any thread.</summary>
+    public bool CannotWrite
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Whether the master's clients wait for this node's confirmations. Safe from any thread.</summary>
     public bool HasQuorum => quorum.IsOn;
 

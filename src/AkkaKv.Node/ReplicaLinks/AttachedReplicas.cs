@@ -227,7 +227,7 @@ internal sealed class AttachedReplicas
     public FullSyncCoordinator SyncsOf(SharedReplicaLinkState feed) => feed.Session.Handshake.IsObserver ? ObserverSyncs : FullSyncs;
 
     /// <summary>Handles REPLCONF ACK, by which a replica confirms a replication offset.</summary>
-    public void Acknowledge(ClientSession session, long offset)
+    public void Acknowledge(ClientSession session, long offset, bool cannotWrite)
     {
         if (!_replicas.TryGetValue(session.Id, out var replica))
         {
@@ -235,7 +235,7 @@ internal sealed class AttachedReplicas
         }
 
         var now = Now;
-        ListedReplicas.Acknowledge(session.Id, offset, now);
+        ListedReplicas.Acknowledge(session.Id, offset, now, cannotWrite);
         _quorum?.Acknowledged(session.Id, offset);
         if (replica.Feed.Streamer is null)
         {

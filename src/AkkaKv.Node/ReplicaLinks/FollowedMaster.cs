@@ -83,6 +83,7 @@ internal sealed class FollowedMaster
     /// </summary>
     public void SetFsynced(long? offset)
     {
+        Offsets.CannotWrite = IsFollowing && _context.Engine.Server.CannotWrite;
         if (Offsets.SetFsynced(offset))
         {
             _upstream.Post(new UpstreamMessage.OffsetFsynced(_generation, _history.Offset));

@@ -84,7 +84,7 @@ internal sealed class ReplicaCommandHandler(
             var value = request[index + 1];
             if (Ascii.EqualsIgnoreCase(option, "ack"u8))
             {
-                Acknowledge(session, value);
+                Acknowledge(session, value, cannotWrite: request[request.Count - 1].SequenceEqual(UpstreamLink.CannotWriteFlag));
                 if (request.Count > index + 3 && Ascii.EqualsIgnoreCase(request[index + 2], "fack"u8))
                 {
                     AcknowledgeFsync(session, request[index + 3]);
@@ -161,14 +161,14 @@ internal sealed class ReplicaCommandHandler(
         return refusal;
     }
 
-    private void Acknowledge(ClientSession session, ReadOnlySpan<byte> value)
+    private void Acknowledge(ClientSession session, ReadOnlySpan<byte> value, bool cannotWrite)
     {
         if (session.Kind != SessionKind.Replica || !TryRead(value, out var offset))
         {
             return;
         }
 
-        replicas.Acknowledge(session, offset);
+        replicas.Acknowledge(session, offset, cannotWrite);
         _hasAcknowledgements = true;
     }
 

@@ -149,7 +149,11 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     /// <summary>Whether this master has an online replica that could replace it.</summary>
     public bool HasSuccessor =>
-        !IsReplica && !_failover.IsUnderWay && _replicas.ListedReplicas.Views(_context.MonotonicMs).Any(replica => replica.State == ReplicaState.Online);
+        !IsReplica && !_failover.IsUnderWay
+        && _replicas.ListedReplicas.Views(_context.MonotonicMs).Any(replica => replica is { State: ReplicaState.Online, CannotWrite: false });
+
+    /// <summary>Whether this is a master that refuses writes because it has no lease.</summary>
+    public bool HasLostLease => !IsReplica && _fence?.GetWritePermission() == MasterWritePermission.Refused;
 
     bool IQuorumHost.HasKeys
     {

@@ -283,6 +283,7 @@ internal sealed class UpstreamClient(
 
         var outbox = TakeOutbox();
         _link.FsyncedOffset = master.Offsets.Fsynced;
+        _link.CannotWrite = master.Offsets.CannotWrite;
         _link.ConfirmableOffset = master.Offsets.Durable;
         _link.ConfirmsAtOnce = master.Offsets.HasQuorum && _link.ConfirmableOffset == long.MaxValue;
         _link.Step(Now, input, outbox);

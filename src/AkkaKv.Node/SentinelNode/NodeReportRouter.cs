@@ -105,6 +105,8 @@ internal sealed class NodeReportRouter(WatchedMasters masters, SentinelPeers pee
         status.Priority)
     {
         MayDiffer = status.MayDiffer,
+        CannotWrite = status.CannotWrite,
+        HasLostLease = status.HasLostLease,
         NodeTimeoutMs = status.NodeTimeoutMs,
         Quorum = QuorumReport.TryRead(status.Quorum),
     };

@@ -4,7 +4,7 @@ namespace AkkaKv.Sentinel;
 
 /// <summary>
 /// Chooses the replica to promote in a shard with a quorum. The reports of a majority of the members show which nodes have every acknowledged write. Among
-/// those it prefers one that has already taken over, then the smallest priority (0 last), then the most data, then the smallest run id.
+/// those it prefers one that has already taken over, then one that can write, then the smallest priority (0 last), the most data and the smallest run id.
 /// </summary>
 /// <remarks>
 /// The new master verifies for itself that it has every acknowledged write (QuorumLeadership). Checking at the sentinel as well avoids a promotion that must
@@ -121,6 +121,7 @@ internal static class QuorumReplicaSelection
         .OrderByDescending(instance => instance is WatchedReplica replica ? ReplicaSelection.RankOfRole(monitor.Master, replica) : 0)
         .ThenBy(instance => instance is WatchedMaster)
         .ThenBy(instance => instance is WatchedReplica { Priority: 0 })
+        .ThenBy(instance => instance is WatchedReplica { CannotWrite: true })
         .ThenBy(instance => (instance as WatchedReplica)?.Priority)
         .ThenByDescending(LogPositionOf)
         .ThenBy(instance => instance.RunId, StringComparer.Ordinal)

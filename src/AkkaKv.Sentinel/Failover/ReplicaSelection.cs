@@ -4,7 +4,7 @@ namespace AkkaKv.Sentinel;
 /// Chooses the replica to promote. A replica is excluded if it is down, disconnected or silent for five ping periods; has priority 0 or a stale report; lost
 /// its master link long before the master went down; has never synchronised (until failover-timeout); or became a master by itself (unless the configured
 /// master follows it). The rest are ranked: the one that the master handed over to, then one that a failed leader already promoted, then those that executed
-/// the whole stream, then by smallest priority, largest offset, smallest run id and address.
+/// the whole stream, then those that can write, then by smallest priority, largest offset, smallest run id and address.
 /// </summary>
 /// <remarks>
 /// Redis Sentinel compares replication offsets that may be 30 s old, so it may promote a replica that lacks writes which another replica has. This sentinel
@@ -41,6 +41,12 @@ internal static class ReplicaSelection
         }
 
         if (replica.Link.LastOkReplyAt is not { } aliveAt || now - aliveAt > pingPeriods)
+        {
+            return false;
+        }
+
+        // A replica that cannot write is better than no master, but worse than one that works.
+        if (replica is { CannotWrite: true, ReportedRole: InstanceRole.Replica } && !master.IsDown)
         {
             return false;
         }
@@ -89,6 +95,11 @@ internal static class ReplicaSelection
         if (order == 0)
         {
             order = left.MayDiffer.CompareTo(right.MayDiffer);
+        }
+
+        if (order == 0)
+        {
+            order = left.CannotWrite.CompareTo(right.CannotWrite);
         }
 
         if (order == 0)

@@ -1,9 +1,8 @@
 namespace AkkaKv.Sentinel;
 
 /// <summary>
-/// Decides whether to treat a master as down although it answers PING. This happens if the master no longer belongs to its shard. In a shard with a quorum, it
-/// also happens if the master cannot serve clients while the other data nodes could, or if another node must become master after an operator has accepted a
-/// data loss.
+/// Decides whether to treat a master as down although it answers PING. This happens if the master no longer belongs to its shard, if it cannot serve clients
+/// while the other data nodes could, or if another node must become master after an operator has accepted a data loss.
 /// </summary>
 /// <remarks>
 /// A sentinel cannot see whether the replicas can reach each other. If it replaces an isolated master and the new master is isolated too, further failover
@@ -17,12 +16,17 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
     /// </summary>
     private const long GraceMinMs = 3_000;
 
+    /// <summary>How long a master that missed its leases is given none. If no failover succeeds in that time, it gets another chance.</summary>
+    private const long LeaseWithheldMaxMs = 15_000;
+
     private const long SecondAttemptMs = 30_000;
     private const int DoublingsMax = 4;
 
     private WatchedMaster? _master;
     private long? _blockedSince;
+    private long _troubledAt;
     private long _blockedEpoch;
+    private long? _missedGrantAt;
     private bool _hasTried;
     private int _attempts;
 
@@ -37,7 +41,9 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
         }
 
         // If the master reports a newer quorum epoch, the shard has had a working majority again, so reset the backoff between failover attempts.
-        if (master.Quorum?.Epoch > _blockedEpoch)
+        // Without a quorum, the sign is that masters have kept their leases for a while.
+        _troubledAt = master.HasLostLease || master.IsBlocked ? monitor.Now : _troubledAt;
+        if (master.Quorum?.Epoch > _blockedEpoch || (_blockedEpoch == 0 && master.Quorum is null && monitor.Now - _troubledAt >= SecondAttemptMs))
         {
             (_attempts, _hasTried) = (0, false);
         }
@@ -80,6 +86,11 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
 
     private string? UnfitReason(WatchedMaster master)
     {
+        if (MissesLeases(master) && HasSuccessorWithClusterPort(master))
+        {
+            return "it gets no lease, although the sentinels run and its replicas reach them. Check its cluster port, and the network to the sentinels";
+        }
+
         if (master.Quorum is not { } quorum)
         {
             // The server at the master's address reports that it is not a member of any quorum. It may have restarted with an empty disk and be waiting for a
@@ -95,14 +106,25 @@ internal sealed class UnfitMasterDetector(MasterMonitorState monitor)
             return "it does not hear from a majority of its data nodes, which run and have lost no writes. Check the network between the data nodes";
         }
 
-        if (master is { HasLostLease: true, PushesStatus: false } && HasMajority(master, quorum, needsClusterPort: true))
-        {
-            return "it gets no lease, because it does not reach the sentinels' cluster port, while its replicas do. "
-                + "Check the network between it and the sentinels";
-        }
-
         return null;
     }
+
+    /// <summary>
+    /// Whether the master has no lease because its requests or the answers are lost. If the sentinels are too few, or are not granting yet after their start,
+    /// another master would fare no better.
+    /// </summary>
+    private bool MissesLeases(WatchedMaster master)
+    {
+        var isGranting = monitor.LeaseHolder == master.Address && !monitor.HasUnknownLeaseHolder;
+        var isWithholding = master.IsBlocked && _missedGrantAt is { } at && monitor.Now - at < LeaseWithheldMaxMs;
+        _missedGrantAt = !master.HasLostLease ? null : isGranting ? monitor.Now : _missedGrantAt;
+        return master.HasLostLease && (!master.PushesStatus || ((isGranting || isWithholding) && monitor.LiveVotingPeers + 1 >= monitor.Voters.Majority));
+    }
+
+    private bool HasSuccessorWithClusterPort(WatchedMaster master) => master.Quorum is { } quorum
+        ? HasMajority(master, quorum, needsClusterPort: true)
+        : monitor.Replicas.Exists(replica => replica is { PushesStatus: true, MasterLinkUp: true, CannotWrite: false, MayDiffer: false }
+            && replica.MasterAddress == master.Address && ReplicaSelection.IsEligible(monitor, replica));
 
     /// <summary>Whether the replicas alone form a majority of the quorum, so that one of them could become the master.</summary>
     private bool HasMajority(WatchedMaster master, QuorumReport quorum, bool needsClusterPort) => monitor.Replicas

@@ -41,6 +41,9 @@ internal sealed class MonitoredNodeInfo
     /// <summary>An AkkaKv master refuses writes because it has no lease.</summary>
     public bool HasLostLease { get; private set; }
 
+    /// <summary>A disk error would make an AkkaKv replica refuse writes as a master.</summary>
+    public bool CannotWrite { get; private set; }
+
     public List<HostPort> Replicas { get; } = [];
 
     public static MonitoredNodeInfo Parse(string info)
@@ -70,6 +73,8 @@ internal sealed class MonitoredNodeInfo
         ReplicaOffset = status.ReplicationOffset,
         MasterOffset = status.ReplicationOffset,
         MayDiffer = status.MayDiffer,
+        CannotWrite = status.CannotWrite,
+        HasLostLease = status.HasLostLease,
         Quorum = status.Quorum,
     };
 
@@ -109,6 +114,9 @@ internal sealed class MonitoredNodeInfo
                 break;
             case "slave_data_may_differ":
                 MayDiffer = value is "1";
+                break;
+            case "slave_cannot_write":
+                CannotWrite = value is "1";
                 break;
             case "quorum_standing":
                 Quorum = QuorumReport.TryRead(value);

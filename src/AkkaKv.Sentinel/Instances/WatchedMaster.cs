@@ -34,7 +34,7 @@ internal sealed class WatchedMaster : WatchedInstance
     /// </summary>
     public bool WasMaster { get; set; }
 
-    /// <summary>The master's last INFO said that it refuses writes because it has no lease.</summary>
+    /// <summary>The master's last report said that it refuses writes because it has no lease.</summary>
     public bool HasLostLease { get; set; }
 
     /// <summary>The node at the master's address reports that it does not belong to this shard.</summary>

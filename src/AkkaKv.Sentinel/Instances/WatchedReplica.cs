@@ -47,6 +47,7 @@ internal sealed class WatchedReplica : WatchedInstance
         Priority = former.Priority;
         Offset = former.Offset;
         MayDiffer = former.MayDiffer;
+        CannotWrite = former.CannotWrite;
         IsAnnounced = former.IsAnnounced;
         IsReported = former.IsReported;
         CameBack = former.CameBack;
@@ -87,6 +88,9 @@ internal sealed class WatchedReplica : WatchedInstance
 
     /// <summary>The replica reports that it lacks some of its master's data. It is promoted only if no other replica can be.</summary>
     public bool MayDiffer { get; set; }
+
+    /// <summary>Whether a disk error would make the replica refuse writes as a master.</summary>
+    public bool CannotWrite { get; set; }
 
     public bool IsAnnounced { get; set; } = true;
 

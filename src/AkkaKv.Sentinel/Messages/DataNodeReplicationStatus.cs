@@ -39,6 +39,12 @@ public sealed record DataNodeReplicationStatus(
     /// </summary>
     public bool MayDiffer { get; init; }
 
+    /// <summary>Whether a disk error would make the node refuse writes as a master.</summary>
+    public bool CannotWrite { get; init; }
+
+    /// <summary>Whether the node is a master that refuses writes because it has no lease.</summary>
+    public bool HasLostLease { get; init; }
+
     /// <summary>The node's quorum member state; null if the shard has no quorum.</summary>
     public QuorumReport? Quorum { get; init; }
 

@@ -204,6 +204,7 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
         replica.Priority = report.Priority ?? replica.Priority;
         replica.IsAnnounced = report.IsAnnounced;
         replica.MayDiffer = report.MayDiffer;
+        replica.CannotWrite = report.CannotWrite;
         if (report.Role == InstanceRole.Replica)
         {
             var master = MasterOf(report);

@@ -1,7 +1,6 @@
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Engine;
 using AkkaKv.Simulation.Failures;
-using AkkaKv.Simulation.Links;
 
 namespace AkkaKv.Simulation.Checks;
 
@@ -62,7 +61,7 @@ internal sealed class PermanentFaultCheck(SimulatedFault fault)
         // Stop waiting for commits if a node has left the shard. That can happen because a shard without slots is dissolved after a while, or because an
         // operator is still replacing a member.
         bool HasLeft(SimulatedHost node) => !node.IsWanted || world.Monitoring.InfoOf(node) is { Quorum: null };
-        if (!world.RunUntil(() => shard.Exists(Commits) || shard.Exists(HasLeft), limitMs) && !OnlyMissesLeases(world, master))
+        if (!world.RunUntil(() => shard.Exists(Commits) || shard.Exists(HasLeft), limitMs))
         {
             throw new InvariantViolation(
                 "availability", $"the shard of {master.Name} has committed nothing for {limitMs} ms after {fault.Name}, though its other nodes are well");
@@ -72,15 +71,6 @@ internal sealed class PermanentFaultCheck(SimulatedFault fault)
         world.Trace.Note("world", "is healed");
         scene.RepairAll();
     }
-
-    /// <summary>
-    /// Whether the only fault is that lease messages from the sentinels cannot reach the master's cluster port. The sentinels cannot detect this fault, because
-    /// the master still answers them and reports its status, so a failover is not guaranteed.
-    /// </summary>
-    private static bool OnlyMissesLeases(ClusterSimulation world, SimulatedHost master) => world.SentinelHosts.Any(sentinel =>
-        world.Fabric.Check(sentinel.Address, master.Address, SimulatedClusterTopology.ClusterPort) != PacketDeliveryOutcome.Open
-        && world.Fabric.Check(master.Address, sentinel.Address, SimulatedClusterTopology.ClusterPort) == PacketDeliveryOutcome.Open
-        && world.Fabric.Check(sentinel.Address, master.Address, SimulatedClusterTopology.DataPort) == PacketDeliveryOutcome.Open);
 
     private static bool HasAllMembers(ClusterSimulation world, SimulatedHost master) =>
         world.Monitoring.InfoOf(master) is { Quorum.Members: { Count: >= 3 } members }

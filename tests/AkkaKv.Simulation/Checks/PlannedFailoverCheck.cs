@@ -40,13 +40,6 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
             return;
         }
 
-        // Skip the check if a node's last save has failed. As the new master, that node would refuse writes and cause a second failover.
-        if (convergence.AskAll("INFO",
-            "persistence").Values.Any(reply => new DataNodeInfoReply(reply?.Text ?? "", world.Queue.NowMs)["rdb_last_bgsave_status"] == "err"))
-        {
-            return;
-        }
-
         // Watch the log to see whether a data node requested a full resynchronisation, because the counter of full resynchronisations also includes snapshots
         // requested by a backup.
         var hasNodeAsked = false;

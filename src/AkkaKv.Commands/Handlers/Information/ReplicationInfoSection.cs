@@ -128,6 +128,11 @@ internal static class ReplicationInfoSection
             text.Flag("slave_data_may_differ", true);
         }
 
+        if (context.Engine.Server.CannotWrite)
+        {
+            text.Flag("slave_cannot_write", true);
+        }
+
         text.Field("slave_priority", settings.PromotionPriority(context.Engine.Cluster is not null));
         text.Flag("slave_read_only", settings.ReplicaReadOnly);
         text.Flag("replica_announced", settings.ReplicaAnnounced);
