@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Replication;
@@ -195,6 +196,7 @@ public sealed class ReplicationBuffer
 
     private void AddBlock()
     {
+        Invariant.Check(_tail?.End == EndOffset, "The blocks of the replication stream have no gaps.");
         var block = TakeBlock();
         _tail!.Next = block;
         _tail = block;
@@ -255,6 +257,11 @@ public sealed class ReplicationBuffer
     private void DropHead()
     {
         var block = _head!;
+        foreach (var cursor in _cursors)
+        {
+            Invariant.Check(cursor.HeldStart > block.Start, "A block of the replication stream is dropped only when no reader needs it.");
+        }
+
         _head = block.Next;
         _blockCount--;
 

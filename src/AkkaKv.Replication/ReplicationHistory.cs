@@ -1,3 +1,5 @@
+using AkkaKv.Platform;
+
 namespace AkkaKv.Replication;
 
 /// <summary>
@@ -91,6 +93,7 @@ public sealed class ReplicationHistory(ReplicationBuffer buffer, ReplicationId i
     /// </summary>
     public void Promote(ReplicationId fresh)
     {
+        Invariant.Check(fresh != Id, "A new master writes under a new replication id.");
         SecondId = Id;
         SecondOffset = Offset + 1;
         Id = fresh;

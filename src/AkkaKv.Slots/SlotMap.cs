@@ -1,3 +1,5 @@
+using AkkaKv.Platform;
+
 namespace AkkaKv.Slots;
 
 /// <summary>Maps each hash slot to its shard. Immutable: each change creates the next version, and the sentinels agree on one map per version.</summary>
@@ -289,9 +291,11 @@ public sealed class SlotMap : IEquatable<SlotMap>
         var kept = _spans.SelectMany(span => span.Range.Without(given).Select(range => span with { Range = range }));
 
         // Drop any slot move in progress that includes one of the reassigned slots.
-        return new SlotMap(
+        var map = new SlotMap(
             next, shards, owners, Join(kept.Concat(given.Select(range => new SlotSpan(range, next, isHandedOver))), owners),
             [.. Moves.Where(move => !move.HasAnyOf(slots))]);
+        Invariant.Check(map.Follows(this) && map.AssignedCount >= AssignedCount, "A new slot map changes only the owners of the slots that it moves.");
+        return map;
     }
 
     private SlotSpan SpanOf(int slot)

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
 using AkkaKv.Node;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Composition;
 
@@ -19,7 +21,17 @@ internal static class AkkaInterfaceAdapters
     /// <summary>
     /// Gives a new actor system its machine services, such as the clock and the disk. Call it before starting any AkkaKv actor in the system.
     /// </summary>
-    public static void RunOn(this ActorSystem system, MachineServices machine) => system.RegisterExtension(new MachineServicesExtensionId(machine));
+    public static void RunOn(this ActorSystem system, MachineServices machine, INodeControl? node = null) =>
+        system.RegisterExtension(new MachineServicesExtensionId(machine, node));
+
+    /// <summary>Ends the node that was given to <see cref="RunOn"/>, without saving.</summary>
+    public static void AbortNode(this IActorContext context, BrokenInvariantException defect)
+    {
+        if (context.System.TryGetExtension<MachineServicesExtension>(out var extension))
+        {
+            extension.Node?.Abort(defect);
+        }
+    }
 
     /// <summary>Wraps an actor as a mailbox that forwards all messages to the actor.</summary>
     /// <param name="actor">The actor that receives the mailbox's messages.</param>
@@ -29,11 +41,11 @@ internal static class AkkaInterfaceAdapters
     /// <summary>Wraps an Akka log for code that does not depend on Akka.</summary>
     public static ILog AsLog(this ILoggingAdapter log) => new AkkaLogAdapter(log);
 
-    private sealed record MachineServicesExtension(MachineServices Machine) : IExtension;
+    private sealed record MachineServicesExtension(MachineServices Machine, INodeControl? Node) : IExtension;
 
-    private sealed class MachineServicesExtensionId(MachineServices machine) : ExtensionIdProvider<MachineServicesExtension>
+    private sealed class MachineServicesExtensionId(MachineServices machine, INodeControl? node) : ExtensionIdProvider<MachineServicesExtension>
     {
-        public override MachineServicesExtension CreateExtension(ExtendedActorSystem system) => new(machine);
+        public override MachineServicesExtension CreateExtension(ExtendedActorSystem system) => new(machine, node);
     }
 
     private sealed class ActorMailbox(ICanTell actor, IActorRef? sender) : IMailbox

@@ -135,7 +135,7 @@ internal sealed class ClusterActors : IClusterActorSystem
     private ActorSystem CreateSystem()
     {
         var system = _context.Systems.CreateCluster(Settings, _tls, _memory);
-        system.RunOn(_context.Machine);
+        system.RunOn(_context.Machine, _context.Control);
         _context.Status.Register(system);
         system.EventStream.SetLogLevel(_local.EventStream.LogLevel);
         return system;

@@ -82,7 +82,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
     {
         var tls = LoadTls();
         _system = context.Systems.CreateLocal(_settings);
-        _system.RunOn(context.Machine);
+        _system.RunOn(context.Machine, context.Control);
         context.Status.Register(_system);
         context.Systems.Watch(_system, context.Control.OnActorsEnded);
         tls.HandshakeFailed += reason => Log.Debug("A TLS handshake failed: {0}", reason);

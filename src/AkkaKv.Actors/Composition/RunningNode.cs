@@ -58,5 +58,7 @@ public sealed class RunningNode : INodeControl
 
     void INodeControl.OnActorsEnded() => _queue.Post(_lifeCycle.OnActorsEnded);
 
+    void INodeControl.Abort(Exception defect) => _queue.Post(() => _lifeCycle.Abort(defect));
+
     private void Fail(Exception error) => _lifeCycle.Fail(error);
 }

@@ -12,6 +12,7 @@ using AkkaKv.Node.DataNode;
 using AkkaKv.Node.Durability;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.DataNode;
@@ -82,6 +83,8 @@ internal sealed class KeyspaceActor : UntypedActor, IWithTimers, IDataNodeHost
     }
 
     void IDataNodeHost.EndNode() => _shutdown();
+
+    void IDataNodeHost.AbortNode(BrokenInvariantException defect) => Context.AbortNode(defect);
 
     void IDataNodeHost.Join(ManualClusterMembership membership) => _joined(membership);
 

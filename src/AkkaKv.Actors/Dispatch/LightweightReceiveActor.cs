@@ -1,5 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Dispatch;
 
@@ -33,6 +34,12 @@ public abstract class LightweightReceiveActor : UntypedActor
         try
         {
             Dispatch(message);
+        }
+        catch (BrokenInvariantException defect)
+        {
+            // The node takes a moment to stop, and the actor must not act on its state meanwhile.
+            Become(_ => { });
+            Context.AbortNode(defect);
         }
         catch (Exception defect) when (SurvivesExceptions)
         {

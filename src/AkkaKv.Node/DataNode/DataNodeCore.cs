@@ -4,6 +4,7 @@ using AkkaKv.Node.Durability;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.ReplicaLinks;
 using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Platform;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Node.DataNode;
@@ -21,6 +22,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     private readonly KeyspaceWorkContext _turn;
     private readonly ReplicationController _replication;
     private readonly NodeAof _aof;
+    private bool _isAborted;
 
     /// <summary>Creates a node with an empty keyspace.</summary>
     public DataNodeCore(DataNodeContext context, DataNodeSharedServices setup)
@@ -53,10 +55,15 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     /// <summary>Handles one message with exclusive access to the keyspace. Returns false if the message's type is unknown.</summary>
     /// <remarks>
     /// A bug must not restart the actor, which would lose all data. The exception is logged, the client that triggered it is disconnected, and the node
-    /// continues.
+    /// continues. But after a broken <see cref="Invariant"/> it handles nothing more, and stops.
     /// </remarks>
     public bool Receive(object message)
     {
+        if (_isAborted)
+        {
+            return true;
+        }
+
         if (message is RequestBatchGroup round)
         {
             round.Execute(_turn, this);
@@ -76,6 +83,11 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         catch (Exception e)
         {
             ReportDefect(e, message);
+        }
+
+        if (_isAborted)
+        {
+            return true;
         }
 
         try
@@ -206,7 +218,12 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     /// <inheritdoc/>
     public void ReportDefect(Exception defect, object message)
     {
-        if (message is ClientConnection client)
+        if (defect is BrokenInvariantException broken)
+        {
+            _isAborted = true;
+            _context.Shell.AbortNode(broken);
+        }
+        else if (message is ClientConnection client)
         {
             _context.Log.Error(defect, "An internal error occurred while handling a request. Its client is disconnected. Please report this as a bug");
             client.Close();

@@ -1,4 +1,5 @@
 using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Node.DataNode;
@@ -29,6 +30,9 @@ internal interface IDataNodeHost
 
     /// <summary>Ends the node, after SHUTDOWN has saved its data.</summary>
     void EndNode();
+
+    /// <summary>Ends the node without saving its data.</summary>
+    void AbortNode(BrokenInvariantException defect);
 
     /// <summary>Restarts the node as a member of a manually created cluster.</summary>
     void Join(ManualClusterMembership membership);

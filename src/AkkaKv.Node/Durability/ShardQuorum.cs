@@ -392,6 +392,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
             return;
         }
 
+        Invariant.Check(_leadership is null, "A resynchronisation never replaces the data of a master.");
         MemberState.DataReplaced(masterEpoch, members);
         journal.DataReplaced();
     }

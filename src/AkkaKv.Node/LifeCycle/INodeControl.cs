@@ -16,4 +16,7 @@ internal interface INodeControl
 
     /// <inheritdoc cref="NodeLifeCycle.OnActorsEnded"/>
     void OnActorsEnded();
+
+    /// <inheritdoc cref="NodeLifeCycle.Abort"/>
+    void Abort(Exception defect);
 }

@@ -119,14 +119,17 @@ internal sealed class NodeLifeCycle(INodeActors parts, SerialQueue queue, INodeL
     }
 
     /// <summary>Handles the end of the local actor system. Unless the node requested it, this is a bug, and no actor is left to save the data.</summary>
-    public void OnActorsEnded()
+    public void OnActorsEnded() => Abort(new InvalidOperationException("The node's actor system has stopped unexpectedly."));
+
+    /// <summary>Ends the node after a bug, without a handover and without saving.</summary>
+    public void Abort(Exception defect)
     {
         if (_state >= NodeLifeCycleState.Terminating)
         {
             return;
         }
 
-        _outcome = _outcome with { Failure = _outcome.Failure ?? new InvalidOperationException("The node's actor system has stopped unexpectedly.") };
+        _outcome = _outcome with { Failure = _outcome.Failure ?? defect };
         Terminate();
     }
 

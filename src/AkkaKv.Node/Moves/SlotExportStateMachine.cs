@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using static AkkaKv.Node.Moves.SlotExportStage;
 
 namespace AkkaKv.Node.Moves;
@@ -47,7 +48,7 @@ internal sealed class SlotExportStateMachine(long startedAt)
     };
 
     /// <summary>Advances the slot move to the given stage, which must be a valid next stage towards handing the slots over to the target shard.</summary>
-    /// <exception cref="InvalidOperationException">The slot move cannot go from its current stage to the requested stage.</exception>
+    /// <exception cref="BrokenInvariantException">The slot move cannot go from its current stage to the requested stage.</exception>
     public void Enter(SlotExportStage next, long now) => Go(next, now, isLegal: next switch
     {
         Announcing => Stage is Starting,
@@ -66,7 +67,7 @@ internal sealed class SlotExportStateMachine(long startedAt)
     /// <summary>
     /// Abandons the slot move. If the move is known to be recorded in the slot map, it must first be cancelled there; otherwise it ends at once.
     /// </summary>
-    /// <exception cref="InvalidOperationException">The slot move was already abandoned.</exception>
+    /// <exception cref="BrokenInvariantException">The slot move was already abandoned.</exception>
     public void GiveUp(MoveOutcome outcome, long now)
     {
         Go(Stage <= Announcing ? Over : Cancelling, now, isLegal: Stage <= Deciding && outcome is not MoveOutcome.MoveSucceeded);
@@ -77,7 +78,7 @@ internal sealed class SlotExportStateMachine(long startedAt)
     /// Ends the slot move. Success is a valid outcome only once the sentinels have been asked to complete the move, including when a later cancellation came
     /// too late.
     /// </summary>
-    /// <exception cref="InvalidOperationException">The slot move is already over, or cannot have succeeded.</exception>
+    /// <exception cref="BrokenInvariantException">The slot move is already over, or cannot have succeeded.</exception>
     public void End(MoveOutcome outcome, long now)
     {
         Go(Over, now, isLegal: outcome is MoveOutcome.MoveSucceeded ? Stage is Deciding or Cancelling : Stage is not Over);
@@ -88,7 +89,7 @@ internal sealed class SlotExportStateMachine(long startedAt)
     {
         if (!isLegal)
         {
-            throw new InvalidOperationException($"A move of slots cannot go from {Stage} to {next}.");
+            throw new BrokenInvariantException($"A move of slots cannot go from {Stage} to {next}.");
         }
 
         Stage = next;

@@ -1,3 +1,5 @@
+using AkkaKv.Platform;
+
 namespace AkkaKv.Replication;
 
 /// <summary>
@@ -171,6 +173,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
             return false;
         }
 
+        Invariant.Check(epoch > Epoch, "The epoch of a master's lease only grows.");
         (Epoch, _hadQuorum, _isEstablished) = (epoch, hasPast, isEstablished);
         (_markedAt, CommittedOffset, _majoritySince) = (-1, -1, null);
         _membersAhead.Clear();
@@ -361,6 +364,11 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>Records that an announcement of the epoch and members was appended to the replication stream, which now ends at the given offset.</summary>
     public void Marked(QuorumEpochMarker mark, long offset)
     {
+        Invariant.Check(mark.Epoch == Epoch, "A master announces only the epoch of its lease.");
+        Invariant.Check(IsMarked || (Epoch > standing.Epoch && IsElected()), "A master leads only after its election, and in a new epoch.");
+        Invariant.Check(
+            !IsMarked || mark.Members.Except(Members).Count() + Members.Except(mark.Members).Count() <= (CommittedOffset >= _changedAt ? 1 : 0),
+            "The members change one at a time, each after a majority has the previous change.");
         standing.ApplyOwnMark(mark);
         if (!IsMarked)
         {
@@ -451,7 +459,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     }
 
     /// <summary>
-    /// Finds a replica that has caught up but whose confirmations do not count towards a majority yet. They count only after the master has readmitted the
+    /// Finds a replica that has confirmed an offset but whose confirmations do not count towards a majority yet. They count only after the master has readmitted the
     /// replica by appending a record to the replication stream.
     /// </summary>
     private QuorumFollower? FindFollowerToReadmit()

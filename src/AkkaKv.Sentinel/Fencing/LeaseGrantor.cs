@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel;
@@ -178,6 +179,7 @@ internal sealed class LeaseGrantor
 
         // A grant is never shortened, even if SENTINEL SET has lowered down-after since.
         var isRenewal = _holder?.RunId == request.RunId;
+        Invariant.Check(isRenewal || _holder is null, "A sentinel grants the lease to one node at a time.");
         _until = isRenewal ? Math.Max(_until, arrivedAt + LengthMs) : arrivedAt + LengthMs;
         if (!isRenewal)
         {

@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
@@ -506,6 +507,8 @@ public sealed class SlotMapConsensus
             return;
         }
 
+        Invariant.Check(!(memory.Promised < _state.Promised), "A sentinel never takes back a promise.");
+        Invariant.Check(!(memory.AcceptedIn < _state.AcceptedIn), "A slot map is never replaced by one from an earlier ballot.");
         _state = memory;
         if (memory.Promised > _largestHeard)
         {

@@ -186,7 +186,7 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
         }
 
         _world.OnLog(_host, text);
-        if (defect is not (null or InjectedDefectException))
+        if (defect is not (null or InjectedDefectException or { InnerException: InjectedDefectException }))
         {
             _world.Fail("defect", $"{_host.Name}: {text}: {defect}");
         }

@@ -1,10 +1,11 @@
+using AkkaKv.Platform;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
 
-/// <summary>An unexpected exception on one connection closes only that connection.</summary>
+/// <summary>An unexpected exception on one connection closes only that connection. A broken invariant stops the node.</summary>
 public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : ScriptedTestBase(output)
 {
     private const string Defect = "An internal error occurred while handling";
@@ -37,6 +38,25 @@ public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : Scripte
 
         Assert.Equal("PONG", Ask(earlier, "PING"));
         Assert.Equal("PONG", Ask(host, "PING"));
+    }
+
+    [Theory]
+    [InlineData("SAVE")]
+    [InlineData("CLIENT KILL TYPE MASTER")]
+    public void A_node_stops_without_recording_a_clean_shutdown_when_an_invariant_is_broken(string command)
+    {
+        Start(new ClusterOptions { AppendFsync = null });
+        var (replica, count) = (Replicas[0], 0);
+        World.Run(3_000);
+        bool BreakOnce() => ++count == 1 ? throw new BrokenInvariantException("A rule.", new InjectedDefectException()) : false;
+        replica.Disk.Syncing += () => BreakOnce();
+        replica.Process!.Network.IsDefective = end => end.Peer.Port == SimulatedClusterTopology.DataPort && BreakOnce();
+
+        Ask(replica, command.Split(' '));
+
+        Await("the exit", () => replica.Process is null, timeoutMs: 5_000);
+        AwaitLog(replica, "it starts without its data");
+        AwaitOrder();
     }
 
     private static void BreakOneSocket(SimulatedHost host, Func<SimulatedTcpEndpoint, bool> isChosen)

@@ -1,4 +1,5 @@
 using AkkaKv.Node.Moves;
+using AkkaKv.Platform;
 using static AkkaKv.Node.Moves.SlotExportStage;
 
 namespace AkkaKv.Tests.Moves;
@@ -10,7 +11,7 @@ public sealed class SlotExportStateTests
     [Fact]
     public void A_move_succeeds_only_after_the_sentinels_were_asked_to_complete_it()
     {
-        Assert.Throws<InvalidOperationException>(() => At(HandingOver).End(new MoveOutcome.MoveSucceeded(), now: 0));
+        Assert.Throws<BrokenInvariantException>(() => At(HandingOver).End(new MoveOutcome.MoveSucceeded(), now: 0));
 
         var state = At(Deciding);
         state.End(new MoveOutcome.MoveSucceeded(), now: 0);
@@ -19,10 +20,10 @@ public sealed class SlotExportStateTests
 
     [Fact]
     public void The_sentinels_are_not_asked_before_the_target_has_confirmed_everything() =>
-        Assert.Throws<InvalidOperationException>(() => At(Following).Enter(Deciding, now: 0));
+        Assert.Throws<BrokenInvariantException>(() => At(Following).Enter(Deciding, now: 0));
 
     [Fact]
-    public void No_attempt_begins_while_the_sentinels_decide() => Assert.Throws<InvalidOperationException>(() => At(Deciding).Enter(Connecting, now: 0));
+    public void No_attempt_begins_while_the_sentinels_decide() => Assert.Throws<BrokenInvariantException>(() => At(Deciding).Enter(Connecting, now: 0));
 
     [Fact]
     public void A_move_that_is_not_in_the_slot_map_ends_at_once_when_it_is_cancelled()
