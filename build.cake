@@ -139,8 +139,9 @@ void RunEndToEnd(string tests, params (string Name, string Value)[] variables) =
     EnvironmentVariables = variables.ToDictionary(variable => variable.Name, variable => variable.Value),
 });
 
+// The benchmarks are built again, because the build of the solution has assertions.
 void RunBenchmarks(string arguments) =>
-    DotNetRun("tests/AkkaKv.Benchmarks", arguments, new DotNetRunSettings { Configuration = configuration, NoBuild = true });
+    DotNetRun("tests/AkkaKv.Benchmarks", arguments, new DotNetRunSettings { Configuration = configuration });
 
 void RunProof(string arguments) =>
     DotNetRun("tests/AkkaKv.Proof", arguments, new DotNetRunSettings { Configuration = configuration, NoBuild = true });

@@ -55,6 +55,7 @@ internal sealed class PlannedFailoverCheck(ClusterSimulation world, ConvergenceC
         link.Close();
         if (!isHandedOver)
         {
+            world.Count(ClusterSimulationResult.GaveUp + "planned failovers that did not happen");
             return;
         }
 

@@ -23,10 +23,9 @@ internal sealed class SentinelProtocolChecker
 
     /// <summary>
     /// Whether this simulation must have only one elected sentinel and one master per epoch. False if epochs can restart, because a majority of the sentinels
-    /// lost their disks or a shard can be recreated under an old name. Also false after a forced failover, which needs no majority.
+    /// lost their disks. Also false after a forced failover, which needs no majority.
     /// </summary>
-    private bool AreEpochsUnique =>
-        RemembersThePast(_world) && !_world.Counts.ContainsKey("forced-failover") && _world.Options.Layout != DataNodeLayout.FoundShards;
+    public static bool HasUniqueEpochs(ClusterSimulation world) => RemembersThePast(world) && !world.Counts.ContainsKey("forced-failover");
 
     /// <summary>Whether the sentinels still have their persisted history. False once a majority of them have lost their disks.</summary>
     public static bool RemembersThePast(ClusterSimulation world) => !world.Counts.ContainsKey("wipe-sentinels");
@@ -43,15 +42,15 @@ internal sealed class SentinelProtocolChecker
             case VoteReply reply:
                 OnVote(sender, reply, reply.Leader, reply.LeaderEpoch);
                 break;
-            case SentinelHello hello when _world.Options.Layout != DataNodeLayout.FoundShards:
+            case SentinelHello hello:
                 CheckEpochs(HostOf(sender), hello);
-                if (hello.Phase == FailoverPhase.Leading && AreEpochsUnique)
+                if (hello.Phase == FailoverPhase.Leading && HasUniqueEpochs(_world))
                 {
                     CheckLeader(hello);
                 }
 
                 break;
-            case MasterChanged { ConfigEpoch: > 0 } change when AreEpochsUnique:
+            case MasterChanged { ConfigEpoch: > 0 } change when HasUniqueEpochs(_world):
                 ExpectOne(_configurations, (change.MasterName, change.ConfigEpoch), change.Host, "configurations");
                 break;
             case ShardLayoutUpdate { Map: { } map } when RemembersThePast(_world):
@@ -63,7 +62,7 @@ internal sealed class SentinelProtocolChecker
     private void OnVote(SimulatedMember sender, PeerMessage message, string candidate, long epoch)
     {
         var voter = HostOf(sender);
-        if (epoch > 0 && _world.Options.Layout != DataNodeLayout.FoundShards)
+        if (epoch > 0)
         {
             ExpectOne(_votes, (voter, voter.Disks, message.MasterName, epoch), candidate, "votes");
         }

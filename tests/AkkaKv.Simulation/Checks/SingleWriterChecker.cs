@@ -22,18 +22,12 @@ internal sealed class SingleWriterChecker
     private readonly Dictionary<SimulatedHost, LeaseInterval> _leases = [];
     private readonly Dictionary<SimulatedHost, long> _returnedAtMs = [];
     private readonly HashSet<SimulatedHost> _takenForDead = [];
-    private readonly Dictionary<(int Shard, long Epoch), SimulatedHost> _masters = [];
+    private readonly Dictionary<(string Shard, long Epoch), SimulatedHost> _masters = [];
 
     private SingleWriterChecker(ClusterSimulation world) => _world = world;
 
     public static void Watch(ClusterSimulation world)
     {
-        // Skip this check if the sentinels assign the nodes to shards, because INFO does not show a node's shard.
-        if (world.Options.Layout == DataNodeLayout.FoundShards)
-        {
-            return;
-        }
-
         var checker = new SingleWriterChecker(world);
         world.Monitoring.Heard += checker.OnInfo;
         world.Membership.Sent += checker.OnSent;
@@ -48,9 +42,11 @@ internal sealed class SingleWriterChecker
             return;
         }
 
-        CheckLease(host, info);
-        if (info["quorum_serving"] == "1" && info.Quorum is { Epoch: var epoch } && !_masters.TryAdd((host.Plan.Shard, epoch), host)
-            && _masters[(host.Plan.Shard, epoch)] is var first && first != host)
+        // Without a quorum INFO names no shard, but then the shards are declared.
+        var shard = _world.Options.HasQuorum ? info["quorum_shard"] : $"{host.Plan.Shard}";
+        CheckLease(host, shard, info);
+        if (info["quorum_serving"] == "1" && info.Quorum is { Epoch: var epoch } && !_masters.TryAdd((shard, epoch), host)
+            && _masters[(shard, epoch)] is var first && first != host)
         {
             _world.Fail("writers", $"{first.Name} and {host.Name} have both served in epoch {epoch}");
         }
@@ -60,13 +56,13 @@ internal sealed class SingleWriterChecker
     /// Checks that two nodes of a shard never hold the write lease at once. This node held the lease at some moment between its INFO request and now, so the
     /// check fails if another node is known to have held it for that whole period. A paused node counts too, because it may resume at any moment.
     /// </summary>
-    private void CheckLease(SimulatedHost host, DataNodeInfoReply info)
+    private void CheckLease(SimulatedHost host, string shard, DataNodeInfoReply info)
     {
         var nowMs = _world.Queue.NowMs;
         foreach (var (other, lease) in _leases)
         {
             var isExcused = _takenForDead.Contains(host) || _takenForDead.Contains(other);
-            if (other != host && other.Plan.Shard == host.Plan.Shard && lease.FromMs < info.AskedAtMs && nowMs < lease.UntilMs && !isExcused)
+            if (other != host && lease.Shard == shard && lease.FromMs < info.AskedAtMs && nowMs < lease.UntilMs && !isExcused)
             {
                 _world.Fail("writers", $"{host.Name} holds a lease, and so does {other.Name} for at least {lease.UntilMs - nowMs} ms more");
             }
@@ -76,7 +72,7 @@ internal sealed class SingleWriterChecker
         var fromMs = _leases.TryGetValue(host, out var renewed) && renewed.UntilMs >= nowMs ? renewed.FromMs : nowMs;
         if (_returnedAtMs.GetValueOrDefault(host, -1) < info.AskedAtMs)
         {
-            _leases[host] = new LeaseInterval(fromMs, info.AskedAtMs + (long)(remainingMs * SureShare) - MarginMs);
+            _leases[host] = new LeaseInterval(shard, fromMs, info.AskedAtMs + (long)(remainingMs * SureShare) - MarginMs);
         }
     }
 
@@ -111,5 +107,5 @@ internal sealed class SingleWriterChecker
     }
 
     /// <summary>A period of simulation time in which a node certainly holds its write lease.</summary>
-    private readonly record struct LeaseInterval(long FromMs, long UntilMs);
+    private readonly record struct LeaseInterval(string Shard, long FromMs, long UntilMs);
 }

@@ -11,6 +11,9 @@ namespace AkkaKv.Simulation.Clusters;
 /// <param name="Counts">How often each fault happened, and other figures.</param>
 internal sealed record ClusterSimulationResult(ulong Seed, InvariantViolation? Violation, IReadOnlyList<string> Trace, IReadOnlyDictionary<string, long> Counts)
 {
+    /// <summary>The prefix of the counts that say how often a checker could not decide.</summary>
+    public const string GaveUp = "gave up on ";
+
     /// <summary>A hash of the trace, equal for every run of a seed with the same trace level.</summary>
     public string TraceHash
     {
@@ -25,6 +28,12 @@ internal sealed record ClusterSimulationResult(ulong Seed, InvariantViolation? V
             return Convert.ToHexStringLower(hash.GetHashAndReset().AsSpan(0, 8));
         }
     }
+
+    /// <summary>Lists counts on one line, and on a second how often the checkers gave up.</summary>
+    public static string Show(IReadOnlyDictionary<string, long> counts) => string.Join('\n', counts
+        .GroupBy(count => count.Key.StartsWith(GaveUp, StringComparison.Ordinal), count => $"{count.Key} {count.Value}")
+        .OrderBy(line => line.Key)
+        .Select(line => string.Join(", ", line)));
 
     /// <summary>Describes the run's violation, and how to reproduce it.</summary>
     public string Describe() => $"""

@@ -86,6 +86,10 @@ internal sealed class ClusterSimulationRun
             world.Counts["compared searches"] = world.Workload.ComparedSearches;
         }
 
+        world.Counts[ClusterSimulationResult.GaveUp + "key groups with too many possible states"] = world.Workload.UncheckedGroups;
+        world.Counts[ClusterSimulationResult.GaveUp + "writers and slot maps after wiped sentinels"] = SentinelProtocolChecker.RemembersThePast(world) ? 0 : 1;
+        world.Counts[ClusterSimulationResult.GaveUp + "leaders after wiped sentinels or a forced failover"] =
+            SentinelProtocolChecker.HasUniqueEpochs(world) ? 0 : 1;
         world.Counts["events"] = world.Queue.Count;
         world.Counts["simulated seconds"] = world.Queue.NowMs / 1000;
         return new ClusterSimulationResult(seed, violation, [.. world.Trace.Lines], world.Counts);

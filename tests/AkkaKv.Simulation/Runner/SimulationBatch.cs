@@ -44,7 +44,7 @@ internal sealed class SimulationBatch(SimulationBatchPlan plan, TextWriter outpu
         var threads = Enumerable.Range(0, plan.Workers).Select(number => new Thread(Work) { Name = $"world {number}" }).ToList();
         threads.ForEach(thread => thread.Start());
         threads.ForEach(thread => thread.Join());
-        output.WriteLine(string.Join(", ", _counts.Select(count => $"{count.Key} {count.Value}")));
+        output.WriteLine(ClusterSimulationResult.Show(_counts));
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture, $"{_done} worlds of seeds {plan.From} to {_next - 1} in {_watch.Elapsed.TotalSeconds:F0} s; {_failed} seeds failed"));
         return _failed == 0 && _done > 0;

@@ -72,7 +72,7 @@ internal static class SimulatorCommandLine
             Console.WriteLine(string.Join('\n', outcome.Trace));
         }
 
-        Console.WriteLine(string.Join(", ", outcome.Counts.Select(count => $"{count.Key} {count.Value}")));
+        Console.WriteLine(ClusterSimulationResult.Show(outcome.Counts));
         Console.WriteLine($"trace: {outcome.Trace.Count} lines, hash {outcome.TraceHash}");
         Console.WriteLine(outcome.Violation is null ? $"seed {seed} passed" : outcome.Describe());
         return outcome.Violation is null ? 0 : 1;
