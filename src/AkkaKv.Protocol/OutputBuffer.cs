@@ -103,7 +103,7 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         Append(segment);
     }
 
-    /// <summary>Like <see cref="MoveTo"/>, but copies bytes that fit into the target's last segment, so that short replies do not hold a segment each.</summary>
+    /// <summary>Like <see cref="MoveTo"/>, but copies bytes that fit into the target's last segment, so that short replies share segments.</summary>
     public void PackInto(OutputBuffer target)
     {
         if (IsSingleSegment && Length <= target._tail?.Free)

@@ -459,7 +459,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     }
 
     /// <summary>
-    /// Finds a replica that has confirmed an offset but whose confirmations do not count towards a majority yet. They count only after the master has readmitted the
+    /// Finds a replica that has confirmed an offset but whose confirmations do not count towards a majority yet. They count once the master has readmitted the
     /// replica by appending a record to the replication stream.
     /// </summary>
     private QuorumFollower? FindFollowerToReadmit()

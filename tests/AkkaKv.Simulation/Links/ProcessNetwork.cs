@@ -13,8 +13,10 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
     private readonly List<SimulatedListener> _listeners = [];
     private uint _eventQuestions;
 
-    /// <summary>Chooses the sockets that throw an <see cref="InjectedDefectException"/>.</summary>
+    /// <summary>Chooses the sockets that throw <see cref="Defect"/>.</summary>
     public Func<SimulatedTcpEndpoint, bool> IsDefective { get; set; } = _ => false;
+
+    public Exception Defect { get; set; } = new InjectedDefectException();
 
     /// <summary>
     /// Whether the simulated socket thread has more events to handle in its current poll. It is usually true during a socket event, so that tests cover both
@@ -95,7 +97,7 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
         }
     }
 
-    private SimulatedSocket SocketOf(SimulatedTcpEndpoint end) => new(end, life, workers) { IsDefective = IsDefective(end) };
+    private SimulatedSocket SocketOf(SimulatedTcpEndpoint end) => new(end, life, workers) { Defect = IsDefective(end) ? Defect : null };
 
     private sealed class SimulatedListener : IListener
     {

@@ -10,10 +10,10 @@ namespace AkkaKv.Simulation.Links;
 /// <summary>A socket of a simulated process. The production connection code runs on it unchanged.</summary>
 internal sealed class SimulatedSocket(SimulatedTcpEndpoint end, ProcessLifetime life, IBackgroundWorkRunner workers) : ConnectedSocket
 {
-    /// <summary>Whether the socket throws an <see cref="InjectedDefectException"/> when a connection takes it over.</summary>
-    public bool IsDefective { get; init; }
+    /// <summary>The exception that the socket throws when a connection takes it over; null for none.</summary>
+    public Exception? Defect { get; init; }
 
-    public override IPEndPoint RemoteEndPoint => IsDefective ? throw new InjectedDefectException() : new(IPAddress.Parse(end.Peer.Host), end.Peer.Port);
+    public override IPEndPoint RemoteEndPoint => Defect is not null ? throw Defect : new(IPAddress.Parse(end.Peer.Host), end.Peer.Port);
 
     public override IPEndPoint LocalEndPoint => new(IPAddress.Parse(end.Host), end.Port);
 

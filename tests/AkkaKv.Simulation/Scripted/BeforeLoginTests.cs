@@ -87,7 +87,8 @@ public sealed class BeforeLoginTests(ITestOutputHelper output) : ScriptedTestBas
         var guarded = port == SentinelPort ? Sentinel : Master;
         Assert.Equal("OK", Ask(guarded, "ACL", "SETUSER", "default", "resetpass", $">{Secret}"));
 
-        // The router learns of the password from the master's next report.
+        // The router learns of the password from the master's next report, which it fetches while it has clients.
+        Open(Router, RouterPort);
         World.Run(2_000);
         return port == RouterPort ? Router : guarded;
     }

@@ -48,9 +48,9 @@ public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : Scripte
         Start(new ClusterOptions { AppendFsync = null });
         var (replica, count) = (Replicas[0], 0);
         World.Run(3_000);
-        bool BreakOnce() => ++count == 1 ? throw new BrokenInvariantException("A rule.", new InjectedDefectException()) : false;
-        replica.Disk.Syncing += () => BreakOnce();
-        replica.Process!.Network.IsDefective = end => end.Peer.Port == SimulatedClusterTopology.DataPort && BreakOnce();
+        var defect = replica.Process!.Network.Defect = new BrokenInvariantException("A rule.", new InjectedDefectException());
+        replica.Disk.Syncing += () => _ = ++count == 1 ? throw defect : false;
+        BreakOneSocket(replica, end => end.Peer.Port == SimulatedClusterTopology.DataPort && ++count == 1);
 
         Ask(replica, command.Split(' '));
 

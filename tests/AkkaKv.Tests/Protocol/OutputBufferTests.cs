@@ -12,6 +12,20 @@ public sealed class OutputBufferTests
     }
 
     [Fact]
+    public void Packed_replies_take_little_more_memory_than_their_bytes()
+    {
+        var (reply, queue) = (new OutputBuffer(), new OutputBuffer());
+        for (int round = 0; round < 10_000; round++)
+        {
+            reply.Write("+PONG\r\n"u8);
+            reply.PackInto(queue);
+        }
+
+        Assert.Equal((0, 70_000), (reply.Length, queue.Length));
+        Assert.InRange(queue.Capacity, 70_000, 90_000);
+    }
+
+    [Fact]
     public void Random_writes_consumes_and_moves_keep_every_byte_in_order()
     {
         var random = new Random(7);

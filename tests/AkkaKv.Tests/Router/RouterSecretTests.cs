@@ -51,6 +51,25 @@ public sealed class RouterSecretTests : IDisposable
         Assert.Equal("OK", early.Ask("SET key value"));
     }
 
+    [Fact]
+    public void The_limits_before_the_login_also_hold_at_a_router_that_is_not_trusted()
+    {
+        using var world = new RouterSimulation(isTrusted: false);
+        string AskLarge(string first)
+        {
+            var client = world.Connect();
+            client.SendsArrays = true;
+            client.Ask(first);
+            return client.Ask("EXISTS a b c d e f g h i j k");
+        }
+
+        Assert.Equal("0", AskLarge("PING"));
+        world.Master.Ask("ACL SETUSER default resetpass >secret");
+        Assert.Equal("-ERR", AskLarge("AUTH wrong"));
+        Assert.Equal("0", AskLarge("AUTH secret"));
+        Assert.Equal("0", AskLarge("HELLO 3 AUTH default secret"));
+    }
+
     private bool IsTrusted(RouterClient client) =>
         _world.Master.Node.Engine.Sessions.Find(long.Parse(client.Ask("CLIENT ID"), CultureInfo.InvariantCulture))!.Router is not null;
 }

@@ -84,8 +84,9 @@ internal sealed class RequestParserFuzzTarget : IFuzzTarget
         var seen = new StringBuilder();
         byte[] buffer = new byte[input.Length];
         int held = 0, fed = 0;
-        foreach (int end in ends)
+        for (int next = 0; next < ends.Length; next++)
         {
+            int end = ends[next];
             input.AsSpan(fed, end - fed).CopyTo(buffer.AsSpan(held));
             held += end - fed;
             fed = end;
@@ -106,8 +107,12 @@ internal sealed class RequestParserFuzzTarget : IFuzzTarget
 
                 seen.Append(']');
             }
+
+            // As in the server, a request that exceeds a limit before the login is parsed again once the earlier ones have run.
+            bool parsesAgain = status == ParseStatus.Error && parser.IsErrorOfUnauthenticated && batch.Count > 0;
+            next -= parsesAgain ? 1 : 0;
             batch.Clear();
-            if (status == ParseStatus.Error)
+            if (status == ParseStatus.Error && !parsesAgain)
             {
                 return seen.Append('!').Append(parser.ErrorMessage).ToString();
             }
