@@ -345,7 +345,7 @@ public sealed class CommandContext
     /// </summary>
     public void CountUse(KeyValueEntry entry)
     {
-        if (Session.IsNoTouch || Settings.MaxMemoryPolicy.IsLrm)
+        if ((Session.IsNoTouch && Row.Name != "touch") || Settings.MaxMemoryPolicy.IsLrm)
         {
             return;
         }

@@ -84,7 +84,7 @@ internal sealed class CommandRunner
         _context.NowMs = nowMs;
         HasBlocked = false;
         _engine.Tracking.Current = session;
-        if (row == _execRow || session is { Router: not null, IsSubscribed: true })
+        if (row == _execRow || (session.IsSubscribed && (session.Router is not null || _engine.Settings.RepliesAsRedis8)))
         {
             CallWithDeferredMessages(session, row, request);
         }
@@ -104,7 +104,7 @@ internal sealed class CommandRunner
 
     /// <summary>
     /// Runs a command and defers pub/sub messages to its client until the reply is complete. A message written inside an array reply would count as one of its
-    /// elements, and a router would then match later replies to the wrong requests.
+    /// elements, and a router would then match later replies to the wrong requests. Redis 8 also sends the reply first.
     /// </summary>
     private void CallWithDeferredMessages(ClientSession session, CommandRow row, in RequestArguments request)
     {
@@ -189,10 +189,11 @@ internal sealed class CommandRunner
     {
         CallNested(session, row, request);
 
-        // As in Redis, once a script reads anything, client-side caching tracks all keys that were passed to the script.
+        // Redis 8 tracks the keys that a script reads. Redis 7.0 tracks those that were passed to it, once it reads anything.
         if (_context.Session.Tracking is { TracksReads: true } && row.Has(CommandFlags.ReadOnly))
         {
-            _engine.Tracking.RememberKeys(_context.Session, _context.Row, _context.Args);
+            bool tracksCall = _engine.Settings.RepliesAsRedis8;
+            _engine.Tracking.RememberKeys(_context.Session, tracksCall ? row : _context.Row, tracksCall ? request : _context.Args);
         }
     }
 
@@ -268,8 +269,16 @@ internal sealed class CommandRunner
             return blocked.Wait.Serve(_context, key);
         }
 
-        blocked.Row.Handler!(_context);
-        return true;
+        _engine.PubSub.BeginReply(_context.Session);
+        try
+        {
+            blocked.Row.Handler!(_context);
+            return true;
+        }
+        finally
+        {
+            _engine.PubSub.EndReply();
+        }
     }
 
     /// <summary>Runs a command inside another one, and restores the outer command's context afterwards.</summary>

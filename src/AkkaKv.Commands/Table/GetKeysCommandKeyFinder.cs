@@ -12,9 +12,15 @@ internal static class GetKeysCommandKeyFinder
     private static readonly KeySpec Unflagged = KeySpec.Range("", 0);
 
     /// <summary>Adds the argument positions of a request's keys, each with the key specification that found it; adds none if the request is invalid.</summary>
-    public static void Find(CommandRow row, in RequestArguments request, List<(int Position, KeySpec Spec)> keys)
+    public static void Find(CommandRow row, in RequestArguments request, List<(int Position, KeySpec Spec)> keys, RedisVersion version)
     {
         int arguments = request.Count;
+        if (version == RedisVersion.Redis88 && row.Name == "pfmerge" && arguments == 2)
+        {
+            keys.Add((1, row.Keys[0]));
+            return;
+        }
+
         if (CommandKeyExtractor.TryFind(row, request, keys) && !HasEmptyCount(row, request)
             && !row.Keys.Any(spec => spec.Begin is KeyStartAtPosition index && index.Position >= arguments))
         {

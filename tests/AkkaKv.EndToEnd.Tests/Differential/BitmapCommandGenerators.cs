@@ -31,9 +31,6 @@ internal static class BitmapCommandGenerators
             : [pool.Word("RPUSH"), pool.Key(), pool.Value()],
     ];
 
-    /// <summary>Generates BITCOUNT with a start but no end, which only Valkey accepts.</summary>
-    public static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] Valkey = [pool => [pool.Word("BITCOUNT"), pool.Key(), pool.Number(-80, 80)]];
-
     private static IEnumerable<byte[]> NewerOperation(ArgumentPool pool) =>
         [pool.Word("BITOP"), pool.Word(pool.Pick<string>("DIFF", "DIFF1", "ANDOR", "ONE")), pool.Key(), .. StringCommandGenerators.Several(pool, pool.Key)];
 

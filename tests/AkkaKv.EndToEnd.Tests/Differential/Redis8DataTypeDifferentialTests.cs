@@ -27,8 +27,7 @@ public sealed class Redis8DataTypeDifferentialTests
         ["odd arguments of strings and hashes"] = MalformedCommandGenerators.Of(RedisVersion.Redis88, CommandGroup.String, CommandGroup.Hash),
     };
 
-    private static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] ValkeyOptions = [.. GeoCommandGenerators.Valkey, .. SortedSetCommandGenerators.Valkey,
-        .. BitmapCommandGenerators.Valkey];
+    private static readonly Func<ArgumentPool, IEnumerable<byte[]>>[] ValkeyOptions = [.. GeoCommandGenerators.Valkey, .. SortedSetCommandGenerators.Valkey];
 
     public static TheoryData<int, int> Seeds => DifferentialTestHelpers.Seeds;
 

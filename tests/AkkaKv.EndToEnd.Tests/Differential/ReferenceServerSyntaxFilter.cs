@@ -34,9 +34,9 @@ internal static class ReferenceServerSyntaxFilter
             // Drop the extra arguments of ZRANK and ZREVRANK. Redis 7.0 refuses them with an arity error, which also aborts a transaction.
             arguments.RemoveRange(3, arguments.Count - 3);
         }
-        else if (name == "BITCOUNT" && arguments.Count == 3 && DecimalNumber.TryParse(arguments[2], out _) != (peer == ReferenceServer.Valkey))
+        else if (name == "BITCOUNT" && arguments.Count == 3 && peer is ReferenceServer.Redis70 or ReferenceServer.Valkey)
         {
-            // Give BITCOUNT an end argument. Only Valkey accepts a start without an end, and its error for an invalid start differs from Redis's.
+            // Give BITCOUNT an end argument. AkkaKv accepts Valkey's start without an end at 7.0, and refuses it at 8.8.
             arguments.Add("-1"u8.ToArray());
         }
         else if (name == "LSET" && arguments.Count > 2 && peer != ReferenceServer.Redis70 && DecimalNumber.TryParse(arguments[2], out long index)

@@ -97,8 +97,8 @@ internal static class BitRangeCommands
         long start = 0;
         long end = -1;
 
-        // Only Valkey accepts a range with a start but no end. If such a start is not an integer, reply with the error that Redis gives.
-        if (count > 5 || (count == 3 && !DecimalNumber.TryParse(context.Args[2], out start)))
+        // Only Valkey accepts a range with a start but no end. It is refused at 8.8, where the errors are those of Redis 8.
+        if (count > 5 || (count == 3 && (context.Settings.RepliesAsRedis8 || !DecimalNumber.TryParse(context.Args[2], out start))))
         {
             context.Reply.Error(CommonErrorReplies.Syntax);
             return false;

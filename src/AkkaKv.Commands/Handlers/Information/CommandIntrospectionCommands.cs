@@ -19,7 +19,7 @@ internal static class CommandIntrospectionCommands
     {
         if (!RefusesBareName(context))
         {
-            CommandIntrospectionReplies.GetKeys(context.Session.Commands, context.Args, context.Reply);
+            CommandIntrospectionReplies.GetKeys(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
         }
     }
 
@@ -27,7 +27,7 @@ internal static class CommandIntrospectionCommands
     {
         if (!RefusesBareName(context))
         {
-            CommandIntrospectionReplies.GetKeysAndFlags(context.Session.Commands, context.Args, context.Reply);
+            CommandIntrospectionReplies.GetKeysAndFlags(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
         }
     }
 

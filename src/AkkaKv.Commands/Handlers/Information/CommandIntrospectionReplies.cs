@@ -112,11 +112,13 @@ internal static class CommandIntrospectionReplies
         }
     }
 
-    public static void GetKeys(CommandTable table, in RequestArguments request, ReplyWriter reply) => GetKeys(table, request, reply, withFlags: false);
+    public static void GetKeys(CommandTable table, in RequestArguments request, ReplyWriter reply, RedisVersion version = RedisVersion.Redis70) =>
+        GetKeys(table, request, reply, version, withFlags: false);
 
-    public static void GetKeysAndFlags(CommandTable table, in RequestArguments request, ReplyWriter reply) => GetKeys(table, request, reply, withFlags: true);
+    public static void GetKeysAndFlags(CommandTable table, in RequestArguments request, ReplyWriter reply, RedisVersion version = RedisVersion.Redis70) =>
+        GetKeys(table, request, reply, version, withFlags: true);
 
-    private static void GetKeys(CommandTable table, in RequestArguments request, ReplyWriter reply, bool withFlags)
+    private static void GetKeys(CommandTable table, in RequestArguments request, ReplyWriter reply, RedisVersion version, bool withFlags)
     {
         byte[][] inner = new byte[request.Count - 2][];
         for (int i = 0; i < inner.Length; i++)
@@ -150,7 +152,7 @@ internal static class CommandIntrospectionReplies
         }
 
         var keys = new List<(int Position, KeySpec Spec)>();
-        GetKeysCommandKeyFinder.Find(row, asked, keys);
+        GetKeysCommandKeyFinder.Find(row, asked, keys, version);
         if (keys.Count == 0 && !row.Has(CommandFlags.NoMandatoryKeys))
         {
             reply.Error("ERR Invalid arguments specified for command"u8);

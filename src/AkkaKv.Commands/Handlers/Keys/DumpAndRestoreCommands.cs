@@ -69,6 +69,7 @@ internal static class DumpAndRestoreCommands
 
         if (expireAtMs != Database.NoExpiry && ExpiryChange.IsAlreadyPast(context, expireAtMs))
         {
+            ExpiryChange.CountUnstored(context);
             context.Database.Remove(name);
             DeleteForExpiredRestore(context, key, isThere);
         }

@@ -26,6 +26,9 @@ internal static class ExpiryChange
         DeterministicPropagation.Delete(context, key, context.Settings.LazyFreeLazyExpire);
     }
 
+    /// <summary>Counts a value that was not stored because its expiry lies in the past. Redis 8 counts it as expired, whether or not the key existed.</summary>
+    public static void CountUnstored(CommandContext context) => context.Engine.Statistics.ExpiredKeys += context.Settings.RepliesAsRedis8 ? 1 : 0;
+
     /// <summary>Sets the expiry of an existing key.</summary>
     public static void Set(CommandContext context, ReadOnlySpan<byte> key, long expireAtMs)
     {

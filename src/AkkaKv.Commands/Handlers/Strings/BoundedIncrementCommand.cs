@@ -153,6 +153,7 @@ internal static class BoundedIncrementCommand
         bool setsExpiry = request.Expiry.HasExpiry && !(request.KeepsOldExpiry && present != Database.NoExpiry);
         if (setsExpiry && ExpiryChange.IsAlreadyPast(context, expireAtMs))
         {
+            ExpiryChange.CountUnstored(context);
             if (old.Exists)
             {
                 ExpiryChange.Delete(context, key);

@@ -87,6 +87,7 @@ internal static class StringSetCommands
         // Redis 8 does not store a key whose expiry is already past; Redis 7.0 stores it and lets it expire.
         if (options.HasExpiry && context.Settings.RepliesAsRedis8 && ExpiryChange.IsAlreadyPast(context, expireAtMs))
         {
+            ExpiryChange.CountUnstored(context);
             if (existed)
             {
                 ExpiryChange.Delete(context, key);
