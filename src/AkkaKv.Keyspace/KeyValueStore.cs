@@ -54,6 +54,12 @@ public sealed class KeyValueStore : IDisposable
     public ulong HashSeed { get; private set; }
 
     /// <summary>
+    /// Whether the data came from Redis 8.8 or later, so that the commands which follow them compute JSON numbers by its rules. Snapshots pass it on to files,
+    /// replicas and archives.
+    /// </summary>
+    public bool ContinuesRedis88 { get; set; }
+
+    /// <summary>
     /// Maps keys to hash slots, so that the store can count the keys in each slot; null if it does not count them. Setting it on a non-empty store counts all
     /// keys synchronously.
     /// </summary>
@@ -340,6 +346,7 @@ public sealed class KeyValueStore : IDisposable
         }
 
         (_hasher, HashSeed) = (other._hasher, other.HashSeed);
+        ContinuesRedis88 = other.ContinuesRedis88;
         return new MemoryPendingFree(old);
     }
 

@@ -35,7 +35,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
     {
         var (libraries, indexes) = (FunctionLibrarySet.Empty, IndexDefinitionSet.Empty);
         await ChunkedParserInput.ReadAsync(name, pieces, TakeAsync, End, stop);
-        return new ReplayStreamState(StreamDatabase, libraries, indexes);
+        return new ReplayStreamState(StreamDatabase, libraries, indexes, ContinuesRedis88);
 
         async ValueTask TakeAsync(ReadOnlyMemory<byte> slice)
         {

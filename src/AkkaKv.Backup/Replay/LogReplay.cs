@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Handlers.Json;
 using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
@@ -69,7 +70,7 @@ internal sealed class LogReplay(SelectedKeyWriter writer, ReplayStreamState star
                     await ClearTrimmedAsync(stop);
                 }
 
-                writer.Write(State.Database, row, command);
+                writer.Write(State.Database, row, State.ContinuesRedis88 ? JsonNumberRules.MarkAsRedis88(row, command) : command);
             }
             else if (row.Name is "flushall" or "flushdb")
             {

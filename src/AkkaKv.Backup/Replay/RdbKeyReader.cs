@@ -25,6 +25,9 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
     /// <summary>The database that the replication stream has selected where the RDB ends.</summary>
     public int StreamDatabase { get; private set; }
 
+    /// <inheritdoc cref="KeyValueStore.ContinuesRedis88"/>
+    public bool ContinuesRedis88 { get; private set; }
+
     /// <summary>The source texts of the function libraries.</summary>
     public List<byte[]> Libraries { get; } = [];
 
@@ -45,6 +48,7 @@ internal abstract class RdbKeyReader : ValueLoader, IRdbSink, IDisposable
 
     void IRdbSink.OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
+        ContinuesRedis88 |= RdbOrigin.IsRedis88(name, value);
         if (name.SequenceEqual("repl-stream-db"u8) && DecimalNumber.TryParse(value, out var index))
         {
             StreamDatabase = (int)Math.Clamp(index, 0, int.MaxValue);

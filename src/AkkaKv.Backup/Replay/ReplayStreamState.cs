@@ -6,4 +6,5 @@ namespace AkkaKv.Backup.Replay;
 /// <param name="Database">The selected database.</param>
 /// <param name="Libraries">The shard's functions.</param>
 /// <param name="Indexes">The shard's search indexes.</param>
-internal readonly record struct ReplayStreamState(int Database, FunctionLibrarySet Libraries, IndexDefinitionSet Indexes);
+/// <param name="ContinuesRedis88">Whether the stream computes JSON numbers as Redis 8.8 does.</param>
+internal readonly record struct ReplayStreamState(int Database, FunctionLibrarySet Libraries, IndexDefinitionSet Indexes, bool ContinuesRedis88);

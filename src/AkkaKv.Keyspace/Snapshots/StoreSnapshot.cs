@@ -23,6 +23,7 @@ public sealed class StoreSnapshot : IDisposable
     {
         _store = store;
         HashSeed = store.HashSeed;
+        ContinuesRedis88 = store.ContinuesRedis88;
         IsInParts = inParts;
         foreach (var (index, contents) in databases)
         {
@@ -37,6 +38,9 @@ public sealed class StoreSnapshot : IDisposable
 
     /// <summary>The store's <see cref="KeyValueStore.HashSeed"/> when the snapshot began.</summary>
     public ulong HashSeed { get; }
+
+    /// <inheritdoc cref="KeyValueStore.ContinuesRedis88"/>
+    public bool ContinuesRedis88 { get; }
 
     /// <summary>Whether the snapshot visits large values incrementally instead of in one piece.</summary>
     public bool IsInParts { get; }

@@ -46,6 +46,7 @@ public sealed class RdbKeyspaceLoader(KeyValueStore store, long? dropExpiredAtMs
     /// <inheritdoc/>
     public void OnAux(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
     {
+        store.ContinuesRedis88 |= RdbOrigin.IsRedis88(name, value);
         if (name.SequenceEqual("repl-id"u8))
         {
             ReplicationId = Encoding.Latin1.GetString(value);

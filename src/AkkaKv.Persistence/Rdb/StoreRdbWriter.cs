@@ -39,6 +39,7 @@ public sealed class StoreRdbWriter
         _writer = new RdbWriter(output, format.Checksum, format.Compress);
         _values = new RdbValueWriter(_writer.Output);
         preamble.WriteTo(_writer, snapshot.HashSeed, _isForValkey);
+        RdbOrigin.Write(_writer, snapshot.ContinuesRedis88);
         _writer.Flush();
         if (IncompatibleKey.OfLibraries(preamble.FunctionLibraries) is { } library)
         {

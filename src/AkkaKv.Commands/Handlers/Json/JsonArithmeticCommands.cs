@@ -4,7 +4,8 @@ using AkkaKv.Keyspace.Values.Json.Paths;
 namespace AkkaKv.Commands.Handlers.Json;
 
 /// <summary>
-/// JSON.NUMINCRBY, JSON.NUMMULTBY and JSON.NUMPOWBY. As in RedisJSON, two signed integers give an integer, which wraps around, and any other operands a float.
+/// JSON.NUMINCRBY, JSON.NUMMULTBY and JSON.NUMPOWBY. As in Redis 8.8, two signed integers give a signed integer or an error, and the elements of an array of
+/// integers may be unsigned too. Any other operands give a float. For replayed commands see <see cref="JsonNumberRules"/>.
 /// </summary>
 internal static class JsonArithmeticCommands
 {
@@ -33,7 +34,7 @@ internal static class JsonArithmeticCommands
         JsonMatches matches = request.Matches;
         Span<JsonValue> results = request.Workspace.Values(matches.Count);
         ReadOnlySpan<int> order = matches.InEditOrder();
-        if (!TryCompute(request, editor, operation, operand, order, results))
+        if (!TryCompute(request, editor, operation, operand, order, results, out bool dependsOnRules))
         {
             return;
         }
@@ -49,6 +50,13 @@ internal static class JsonArithmeticCommands
             }
         }
 
+        if (dependsOnRules && context.Engine.Propagation.IsEnabled)
+        {
+            request.Writer.Write(results.Length == 1 ? results[0] : editor.Root);
+            JsonNumberRules.PropagateResult(context, results.Length == 1 ? context.Args[2] : "$"u8, request.Writer.Written);
+            request.Writer.Reset();
+        }
+
         if (last >= 0)
         {
             request.Changed(name);
@@ -59,10 +67,13 @@ internal static class JsonArithmeticCommands
 
     /// <summary>Computes the new number for every JSON path match before storing any, because one invalid result fails the whole command.</summary>
     private static bool TryCompute(
-        in JsonCommandContext request, JsonEditor editor, JsonNumberOperation operation, JsonValue operand, ReadOnlySpan<int> order, Span<JsonValue> results)
+        in JsonCommandContext request, JsonEditor editor, JsonNumberOperation operation, JsonValue operand, ReadOnlySpan<int> order, Span<JsonValue> results,
+        out bool dependsOnRules)
     {
         JsonMatches matches = request.Matches;
         long growth = 0;
+        var parents = default(IntegerArrayCheck);
+        dependsOnRules = false;
         for (int i = 0; i < order.Length; i++)
         {
             bool isRepeated = i > 0 && matches.LocationOf(order[i]).SequenceEqual(matches.LocationOf(order[i - 1]));
@@ -72,7 +83,28 @@ internal static class JsonArithmeticCommands
                 continue;
             }
 
-            JsonValue result = results[order[i]] = Compute(request.Parser, operation, number, operand);
+            JsonValue result = Compute(request.Parser, operation, number, operand);
+            if (LeavesSignedRange(operation, number, operand, out Int128 exact))
+            {
+                dependsOnRules = true;
+                bool isAmongIntegers = false;
+                if (JsonNumberRules.AreOfRedis88(request.Context) && !parents.TryCheck(request, editor, matches.LocationOf(order[i]), out isAmongIntegers))
+                {
+                    return false;
+                }
+
+                if (isAmongIntegers && exact >= long.MinValue && exact <= ulong.MaxValue)
+                {
+                    result = exact < 0 ? request.Parser.Integer((long)exact) : request.Parser.Unsigned((ulong)exact);
+                }
+                else if ((isAmongIntegers || number.Kind == JsonKind.Integer) && !request.Context.IsReplicated)
+                {
+                    // A replayed command is never refused: the server that accepted it must have had the earlier rules.
+                    return request.Fail(JsonErrors.Overflow);
+                }
+            }
+
+            results[order[i]] = result;
             if (!result.Exists)
             {
                 return request.Fail(JsonErrors.NotFinite);
@@ -84,7 +116,34 @@ internal static class JsonArithmeticCommands
         return request.HasRoomFor(editor, growth);
     }
 
-    /// <summary>Applies an arithmetic operation to a JSON number. Returns a missing value if the result is not finite.</summary>
+    /// <summary>
+    /// Whether the operation is on integers, and the number or the result does not fit in a signed one. A power beyond 64 bits is not computed to its end.
+    /// </summary>
+    private static bool LeavesSignedRange(JsonNumberOperation operation, JsonValue number, JsonValue operand, out Int128 exact)
+    {
+        exact = 1;
+        if (number.Kind == JsonKind.Float || operand.Kind != JsonKind.Integer || (operation == JsonNumberOperation.Raise && operand.Integer < 0))
+        {
+            return false;
+        }
+
+        Int128 value = number.Kind == JsonKind.Unsigned ? number.Unsigned : (Int128)number.Integer;
+        if (operation != JsonNumberOperation.Raise)
+        {
+            exact = operation == JsonNumberOperation.Add ? value + operand.Integer : value * operand.Integer;
+        }
+        else if (Int128.Abs(value) > 1)
+        {
+            for (long left = operand.Integer; left > 0 && exact != Int128.MaxValue; left--)
+            {
+                exact = Int128.Abs(exact) > ulong.MaxValue / Int128.Abs(value) ? Int128.MaxValue : exact * value;
+            }
+        }
+
+        return number.Kind == JsonKind.Unsigned || exact < long.MinValue || exact > long.MaxValue;
+    }
+
+    /// <summary>Computes with signed integers, which wrap around, or else with floats. Returns a missing value if the result is not finite.</summary>
     private static JsonValue Compute(JsonParser parser, JsonNumberOperation operation, JsonValue number, JsonValue operand)
     {
         if (number.Kind == JsonKind.Integer && operand.Kind == JsonKind.Integer && (operation != JsonNumberOperation.Raise || operand.Integer >= 0))
@@ -157,5 +216,30 @@ internal static class JsonArithmeticCommands
         }
 
         request.Reply.Bulk(writer.Written);
+    }
+
+    /// <summary>Finds out whether a match lies in an array of integers, and keeps the answer for its siblings.</summary>
+    private ref struct IntegerArrayCheck
+    {
+        private ReadOnlySpan<int> _last;
+        private bool _answer;
+
+        public bool TryCheck(JsonCommandContext request, JsonEditor editor, ReadOnlySpan<int> location, out bool isAmongIntegers)
+        {
+            long steps = 0;
+            if (!location.IsEmpty && (_last.IsEmpty || !_last[..^1].SequenceEqual(location[..^1])))
+            {
+                JsonValue parent = editor.At(location[..^1]);
+                _last = location;
+                _answer = parent.Kind == JsonKind.Array;
+                for (JsonChildEnumerator elements = parent.GetEnumerator(); _answer && elements.MoveNext(); steps++)
+                {
+                    _answer = elements.Current.Value.Kind is JsonKind.Integer or JsonKind.Unsigned;
+                }
+            }
+
+            isAmongIntegers = _answer;
+            return request.TrySpend(steps);
+        }
     }
 }

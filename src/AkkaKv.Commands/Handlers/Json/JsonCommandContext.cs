@@ -66,7 +66,8 @@ internal readonly ref struct JsonCommandContext(CommandContext context)
     public bool TryParsePath(ReadOnlySpan<byte> text) => Path.TryParse(text) || Fail(Path.DescribeError(text));
 
     public bool TryParseValue(int index, out JsonValue value, FloatPrecision precision = FloatPrecision.AsWritten) =>
-        Parser.TryParse(Context.Args[index], out value, out string? error, precision) || Fail(error);
+        Parser.TryParse(Context.Args[index], out value, out string? error, precision,
+            keepsAllDigits: precision != FloatPrecision.AsWritten && !JsonNumberRules.AreOfRedis88(Context)) || Fail(error);
 
     public bool TryReadInteger(int index, out long value) => DecimalNumber.TryParse(Context.Args[index], out value) || Fail(JsonErrors.NotAnInteger);
 

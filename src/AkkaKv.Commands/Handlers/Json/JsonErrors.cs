@@ -25,6 +25,7 @@ internal static class JsonErrors
     public const string NotAnInteger = "Couldn't parse as integer";
     public const string NotANumber = "bad input number";
     public const string NotFinite = "result is not a number";
+    public const string Overflow = "ERR numeric overflow";
     public const string WrongValueFormat = "ERR wrong format";
     public const string WrongReplyFormat = "ERR wrong reply format";
     public const string FormatNeedsResp3 = "ERR FORMAT argument is not supported on RESP2";

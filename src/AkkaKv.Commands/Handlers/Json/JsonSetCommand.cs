@@ -18,6 +18,12 @@ internal static class JsonSetCommand
             return;
         }
 
+        bool propagatesResult = precision != FloatPrecision.AsWritten && context.Engine.Propagation.IsEnabled;
+        if (propagatesResult)
+        {
+            request.Writer.Write(value);
+        }
+
         JsonSetAction action;
         if (request.Path.IsRoot || !entry.Exists)
         {
@@ -39,6 +45,10 @@ internal static class JsonSetCommand
         }
 
         Finish(request, action, "json.set"u8);
+        if (propagatesResult && action != JsonSetAction.None)
+        {
+            JsonNumberRules.PropagateResult(context, context.Args[2], request.Writer.Written, condition);
+        }
     }
 
     /// <summary>

@@ -185,7 +185,12 @@ internal static class JsonCborReader
         for (; !bytes.IsEmpty; bytes = bytes[size..])
         {
             ThrowIfTooLarge(builder);
-            if (type is CborTypedArrayTag.Float16 or CborTypedArrayTag.BFloat16 or CborTypedArrayTag.Float32 or CborTypedArrayTag.Float64)
+            if (type == CborTypedArrayTag.Float32 && double.IsFinite(FloatAt(type, bytes)))
+            {
+                // Numbers of 16 bits keep all their digits: the file does not say whether FPHA rounded them, and 8192.0 must not become 8190.0.
+                FloatPrecision.F32.AppendShortest(FloatAt(type, bytes), builder);
+            }
+            else if (type is CborTypedArrayTag.Float16 or CborTypedArrayTag.BFloat16 or CborTypedArrayTag.Float32 or CborTypedArrayTag.Float64)
             {
                 WriteFloat(FloatAt(type, bytes), builder);
             }

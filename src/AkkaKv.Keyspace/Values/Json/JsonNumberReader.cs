@@ -11,7 +11,7 @@ internal static class JsonNumberReader
     private const int SafeDigits = 18;
 
     /// <summary>Reads the number at <paramref name="at"/> and advances past it. Returns null, or an error message for the new position.</summary>
-    public static string? Read(ReadOnlySpan<byte> text, ref int at, JsonBuilder builder, FloatPrecision rounding)
+    public static string? Read(ReadOnlySpan<byte> text, ref int at, JsonBuilder builder, FloatPrecision rounding, bool keepsAllDigits)
     {
         var start = at;
         var isNegative = text[at] == '-';
@@ -60,7 +60,15 @@ internal static class JsonNumberReader
             return double.IsFinite(value) ? $"value out of range for {rounding}" : "number out of range";
         }
 
-        builder.Float(rounded);
+        if (keepsAllDigits || rounding is FloatPrecision.AsWritten or FloatPrecision.F64)
+        {
+            builder.Float(rounded);
+        }
+        else
+        {
+            rounding.AppendShortest(rounded, builder);
+        }
+
         return null;
     }
 

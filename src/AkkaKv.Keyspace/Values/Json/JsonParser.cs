@@ -18,11 +18,13 @@ public sealed class JsonParser
     /// <param name="value">The parsed JSON value.</param>
     /// <param name="error">What is wrong and where, in Redis's words: <c>expected value at line 1 column 1</c>.</param>
     /// <param name="precision">The float precision to which arrays of numbers are rounded.</param>
+    /// <param name="keepsAllDigits">Whether a rounded number is stored with all digits of its binary value instead of the fewest.</param>
     public bool TryParse(
-        ReadOnlySpan<byte> text, out JsonValue value, [NotNullWhen(false)] out string? error, FloatPrecision precision = FloatPrecision.AsWritten)
+        ReadOnlySpan<byte> text, out JsonValue value, [NotNullWhen(false)] out string? error, FloatPrecision precision = FloatPrecision.AsWritten,
+        bool keepsAllDigits = false)
     {
         _builder.Abandon();
-        error = new JsonTextReader(text, _builder, precision).Read();
+        error = new JsonTextReader(text, _builder, precision, keepsAllDigits).Read();
         return Finish(out value, ref error);
     }
 
@@ -42,6 +44,13 @@ public sealed class JsonParser
 
     /// <summary>Creates a JSON integer.</summary>
     public JsonValue Integer(long value)
+    {
+        Begin().Integer(value);
+        return _builder.Finish();
+    }
+
+    /// <summary>Creates a JSON integer that may exceed the signed range.</summary>
+    public JsonValue Unsigned(ulong value)
     {
         Begin().Integer(value);
         return _builder.Finish();

@@ -6,7 +6,7 @@ using System.Text.Unicode;
 namespace AkkaKv.Keyspace.Values.Json;
 
 /// <summary>Parses one JSON text into a <c>JsonBuilder</c>. Error messages and error positions match Redis's, because clients compare them.</summary>
-internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder, FloatPrecision precision)
+internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder, FloatPrecision precision, bool keepsAllDigits)
 {
     private const int EndOfText = -1;
     private const string EndInValue = "EOF while parsing a value";
@@ -59,7 +59,7 @@ internal ref struct JsonTextReader(ReadOnlySpan<byte> text, JsonBuilder builder,
             case '"':
                 return ReadString();
             case '-' or (>= '0' and <= '9'):
-                _problem = JsonNumberReader.Read(_text, ref _at, builder, rounding);
+                _problem = JsonNumberReader.Read(_text, ref _at, builder, rounding, keepsAllDigits);
                 return _problem is null;
             case '{' or '[' when depth == JsonLimits.DepthMax:
                 return Fail(JsonLimits.TooDeep);

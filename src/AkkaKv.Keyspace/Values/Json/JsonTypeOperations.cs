@@ -80,11 +80,62 @@ internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON
         writer.Reset();
     }
 
+    /// <summary>
+    /// Hashes a document without regard to whether the narrow floats of its arrays have all their digits or the fewest. That depends on whether they came in a
+    /// snapshot of Redis 8.8 or in its stream.
+    /// </summary>
+    internal override void DigestReplicated(KeyValueEntry entry, ref ValueDigest digest)
+    {
+        var writer = _writer ??= new JsonWriter();
+        writer.Reset();
+        WriteCanonical(writer, JsonValueAccessor.RootOf(entry));
+        digest.Mix(writer.Written);
+        writer.Reset();
+    }
+
     protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
     {
         var writer = WriteText(entry);
         fields.String(writer.Written);
         writer.Reset();
+    }
+
+    private static void WriteCanonical(JsonWriter writer, JsonValue value)
+    {
+        if (value.Kind == JsonKind.Object)
+        {
+            writer.BeginObject();
+            foreach (var member in value)
+            {
+                writer.BeginMember(member.Name);
+                WriteCanonical(writer, member.Value);
+            }
+
+            writer.EndObject();
+        }
+        else if (value.Kind == JsonKind.Array)
+        {
+            Span<byte> text = stackalloc byte[JsonFloatText.BufferSize];
+            writer.BeginArray();
+            foreach (var element in value)
+            {
+                writer.BeginElement();
+                if (element.Value.Kind == JsonKind.Float)
+                {
+                    writer.Append(text[..JsonFloatText.Write(FloatRounding.Canonical(element.Value.Float), text)]);
+                }
+                else
+                {
+                    WriteCanonical(writer, element.Value);
+                }
+            }
+
+            writer.EndArray();
+        }
+        else
+        {
+            writer.Write(value);
+        }
     }
 
     private static JsonWriter WriteText(KeyValueEntry entry)

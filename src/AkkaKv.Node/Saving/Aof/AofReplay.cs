@@ -43,6 +43,9 @@ internal sealed class AofReplay : IDisposable
     /// <summary>Whether a checksum mismatch in the append-only file makes the replay fail.</summary>
     public bool VerifiesChecksums { get; init; } = true;
 
+    /// <summary>Whether Redis 8 wrote the base. Commands with checksums are then AkkaKv's additions, which may be those of an earlier release.</summary>
+    public bool HasBaseOfRedis8 { get; set; }
+
     /// <summary>The replication position of the data loaded from the append-only file; null if the file records no position after its last command.</summary>
     public AofPosition? Position => _hasCommandsAfterPosition ? null : _position;
 
@@ -158,6 +161,7 @@ internal sealed class AofReplay : IDisposable
             }
 
             Execute(session, start, position, bufferAt, ref wholeUntil);
+            _engine.Store.ContinuesRedis88 &= !(HasBaseOfRedis8 && reader.NextBlockAt is not null);
             if (session.Transaction is null && AofPosition.TryRead(bytes.Slice(position, (int)length), _position, out var recorded))
             {
                 (_position, _hasCommandsAfterPosition) = (recorded, false);

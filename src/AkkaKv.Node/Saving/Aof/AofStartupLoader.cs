@@ -272,6 +272,7 @@ internal sealed class AofStartupLoader(
         }
 
         reader.Complete();
+        replay.HasBaseOfRedis8 = _loader.IsFromRedis8;
         if (replay.LoadFunctions(_loader.FunctionLibraries) is { } error)
         {
             throw new AofFormatException($"a library of functions: {error}");

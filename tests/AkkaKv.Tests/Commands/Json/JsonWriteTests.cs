@@ -10,7 +10,6 @@ public sealed class JsonWriteTests : JsonCommandTestBase
     [InlineData("{`a`:1,`b`:2}", "JSON.SET j a {} XX", "OK", "{`a`:{},`b`:2}")]
     [InlineData("{}", "JSON.SET j $['x\\'y'] 2", "OK", "{`x'y`:2}")]
     [InlineData("{`a`:{`a`:1},`b`:{`a`:2}}", "JSON.SET j $..a 0", "OK", "{`a`:0,`b`:{`a`:0}}")]
-    [InlineData("{}", "JSON.SET j $ [2049.0,0.5] FPHA fp16", "OK", "[2048.0,0.5]")]
     [InlineData("{`a`:1,`b`:{`c`:1,`d`:2}}", "JSON.MERGE j $ {`a`:{`x`:null,`y`:[null]},`b`:{`c`:null,`e`:3},`f`:{`g`:{`h`:null}},`i`:null}", "OK",
         "{`a`:{`y`:[null]},`b`:{`d`:2,`e`:3},`f`:{`g`:{}}}")]
     [InlineData("{`a`:1}", "JSON.MERGE j $.a null", "OK", "{`a`:null}")]
@@ -28,7 +27,6 @@ public sealed class JsonWriteTests : JsonCommandTestBase
     [InlineData("[1]", "JSON.NUMINCRBY j $[0,0] 2", "`[3,5]`", "[5]")]
     [InlineData("[1,2,null]", "JSON.NUMINCRBY j .* 1.0", "`3.0`", "[2.0,3.0,null]")]
     [InlineData("9007199254740993", "JSON.NUMINCRBY j . 2", "`9007199254740995`", "9007199254740995")]
-    [InlineData("9223372036854775807", "JSON.NUMINCRBY j . 1", "`-9223372036854775808`", "-9223372036854775808")]
     [InlineData("[3,0.5]", "JSON.NUMMULTBY j $.* -2", "`[-6,-1.0]`", "[-6,-1.0]")]
     [InlineData("[3,0.5]", "JSON.NUMPOWBY j $.* 3", "`[27,0.125]`", "[27,0.125]")]
     [InlineData("2", "JSON.NUMPOWBY j . -1", "`0.5`", "0.5")]

@@ -53,9 +53,9 @@ public sealed class JsonTextTests : IDisposable
     }
 
     [Theory]
-    [InlineData(FloatPrecision.F16, "[0.1,3]", "[0.0999755859375,3.0]")]
-    [InlineData(FloatPrecision.BF16, "[0.1]", "[0.10009765625]")]
-    [InlineData(FloatPrecision.F32, """{"a":0.1,"b":[0.1],"c":[null,0.1]}""", """{"a":0.1,"b":[0.10000000149011612],"c":[null,0.1]}""")]
+    [InlineData(FloatPrecision.F16, "[0.1,3]", "[0.1,3.0]")]
+    [InlineData(FloatPrecision.BF16, "[0.1,3.14159]", "[0.1,3.14]")]
+    [InlineData(FloatPrecision.F32, """{"a":0.1,"b":[0.123456789],"c":[null,0.1]}""", """{"a":0.1,"b":[0.12345679],"c":[null,0.1]}""")]
     [InlineData(FloatPrecision.F16, "[70000.0]", "value out of range for F16 at line 1 column 8")]
     public void Arrays_of_numbers_are_rounded_on_request(FloatPrecision precision, string text, string expected) =>
         Assert.Equal(expected, Rewritten(text, precision));
