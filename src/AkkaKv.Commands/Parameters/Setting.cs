@@ -1,6 +1,9 @@
 using AkkaKv.Keyspace.Values.CuckooFilters;
 using AkkaKv.Keyspace.Values.Filters;
 using AkkaKv.Persistence.Aof;
+using AkkaKv.Search.Aggregation;
+using AkkaKv.Search.Execution;
+using AkkaKv.Search.Matching;
 using static AkkaKv.Commands.Parameters.SettingTraits;
 using static AkkaKv.Commands.Parameters.SettingTypes;
 
@@ -157,9 +160,14 @@ public static class Setting
     public static readonly Setting<int> StreamIdmpDurationSeconds = Row("stream-idmp-duration", Integer(1, 86_400), 100);
     public static readonly Setting<int> StreamIdmpMaxSize = Row("stream-idmp-maxsize", Integer(1, 10_000), 100);
 
-    // Settings for search: the query timeout (0 for none) and the default query dialect.
+    // Settings for search: the query timeout (0 for none), and the defaults and limits of queries.
     public static readonly Setting<int> SearchTimeoutMs = Row("search-timeout", Integer(0), 10_000);
     public static readonly Setting<int> SearchDefaultDialect = Row("search-default-dialect", Integer(1, 4), 1);
+    public static readonly Setting<Scorer> SearchDefaultScorer = Row("search-default-scorer", SearchParameters.Scorers, Scorer.Bm25Std);
+    public static readonly Setting<long> SearchResultsMax = Row("search-max-search-results", SearchParameters.ResultLimit, QuerySettings.SearchResultsDefault);
+    public static readonly Setting<long> SearchAggregateResultsMax = Row("search-max-aggregate-results", SearchParameters.ResultLimit, QuerySettings.Unlimited);
+    public static readonly Setting<long> SearchCursorIdleMaxMs = Row("search-cursor-max-idle", Number(1), CursorTable.IdleDefaultMs);
+    public static readonly Setting<long> SearchIndexCursorsMax = Row("search-index-cursor-limit", Number(0), CursorTable.CountMax);
 
     // Settings for the defaults of new Bloom and cuckoo filters, and for the number of sub-filters at which a cuckoo filter accepts no more items.
     public static readonly Setting<double> BloomErrorRate = Row("bf-error-rate", Probability, 0.01);

@@ -24,6 +24,7 @@ internal static class InfoReplyMerger
         + "rdb_changes_since_last_save maxmemory "
         + "used_memory_peak connected_clients blocked_clients clients_in_timeout_table total_watched_keys total_blocking_keys total_blocking_keys_on_nokey "
         + "expired_subkeys expired_fields "
+        + "search_used_memory_indexes search_used_memory_vector_index search_global_total_user search_errors_indexing_failures "
         + "acl_access_denied_auth acl_access_denied_cmd acl_access_denied_key acl_access_denied_channel acl_access_denied_db acl_access_denied_tls_cert")
             .Split(' ').ToFrozenSet(StringComparer.Ordinal);
 

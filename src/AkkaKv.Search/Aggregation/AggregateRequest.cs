@@ -22,14 +22,15 @@ public sealed class AggregateRequest : IQueryRequest
     private readonly CursorOptions? _cursor;
     private readonly bool _isCounted;
 
-    private AggregateRequest(AggregateParser parsed, Query query, IndexDefinition definition, CursorTable cursors, string user)
+    private AggregateRequest(AggregateParser parsed, Query query, IndexDefinition definition, QuerySettings settings, CursorTable cursors, string user)
     {
         Query = query;
         TimeoutMs = parsed.Options.TimeoutMs;
-        Pipeline = new PipelineBuilder(definition, parsed.Options.Options.Parameters).Build(query, parsed.AddsScores, parsed.Clauses);
+        Pipeline = new PipelineBuilder(definition, parsed.Options.Options.Parameters, settings.RepliesAsRedis8)
+            .Build(query, parsed.AddsScores, parsed.Clauses);
         _scorer = parsed.AddsScores ? parsed.Options.Scorer : Scorer.None;
         _cursors = cursors;
-        _cursor = parsed.Cursor is var (batchSize, idleMaxMs) ? new CursorOptions(definition.Name, user, batchSize, idleMaxMs) : null;
+        _cursor = parsed.Cursor is var (batchSize, idleMaxMs) ? new CursorOptions(definition.Name, user, batchSize, idleMaxMs, settings.IndexCursorsMax) : null;
         _isCounted = parsed.WithCount || parsed.Clauses.Exists(clause => clause is GroupClause or SortClause { Keys: not null } or SortClause { Count: 0 });
     }
 
@@ -50,21 +51,21 @@ public sealed class AggregateRequest : IQueryRequest
     /// <summary>Parses a whole FT.AGGREGATE request, including the command name. The result holds no references into <paramref name="arguments"/>.</summary>
     /// <param name="arguments">The arguments of FT.AGGREGATE.</param>
     /// <param name="definition">The definition of the queried index.</param>
-    /// <param name="defaultDialect">The dialect to use without DIALECT.</param>
+    /// <param name="settings">The server's defaults and limits.</param>
     /// <param name="cursors">
     /// The table of open cursors, to which a query with WITHCURSOR adds its cursor. The cursor's id contains one of the hash slots in
     /// <see cref="QueryExecutionContext.Slots"/>.
     /// </param>
     /// <param name="user">The client's user name; only this user can read the query's cursor.</param>
     /// <exception cref="SearchException">The request is wrong, or has an option that is not supported.</exception>
-    public static AggregateRequest Parse(in RequestArguments arguments, IndexDefinition definition, int defaultDialect, CursorTable cursors, string user)
+    public static AggregateRequest Parse(in RequestArguments arguments, IndexDefinition definition, QuerySettings settings, CursorTable cursors, string user)
     {
         if (arguments.Count <= AggregateParser.QueryPosition)
         {
             throw new SearchException("No query string provided");
         }
 
-        var parser = new AggregateParser(defaultDialect);
+        var parser = new AggregateParser(settings);
         parser.Read(arguments);
         QueryOptions options = parser.Options.Options;
         if (options.Dialect == DialectOfAllMatches && definition.On == DocumentType.Json)
@@ -72,7 +73,8 @@ public sealed class AggregateRequest : IQueryRequest
             throw new SearchException($"DIALECT {DialectOfAllMatches} is not supported on FT.AGGREGATE of JSON documents");
         }
 
-        return new AggregateRequest(parser, QueryParser.Parse(arguments[AggregateParser.QueryPosition], definition, options), definition, cursors, user);
+        Query query = QueryParser.Parse(arguments[AggregateParser.QueryPosition], definition, options);
+        return new AggregateRequest(parser, query, definition, settings, cursors, user);
     }
 
     /// <inheritdoc/>

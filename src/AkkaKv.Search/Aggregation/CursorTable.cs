@@ -20,8 +20,8 @@ public sealed class CursorTable(ulong randomSeed)
     /// <summary>The maximum bytes of rows in all open cursors.</summary>
     public const long BytesMax = 512 * 1024 * 1024;
 
-    /// <summary>The default and maximum value of a cursor's MAXIDLE option in milliseconds, as in Redis.</summary>
-    public const int IdleMaxMs = 300_000;
+    /// <summary>The default of <see cref="QuerySettings.CursorIdleMaxMs"/>, as in Redis.</summary>
+    public const int IdleDefaultMs = 300_000;
 
     private const int SlotBits = 14;
     private const uint SerialMax = int.MaxValue >> SlotBits;
@@ -132,6 +132,11 @@ public sealed class CursorTable(ulong randomSeed)
             throw new SearchException($"Too many cursors: a server keeps {CountMax} with {BytesLimit} bytes. Read them to the end, or use FT.CURSOR DEL");
         }
 
+        if (_open.Count >= options.IndexCursorsMax && CountOf(options.IndexName) >= options.IndexCursorsMax)
+        {
+            throw new SearchException($"INDEX_CURSOR_LIMIT of {options.IndexCursorsMax} has been reached for an index");
+        }
+
         long id;
         do
         {
@@ -208,4 +213,4 @@ public sealed class CursorTable(ulong randomSeed)
 }
 
 /// <summary>The options of WITHCURSOR, with the cursor's index and owner.</summary>
-internal sealed record CursorOptions(string IndexName, string User, int BatchSize, int IdleMaxMs);
+internal sealed record CursorOptions(string IndexName, string User, int BatchSize, int IdleMaxMs, int IndexCursorsMax);

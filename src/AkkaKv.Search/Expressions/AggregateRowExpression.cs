@@ -27,14 +27,25 @@ internal sealed class PropertyExpression(string name, int column) : AggregateRow
 
     public override ExpressionValue Evaluate(RowExpressionContext evaluation) => evaluation.Row[column] is { Kind: not ExpressionValueKind.Missing } value
         ? value
-        : evaluation.Fail(_missing ??= $"Could not find the value for a parameter name, consider using EXISTS if applicable for {name}");
+        : evaluation.FailOnMissing(_missing ??= $"Could not find the value for a parameter name, consider using EXISTS if applicable for {name}");
 }
 
-/// <summary><c>exists(operand)</c>, the only expression in which a property may be missing.</summary>
+/// <summary><c>exists(operand)</c>, the only expression of a query in which a property may be missing.</summary>
 internal sealed class ExistsExpression(AggregateRowExpression operand) : AggregateRowExpression
 {
     public override ExpressionValue Evaluate(RowExpressionContext evaluation) =>
         ExpressionValue.Of(!(operand is PropertyExpression property ? evaluation.Row[property.Column] : operand.Evaluate(evaluation)).IsNullOrMissing);
+}
+
+/// <summary>A condition in an index's FILTER, which is false if it reads a field that the document lacks.</summary>
+internal sealed class FalseIfMissingExpression(AggregateRowExpression condition) : AggregateRowExpression
+{
+    public override ExpressionValue Evaluate(RowExpressionContext evaluation)
+    {
+        bool hadFailed = evaluation.Failure is not null;
+        ExpressionValue value = condition.Evaluate(evaluation);
+        return !hadFailed && evaluation.TryClearMissing() ? ExpressionValue.Of(false) : value;
+    }
 }
 
 /// <summary>A logical negation, written <c>!operand</c>.</summary>

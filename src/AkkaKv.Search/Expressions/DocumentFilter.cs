@@ -37,7 +37,7 @@ internal sealed class DocumentFilter
             }
 
             return columns[name];
-        });
+        }, rules: ExpressionRules.IndexFilter);
         _row = new ExpressionValue[_sources.Count];
         _paths = definition.On == DocumentType.Json ? new JsonPathEvaluator() : null;
     }
@@ -46,7 +46,7 @@ internal sealed class DocumentFilter
     /// <exception cref="SearchException">The FILTER expression is invalid.</exception>
     public static DocumentFilter? Of(IndexDefinition definition) => definition.Filter is { } text ? new DocumentFilter(definition, text) : null;
 
-    /// <summary>Whether a key passes the index's FILTER. A key fails if evaluation fails, as it does for a missing field outside of <c>exists</c>.</summary>
+    /// <summary>Whether a key passes the index's FILTER. A key fails if evaluation fails.</summary>
     public bool Accepts(Database database, KeyValueEntry entry, long nowMs)
     {
         _evaluation.Begin(_row);

@@ -15,6 +15,7 @@ internal enum BinaryExpressionOperator
     Subtract,
     Multiply,
     Divide,
+    DivideOrNan,
     Remainder,
     Power,
 }
@@ -57,9 +58,8 @@ internal static class ExpressionOperatorEvaluator
         BinaryExpressionOperator.Add => a + b,
         BinaryExpressionOperator.Subtract => a - b,
         BinaryExpressionOperator.Multiply => a * b,
-
-        // For a division by zero Redis Stack returns nan, not an infinity.
-        BinaryExpressionOperator.Divide => b == 0 ? double.NaN : a / b,
+        BinaryExpressionOperator.Divide => a / b,
+        BinaryExpressionOperator.DivideOrNan => b == 0 ? double.NaN : a / b,
         BinaryExpressionOperator.Remainder => a % b,
         _ => Math.Pow(a, b),
     };

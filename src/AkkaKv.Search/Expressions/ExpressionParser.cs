@@ -37,11 +37,12 @@ internal sealed class ExpressionParser
     private readonly string _text;
     private readonly Func<string, int> _columnOf;
     private readonly IReadOnlyDictionary<string, byte[]>? _parameters;
+    private readonly ExpressionRules _rules;
     private int _position;
     private int _depth;
 
-    private ExpressionParser(string text, Func<string, int> columnOf, IReadOnlyDictionary<string, byte[]>? parameters) =>
-        (_text, _columnOf, _parameters) = (text, columnOf, parameters);
+    private ExpressionParser(string text, Func<string, int> columnOf, IReadOnlyDictionary<string, byte[]>? parameters, ExpressionRules rules) =>
+        (_text, _columnOf, _parameters, _rules) = (text, columnOf, parameters, rules);
 
     private enum PrecedenceLevel
     {
@@ -57,10 +58,12 @@ internal sealed class ExpressionParser
     /// <param name="text">The expression's text, with one character for each byte.</param>
     /// <param name="columnOf">Maps a property name to its column index in the row; throws if the property is unknown.</param>
     /// <param name="parameters">The query parameters that <c>$name</c> refers to.</param>
-    public static AggregateRowExpression Parse(string text, Func<string, int> columnOf, IReadOnlyDictionary<string, byte[]>? parameters = null)
+    /// <param name="rules">The variant of the language.</param>
+    public static AggregateRowExpression Parse(
+        string text, Func<string, int> columnOf, IReadOnlyDictionary<string, byte[]>? parameters = null, ExpressionRules rules = ExpressionRules.RedisStack)
     {
         CheckLength(text.Length);
-        var parser = new ExpressionParser(text, columnOf, parameters);
+        var parser = new ExpressionParser(text, columnOf, parameters, rules);
         AggregateRowExpression expression = parser.Read(PrecedenceLevel.Or);
         return parser._position == text.Length ? expression : throw parser.ErrorAt(parser._position);
     }
@@ -85,12 +88,21 @@ internal sealed class ExpressionParser
         }
 
         AggregateRowExpression first = Read(level + 1);
-        List<(BinaryExpressionOperator, AggregateRowExpression)>? rest = null;
+        List<(BinaryExpressionOperator Sign, AggregateRowExpression Operand)>? rest = null;
 
         // Comparison operators cannot be chained. A second one is left unparsed, which then causes a syntax error.
         while ((rest is null || level != PrecedenceLevel.Comparison) && TryTakeOperator(level, out BinaryExpressionOperator sign))
         {
+            sign = sign == BinaryExpressionOperator.Divide && _rules == ExpressionRules.RedisStack ? BinaryExpressionOperator.DivideOrNan : sign;
             (rest ??= []).Add((sign, level == PrecedenceLevel.Power ? ReadNested(PrecedenceLevel.Power) : Read(level + 1)));
+        }
+
+        if (rest is not null && _rules == ExpressionRules.IndexFilter && level <= PrecedenceLevel.Comparison)
+        {
+            return level == PrecedenceLevel.Comparison
+                ? new FalseIfMissingExpression(new BinaryOperatorChainExpression(first, [.. rest]))
+                : new BinaryOperatorChainExpression(
+                    new FalseIfMissingExpression(first), [.. rest.Select(next => (next.Sign, new FalseIfMissingExpression(next.Operand)))]);
         }
 
         return rest is null ? first : new BinaryOperatorChainExpression(first, [.. rest]);

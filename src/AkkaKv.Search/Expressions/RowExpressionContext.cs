@@ -17,6 +17,8 @@ internal sealed class RowExpressionContext
 
     private static readonly string TooMuchWork = $"The expressions read or build more than {RowWorkMaxBytes} bytes for one row";
 
+    private bool _hasFailedOnMissing;
+
     /// <summary>The current row's property values, by column.</summary>
     public ExpressionValue[] Row { get; private set; } = [];
 
@@ -32,7 +34,7 @@ internal sealed class RowExpressionContext
     /// <summary>Starts evaluating expressions for a new row. The strings built for the previous row will be overwritten.</summary>
     public void Begin(ExpressionValue[] row)
     {
-        (Row, Failure, WorkBytes) = (row, null, 0);
+        (Row, Failure, WorkBytes, _hasFailedOnMissing) = (row, null, 0, false);
         Texts.Reset();
     }
 
@@ -40,6 +42,20 @@ internal sealed class RowExpressionContext
     {
         Failure ??= message;
         return ExpressionValue.Null;
+    }
+
+    public ExpressionValue FailOnMissing(string message)
+    {
+        _hasFailedOnMissing |= Failure is null;
+        return Fail(message);
+    }
+
+    /// <summary>Forgets the failure if its cause was a missing property, and returns whether it was.</summary>
+    public bool TryClearMissing()
+    {
+        bool clears = _hasFailedOnMissing;
+        (Failure, _hasFailedOnMissing) = (clears ? null : Failure, false);
+        return clears;
     }
 
     /// <summary>

@@ -75,8 +75,8 @@ internal sealed unsafe class IndexedFieldValueBuffer(IndexDefinition definition)
         }
         else
         {
-            int room = CaseFolding.LengthMax(text.Length);
-            _data.Length += CaseFolding.ToLower(text, new Span<byte>(_data.Reserve(room), room));
+            int room = SortTextFolding.LengthMax(text);
+            _data.Length += SortTextFolding.Fold(text, new Span<byte>(_data.Reserve(room), room));
         }
 
         EndPart(field, IndexedFieldDataKind.SortText);

@@ -11,9 +11,11 @@ internal sealed class TermExpansion
 {
     private const int BatchLength = 32;
 
+    private static readonly byte[] StemPrefix = IndexTermEncoding.Of(TermKind.Stem, 0, default);
+
     private readonly TermPattern _pattern;
 
-    // The prefix shared by all term names that the pattern can match.
+    // The prefix shared by all words or tags that the pattern can match.
     private readonly byte[] _prefix;
 
     public TermExpansion(TermKind kind, int field, TermPattern pattern)
@@ -28,7 +30,9 @@ internal sealed class TermExpansion
         _prefix = IndexTermEncoding.Of(kind, field, pattern.Text.AsSpan(0, fixedLength));
     }
 
-    public bool Selects(ReadOnlySpan<byte> name) => name.StartsWith(_prefix) && TermMatcher.Matches(_pattern, name[IndexTermEncoding.HeadLength..]);
+    public bool Selects(ReadOnlySpan<byte> name) => name.StartsWith(_prefix)
+        ? TermMatcher.Matches(_pattern, name[IndexTermEncoding.HeadLength..])
+        : name.StartsWith(StemPrefix) && TermMatcher.MatchesStem(_pattern, name[IndexTermEncoding.HeadLength..]);
 
     /// <summary>The cost of matching a term against the pattern with <see cref="Selects"/>, in the work units that decide when a query yields.</summary>
     public int UnitsOf(ReadOnlySpan<byte> name) => _pattern.Kind switch
@@ -63,9 +67,9 @@ internal sealed class TermExpansion
         for (int i = 0; i < count; i++)
         {
             ReadOnlySpan<byte> name = terms.NameOf(batch[i]);
-            if (!name.StartsWith(_prefix))
+            if (!name.StartsWith(from.AsSpan(0, _prefix.Length)))
             {
-                return null;
+                return _pattern.Kind == TermPatternKind.Fuzzy && IndexTermEncoding.KindOf(from) == TermKind.Word ? StemPrefix : null;
             }
 
             if (endsStep || i == BatchLength - 1)

@@ -38,7 +38,11 @@ public sealed record OptionalQueryNode(QueryNode Child) : QueryNode;
 /// <param name="Fields">A bit mask of the text fields to search; bit n stands for the schema's nth text field.</param>
 /// <param name="Pattern">The word or word pattern to search for.</param>
 /// <param name="Stem">The word's stem, or null. Words with the same stem match too, in fields without NOSTEM.</param>
-public sealed record WordQueryNode(UInt128 Fields, TermPattern Pattern, byte[]? Stem) : QueryNode;
+public sealed record WordQueryNode(UInt128 Fields, TermPattern Pattern, byte[]? Stem) : QueryNode
+{
+    /// <summary>Whether the query names the word's fields. If it does not, Redis also looks for the stem as a word of NOSTEM fields.</summary>
+    public bool NamesFields { get; init; }
+}
 
 /// <summary>A tag query, written <c>@field:{a | b*}</c>.</summary>
 public sealed record TagQueryNode(TagField Field, IReadOnlyList<TermPattern> Patterns) : QueryNode;

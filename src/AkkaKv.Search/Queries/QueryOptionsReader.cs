@@ -5,7 +5,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Queries;
 
 /// <summary>Collects the options that FT.SEARCH and FT.AGGREGATE have in common.</summary>
-internal sealed class QueryOptionsReader(int defaultDialect)
+internal sealed class QueryOptionsReader(int defaultDialect, Scorer defaultScorer = Scorer.Bm25Std)
 {
     private const int DialectMax = 4;
 
@@ -18,7 +18,7 @@ internal sealed class QueryOptionsReader(int defaultDialect)
     public long? TimeoutMs { get; private set; }
 
     /// <summary>The scoring function chosen by SCORER.</summary>
-    public Scorer Scorer { get; private set; } = Scorer.Bm25Std;
+    public Scorer Scorer { get; private set; } = defaultScorer;
 
     /// <summary>
     /// Parses the option at <paramref name="position"/> and moves past it. Returns false and changes nothing unless both FT.SEARCH and FT.AGGREGATE have the

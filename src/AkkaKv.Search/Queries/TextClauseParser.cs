@@ -176,7 +176,7 @@ internal sealed class TextClauseParser
     private QueryNode Node(UInt128? fields, TermPattern pattern, byte[]? stem = null)
     {
         UInt128 mask = (fields ?? _searched) & _searched;
-        return mask == 0 ? new MatchNothingQueryNode() : new WordQueryNode(mask, pattern, stem);
+        return mask == 0 ? new MatchNothingQueryNode() : new WordQueryNode(mask, pattern, stem) { NamesFields = fields is not null };
     }
 
     private bool IsStopWord(ReadOnlySpan<byte> word) => _stopWords?.Contains(word) ?? false;

@@ -3,9 +3,6 @@ namespace AkkaKv.Search.Searching;
 /// <summary>The limits of FT.SEARCH.</summary>
 internal static class SearchLimits
 {
-    /// <summary>The maximum for each of LIMIT's offset and count, as in Redis 8 by default.</summary>
-    public const int ResultsMax = 1_000_000;
-
     /// <summary>The maximum bytes of keys, sort values and fields in one reply, or in one shard's partial result.</summary>
     public const int ResultBytesMax = 256 * 1024 * 1024;
 

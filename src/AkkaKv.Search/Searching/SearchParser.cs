@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Documents;
+using AkkaKv.Search.Execution;
 using AkkaKv.Search.Matching;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
@@ -8,18 +9,18 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Searching;
 
 /// <summary>Parses the arguments of an FT.SEARCH request.</summary>
-internal sealed class SearchParser(IndexDefinition definition, int defaultDialect)
+internal sealed class SearchParser(IndexDefinition definition, QuerySettings settings)
 {
     private const int QueryPosition = 2;
     private const int DefaultCount = 10;
     private const int DialectOfAllMatches = 3;
 
-    private readonly QueryOptionsReader _options = new(defaultDialect);
+    private readonly QueryOptionsReader _options = new(settings.DefaultDialect, settings.DefaultScorer);
     private readonly SearchFilters _filters = new(definition);
     private List<(string Source, string Name)>? _returned;
     private string? _sortName;
     private int _offset;
-    private int _count = DefaultCount;
+    private int _count = (int)Math.Min(DefaultCount, settings.SearchResultsMax);
     private bool _isDescending;
     private bool _withScores;
     private bool _withSortKeys;
@@ -141,10 +142,10 @@ internal sealed class SearchParser(IndexDefinition definition, int defaultDialec
         }
 
         string? problem = count == 0 && offset > 0 ? "The `offset` of the LIMIT must be 0 when `num` is 0"
-            : count > SearchLimits.ResultsMax ? $"LIMIT exceeds maximum of {SearchLimits.ResultsMax}"
-            : offset > SearchLimits.ResultsMax ? $"OFFSET exceeds maximum of {SearchLimits.ResultsMax}"
+            : count > settings.SearchResultsMax ? $"LIMIT exceeds maximum of {settings.SearchResultsMax}"
+            : offset > settings.SearchResultsMax ? $"OFFSET exceeds maximum of {settings.SearchResultsMax}"
             : null;
-        (_offset, _count) = problem is null ? ((int)offset, (int)count) : throw new SearchException(problem);
+        (_offset, _count) = problem is null ? (int.CreateSaturating(offset), int.CreateSaturating(count)) : throw new SearchException(problem);
     }
 
     private void ReadSortBy(ArgumentCursor cursor)

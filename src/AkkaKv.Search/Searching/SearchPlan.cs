@@ -55,7 +55,8 @@ internal sealed record SearchPlan
     /// The number of top result rows that each shard must send for merging. For a KNN query a shard sends all of its k nearest documents, because only the
     /// merge can tell which of them are among the global k nearest. That is unnecessary if the result is sorted by distance.
     /// </summary>
-    public int RowsPerShard => Count > 0 && Query.Nearest is { } nearest && !IsSortedByDistance ? nearest.Count : Offset + Count;
+    public int RowsPerShard =>
+        Count > 0 && Query.Nearest is { } nearest && !IsSortedByDistance ? nearest.Count : int.CreateSaturating((long)Offset + Count);
 
     private bool IsSortedByDistance => SortBy is null ? Scorer == Scorer.None : SortBy.Distance == 0 && !IsDescending;
 }

@@ -26,8 +26,8 @@ public sealed class SearchRequest : IQueryRequest
 
     /// <summary>Reads a whole request, from the command's name on. The result keeps nothing of <paramref name="arguments"/>.</summary>
     /// <exception cref="SearchException">The request is wrong, or has an option that is not supported.</exception>
-    public static IQueryRequest Parse(in RequestArguments arguments, IndexDefinition definition, int defaultDialect) =>
-        new SearchRequest(new SearchParser(definition, defaultDialect).Parse(arguments));
+    public static IQueryRequest Parse(in RequestArguments arguments, IndexDefinition definition, QuerySettings settings) =>
+        new SearchRequest(new SearchParser(definition, settings).Parse(arguments));
 
     /// <inheritdoc/>
     public IEnumerable<WorkYieldPoint> Answer(SearchIndex index, QueryExecutionContext scope) =>

@@ -34,13 +34,6 @@ internal static class CaseFolding
         return length;
     }
 
-    /// <summary>A copy of <paramref name="text"/> in lower case.</summary>
-    public static byte[] ToLower(ReadOnlySpan<byte> text)
-    {
-        byte[] lower = new byte[LengthMax(text.Length)];
-        return lower[..ToLower(text, lower)];
-    }
-
     /// <summary>
     /// Appends the lower-case form of the character at <paramref name="position"/> to the destination, and advances past the character. Returns false and
     /// changes nothing if the destination is too small.

@@ -16,6 +16,14 @@ internal static class TermMatcher
         _ => !term.IsEmpty && IsWithinEdits(pattern.Text, term, pattern.EditsMax),
     };
 
+    /// <summary>
+    /// Whether a fuzzy pattern selects a stem. Redis keeps stems among the words, behind a plus sign, so <c>%walk%</c> finds "walking" with one edit. That
+    /// edit inserts the sign, or puts it in place of the pattern's first character.
+    /// </summary>
+    public static bool MatchesStem(TermPattern pattern, ReadOnlySpan<byte> stem) => pattern.Kind == TermPatternKind.Fuzzy
+        && (IsWithinEdits(pattern.Text, stem, pattern.EditsMax - 1)
+            || IsWithinEdits(pattern.Text.AsSpan(CharacterLength(pattern.Text)), stem, pattern.EditsMax - 1));
+
     // Matches a wildcard pattern. It backtracks only to the last star, so the time is at most the product of the two lengths.
     private static bool MatchesWildcard(ReadOnlySpan<byte> pattern, ReadOnlySpan<byte> term)
     {

@@ -97,6 +97,11 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
                 return ReplicaOf(directive);
             case "rename-command" when words.Count == 2:
                 return Rename(words[0], words[1]);
+            case "loadmodule" when words.Count > 0 && Path.GetFileName(words[0]) == "rediscompat.so":
+                settings.LeaveOut(directive with { Name = "rediscompat.so" });
+                return null;
+            case "loadmodule" when words.Count > 0 && BuiltInModule.OfFile(words[0]) == BuiltInModule.Search:
+                return SearchModuleArguments.Translate(directive, settings, SetParameter);
             case "loadmodule" when words.Count > 0:
                 return LoadModule(directive);
             case var name when name.Contains('.', StringComparison.Ordinal):

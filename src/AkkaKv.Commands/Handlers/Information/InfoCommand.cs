@@ -22,6 +22,7 @@ internal static class InfoCommand
         ("latencystats", false, StatisticsInfoSections.WriteLatencies),
         ("cluster", true, ServerInfoSections.WriteCluster),
         ("keyspace", true, ServerInfoSections.WriteKeyspace),
+        (SearchInfoSections.Name, false, SearchInfoSections.Write),
     ];
 
     public static void Run(CommandContext context)
@@ -47,7 +48,7 @@ internal static class InfoCommand
                     Choose(chosen, section => section.IsDefault);
                     break;
                 case "all" or "everything":
-                    Choose(chosen, _ => true);
+                    Choose(chosen, section => asked == "everything" || section.Name != SearchInfoSections.Name);
                     break;
                 default:
                     Choose(chosen, section => section.Name == asked);

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Search;
 using AkkaKv.Search.Aggregation;
 using AkkaKv.Search.Schema;
@@ -31,7 +32,8 @@ internal static class IndexListAndInfoCommands
         SearchIndexCatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
         context.Engine.Indexes.Updates.Apply(context.NowMs);
         CursorTable cursors = context.Engine.Indexes.Cursors;
-        var usage = new IndexQueryStatistics(entry.Queries, cursors.CountOf(entry.Definition.Name), CursorTable.CountMax, cursors.Count);
+        int capacity = (int)Math.Min(CursorTable.CountMax, context.Settings.Get(Setting.SearchIndexCursorsMax));
+        var usage = new IndexQueryStatistics(entry.Queries, cursors.CountOf(entry.Definition.Name), capacity, cursors.Count);
         IndexInfoReply.Write(context.Reply, entry.Definition, entry.Index.Statistics, entry.BuildProgress, usage);
     }
 }

@@ -25,11 +25,20 @@ internal static class QueryCommands
         context.FindIndex(1, $"ERR {CommonErrorReplies.Shown(context.Args[1])}: no such index");
 
     private static IQueryRequest ReadSearch(CommandContext context, in RequestArguments request, IndexDefinition index) =>
-        SearchRequest.Parse(request, index, context.Settings.Get(Setting.SearchDefaultDialect));
+        SearchRequest.Parse(request, index, SettingsOf(context.Settings));
 
     private static IQueryRequest ReadAggregate(CommandContext context, in RequestArguments request, IndexDefinition index) =>
-        AggregateRequest.Parse(
-            request, index, context.Settings.Get(Setting.SearchDefaultDialect), context.Engine.Indexes.Cursors, CursorCommands.OwnerOf(context));
+        AggregateRequest.Parse(request, index, SettingsOf(context.Settings), context.Engine.Indexes.Cursors, CursorCommands.OwnerOf(context));
+
+    private static QuerySettings SettingsOf(ServerSettings settings) => new(settings.Get(Setting.SearchDefaultDialect))
+    {
+        DefaultScorer = settings.Get(Setting.SearchDefaultScorer),
+        RepliesAsRedis8 = settings.RepliesAsRedis8,
+        SearchResultsMax = settings.Get(Setting.SearchResultsMax),
+        AggregateResultsMax = settings.Get(Setting.SearchAggregateResultsMax),
+        CursorIdleMaxMs = int.CreateSaturating(settings.Get(Setting.SearchCursorIdleMaxMs)),
+        IndexCursorsMax = int.CreateSaturating(settings.Get(Setting.SearchIndexCursorsMax)),
+    };
 
     private static void Run(CommandContext context, RequestReader read)
     {

@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Protocol;
+using AkkaKv.Search.Execution;
 using AkkaKv.Search.Expressions;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
@@ -7,7 +8,7 @@ using AkkaKv.Search.Schema;
 namespace AkkaKv.Search.Aggregation.Planning;
 
 /// <summary>Parses the arguments that follow the query string in an FT.AGGREGATE command.</summary>
-internal sealed class AggregateParser(int defaultDialect)
+internal sealed class AggregateParser(QuerySettings settings)
 {
     public const int QueryPosition = 2;
 
@@ -19,7 +20,7 @@ internal sealed class AggregateParser(int defaultDialect)
     private long _pipelineBytes;
     private int _pipelineWords;
 
-    public QueryOptionsReader Options { get; } = new(defaultDialect);
+    public QueryOptionsReader Options { get; } = new(settings.DefaultDialect, settings.DefaultScorer);
 
     public List<PipelineClause> Clauses { get; } = [];
 
@@ -162,7 +163,7 @@ internal sealed class AggregateParser(int defaultDialect)
 
         if (words.Accept("MAX") && ReadCount(words, "MAX", min: 0) is > 0 and int max)
         {
-            sort.Count = max;
+            sort.Count = (int)Math.Min(max, settings.AggregateResultsMax);
         }
     }
 
@@ -179,6 +180,11 @@ internal sealed class AggregateParser(int defaultDialect)
             throw new SearchException("LIMIT needs two numeric arguments");
         }
 
+        if (Math.Min(count, QuerySettings.Unlimited) > settings.AggregateResultsMax)
+        {
+            throw new SearchException($"LIMIT exceeds maximum of {settings.AggregateResultsMax}");
+        }
+
         SortClause sort = CurrentSort();
         (sort.Offset, sort.Count) = count > 0 || offset == 0
             ? ((int)Math.Min(offset, int.MaxValue), (int)Math.Min(count, int.MaxValue))
@@ -187,11 +193,11 @@ internal sealed class AggregateParser(int defaultDialect)
 
     private void ReadCursor(ArgumentCursor words)
     {
-        (int batchSize, int idleMaxMs) = (BatchSizeDefault, CursorTable.IdleMaxMs);
+        (int batchSize, int idleMaxMs) = (BatchSizeDefault, settings.CursorIdleMaxMs);
         while (words.AcceptAny("COUNT", "MAXIDLE") is { } option)
         {
             int value = ReadCount(words, option, min: 1);
-            (batchSize, idleMaxMs) = option == "COUNT" ? (value, idleMaxMs) : (batchSize, Math.Min(value, CursorTable.IdleMaxMs));
+            (batchSize, idleMaxMs) = option == "COUNT" ? (value, idleMaxMs) : (batchSize, Math.Min(value, settings.CursorIdleMaxMs));
         }
 
         Cursor = (batchSize, idleMaxMs);

@@ -12,7 +12,7 @@ namespace AkkaKv.Search.Aggregation.Planning;
 /// Assigns columns to the properties of an FT.AGGREGATE request, and splits its clauses into stages. A field is loaded just before its first use, regardless of
 /// where LOAD appears, so nothing unnecessary is loaded for rows that a filter or a limit drops.
 /// </summary>
-internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDictionary<string, byte[]> parameters)
+internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDictionary<string, byte[]> parameters, bool repliesAsRedis8)
 {
     private const string ScoreName = "__score";
     private const int SortedRowsDefault = 10;
@@ -85,7 +85,7 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
             case SortClause sort:
                 SortColumn[] keys = [.. (sort.Keys ?? []).Select(key =>
                     new SortColumn(Use(key.Property, $"Property `{key.Property}` not loaded nor in schema"), key.IsDescending))];
-                EndStage(new SortStageTerminator(keys, sort.Offset, sort.Count ?? SortedRowsDefault));
+                EndStage(new SortStageTerminator(keys, sort.Offset, sort.Count ?? (repliesAsRedis8 && keys.Length == 0 ? null : SortedRowsDefault)));
                 break;
             case GroupClause group:
                 AddGroups(group);
@@ -111,7 +111,8 @@ internal sealed class PipelineBuilder(IndexDefinition definition, IReadOnlyDicti
         }
     }
 
-    private AggregateRowExpression Parse(string expression) => ExpressionParser.Parse(expression, Use, parameters);
+    private AggregateRowExpression Parse(string expression) =>
+        ExpressionParser.Parse(expression, Use, parameters, repliesAsRedis8 ? ExpressionRules.Redis8 : ExpressionRules.RedisStack);
 
     private int Use(string name) => Use(name, null);
 

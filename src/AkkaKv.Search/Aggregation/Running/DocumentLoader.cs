@@ -67,7 +67,7 @@ internal sealed class DocumentLoader(AggregationPipeline pipeline, SearchIndex i
             && load.Source.Field is StringField { IsUnnormalized: false } and not TagField { IsCaseSensitive: true };
         return value.Kind switch
         {
-            FieldValueKind.Text => ExpressionValue.Of(isFolded ? CaseFolding.ToLower(value.Text) : value.Text!),
+            FieldValueKind.Text => ExpressionValue.Of(isFolded ? SortTextFolding.Fold(value.Text) : value.Text!),
             FieldValueKind.Number => ExpressionValue.Of(value.Number),
             FieldValueKind.Null => ExpressionValue.Null,
             _ => default,

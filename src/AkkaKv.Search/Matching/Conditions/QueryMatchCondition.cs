@@ -90,7 +90,7 @@ internal abstract class QueryMatchCondition(MatchContext context, double weight)
             new WordCondition(context, node.Weight, IndexTermEncoding.Of(kind, 0, text), fields);
 
         QueryMatchCondition word = Form(TermKind.Word, node.Pattern.Text, node.Fields);
-        UInt128 stemmed = node.Fields & context.Index.TextFields.Stemmed;
+        UInt128 stemmed = !node.NamesFields ? node.Fields : node.Fields & context.Index.TextFields.Stemmed;
         return node.Stem is not { } stem || stemmed == 0 ? word
             : stem.AsSpan().SequenceEqual(node.Pattern.Text) ? new OrCondition(context, 1, [word, Form(TermKind.Stem, stem, stemmed)])
             : new OrCondition(context, 1, [word, Form(TermKind.Stem, stem, stemmed), Form(TermKind.Word, stem, stemmed)]);

@@ -161,28 +161,26 @@ internal sealed class WordPatternCondition(MatchContext context, WordQueryNode n
 {
     // For each word of the document that matches the query's pattern, the index range of that word's occurrences in the document's list of term occurrences.
     private readonly List<Range> _words = [];
-    private readonly List<double> _scores = [];
 
+    /// <summary>As in Redis, only the first of the document's matching terms counts: stems before words, and then in byte order.</summary>
     public override double Score()
     {
-        _scores.Clear();
+        ReadOnlySpan<ulong> first = default;
+        ReadOnlySpan<byte> firstName = default;
         foreach (Range word in _words)
         {
             ReadOnlySpan<ulong> occurrences = Context.Record.Occurrences[word];
-            _scores.Add(Context.ScoreOfWord(1, Context.Scoring.IdfOf(TermOccurrence.TermOf(occurrences[0])), occurrences));
+            ReadOnlySpan<byte> name = Context.Terms.NameOf(TermOccurrence.TermOf(occurrences[0]));
+            TermKind kind = IndexTermEncoding.KindOf(name);
+            if (first.IsEmpty || (kind == IndexTermEncoding.KindOf(firstName) ? name.SequenceCompareTo(firstName) < 0 : kind == TermKind.Stem))
+            {
+                first = occurrences;
+                firstName = name;
+            }
         }
 
-        // Sort the terms' scores before summing them. Servers store terms in different orders, and the order would change the last digit of the floating-point
-        // sum.
-        Context.Spend(8L * _scores.Count);
-        _scores.Sort();
-        double sum = 0;
-        foreach (double score in _scores)
-        {
-            sum = Context.Scoring.AddAlternative(sum, score);
-        }
-
-        return Weight * sum;
+        Context.Spend(_words.Count);
+        return first.IsEmpty ? 0 : Weight * Context.ScoreOfWord(1, Context.Scoring.IdfOf(TermOccurrence.TermOf(first[0])), first);
     }
 
     public override void AddPositions(List<int> positions)

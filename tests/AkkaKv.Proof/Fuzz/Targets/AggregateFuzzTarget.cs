@@ -74,7 +74,7 @@ internal sealed class AggregateFuzzTarget : IFuzzTarget
     {
         int end = input.AsSpan().IndexOf((byte)0) is >= 0 and int zero ? zero : input.Length;
         RequestArguments arguments = ArgumentsOf(["FT.AGGREGATE", "i", "*", .. Encoding.Latin1.GetString(input, 0, end).Split('\n')]);
-        AggregateRequest Parse() => AggregateRequest.Parse(arguments, _index.Definition, 2, new CursorTable(randomSeed: 0), "default");
+        AggregateRequest Parse() => AggregateRequest.Parse(arguments, _index.Definition, new(DefaultDialect: 2), new CursorTable(randomSeed: 0), "default");
 
         if (ReplyOf(scope => Parse().Answer(_index, scope)) is not { } whole)
         {

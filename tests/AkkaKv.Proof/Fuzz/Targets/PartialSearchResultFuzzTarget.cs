@@ -53,7 +53,7 @@ internal sealed class PartialSearchResultFuzzTarget : IFuzzTarget
         var scope = new QueryExecutionContext { NowMs = 0, Reply = new ReplyWriter(new OutputBuffer()) { RespVersion = 2 + (input.Length % 2) } };
         try
         {
-            Finish(SearchRequest.Parse(ArgumentsOf("FT.SEARCH i " + arguments), _definition, defaultDialect: 2).Merge([part, part], scope));
+            Finish(SearchRequest.Parse(ArgumentsOf("FT.SEARCH i " + arguments), _definition, new(DefaultDialect: 2)).Merge([part, part], scope));
         }
         catch (SearchException)
         {

@@ -49,7 +49,8 @@ internal sealed class AggregationFixture : IDisposable
         Index.Refresh(Encoding.Latin1.GetBytes(command[1]), _node.NowMs);
     }
 
-    public AggregateRequest Parse(string line) => AggregateRequest.Parse(ArgumentsOf("FT.AGGREGATE i " + line), Index.Definition, 2, Cursors, "ada");
+    public AggregateRequest Parse(string line) =>
+        AggregateRequest.Parse(ArgumentsOf("FT.AGGREGATE i " + line), Index.Definition, new(DefaultDialect: 2), Cursors, "ada");
 
     public QueryExecutionContext ScopeOf(ReplyWriter? reply = null, SlotFilter? slots = null) =>
         new() { NowMs = _node.NowMs, Reply = reply ?? new ReplyWriter(new OutputBuffer()), Slots = slots };

@@ -81,8 +81,11 @@ internal sealed class BruteForceMatcher(IndexDefinition definition)
                 foreach (byte[] word in ((string)value).Split(' ').Where(word => word != "the").Select(Bytes))
                 {
                     position++;
-                    bool hasStem = sought.Stem is { } stem && !field.NoStem
-                        && (stem.SequenceEqual(word) || (word.Length >= 4 && stem.SequenceEqual(StemOf(word))));
+                    byte[]? indexedStem = !field.NoStem && word.Length >= 4 && !word.SequenceEqual(StemOf(word)) ? StemOf(word) : null;
+                    bool hasStem = sought.Stem is { } stem
+                        ? (stem.SequenceEqual(word) && !(field.NoStem && sought.NamesFields)) || (indexedStem is not null && stem.SequenceEqual(indexedStem))
+                        : indexedStem is not null && sought.Pattern.Kind == TermPatternKind.Fuzzy
+                            && TermMatcher.Matches(sought.Pattern, [(byte)'+', .. indexedStem]);
                     if (isSearched && (hasStem || TermMatcher.Matches(sought.Pattern, word)))
                     {
                         positions.Add(position);

@@ -45,7 +45,8 @@ internal sealed class StepwiseQueryFixture : IDisposable
         Index.Refresh(Encoding.Latin1.GetBytes(command[1]), _node.NowMs);
     }
 
-    public IQueryRequest Parse(params string[] arguments) => SearchRequest.Parse(ArgumentsOf(["FT.SEARCH", "i", .. arguments]), Index.Definition, 2);
+    public IQueryRequest Parse(params string[] arguments) =>
+        SearchRequest.Parse(ArgumentsOf(["FT.SEARCH", "i", .. arguments]), Index.Definition, new(DefaultDialect: 2));
 
     public QueryExecutionContext NewScope(int respVersion = 2, IReadOnlyList<ReadOnlyMemory<byte>>? statistics = null) =>
         new() { NowMs = _node.NowMs, Reply = new ReplyWriter(new OutputBuffer()) { RespVersion = respVersion }, Statistics = statistics ?? [] };
