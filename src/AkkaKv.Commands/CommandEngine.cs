@@ -49,7 +49,7 @@ public sealed class CommandEngine : IDisposable
         Definitions = new NonKeyStateTransfer(this);
         store.Limits.CopyFrom(settings.Encodings);
         settings.Encodings = store.Limits;
-        Access = AccessControl.Of(settings, Table);
+        Access = AccessControl.Of(settings, Table.WithCategories(settings.Get(Setting.HasRedisAclCategories)));
         settings.NotifyKeyspaceEventsChanged += KeyChanges.WatchNewKeys;
         KeyChanges.WatchNewKeys();
         Server = server;

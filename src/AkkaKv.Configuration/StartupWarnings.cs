@@ -1,3 +1,5 @@
+using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Scripting.Native;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;
@@ -12,7 +14,7 @@ internal static class StartupWarnings
     {
         NodeSettings settings = loaded.Settings!;
         return [.. SecretWarnings.Of(loaded), .. PasswordWarnings.Of(settings),
-            .. settings.Has(RoleSet.Data) ? ReplicationSettings.ListWarnings(settings.Values) : []];
+            .. settings.Has(RoleSet.Data) ? ReplicationSettings.ListWarnings(settings.Values).Concat(ListWiderRights(settings)) : []];
     }
 
     /// <summary>Logs the warnings about the configuration.</summary>
@@ -34,4 +36,8 @@ internal static class StartupWarnings
             NodeLog.NoScripts(log, problem["ERR ".Length..]);
         }
     }
+
+    private static IEnumerable<string> ListWiderRights(NodeSettings settings) => !settings.Values.Get(Setting.HasRedisAclCategories) ? []
+        : RedisAclCategories.FindGains(settings.Gateway.UserLines.Split('\n'), withRedisCategories: true).Select(gain =>
+            $"With acl-categories redis, the user {gain.User} may run {gain.Commands}, as in Redis 8. If that is not intended, forbid them by name");
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Backup.Restoring;
 using AkkaKv.Backup.Targets;
+using AkkaKv.Commands.Access;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
@@ -35,11 +36,23 @@ internal sealed class AclUserCopier(JobEventLoop loop, IReplayTarget target)
             loop.Log.Info("User not copied: {0}", skipped);
         }
 
+        foreach (var gain in DescribeGains(now, state).Where(_warnings.Add))
+        {
+            loop.Log.Warning("{0}", gain);
+        }
+
         if (users.Warning is { } warning && _warnings.Add(warning))
         {
             loop.Log.Warning("{0}", warning);
         }
     }
+
+    /// <summary>A warning for each copied user whose rules allow more at the target than on a source with the other ACL categories.</summary>
+    internal static IEnumerable<string> DescribeGains(IReadOnlyList<string> users, TargetClusterState state) =>
+        RedisAclCategories.FindGains(users, state.HasRedisAclCategories).Where(gain => !state.ProtectedUsers.Contains(gain.User))
+            .Select(gain => state.HasRedisAclCategories
+                ? $"The user {gain.User} may run {gain.Commands} at the target, as in Redis 8. If the source forbids them, forbid them by name."
+                : $"The user {gain.User} gains rights that its rules do not give in Redis 8: {gain.Commands}. Start the target with acl-categories redis.");
 
     private static string NameOf(string line) => line.Split(' ').ElementAtOrDefault(1) ?? "";
 }

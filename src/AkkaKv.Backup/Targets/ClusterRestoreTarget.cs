@@ -270,6 +270,9 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
             facts.Min(master => master.Databases),
             mark,
             [.. users],
-            [.. needed.Where(name => name.Length > 0).Select(AsLatin1).Distinct()]);
+            [.. needed.Where(name => name.Length > 0).Select(AsLatin1).Distinct()])
+        {
+            HasRedisAclCategories = facts.All(master => master.HasRedisAclCategories),
+        };
     }
 }

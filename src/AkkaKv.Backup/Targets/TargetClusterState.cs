@@ -8,7 +8,11 @@ namespace AkkaKv.Backup.Targets;
 /// <param name="Users">The names of the users of any master, in Latin-1.</param>
 /// <param name="ProtectedUsers">The ACL users that a restore must not change, because that could lock out the backup tool or the replicas.</param>
 internal sealed record TargetClusterState(
-    long Keys, int Shards, int Databases, UnfinishedJobMarker? Mark, IReadOnlyList<string> Users, IReadOnlyList<string> ProtectedUsers);
+    long Keys, int Shards, int Databases, UnfinishedJobMarker? Mark, IReadOnlyList<string> Users, IReadOnlyList<string> ProtectedUsers)
+{
+    /// <summary>Whether all masters have <c>acl-categories redis</c>.</summary>
+    public bool HasRedisAclCategories { get; init; }
+}
 
 /// <summary>A restore or copy that is running or was interrupted.</summary>
 /// <param name="Job">The kind of job: "restore" or "copy".</param>

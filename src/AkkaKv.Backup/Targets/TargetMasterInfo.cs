@@ -30,6 +30,8 @@ internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, 
 
     public string MasterUser => settings["masteruser"];
 
+    public bool HasRedisAclCategories => settings.GetValueOrDefault("acl-categories") == "redis";
+
     public IEnumerable<int> UsedDatabases => Enumerable.Range(0, Databases).Where(database => KeysIn(database) > 0);
 
     /// <summary>The number of keys on the master, including the keys that mark an unfinished restore or copy.</summary>
@@ -39,7 +41,7 @@ internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, 
     {
         var info = await connection.RequireAsync(["INFO", "server", "persistence", "stats", "replication", "keyspace"], stop);
         var settings = await connection.RequireAsync(
-            ["CONFIG", "GET", "import-mode", "databases", "masteruser", "proto-max-bulk-len", "client-query-buffer-limit"], stop);
+            ["CONFIG", "GET", "import-mode", "databases", "masteruser", "proto-max-bulk-len", "client-query-buffer-limit", "acl-categories"], stop);
         return new TargetMasterInfo(new ParsedInfoReply(info.Text), settings.Items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1].Text));
     }
 

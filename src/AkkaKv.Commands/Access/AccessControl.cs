@@ -13,7 +13,6 @@ internal sealed class AccessControl
     /// <summary>The user of connections that have not logged in.</summary>
     public const string DefaultName = "default";
 
-    private readonly CommandTable _table;
     private readonly Func<bool>? _beginsWithAllChannels;
     private readonly Action<AclUser>? _defaultChanged;
     private readonly RequiredPermissionFinder _needed = new();
@@ -27,7 +26,7 @@ internal sealed class AccessControl
     /// <param name="defaultChanged">Called when the rules of the default user have changed.</param>
     public AccessControl(CommandTable table, Func<bool>? beginsWithAllChannels = null, Action<AclUser>? defaultChanged = null)
     {
-        _table = table;
+        Table = table;
         _beginsWithAllChannels = beginsWithAllChannels;
         _defaultChanged = defaultChanged;
         Default = NewDefault();
@@ -60,6 +59,9 @@ internal sealed class AccessControl
     /// <summary>The user of connections that have not logged in; it always exists.</summary>
     public AclUser Default { get; }
 
+    /// <summary>The commands and categories that ACL rules can name.</summary>
+    public CommandTable Table { get; }
+
     /// <summary>Whether ACL rules and denial messages use Redis 8's wording.</summary>
     public bool RepliesAsRedis8 { get; private init; }
 
@@ -81,7 +83,7 @@ internal sealed class AccessControl
     /// <summary>Creates a user without permissions. Register it with <see cref="Put"/>.</summary>
     public AclUser Create(string name)
     {
-        AclUser user = new(name, _table, _beginsWithAllChannels);
+        AclUser user = new(name, Table, _beginsWithAllChannels);
         user.Root.AllChannels = _beginsWithAllChannels?.Invoke() ?? false;
         return user;
     }

@@ -171,7 +171,7 @@ internal static class AclReplies
             return;
         }
 
-        CommandRow[] rows = [.. table.RowsAndSubcommands.Where(row => row.IsServed && (row.AllCategories & category) != 0)];
+        CommandRow[] rows = [.. table.RowsAndSubcommands.Where(row => row.IsServed && (table.CategoriesOf(row) & category) != 0)];
         reply.Array(rows.Length);
         foreach (CommandRow row in rows)
         {

@@ -64,7 +64,7 @@ internal sealed class AllowedCommands
     {
         foreach (CommandRow row in _table.RowsAndSubcommands)
         {
-            if ((row.AllCategories & category) != 0)
+            if ((_table.CategoriesOf(row) & category) != 0)
             {
                 Set(row, allowed);
             }

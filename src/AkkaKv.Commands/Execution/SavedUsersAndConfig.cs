@@ -52,7 +52,7 @@ internal sealed class SavedUsersAndConfig(CommandEngine engine)
                 UserLines = declaredLines,
                 AclAllChannelsByDefault = engine.Settings.AclAllChannelsByDefault,
             },
-            engine.Table);
+            access.Table);
         _users.UnionWith(access.Users.Concat(declared.Users).Select(user => user.Name).Where(name => RulesOf(access, name) != RulesOf(declared, name)));
 
         string? RulesOf(AccessControl users, string name) =>

@@ -58,6 +58,8 @@ public static class Setting
         "requirepass", SecretText, s => s.RequirePass, (s, v) => s.RequirePass = v, "akkakv.gateway.password", Password);
     public static readonly Setting<string> AclFile = Row(
         "aclfile", AnyText, s => s.AclFile, (s, v) => s.AclFile = v, "akkakv.gateway.acl-file", Fixed | PerNode | EmptyIsValue);
+    public static readonly Setting<bool> HasRedisAclCategories =
+        Row("acl-categories", OneOf(("akkakv", false), ("redis", true)), false, "akkakv.gateway.acl-categories", Fixed);
     public static readonly Setting<long> AclLogMaxLength = Row("acllog-max-len", Number(0), s => s.AclLogMaxLength, (s, v) => s.AclLogMaxLength = v);
     public static readonly Setting<bool> AclAllChannelsByDefault =
         Row("acl-pubsub-default", OneOf(("allchannels", true), ("resetchannels", false)), s => s.AclAllChannelsByDefault,

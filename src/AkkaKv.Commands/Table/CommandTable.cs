@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Access;
 
 namespace AkkaKv.Commands.Table;
 
@@ -13,6 +14,7 @@ public sealed class CommandTable
     /// <see cref="Renamed"/>.
     /// </summary>
     private readonly (ulong Word, byte[] Name, CommandRow Row)[] _slots = new (ulong, byte[], CommandRow)[SlotCount];
+    private bool _hasRedisCategories;
 
     private CommandTable(params ReadOnlySpan<(CommandGroup Group, CommandRow[] Rows)> groups)
     {
@@ -108,6 +110,18 @@ public sealed class CommandTable
     /// <param name="row">The command to rename.</param>
     /// <param name="name">The new ASCII name, which must be unused; empty disables the command.</param>
     public CommandTable Renamed(CommandRow row, string name) => new(this, row, Encoding.ASCII.GetBytes(name));
+
+    /// <summary>Returns this table with the ACL categories that <c>acl-categories</c> selects.</summary>
+    public CommandTable WithCategories(bool ofRedis)
+    {
+        var copy = (CommandTable)MemberwiseClone();
+        copy._hasRedisCategories = ofRedis;
+        return copy;
+    }
+
+    /// <summary>The categories by which ACL rules name a command. COMMAND shows them for the reported <paramref name="version"/>.</summary>
+    public AclCategories CategoriesOf(CommandRow row, RedisVersion version = RedisVersion.Redis70) =>
+        (_hasRedisCategories ? RedisAclCategories.Of(row) : null) ?? row.CategoriesAt(version);
 
     /// <summary>The rows of all top-level commands, sorted by name.</summary>
     public IReadOnlyList<CommandRow> Rows { get; }

@@ -60,6 +60,12 @@ internal sealed class ServerDirectives(TranslatedSettings settings)
             settings.SetList($"{Gateway}.rename-commands", _renamed, from: null);
         }
 
+        // A node that runs on a redis.conf may have users from an earlier release, so only an import chooses Redis's categories.
+        if (!settings.IsForThisProcess)
+        {
+            settings.SetDefault(Setting.HasRedisAclCategories.Path!, "redis");
+        }
+
         CheckListens();
         _cluster.End(_values.Get(Setting.Port) is not 0 and var port ? port : _values.Get(Setting.TlsPort));
 

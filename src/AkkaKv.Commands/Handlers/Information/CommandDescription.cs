@@ -6,7 +6,7 @@ namespace AkkaKv.Commands.Handlers.Information;
 /// <summary>Writes the description of a command for COMMAND INFO and COMMAND DOCS.</summary>
 internal static class CommandDescription
 {
-    public static void WriteInfo(ReplyWriter reply, CommandRow row, RedisVersion version)
+    public static void WriteInfo(ReplyWriter reply, CommandTable table, CommandRow row, RedisVersion version)
     {
         reply.Array(10);
         reply.Bulk(row.FullName);
@@ -23,7 +23,7 @@ internal static class CommandDescription
         reply.Integer(first);
         reply.Integer(last);
         reply.Integer(step);
-        var categories = AclCategoryNames.All.Where(pair => (row.CategoriesAt(version) & pair.Category) != 0).ToArray();
+        var categories = AclCategoryNames.All.Where(pair => (table.CategoriesOf(row, version) & pair.Category) != 0).ToArray();
         reply.Set(categories.Length);
         foreach ((_, string name) in categories)
         {
@@ -47,7 +47,7 @@ internal static class CommandDescription
         reply.Set(subcommands.Length);
         foreach (CommandRow subcommand in subcommands)
         {
-            WriteInfo(reply, subcommand, version);
+            WriteInfo(reply, table, subcommand, version);
         }
     }
 

@@ -1,19 +1,22 @@
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Table;
+
 namespace AkkaKv.Commands.Handlers.Information;
 
 /// <summary>COMMAND and its subcommands on a data node. <see cref="CommandIntrospectionReplies"/> writes the replies.</summary>
 internal static class CommandIntrospectionCommands
 {
-    public static void All(CommandContext context) => CommandIntrospectionReplies.All(context.Session.Commands, context.Reply, context.Settings.RedisVersion);
+    public static void All(CommandContext context) => CommandIntrospectionReplies.All(TableOf(context), context.Reply, context.Settings.RedisVersion);
 
     public static void Count(CommandContext context) => CommandIntrospectionReplies.Count(context.Session.Commands, context.Reply);
 
     public static void Info(CommandContext context) =>
-        CommandIntrospectionReplies.Info(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
+        CommandIntrospectionReplies.Info(TableOf(context), context.Args, context.Reply, context.Settings.RedisVersion);
 
     public static void Docs(CommandContext context) => CommandIntrospectionReplies.Docs(context.Session.Commands, context.Args, context.Reply);
 
     public static void List(CommandContext context) =>
-        CommandIntrospectionReplies.List(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
+        CommandIntrospectionReplies.List(TableOf(context), context.Args, context.Reply, context.Settings.RedisVersion);
 
     public static void GetKeys(CommandContext context)
     {
@@ -30,6 +33,8 @@ internal static class CommandIntrospectionCommands
             CommandIntrospectionReplies.GetKeysAndFlags(context.Session.Commands, context.Args, context.Reply, context.Settings.RedisVersion);
         }
     }
+
+    private static CommandTable TableOf(CommandContext context) => context.Session.Commands.WithCategories(context.Settings.Get(Setting.HasRedisAclCategories));
 
     /// <summary>
     /// When emulating Redis 7.0, answers COMMAND GETKEYS or GETKEYSANDFLAGS with an arity error if the command in question has no arguments. Returns whether it

@@ -18,7 +18,7 @@ internal static class CommandIntrospectionReplies
         reply.Array(rows.Length);
         foreach (CommandRow row in rows)
         {
-            CommandDescription.WriteInfo(reply, row, version);
+            CommandDescription.WriteInfo(reply, table, row, version);
         }
     }
 
@@ -37,7 +37,7 @@ internal static class CommandIntrospectionReplies
         {
             if (table.FindServed(request[i]) is { } row)
             {
-                CommandDescription.WriteInfo(reply, row, version);
+                CommandDescription.WriteInfo(reply, table, row, version);
             }
             else
             {
@@ -82,7 +82,7 @@ internal static class CommandIntrospectionReplies
             if (Ascii.EqualsIgnoreCase(request[3], "ACLCAT"u8))
             {
                 AclCategories category = AclCategoryNames.Find(asked);
-                filter = row => (row.CategoriesAt(version) & category) != 0;
+                filter = row => (table.CategoriesOf(row, version) & category) != 0;
             }
             else if (Ascii.EqualsIgnoreCase(request[3], "PATTERN"u8))
             {

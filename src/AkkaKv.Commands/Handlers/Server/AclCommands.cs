@@ -42,7 +42,8 @@ internal static class AclCommands
     }
 
     /// <summary>ACL CAT [category].</summary>
-    public static void Categories(CommandContext context) => AclReplies.Categories(context.Engine.Access, context.Engine.Table, context.Args, context.Reply);
+    public static void Categories(CommandContext context) =>
+        AclReplies.Categories(context.Engine.Access, context.Engine.Access.Table, context.Args, context.Reply);
 
     /// <summary>ACL GENPASS [bits]: cryptographically random hexadecimal digits.</summary>
     public static void GeneratePassword(CommandContext context) =>
