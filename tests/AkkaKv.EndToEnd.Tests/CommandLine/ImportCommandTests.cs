@@ -68,10 +68,14 @@ public sealed class ImportCommandTests : IDisposable
     [InlineData("requirepass abc # pw", "In this file a comment must be on a line of its own")]
     [InlineData("include missing.conf", "missing.conf")]
     [InlineData("loadmodule redisbloom.so INITIAL_SIZE 0", "redis.conf:1: Invalid argument 'INITIAL_SIZE': argument must be between 1 and")]
+    [InlineData("loadmodule redisearch.so DEFAULT_DIALECT 9", "redis.conf:1: Invalid argument 'DEFAULT_DIALECT': argument must be between 1 and 4")]
     [InlineData("loadmodule redisbloom.so ERROR_RATE", "redis.conf:1: Invalid argument 'ERROR_RATE': it needs a value")]
     public void An_error_is_reported_with_its_line(string line, string expected) => Assert.Contains(expected, Import(line).Notes);
 
     [Theory]
+    [InlineData("loadmodule redisearch.so NONSENSE 1", "does not take the argument 'NONSENSE'")]
+    [InlineData("loadmodule rediscompat.so\nloadmodule redisearch.so NOGC MT_MODE MT_MODE_FULL MAXEXPANSIONS 9 SEARCH_THREADS 2\nsearch-workers 4\n"
+        + "search-workers 2\nsearch-on-timeout return", "rediscompat.so, NOGC, MT_MODE, MAXEXPANSIONS, SEARCH_THREADS, search-workers, search-on-timeout")]
     [InlineData("loadmodule /a.so", "AkkaKv loads no modules")]
     [InlineData("loadmodule /lib/redisbloom.so NONSENSE 1", "does not take the argument 'NONSENSE'")]
     [InlineData("sentinel monitor mymaster 127.0.0.1 6380 1\naclfile /users.acl", "A sentinel has its users in its own file")]
@@ -90,6 +94,9 @@ public sealed class ImportCommandTests : IDisposable
     [InlineData("user a.b on nopass +get ~*", "\"a.b\" {")]
     [InlineData("loadmodule ./modules/redisjson/rejson.so\nloadmodule /lib/modules//redisbloom.so\nloadmodule libjson.so\nloadmodule /lib/redisearch.so\n"
         + "port 6385", "port = 6385")]
+    [InlineData("loadmodule redisearch.so MAXSEARCHRESULTS 10000 MAXAGGREGATERESULTS -1", "search-max-search-results = 10000")]
+    [InlineData("port 7000", "acl-categories = redis")]
+    [InlineData("acl-categories akkakv", "acl-categories = akkakv")]
     [InlineData("loadmodule redisbloom.so ERROR_RATE 0.001 initial_size 400", "bf-initial-size = 400")]
     public void A_rare_directive_is_imported(string line, string expected)
     {

@@ -27,6 +27,7 @@ public sealed class CopyDigestTests
         "XADD k 1 f v;XADD k 2 g 1 h 2;XADD k 3 f 3;XDEL k 1",
         Group, $"{Group};XGROUP SETID k g 1", Pending, $"{Pending};XCLAIM k g other 0 1",
         "JSON.SET k $ [1]", "JSON.SET k $ [2]", "JSON.SET j $ [1]", "JSON.SET k $ [1];EXPIRE k 100", "BF.ADD k a", "BF.ADD k b", "CF.ADD k a", "CF.ADD k b",
+        "JSON.SET k $ [1.0]", "JSON.SET k $ [0.2]", "JSON.SET k $ [0.2000000001]", "JSON.SET k $ [0.20000002]", "JSON.SET k $ [0.201]",
         "CMS.INITBYDIM k 9 2", "CMS.INITBYDIM k 9 2;CMS.INCRBY k a 1", "TOPK.RESERVE k 1", "TOPK.RESERVE k 2", "TDIGEST.CREATE k",
         "TDIGEST.CREATE k;TDIGEST.ADD k 1",
     ];
@@ -44,6 +45,7 @@ public sealed class CopyDigestTests
     [InlineData(Pending, $"{Pending};XREADGROUP GROUP g c STREAMS k 0;XREADGROUP GROUP g idle STREAMS k >")]
     [InlineData("TDIGEST.CREATE k;TDIGEST.ADD k 1 2 4", "TDIGEST.CREATE k;TDIGEST.ADD k 1 3 4")]
     [InlineData("TOPK.RESERVE k 1;TOPK.ADD k a", "TOPK.RESERVE k 1;TOPK.ADD k b")]
+    [InlineData("JSON.SET k $ {\"v\":[0.2,0.12345679]}", "JSON.SET k $ {\"v\":[0.20000000298023224,0.12345679104328156]}")]
     [InlineData("PING", "SET k a PX 5")]
     [InlineData("PING", "BF.ADD k a;PEXPIRE k 5")]
     [InlineData("PING", "HSET k a 1;HPEXPIRE k 5 FIELDS 1 a")]
