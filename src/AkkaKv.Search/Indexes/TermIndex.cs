@@ -14,7 +14,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
     // The terms by name and id, each with the number of documents that contain it.
     private readonly InternedNameTable<int> _names = new(heap, hasher);
 
-    // Pointers to the indexed words and tags, sorted by name, for queries that match terms against a pattern.
+    // Pointers to the indexed words, stems and tags, sorted by name, for queries that match terms against a pattern.
     private readonly OrderedTree<nint> _order = new(heap);
 
     public OrderedTree<ulong> Postings { get; } = new(heap);
@@ -49,7 +49,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
         Version++;
         try
         {
-            if (IndexTermEncoding.KindOf(name) is TermKind.Word or TermKind.Tag)
+            if (IndexTermEncoding.KindOf(name) != TermKind.Missing)
             {
                 _order.Add((nint)_names.Ids[term], new TermBinarySearchKey(name));
             }
@@ -96,7 +96,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
     }
 
     /// <summary>
-    /// Fills the buffer with the ids of indexed words or tags in sorted order, starting at the first that is not less than <paramref name="from"/>. Returns how
+    /// Fills the buffer with the ids of indexed terms in sorted order, starting at the first that is not less than <paramref name="from"/>. Returns how
     /// many ids were written.
     /// </summary>
     public int ReadTerms(ReadOnlySpan<byte> from, Span<int> terms)

@@ -24,6 +24,8 @@ public enum FloatPrecision
 /// <summary>Rounds JSON numbers to a floating-point precision (<see cref="FloatPrecision"/>).</summary>
 internal static class FloatRounding
 {
+    private const double HalfNormalMin = 1.0 / (1 << 14);
+
     // Five digits tell all numbers of 16 bits apart.
     private static readonly string[] HalfFormats = ["G1", "G2", "G3", "G4", "G5"];
 
@@ -60,7 +62,10 @@ internal static class FloatRounding
     }
 
     /// <summary>Maps a number of 16 or 32 bits and its shortest forms to one value. Any other double stays as it is.</summary>
-    public static double Canonical(double value)
+    /// <remarks>Among its subnormal numbers, half precision is coarser than bfloat16, so a second step can lead further.</remarks>
+    public static double Canonical(double value) => Math.Abs(value) < HalfNormalMin ? Narrow(Narrow(value)) : Narrow(value);
+
+    private static double Narrow(double value)
     {
         if (!FloatPrecision.F32.TryShorten(value, out var single, out var shown) || (value != single && value != shown))
         {

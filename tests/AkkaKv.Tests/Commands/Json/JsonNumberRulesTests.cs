@@ -71,7 +71,7 @@ public sealed class JsonNumberRulesTests : BackupReplayTestBase
             await AdvanceAsync(shard.At());
 
             Assert.Equal(expected, DocumentOf(Target.Node));
-            string propagated = Target.Node.Propagated[^1];
+            string propagated = Target.Node.Propagated.Last(line => line.StartsWith("JSON", StringComparison.Ordinal));
             Assert.Equal((expected, expected), (Replicate("7.0.15", document, propagated), Replicate("8.8.0", document, propagated)));
         }
     }

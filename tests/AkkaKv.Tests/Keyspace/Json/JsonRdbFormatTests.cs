@@ -42,7 +42,7 @@ public sealed class JsonRdbFormatTests : IDisposable
     [InlineData("82" + "D84644FEFFFFFF" + "D84E44FEFFFFFF", "[[4294967294],[-2]]")]
     [InlineData("82" + "D84748FEFFFFFFFFFFFFFF" + "D84F48FEFFFFFFFFFFFFFF", "[[18446744073709551614],[-2]]")]
     [InlineData("82" + "D85442003E" + "DA0001000042C03F", "[[1.5],[1.5]]")]
-    [InlineData("82" + "D85544CDCCCC3D" + "D856489A9999999999B93F", "[[0.10000000149011612],[0.1]]")]
+    [InlineData("82" + "D85544CDCCCC3D" + "D856489A9999999999B93F", "[[0.1],[0.1]]")]
     public void Version_4_is_CBOR_with_typed_arrays(string cbor, string expected) => Assert.Equal(expected, Load(4, Convert.FromHexString(cbor)));
 
     [Theory]
