@@ -34,7 +34,7 @@ internal static class ReferenceServerSyntaxFilter
             // Drop the extra arguments of ZRANK and ZREVRANK. Redis 7.0 refuses them with an arity error, which also aborts a transaction.
             arguments.RemoveRange(3, arguments.Count - 3);
         }
-        else if (name == "BITCOUNT" && arguments.Count == 3 && peer is ReferenceServer.Redis70 or ReferenceServer.Valkey)
+        else if (name == "BITCOUNT" && arguments.Count == 3 && (peer == ReferenceServer.Redis70 || peer == ReferenceServer.Valkey))
         {
             // Give BITCOUNT an end argument. AkkaKv accepts Valkey's start without an end at 7.0, and refuses it at 8.8.
             arguments.Add("-1"u8.ToArray());
