@@ -15,7 +15,7 @@ internal enum BackupFailureKind
     /// <summary>A login, a permission or a certificate was refused.</summary>
     Denied = 4,
 
-    /// <summary>A file is damaged or missing.</summary>
+    /// <summary>A file is damaged, missing or in cold storage.</summary>
     Damaged = 5,
 
     /// <summary>The target server already contains keys, or the archive or target server belongs to another backup, restore or copy job.</summary>
@@ -29,6 +29,9 @@ internal enum BackupFailureKind
 internal sealed class BackupException(BackupFailureKind failure, string message) : Exception(message)
 {
     public BackupFailureKind Failure => failure;
+
+    /// <summary>Whether the file is intact, but the store must bring it back before it can be read. Until then it is handled like a missing file.</summary>
+    public bool IsInColdStorage { get; init; }
 
     public bool IsTransient => failure == BackupFailureKind.Unreachable;
 }

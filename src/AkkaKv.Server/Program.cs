@@ -3,19 +3,24 @@ using AkkaKv.Server;
 using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.Health;
 
-SocketTuning.Apply();
+SocketTuning.LimitThreads();
 
 if (RedisProgramCommand.ArgumentsOf(args) is { } ofRedis)
 {
+    SocketTuning.CompleteInline();
     return await RedisProgramCommand.RunAsync(ofRedis);
 }
 
 Command[] jobs = CommandTree.CreateJobs();
 var root = CommandTree.Create(jobs);
+var parsed = root.Parse(args);
+if (parsed.CommandResult.Command.Name == "node")
+{
+    SocketTuning.CompleteInline();
+}
 
 // Turn off the command-line parser's own signal handling. Long-running commands handle signals themselves, because they must stop child processes and save
 // state.
-var parsed = root.Parse(args);
 var exitCode = await parsed.InvokeAsync(new InvocationConfiguration { ProcessTerminationTimeout = null });
 
 if (exitCode != ExitCodes.Ok && parsed.Errors.Count > 0 && args[0] == StatusCommand.Name)

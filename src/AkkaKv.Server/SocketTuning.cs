@@ -13,13 +13,18 @@ internal static class SocketTuning
 
     private const int ThreadCountMax = 8;
 
-    /// <summary>Applies the socket settings. Must run before the first socket is created.</summary>
-    public static void Apply()
+    /// <summary>Sets the number of socket threads.</summary>
+    public static void LimitThreads()
     {
         int threads = Math.Clamp(Environment.ProcessorCount / ProcessorsPerThread, 1, ThreadCountMax);
-        SetDefault("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
         SetDefault("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT", threads.ToString(CultureInfo.InvariantCulture));
     }
+
+    /// <summary>
+    /// Runs completions on the socket threads. This is for nodes only: the tools use libraries that block after an await, and would block the thread that must
+    /// deliver their data.
+    /// </summary>
+    public static void CompleteInline() => SetDefault("DOTNET_SYSTEM_NET_SOCKETS_INLINE_COMPLETIONS", "1");
 
     private static void SetDefault(string name, string value)
     {

@@ -130,6 +130,8 @@ backup:
   timeoutSeconds: 21600
   retention: 7d
   maxPause: 10ms
+  # How often a continuous backup stores new writes, up to 60s; empty: 500ms. A longer interval makes fewer billed requests.
+  interval: ""
   resources:
     requests: {cpu: 50m, memory: 256Mi}
     limits: {memory: 1Gi}

@@ -28,11 +28,14 @@ internal sealed record ArchiveListing(
     /// <summary>Identical flush commands on different shards within this time are listed as one.</summary>
     private const long FlushSpreadMs = 2_000;
 
+    /// <summary>A sentence for each backup that is left out because its manifest is in cold storage.</summary>
+    public IReadOnlyList<string> InColdStorage { get; private init; } = [];
+
     public static async Task<ArchiveListing> ReadAsync(ArchiveFiles files, IReadOnlyList<BackupFolder> backups, CancellationToken stop)
     {
         var pages = new ManifestPageReader(files);
         var (ranges, flushes) = (new List<RestorableRange>(), new List<BackupChainDatabaseEvent>());
-        var problems = backups.Select(backup => backup.Damage?.Message).OfType<string>().ToList();
+        var problems = backups.Select(backup => backup.Damage).OfType<BackupException>().ToList();
         foreach (var backup in backups)
         {
             try
@@ -43,7 +46,7 @@ internal sealed record ArchiveListing(
             }
             catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)
             {
-                problems.Add(e.Message);
+                problems.Add(e);
             }
         }
 
@@ -52,7 +55,10 @@ internal sealed record ArchiveListing(
             [.. ranges.OrderBy(range => range.FromMs)],
             [.. Merge(flushes).Where(flush => flush.TimeMs >= oldestMs)],
             [.. backups.Where(backup => backup.IsUnfinished).Select(backup => files.PathOf(backup.Name))],
-            problems);
+            [.. problems.Where(problem => !problem.IsInColdStorage).Select(problem => problem.Message)])
+        {
+            InColdStorage = [.. problems.Where(problem => problem.IsInColdStorage).Select(problem => problem.Message)],
+        };
     }
 
     private static async Task<(List<RestorableRange> Ranges, List<BackupChainDatabaseEvent> Flushes)> ReadBackupAsync(

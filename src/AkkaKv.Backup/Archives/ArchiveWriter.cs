@@ -88,11 +88,11 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         return writer;
     }
 
-    public IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset)
+    public IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset, long estimatedBytes = 0)
     {
         _failure?.Throw();
         var id = ArchivePathNames.ChainId(_backup.Name, _pages.NextSerial(), _backup.Manifest.Writer);
-        return new BaseSnapshotWriter(_files, id, Add, discarding => _committer.Clean(() => discarding), _closed.Token);
+        return new BaseSnapshotWriter(_files, id, estimatedBytes, Add, discarding => _committer.Clean(() => discarding), _closed.Token);
 
         void Add(ArchiveFileEntry file)
         {

@@ -15,7 +15,7 @@ internal interface IArchiveWriter
     bool IsFull { get; }
 
     /// <summary>Begins a backup chain: a base snapshot of the data at the given replication offset, followed by the replication log from that offset.</summary>
-    IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset);
+    IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset, long estimatedBytes = 0);
 
     /// <summary>Appends a copy of complete, committed commands and transactions to a backup chain's log, which then ends at <paramref name="end"/>.</summary>
     void AppendLog(string chainId, ReadOnlySpan<byte> commands, ReplicationStreamPosition end, IReadOnlyList<FlushOrSwapEvent> events);

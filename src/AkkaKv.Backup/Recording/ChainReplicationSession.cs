@@ -121,7 +121,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
     {
         feed.BeginBase(master);
         _storingSince = run.Loop.NowMs;
-        using var writer = run.Writer.BeginBase(feed.Shard, start.ReplicationId, start.Offset);
+        using var writer = run.Writer.BeginBase(feed.Shard, start.ReplicationId, start.Offset, link.EstimatedBytes);
         _storingSince = null;
         feed.BytesLeft = link.EstimatedBytes;
         var bytes = await link.ReadSnapshotAsync(WriteAsync, dropped);

@@ -56,7 +56,7 @@ internal sealed class DirectoryArchiveStore(JobEventLoop loop, string path, bool
         }
     });
 
-    public IArchiveFileUpload BeginUpload(string name) => new LocalFileUpload(this, name, NameTemporary(Path.Combine(Location, name)));
+    public IArchiveFileUpload BeginUpload(string name, long estimatedBytes) => new LocalFileUpload(this, name, NameTemporary(Path.Combine(Location, name)));
 
     public Task<IArchiveFileDownload?> OpenAsync(string name, long offset, CancellationToken stop) =>
         RunAsync<IArchiveFileDownload?>("read", name, stop, source =>
@@ -179,7 +179,7 @@ internal sealed class DirectoryArchiveStore(JobEventLoop loop, string path, bool
 
         public bool IsLost { get; private set; }
 
-        public int SizeOfPart(int index) => 1 << 20;
+        public int PartBytes => 1 << 20;
 
         public Task WriteAsync(ReadOnlyMemory<byte> part, CancellationToken stop) => store.RunAsync("write", name, stop, _ =>
         {

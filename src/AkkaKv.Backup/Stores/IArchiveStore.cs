@@ -15,8 +15,8 @@ internal interface IArchiveStore
     /// <summary>Creates a file. Returns false if the name is taken.</summary>
     Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop);
 
-    /// <summary>Starts uploading a file of any size to the backup archive. No other writer may use the same file name.</summary>
-    IArchiveFileUpload BeginUpload(string name);
+    /// <summary>Starts uploading a file whose size is known only roughly. No other writer may use the same file name.</summary>
+    IArchiveFileUpload BeginUpload(string name, long estimatedBytes);
 
     /// <summary>Opens a file for reading at an offset. Returns null if the file is missing.</summary>
     Task<IArchiveFileDownload?> OpenAsync(string name, long offset, CancellationToken stop);
@@ -37,8 +37,8 @@ internal interface IArchiveFileUpload
     /// <summary>Whether a failure has destroyed parts that were already uploaded, so that retrying the failed call cannot complete the upload.</summary>
     bool IsLost { get; }
 
-    /// <summary>The size that an upload part must have, unless it is the last part. The first part has index 0.</summary>
-    int SizeOfPart(int index);
+    /// <summary>The size that an upload part must have, unless it is the last part.</summary>
+    int PartBytes { get; }
 
     Task WriteAsync(ReadOnlyMemory<byte> part, CancellationToken stop);
 

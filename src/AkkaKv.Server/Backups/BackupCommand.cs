@@ -10,6 +10,8 @@ namespace AkkaKv.Server.Backups;
 internal sealed class BackupCommand
 {
     private const int HoldMaxMs = 1_000;
+    private const int IntervalMinMs = 100;
+    private const int IntervalMaxMs = 60_000;
 
     private readonly Command _command = new("backup", "Back a cluster up, once or continuously, and inspect the archive.");
     private readonly Argument<string> _archive = new("ARCHIVE") { Description = "A directory, or s3://bucket/prefix." };
@@ -68,12 +70,31 @@ internal sealed class BackupCommand
             HelpName = "duration",
             DefaultValueFactory = _ => "7d",
         };
-        var command = new Command("follow", "Archive every write until stopped, so that any time can be restored.") { _archive, retention, _maxPause };
+        var interval = new Option<string?>("--interval")
+        {
+            Description = "How often new writes are stored. A longer interval makes fewer billed requests, and loses more writes if the cluster is lost.",
+            HelpName = "duration",
+            DefaultValueFactory = _ => $"{new ArchiveOptions().FlushIntervalMs}ms",
+        };
+        var command = new Command("follow", "Archive every write until stopped, so that any time can be restored.")
+        {
+            _archive,
+            retention,
+            interval,
+            _maxPause,
+        };
         var metrics = new MetricsPortOption(command, "akkakv_backup");
         var from = new SourceOrTargetServerOptions(command, "--from");
         Add(command, "Stopped before a point was stored.", async run =>
         {
-            var options = new ArchiveOptions { IsContinuous = true, RetentionMs = CommandLineTimeFormat.ReadDuration(run.Arguments, retention) };
+            var options = new ArchiveOptions
+            {
+                IsContinuous = true,
+                RetentionMs = CommandLineTimeFormat.ReadDuration(run.Arguments, retention),
+                FlushIntervalMs = CommandLineTimeFormat.ReadDuration(run.Arguments, interval) is { } intervalMs and >= IntervalMinMs and <= IntervalMaxMs
+                    ? intervalMs
+                    : throw new BackupException(BackupFailureKind.Usage, $"--interval must be between {IntervalMinMs}ms and {IntervalMaxMs / 1000}s"),
+            };
             using var port = metrics.Open(run);
             try
             {

@@ -43,6 +43,7 @@ internal static class BackupJobReportFormatter
                 .. ranges.Concat(flushes).OrderBy(line => line.AtMs).Select(line => $"{Time(line.AtMs)} {line.Text}"),
                 .. listing.Interrupted.Select(folder => $"Interrupted or still running: {folder}"),
                 .. If(listing.Flushes.Count > 0, "A restore --at the time of a flush ends just before it."),
+                .. listing.InColdStorage,
                 .. listing.Problems,
             ],
             () => new()
@@ -63,6 +64,7 @@ internal static class BackupJobReportFormatter
                     ["client"] = flush.Client,
                 })]),
                 ["interrupted"] = Array(listing.Interrupted),
+                ["in_cold_storage"] = Array(listing.InColdStorage),
                 ["problems"] = Array(listing.Problems),
             },
             listing.Problems.Count > 0 ? (int)BackupFailureKind.Damaged : 0);

@@ -1,9 +1,11 @@
 using System.Runtime.InteropServices;
 using System.Security.Authentication;
+using System.Security.Cryptography;
 using AkkaKv.Backup;
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
 using Amazon.S3;
+using Amazon.S3.Model;
 
 namespace AkkaKv.Server.Backups;
 
@@ -22,6 +24,9 @@ internal sealed class S3RequestRunner(Func<AmazonS3Client> connect, string bucke
             ? new MemoryStream(array.Array!, array.Offset, array.Count, writable: false)
             : new MemoryStream(bytes.ToArray());
 
+    /// <summary>The Content-MD5 header of an upload. Amazon requires a checksum in buckets that have a default Object Lock retention.</summary>
+    public static string ContentMd5(ReadOnlyMemory<byte> bytes) => Convert.ToBase64String(MD5.HashData(bytes.Span));
+
     public async Task<T> RunAsync<T>(string verb, string key, long bytes, CancellationToken stop, Func<AmazonS3Client, CancellationToken, Task<T>> call)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -29,6 +34,14 @@ internal sealed class S3RequestRunner(Func<AmazonS3Client> connect, string bucke
         try
         {
             return await Task.Run(() => call(_client.Value, limit.Token), stop);
+        }
+        catch (InvalidObjectStateException cold)
+        {
+            string storage = cold.StorageClass?.Value is { Length: > 0 } name ? $"the storage class {name}" : "a cold storage class such as GLACIER";
+            throw new BackupException(BackupFailureKind.Damaged, $"s3://{bucket}/{key} is in {storage}. To use this backup, have the store restore its files.")
+            {
+                IsInColdStorage = true,
+            };
         }
         catch (Exception e)
         {
@@ -50,7 +63,7 @@ internal sealed class S3RequestRunner(Func<AmazonS3Client> connect, string bucke
     {
         OperationCanceledException or TimeoutException => (BackupFailureKind.Unreachable, "the server does not answer"),
         _ when error.GetBaseException() is AuthenticationException tls =>
-            (BackupFailureKind.Denied, $"TLS has failed ({tls.Message.TrimEnd('.')}). Check the endpoint, or name its CA in SSL_CERT_FILE"),
+            (BackupFailureKind.Denied, $"TLS has failed ({tls.Message.TrimEnd('.')}). Check the endpoint, or put its chain of CAs in SSL_CERT_FILE"),
         AmazonServiceException refusal => Explain(refusal),
         AmazonClientException when error.Message.Contains("RegionEndpoint", StringComparison.Ordinal) =>
             (BackupFailureKind.Usage, "no region is set. Set AWS_REGION, or name an endpoint"),
@@ -75,7 +88,7 @@ internal sealed class S3RequestRunner(Func<AmazonS3Client> connect, string bucke
             ("RequestTimeTooSkewed", _) => (BackupFailureKind.Denied, $"{answer}. Set this machine's clock"),
             (_, 501) => (BackupFailureKind.Other, $"{answer}. An archive needs a store with conditional writes (If-None-Match)"),
             ("RequestTimeout" or "IncompleteBody" or "NoSuchUpload" or "QuotaExceeded" or "XMinioAdminBucketQuotaExceeded" or "InternalError" or "SlowDown", _)
-                or (_, 408 or 409 or 429 or >= 500) => (BackupFailureKind.Unreachable, answer),
+                or ("BadDigest", _) or (_, 408 or 409 or 429 or >= 500) => (BackupFailureKind.Unreachable, answer),
             ("ExpiredToken" or "InvalidToken" or "TokenRefreshRequired", _) or (_,
                 401 or 403) => (BackupFailureKind.Denied, $"{answer}. Check the AWS credentials and their permissions"),
             _ => (BackupFailureKind.Other, $"{answer} ({refusal.Message.TrimEnd('.')})"),

@@ -70,6 +70,7 @@ internal sealed class S3Store : IArchiveStore, IDisposable
                 BucketName = _calls.Bucket,
                 Key = _prefix + name,
                 InputStream = S3RequestRunner.AsStream(bytes),
+                MD5Digest = S3RequestRunner.ContentMd5(bytes),
                 IfNoneMatch = "*",
                 UseChunkEncoding = false,
             }, limit);
@@ -81,7 +82,7 @@ internal sealed class S3Store : IArchiveStore, IDisposable
         }
     });
 
-    public IArchiveFileUpload BeginUpload(string name) => new S3Upload(_calls, _prefix + name);
+    public IArchiveFileUpload BeginUpload(string name, long estimatedBytes) => new S3Upload(_calls, _prefix + name, estimatedBytes);
 
     public Task<IArchiveFileDownload?> OpenAsync(string name, long offset, CancellationToken stop) =>
         _calls.RunAsync<IArchiveFileDownload?>("read", _prefix + name, 0, stop, async (s3, limit) =>
@@ -121,7 +122,10 @@ internal sealed class S3Store : IArchiveStore, IDisposable
 
     private static AmazonS3Client Connect(string? endpoint, AWSCredentials? credentials, string? region)
     {
-        // Turn off the AWS SDK's retries and optional checksums. The backup archive has its own, and many S3-compatible servers reject the SDK's checksums.
+        // The global factory also serves the clients that the SDK creates to assume a role.
+        AWSConfigs.HttpClientFactory ??= new S3HttpClientFactory();
+
+        // The archive has its own retries. Many S3-compatible servers reject the SDK's checksums, so uploads carry Content-MD5 instead.
         var config = new AmazonS3Config
         {
             MaxErrorRetry = 0,

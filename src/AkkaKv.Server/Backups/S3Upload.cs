@@ -1,4 +1,5 @@
 using System.Net;
+using System.Numerics;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Stores;
@@ -8,9 +9,14 @@ using Amazon.S3.Model;
 namespace AkkaKv.Server.Backups;
 
 /// <summary>Uploads one file to S3: as a multipart upload, or with a single PUT if the file has only one part.</summary>
-internal sealed class S3Upload(S3RequestRunner calls, string key) : IArchiveFileUpload
+internal sealed class S3Upload(S3RequestRunner calls, string key, long estimatedBytes) : IArchiveFileUpload
 {
     private const int PartsMax = 10_000;
+    private const int PartBytesMin = 8 << 20;
+    private const int PartBytesMax = 128 << 20;
+
+    /// <summary>A file still fits if it is this many times larger than estimated. Some values take more space in a snapshot than in memory.</summary>
+    private const int EstimateErrorMax = 4;
 
     /// <summary>
     /// The timeout for completing a multipart upload grows by the time needed to transfer this many bytes per part, because an S3 server may need minutes to
@@ -25,9 +31,10 @@ internal sealed class S3Upload(S3RequestRunner calls, string key) : IArchiveFile
     public bool IsLost { get; private set; }
 
     /// <summary>
-    /// The size of an upload part. The total is not known in advance, so parts grow from 8 to 128 MB: small snapshots need little memory, and 800 GB still fit.
+    /// Cloudflare R2 requires equal parts, so the size is chosen at the start: small parts need little memory, and large ones let a large file fit.
     /// </summary>
-    public int SizeOfPart(int index) => (8 << 20) << Math.Min(index / 1_000, 4);
+    public int PartBytes { get; } =
+        (int)BitOperations.RoundUpToPowerOf2((uint)Math.Clamp(estimatedBytes / (PartsMax / EstimateErrorMax), PartBytesMin, PartBytesMax));
 
     public async Task WriteAsync(ReadOnlyMemory<byte> part, CancellationToken stop)
     {
@@ -52,6 +59,7 @@ internal sealed class S3Upload(S3RequestRunner calls, string key) : IArchiveFile
         {
             try
             {
+                request.MD5Digest = S3RequestRunner.ContentMd5(part);
                 return new PartETag(number, (await s3.UploadPartAsync(request, limit)).ETag);
             }
             catch (AmazonS3Exception e) when (e.ErrorCode == "NoSuchUpload")
@@ -73,7 +81,11 @@ internal sealed class S3Upload(S3RequestRunner calls, string key) : IArchiveFile
                 InputStream = S3RequestRunner.AsStream(lastPart),
                 UseChunkEncoding = false,
             };
-            await calls.RunAsync("write", key, lastPart.Length, stop, (s3, limit) => s3.PutObjectAsync(request, limit));
+            await calls.RunAsync("write", key, lastPart.Length, stop, (s3, limit) =>
+            {
+                request.MD5Digest = S3RequestRunner.ContentMd5(lastPart);
+                return s3.PutObjectAsync(request, limit);
+            });
             return;
         }
 

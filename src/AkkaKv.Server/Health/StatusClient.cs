@@ -51,7 +51,7 @@ internal sealed class StatusClient(TlsContext? tls, string[] login)
 
     private static async Task<string> GetAsync(Uri url, CancellationToken cancel)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false })
+        using var http = new HttpClient(OfflineTlsHttpHandler.Create(usesProxy: false))
         {
             MaxResponseContentBufferSize = DocumentBytesMax,
         };

@@ -118,7 +118,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
     [InlineData("s3://bucket", "http://key:secret@127.0.0.1")]
     public void A_wrong_name_or_endpoint_is_refused_before_any_call(string url, string endpoint)
     {
-        BackupException refusal = Assert.Throws<BackupException>(() => S3Store.Open(url, endpoint));
+        BackupException refusal = Assert.Throws<BackupException>(() => S3Server.OpenStoreAt(endpoint, url));
 
         Assert.Equal(BackupFailureKind.Usage, refusal.Failure);
         Assert.DoesNotContain("secret", refusal.Message);
@@ -131,8 +131,8 @@ public sealed class S3StoreTests(ITestOutputHelper output)
         Assert.Single(await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => store.TryCreateAsync("a/small", new byte[1], default))), isNew => isNew);
         Assert.True(await store.TryCreateAsync("ab/empty", default, default));
 
-        IArchiveFileUpload upload = store.BeginUpload("a/b/large");
-        byte[] part = RandomBytes(upload.SizeOfPart(0));
+        IArchiveFileUpload upload = store.BeginUpload("a/b/large", 0);
+        byte[] part = RandomBytes(upload.PartBytes);
         await upload.WriteAsync(part, default);
         Assert.Null(await store.OpenAsync("a/b/large", 0, default));
         for (int attempt = 0; attempt < 2; attempt++)
@@ -147,7 +147,7 @@ public sealed class S3StoreTests(ITestOutputHelper output)
             Assert.Equal([part[^1], 7], end);
         }
 
-        IArchiveFileUpload aborted = store.BeginUpload("a/aborted");
+        IArchiveFileUpload aborted = store.BeginUpload("a/aborted", 0);
         await aborted.WriteAsync(new byte[1], default);
         await aborted.AbortAsync();
         Assert.Equivalent(new FolderEntries(["small"], ["b"]), await store.ListAsync("a", default), strict: true);

@@ -18,25 +18,30 @@ public sealed class S3Server : IDisposable
     private const string Region = "us-east-1";
 
     private readonly TestDirectory _directory = new();
-    private readonly int _port = FreePorts.One();
 
     private S3Server() => Process = Launch();
 
     /// <summary>The server's current process.</summary>
     public TestProcess Process { get; private set; }
 
+    /// <summary>The S3 server's port.</summary>
+    public int Port { get; } = FreePorts.One();
+
     /// <summary>The S3 server's endpoint URL.</summary>
-    public string Endpoint => $"http://127.0.0.1:{_port}";
+    public string Endpoint => $"http://127.0.0.1:{Port}";
 
     /// <summary>The environment variables that point <c>akkakv</c> at this S3 server and give it the credentials.</summary>
-    public IReadOnlyDictionary<string, string> Variables => new Dictionary<string, string>
+    public IReadOnlyDictionary<string, string> Variables => VariablesFor(Endpoint);
+
+    /// <summary>As <see cref="Variables"/>, for a proxy or a mock.</summary>
+    public static IReadOnlyDictionary<string, string> VariablesFor(string endpoint) => new Dictionary<string, string>
     {
         ["AWS_ACCESS_KEY_ID"] = AccessKey,
         ["AWS_SECRET_ACCESS_KEY"] = SecretKey,
         ["AWS_SESSION_TOKEN"] = "",
         ["AWS_REGION"] = Region,
-        ["AWS_ENDPOINT_URL"] = Endpoint,
-        ["AWS_ENDPOINT_URL_S3"] = Endpoint,
+        ["AWS_ENDPOINT_URL"] = endpoint,
+        ["AWS_ENDPOINT_URL_S3"] = endpoint,
         ["AWS_EC2_METADATA_DISABLED"] = "true",
     };
 
@@ -77,11 +82,16 @@ public sealed class S3Server : IDisposable
         _directory.Dispose();
     }
 
-    internal S3Store OpenStore(string url, string secretKey = SecretKey, TimeSpan? timeout = null) =>
-        S3Store.Open(url, Endpoint, new BasicAWSCredentials(AccessKey, secretKey), Region, timeout);
+    internal S3Store OpenStore(string url, string secretKey = SecretKey, TimeSpan? timeout = null) => OpenStoreAt(Endpoint, url, secretKey, timeout);
+
+    internal static S3Store OpenStoreAt(string endpoint, string url, string secretKey = SecretKey, TimeSpan? timeout = null)
+    {
+        Environment.SetEnvironmentVariable("AWS_EC2_METADATA_DISABLED", "true");
+        return S3Store.Open(url, endpoint, new BasicAWSCredentials(AccessKey, secretKey), Region, timeout);
+    }
 
     private TestProcess Launch() => TestProcess.Start(
         "env", $"HOME={_directory.FullName}", $"MINIO_ROOT_USER={AccessKey}", $"MINIO_ROOT_PASSWORD={SecretKey}", "MINIO_UPDATE=off",
         "MINIO_CALLHOME_ENABLE=off", "MINIO_BROWSER=off",
-        Program, "server", "--quiet", "--address", $"127.0.0.1:{_port}", Path.Combine(_directory.FullName, "data"));
+        Program, "server", "--quiet", "--address", $"127.0.0.1:{Port}", Path.Combine(_directory.FullName, "data"));
 }

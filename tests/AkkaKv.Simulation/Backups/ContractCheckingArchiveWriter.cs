@@ -20,7 +20,7 @@ internal sealed class ContractCheckingArchiveWriter : IArchiveWriter
     /// <summary>While true, any write of a base snapshot to this archive hangs.</summary>
     public bool IsStalled { get; set; }
 
-    public IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset)
+    public IBaseSnapshotWriter BeginBase(string shard, string replicationId, long offset, long estimatedBytes = 0)
     {
         Chains.Add(new RecordedBackupChain(
             this, new BackupChain($"{Chains.Count}", shard, offset, 0, new ReplicationStreamPosition(replicationId, offset, 0), null, [])));

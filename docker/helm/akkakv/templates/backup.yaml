@@ -40,7 +40,7 @@ spec:
       containers:
         - name: akkakv
           command: {{ $command }}
-          args: [follow, {{ $options }}, --metrics, "0.0.0.0:8080"]
+          args: [follow, {{ $options }}, {{ with .Values.backup.interval }}--interval, {{ quote . }}, {{ end }}--metrics, "0.0.0.0:8080"]
           {{- include "akkakv.container" $backup | nindent 10 }}
           ports:
             - {name: http, containerPort: 8080}

@@ -50,6 +50,9 @@ internal static partial class ArchivePathNames
     /// </summary>
     public static int? RunOf(string name) => SerialStart().Match(name) is { Success: true } match ? (int)Number(match, "run") : null;
 
+    /// <summary>The empty file with which a starting follower tests the store. It lies outside of the folder that a running follower cleans up.</summary>
+    public static string Probe(string writer) => $"probe-{writer}";
+
     public static string Index(string backup) => $"{backup}/index";
 
     public static string Chains(string backup) => $"{backup}/chains";

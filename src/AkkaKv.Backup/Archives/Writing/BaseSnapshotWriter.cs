@@ -6,16 +6,15 @@ namespace AkkaKv.Backup.Archives.Writing;
 
 /// <summary>Uploads a snapshot in parts; one part is uploaded while the next is being filled.</summary>
 internal sealed class BaseSnapshotWriter(
-    ArchiveFiles files, string chainId, Action<ArchiveFileEntry> completed, Action<Task> discarding, CancellationToken closed)
+    ArchiveFiles files, string chainId, long estimatedBytes, Action<ArchiveFileEntry> completed, Action<Task> discarding, CancellationToken closed)
     : IBaseSnapshotWriter
 {
-    private readonly IArchiveFileUpload _upload = files.Store.BeginUpload($"{ArchivePathNames.FolderOf(chainId)}/{ArchivePathNames.Base}");
+    private readonly IArchiveFileUpload _upload = files.Store.BeginUpload($"{ArchivePathNames.FolderOf(chainId)}/{ArchivePathNames.Base}", estimatedBytes);
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(closed);
     private PooledBytes _filling = new();
     private PooledBytes _sent = new();
     private Task _sending = Task.CompletedTask;
-    private int _parts;
     private long _length;
     private bool _isFinished;
 
@@ -25,13 +24,13 @@ internal sealed class BaseSnapshotWriter(
     {
         while (!bytes.IsEmpty)
         {
-            if (_filling.Length == _upload.SizeOfPart(_parts))
+            if (_filling.Length == _upload.PartBytes)
             {
                 await WaitForPartAsync(stop);
                 _sending = SendAsync(_upload.WriteAsync);
             }
 
-            var count = Math.Min(bytes.Length, _upload.SizeOfPart(_parts) - _filling.Length);
+            var count = Math.Min(bytes.Length, _upload.PartBytes - _filling.Length);
             _filling.Append(bytes.Span[..count]);
             bytes = bytes[count..];
         }
@@ -74,7 +73,7 @@ internal sealed class BaseSnapshotWriter(
         (_filling, _sent) = (_sent, _filling);
         _filling.Clear();
         var (part, stop) = (_sent.Memory, _ended.Token);
-        (_parts, _length) = (_parts + 1, _length + part.Length);
+        _length += part.Length;
         return Task.WhenAll(files.Loop.OffloadAsync(() => _hash.AppendData(part.Span)), files.Retries.RunAsync(() => send(part, stop), stop, _upload));
     }
 

@@ -17,11 +17,16 @@ internal static class ManifestCommitter
         foreach (var other in await BackupFolder.LoadAllAsync(files, stop))
         {
             RefuseOtherCluster(files, other.Manifest, options);
+            if (other.Damage is { IsInColdStorage: true } cold)
+            {
+                files.Loop.Log.Warning("{0} Until then --retention does not delete it.", cold.Message);
+            }
         }
 
         var writer = files.Loop.Machine.Random.NextHex(8);
         if (options.IsContinuous)
         {
+            await RequireConditionalWritesAsync(files, writer, stop);
             return await TakeOverAsync(files, options, writer, stop);
         }
 
@@ -67,6 +72,24 @@ internal static class ManifestCommitter
         await files.DeleteAsync([.. UnusedArchiveFiles.ListObsolete(backup.Name, entries, manifest.Sequence, writesSpare ? manifest.Sequence : null)], stop);
         backup.Manifest = manifest;
         return true;
+    }
+
+    /// <summary>
+    /// Refuses a store that overwrites a file instead of reporting that its name is taken. Two followers would both commit there, and delete each other's
+    /// files. A single backup needs no such check, because no other writer uses its folder.
+    /// </summary>
+    private static async Task RequireConditionalWritesAsync(ArchiveFiles files, string writer, CancellationToken stop)
+    {
+        var probe = ArchivePathNames.Probe(writer);
+        await files.TryCreateAsync(probe, default, stop);
+        var isOverwritten = await files.Retries.RunAsync(() => files.Store.TryCreateAsync(probe, default, stop), stop);
+        await files.DeleteAsync([probe], stop);
+        if (isOverwritten)
+        {
+            throw new BackupException(BackupFailureKind.Other,
+                $"{files.Store.Location} ignores conditional writes (If-None-Match), so a second follower could damage the archive. "
+                    + "Follow into another store, or use backup create.");
+        }
     }
 
     private static async Task<BackupFolder> TakeOverAsync(ArchiveFiles files, ArchiveOptions options, string writer, CancellationToken stop)

@@ -20,7 +20,7 @@ internal sealed class UnreliableStore(JobEventLoop loop, IArchiveStore store) : 
     public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop) =>
         CallAsync(() => store.TryCreateAsync(name, bytes, stop));
 
-    public IArchiveFileUpload BeginUpload(string name) => store.BeginUpload(name);
+    public IArchiveFileUpload BeginUpload(string name, long estimatedBytes) => store.BeginUpload(name, estimatedBytes);
 
     public async Task<IArchiveFileDownload?> OpenAsync(string name, long offset, CancellationToken stop)
     {
