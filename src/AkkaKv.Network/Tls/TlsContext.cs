@@ -153,6 +153,7 @@ public sealed class TlsContext
         CipherSuitesPolicy = _state.Suites,
         ClientCertificateContext = NodeCertificate,
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+        CertificateChainPolicy = TrustOnly(_state.Credentials.Authorities),
         RemoteCertificateValidationCallback = (_, certificate, chain, _) => isTrusted(certificate, chain),
     };
 
@@ -165,6 +166,7 @@ public sealed class TlsContext
         CipherSuitesPolicy = _state.Suites,
         ClientCertificateRequired = true,
         CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
+        CertificateChainPolicy = TrustOnly(_state.Credentials.Authorities),
         RemoteCertificateValidationCallback = (_, certificate, chain, _) => isTrusted(certificate, chain),
         AllowRenegotiation = false,
     };
@@ -243,7 +245,10 @@ public sealed class TlsContext
         return new LoadedTlsState(settings, credentials, suites, server);
     }
 
-    /// <summary>Trusts only the configured authorities, not the system's, and downloads nothing during a handshake.</summary>
+    /// <summary>
+    /// Trusts only the configured authorities, not the system's, and downloads nothing. Every handshake needs this policy, even if its callback decides alone,
+    /// because <see cref="SslStream"/> builds a chain first.
+    /// </summary>
     private static X509ChainPolicy TrustOnly(X509Certificate2Collection authorities)
     {
         var policy = new X509ChainPolicy

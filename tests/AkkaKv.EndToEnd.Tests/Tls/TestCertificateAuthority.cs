@@ -11,10 +11,13 @@ public sealed class TestCertificateAuthority : IDisposable
 {
     private readonly TestDirectory _directory = new();
     private readonly X509Certificate2 _authority;
+    private readonly string? _url;
 
     /// <param name="parent">If given, this is an intermediate authority under that parent, and expires in five days.</param>
-    public TestCertificateAuthority(TestCertificateAuthority? parent = null)
+    /// <param name="url">If given, issued certificates name it as the address of their issuer, of OCSP and of the revocation list.</param>
+    public TestCertificateAuthority(TestCertificateAuthority? parent = null, string? url = null)
     {
+        _url = url;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest(parent is null ? "CN=AkkaKv test authority" : "CN=intermediate", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
@@ -62,6 +65,12 @@ public sealed class TestCertificateAuthority : IDisposable
         if (host is null)
         {
             names.AddIpAddress(IPAddress.Loopback);
+        }
+
+        if (_url is not null)
+        {
+            request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension([$"{_url}/ocsp"], [$"{_url}/ca.cer"]));
+            request.CertificateExtensions.Add(CertificateRevocationListBuilder.BuildCrlDistributionPointExtension([$"{_url}/ca.crl"]));
         }
 
         request.CertificateExtensions.Add(names.Build());
