@@ -28,6 +28,19 @@ public sealed class PublicApiTests
         Assert.Equal(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "PublicApi.txt")), api.ToString());
     }
 
+    [Fact]
+    public void No_released_type_or_member_has_disappeared() => Assert.Empty(ReadMembers("ReleasedPublicApi.txt").Except(ReadMembers("PublicApi.txt")));
+
+    private static IEnumerable<(string Type, string Line)> ReadMembers(string file)
+    {
+        var type = "";
+        foreach (var line in File.ReadLines(Path.Combine(AppContext.BaseDirectory, file)))
+        {
+            type = line.StartsWith(' ') ? type : line.Split(' ')[0];
+            yield return (type, line);
+        }
+    }
+
     /// <summary>
     /// Formats a public member for the API listing. Returns null for special methods, such as property accessors, which are not listed separately.
     /// </summary>

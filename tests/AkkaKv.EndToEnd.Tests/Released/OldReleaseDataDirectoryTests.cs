@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Persistence;
 
@@ -22,6 +23,8 @@ public sealed class OldReleaseDataDirectoryTests : IDisposable
     [InlineData("3b82a03", "rdb", "10.1.0.7-6379", "akkakv.gateway.announce-host=127.0.0.1")]
     [InlineData("ab3639c", "rdb", "node", "akkakv.name=node")]
     [InlineData("ab3639c", "aof", "node", "akkakv.name=node")]
+    [InlineData("f12ec17", "rdb", "node", "akkakv.name=node")]
+    [InlineData("f12ec17", "aof", "node", "akkakv.name=node")]
     public async Task A_data_directory_of_a_released_version_opens_whole(string version, string kind, string folder, string identity)
     {
         PastReleaseDataFiles.Copy(PastReleaseDataFiles.PathOf(version, kind, "node"), Path.Combine(_directory.FullName, folder));
@@ -33,5 +36,27 @@ public sealed class OldReleaseDataDirectoryTests : IDisposable
         Assert.Equal(facts.GetProperty("dbsize").GetInt64(), (await node.CallAsync("DBSIZE")).Integer);
         Assert.Equal(facts.GetProperty("maxmemory").GetString(), (await node.CallAsync("CONFIG", "GET", "maxmemory")).Items[1].Text);
         Assert.Equal(facts.GetProperty("double").GetInt64(), (await node.CallAsync("FCALL", "double", "0", "21")).Integer);
+    }
+
+    [Fact]
+    public async Task A_sentinel_of_the_first_release_keeps_its_id_its_master_and_its_epoch()
+    {
+        // The files name the ports from 7000 on, which another program may use.
+        var basePort = FreePorts.Block(60);
+        PastReleaseDataFiles.Copy(PastReleaseDataFiles.PathOf("3b82a03", "sentinel"), _directory.FullName);
+        foreach (var file in Directory.GetFiles(_directory.FullName, "*", SearchOption.AllDirectories))
+        {
+            var text = await File.ReadAllTextAsync(file);
+            await File.WriteAllTextAsync(file, Regex.Replace(text, @"(?<=[ :])70(\d\d)\b", port => $"{basePort + int.Parse(port.Groups[1].Value, null)}"));
+        }
+
+        using var sentinel = TestProcess.AkkaKv(
+            "node", Path.Combine(_directory.FullName, "sentinel-7011.conf"), "--set", $"akkakv.data-dir={_directory.FullName}");
+        var reply = await Eventually.ResultAsync("the sentinel", async () =>
+            await RespConnection.OnceAsync(basePort + 11, "SENTINEL", "MASTER", "mymaster") is { IsError: false } found ? found : null);
+
+        var master = reply.Items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1].Text);
+        Assert.Equal(($"{basePort + 2}", "5", "2", "2"), (master["port"], master["config-epoch"], master["num-slaves"], master["num-other-sentinels"]));
+        Assert.Equal("f0bfc51701b2c48ba481bcb54f0c5e904e8f34e4", (await RespConnection.OnceAsync(basePort + 11, "SENTINEL", "MYID")).Text);
     }
 }

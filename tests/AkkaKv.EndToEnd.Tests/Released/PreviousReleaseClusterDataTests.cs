@@ -17,10 +17,12 @@ public sealed class PreviousReleaseClusterDataTests : IDisposable
 
     public void Dispose() => _directory.Dispose();
 
-    [Fact]
-    public async Task A_cluster_of_format_2_opens_with_its_keys_and_its_slot_map()
+    [Theory]
+    [InlineData("ab3639c")]
+    [InlineData("f12ec17")]
+    public async Task A_cluster_of_a_release_opens_with_its_keys_and_its_slot_map(string release)
     {
-        PastReleaseDataFiles.Copy(PastReleaseDataFiles.PathOf("ab3639c", "cluster"), _directory.FullName);
+        PastReleaseDataFiles.Copy(PastReleaseDataFiles.PathOf(release, "cluster"), _directory.FullName);
         using var cluster = TestProcess.AkkaKv("local", "--base-port", $"{BasePort}", "--shards", "2", "--data-dir", _directory.FullName);
         await cluster.LineAsync("Ready after", TimeSpan.FromSeconds(90));
 
