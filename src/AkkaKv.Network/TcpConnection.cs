@@ -132,7 +132,7 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     protected abstract bool OnInput();
 
     /// <summary>
-    /// Called when input has filled the memory that was passed to <c>ReceiveElsewhere</c>. Returns whether to keep receiving, like <see cref="OnInput"/>.
+    /// Called when input has filled the memory that was passed to <c>ReceiveDirect</c>. Returns whether to keep receiving, like <see cref="OnInput"/>.
     /// </summary>
     protected virtual bool OnReceivedDirect() => true;
 

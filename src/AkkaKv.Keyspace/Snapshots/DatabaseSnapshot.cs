@@ -139,7 +139,10 @@ internal sealed class DatabaseSnapshot : IDisposable
         EndIfDone();
     }
 
-    /// <summary>Frees the snapshot's memory. Disposing an unfinished snapshot also leaves the database's contents unusable.</summary>
+    /// <summary>
+    /// Frees the snapshot's memory and releases its reference to the database's contents. An unfinished snapshot stays registered with those contents, so it
+    /// may be disposed only together with the store.
+    /// </summary>
     public void Dispose()
     {
         IsDone = true;

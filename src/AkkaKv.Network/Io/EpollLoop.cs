@@ -43,7 +43,7 @@ public sealed unsafe class EpollLoop
         Start(new EpollEventBatch(this));
     }
 
-    /// <summary>The number of epoll loops. It equals the number of .NET's own socket threads, which the server executable configures.</summary>
+    /// <summary>The number of epoll loops: that of .NET's socket threads if it is configured, as in the executable; otherwise half the processors.</summary>
     internal static int Count =>
         int.TryParse(Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"), NumberStyles.None, CultureInfo.InvariantCulture,
             out var given) && given > 0

@@ -20,7 +20,7 @@ public sealed class TlsSession : IDisposable
         Stream = new TlsStream(Encrypted);
     }
 
-    /// <summary>Whether the handshake is done.</summary>
+    /// <summary>Whether the handshake is done before a connection takes this session over. That holds only for outgoing sessions.</summary>
     internal bool IsEstablished { get; }
 
     /// <summary>The socket stream below the TLS layer, which carries the encrypted bytes.</summary>

@@ -2,7 +2,7 @@ namespace AkkaKv.Node.Cluster;
 
 /// <summary>Decides which cluster members to remove: those that no node on this side of a network partition can reach. A node never removes itself.</summary>
 /// <remarks>
-/// Membership decides nothing about data, so both sides of a partition may keep running; <see cref="SeedWatch"/> merges them afterwards. The side with the
+/// Membership decides nothing about data, so both sides of a partition may keep running; <c>SplitClusterDetectorActor</c> merges them later. The side with the
 /// majority of sentinels acts first. By the time the other side acts, its gossip is ignored, so a partition that heals at that moment cannot down the members
 /// that serve clients.
 /// </remarks>

@@ -197,7 +197,7 @@ public sealed record SentinelViewRequest : NodeMessage
 /// <param name="Json">A JSON object with the sentinel's masters and latest events.</param>
 public sealed record SentinelViewResponse(string Json) : NodeMessage;
 
-/// <summary>Asks a seed node whether the asking node is in its cluster; see <see cref="SeedWatch"/>.</summary>
+/// <summary>Asks a seed node whether the asking node is in its cluster; see <c>SplitClusterDetectorActor</c>.</summary>
 /// <param name="Uid">The Akka.Cluster uid of the asking node's current process.</param>
 public sealed record MembershipRequest(int Uid) : NodeMessage
 {

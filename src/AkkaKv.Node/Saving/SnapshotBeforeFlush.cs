@@ -18,7 +18,8 @@ internal sealed class SnapshotBeforeFlush(MachineServices machine, ILog log)
     private long _keptAtMs = machine.Clock.MonotonicMs;
 
     /// <summary>
-    /// Preserves the RDB file before a flush by creating a hard link to it named before-flush-…. A failure is logged and does not stop the flush.
+    /// Links the RDB file, if there is one, as before-flush-…, unless a much larger file of that name is still protected (<see cref="ProtectedMs"/>).
+    /// A failure is logged and does not stop the flush.
     /// </summary>
     public void Keep(string rdbPath)
     {

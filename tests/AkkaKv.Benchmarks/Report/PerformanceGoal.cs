@@ -64,7 +64,7 @@ internal sealed record PerformanceGoal(string What, double Limit, bool IsMinimum
         var met = sorted.Count(one => IsMetBy(one.Value));
         Write(
             $"{sorted[0].Value:F2} ({sorted[0].Name}) to {sorted[^1].Value:F2} ({sorted[^1].Name})",
-            met == sorted.Length ? $"yes, in all {met} cases" : $"no; in {met} of {sorted.Length} cases");
+            met == sorted.Length ? $"yes, in all {met} cases" : $"only in {met} of {sorted.Length} cases");
     }
 
     private bool IsMetBy(double value) => IsMinimum ? value >= Limit : value <= Limit;

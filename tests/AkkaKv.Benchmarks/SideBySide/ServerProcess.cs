@@ -73,12 +73,12 @@ internal sealed class ServerProcess : IDisposable
             ["--port", $"{port}", "--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", directory, .. settings]);
     }
 
-    /// <summary>Starts Garnet with its defaults.</summary>
+    /// <summary>Starts Garnet with its defaults, but with scripts turned on.</summary>
     /// <param name="program">The garnet-server program.</param>
     public static ServerProcess StartGarnet(string program)
     {
         var (port, directory) = (FreePort(), Directory.CreateTempSubdirectory("akkakv-bench-").FullName);
-        return new ServerProcess(ComparedServerExecutables.Garnet, port, program, directory, ["--bind", "127.0.0.1", "--port", $"{port}"]);
+        return new ServerProcess(ComparedServerExecutables.Garnet, port, program, directory, ["--bind", "127.0.0.1", "--port", $"{port}", "--lua"]);
     }
 
     /// <summary>Starts a <see cref="Rates.NoOpServer"/>.</summary>

@@ -95,7 +95,7 @@ akkakv {
 
 {{- define "akkakv.config.router" -}}
 akkakv {
-  roles = [gateway]
+  roles = [router]
   cluster.announce-host = ${POD_IP}
   router {
     {{ include "akkakv.config.port" (list . 6379) }}
