@@ -11,6 +11,8 @@ internal sealed class CopySource(ReferenceServer peer) : IDisposable
     /// <summary>The ports of the running data nodes.</summary>
     public List<int> Ports { get; } = [];
 
+    public string Folder => _directory.FullName;
+
     public string OutputOf(int port) => _processes[port].Output;
 
     public async Task<int> StartServerAsync(params string[] arguments)

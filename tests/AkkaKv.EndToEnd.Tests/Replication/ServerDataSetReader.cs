@@ -62,6 +62,8 @@ internal static class ServerDataSetReader
         "zset" => connection.Ask("ZRANGE", key, "0", "-1", "WITHSCORES").Items.Chunk(2).Select(pair => $"{Show(pair[0])} {Score(pair[1].Text)}"),
         "hash" => Fields(connection, key),
         "stream" => Stream(connection, key),
+        "vectorset" => connection.Ask("VRANGE", key, "-", "+").Items.Select(element =>
+            $"{Show(element)} {Show(connection.Ask("VEMB", key, element.Text))} {Show(connection.Ask("VGETATTR", key, element.Text))}"),
         _ => throw new InvalidOperationException($"a key of type {type}"),
     };
 
