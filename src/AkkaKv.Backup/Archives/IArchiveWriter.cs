@@ -43,6 +43,9 @@ internal interface IBaseSnapshotWriter : IDisposable
 {
     string ChainId { get; }
 
+    /// <summary>Grows while a waiting call makes progress, which tells a slow store from one that hangs.</summary>
+    long SentBytes { get; }
+
     /// <summary>Appends bytes to the snapshot. The caller may reuse them once the call has completed.</summary>
     ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken stop);
 

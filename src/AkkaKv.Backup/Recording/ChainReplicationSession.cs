@@ -19,6 +19,8 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
     private readonly EventLoopConditionVariable _changed = new(run.Loop);
     private ServerConnection? _connection;
     private UnarchivedStreamBuffer? _stream;
+    private IBaseSnapshotWriter? _base;
+    private long _baseSentBytes;
     private long _synchronizedAt;
     private long _advancedAt;
     private long? _streamingSince;
@@ -50,6 +52,11 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
 
         _stream.Commit(checkpoint);
         _changed.Notify();
+
+        if (_storingSince is not null && _base?.SentBytes > _baseSentBytes)
+        {
+            (_baseSentBytes, _storingSince, run.ProgressedAt) = (_base.SentBytes, now, now);
+        }
 
         // Close the replication connection if the backup has stalled, because the master buffers the unread replication stream in memory.
         if (now - _storingSince > StoreStallMaxMs || (IsStreaming && now - _advancedAt > StreamStallMaxMs))
@@ -121,7 +128,7 @@ internal sealed class ChainReplicationSession(BackupRecorderContext run, BackupC
     {
         feed.BeginBase(master);
         _storingSince = run.Loop.NowMs;
-        using var writer = run.Writer.BeginBase(feed.Shard, start.ReplicationId, start.Offset, link.EstimatedBytes);
+        using var writer = _base = run.Writer.BeginBase(feed.Shard, start.ReplicationId, start.Offset, link.EstimatedBytes);
         _storingSince = null;
         feed.BytesLeft = link.EstimatedBytes;
         var bytes = await link.ReadSnapshotAsync(WriteAsync, dropped);

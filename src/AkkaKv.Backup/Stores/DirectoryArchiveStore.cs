@@ -181,6 +181,8 @@ internal sealed class DirectoryArchiveStore(JobEventLoop loop, string path, bool
 
         public int PartBytes => 1 << 20;
 
+        public long? SentBytes => null;
+
         public Task WriteAsync(ReadOnlyMemory<byte> part, CancellationToken stop) => store.RunAsync("write", name, stop, _ =>
         {
             Append(part.Span, isLast: false);

@@ -40,6 +40,9 @@ internal interface IArchiveFileUpload
     /// <summary>The size that an upload part must have, unless it is the last part.</summary>
     int PartBytes { get; }
 
+    /// <summary>How far into the file sending has got, also within a part; a retry does not lower it. Null if the store is not behind a network link.</summary>
+    long? SentBytes { get; }
+
     Task WriteAsync(ReadOnlyMemory<byte> part, CancellationToken stop);
 
     Task CompleteAsync(ReadOnlyMemory<byte> lastPart, CancellationToken stop);

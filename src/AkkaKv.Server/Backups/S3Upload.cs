@@ -3,6 +3,7 @@ using System.Numerics;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Stores;
+using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 
@@ -27,8 +28,11 @@ internal sealed class S3Upload(S3RequestRunner calls, string key, long estimated
     private readonly List<PartETag> _parts = [];
     private string? _uploadId;
     private bool _hasLastPart;
+    private long _sentBytes;
 
     public bool IsLost { get; private set; }
+
+    public long? SentBytes => Volatile.Read(ref _sentBytes);
 
     /// <summary>
     /// Cloudflare R2 requires equal parts, so the size is chosen at the start: small parts need little memory, and large ones let a large file fit.
@@ -53,6 +57,7 @@ internal sealed class S3Upload(S3RequestRunner calls, string key, long estimated
             UploadId = _uploadId,
             PartNumber = number,
             InputStream = S3RequestRunner.AsStream(part),
+            StreamTransferProgress = TrackFrom((long)_parts.Count * PartBytes),
             UseChunkEncoding = false,
         };
         _parts.Add(await calls.RunAsync("write", key, part.Length, stop, async (s3, limit) =>
@@ -79,6 +84,7 @@ internal sealed class S3Upload(S3RequestRunner calls, string key, long estimated
                 BucketName = calls.Bucket,
                 Key = key,
                 InputStream = S3RequestRunner.AsStream(lastPart),
+                StreamTransferProgress = TrackFrom(0),
                 UseChunkEncoding = false,
             };
             await calls.RunAsync("write", key, lastPart.Length, stop, (s3, limit) =>
@@ -102,6 +108,9 @@ internal sealed class S3Upload(S3RequestRunner calls, string key, long estimated
         ? Task.CompletedTask
         : ConcurrentStoreCalls.SettleAsync(
             calls.RunAsync("discard", key, 0, CancellationToken.None, (s3, limit) => s3.AbortMultipartUploadAsync(calls.Bucket, key, _uploadId, limit)));
+
+    private EventHandler<StreamTransferProgressArgs> TrackFrom(long offset) =>
+        (_, progress) => Volatile.Write(ref _sentBytes, Math.Max(_sentBytes, offset + progress.TransferredBytes));
 
     private async Task<bool> JoinAsync(AmazonS3Client s3, CancellationToken limit)
     {

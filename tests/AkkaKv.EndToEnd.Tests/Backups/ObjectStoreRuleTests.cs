@@ -60,6 +60,7 @@ public sealed class ObjectStoreRuleTests
             using var upload = writer.BeginBase("shard", "id", 0);
             await upload.WriteAsync(bytes, default);
             await upload.CompleteAsync(default);
+            Assert.Equal(bytes.Length, upload.SentBytes);
             return bucket.Objects.Values.MaxBy(file => file.Length);
         });
 

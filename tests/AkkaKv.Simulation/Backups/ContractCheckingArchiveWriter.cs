@@ -82,6 +82,8 @@ internal sealed class ContractCheckingArchiveWriter : IArchiveWriter
 
         public string ChainId => Facts.Id;
 
+        public long SentBytes => 0;
+
         public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken stop)
         {
             while (archive.IsStalled)

@@ -9,6 +9,8 @@ internal sealed class BaseSnapshotWriter(
     ArchiveFiles files, string chainId, long estimatedBytes, Action<ArchiveFileEntry> completed, Action<Task> discarding, CancellationToken closed)
     : IBaseSnapshotWriter
 {
+    private const long PaceMs = 20;
+
     private readonly IArchiveFileUpload _upload = files.Store.BeginUpload($"{ArchivePathNames.FolderOf(chainId)}/{ArchivePathNames.Base}", estimatedBytes);
     private readonly IncrementalHash _hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly CancellationTokenSource _ended = CancellationTokenSource.CreateLinkedTokenSource(closed);
@@ -20,8 +22,21 @@ internal sealed class BaseSnapshotWriter(
 
     public string ChainId => chainId;
 
+    public long SentBytes => _upload.SentBytes ?? 0;
+
+    /// <summary>
+    /// Whether to wait for the link. The second half of a part is filled in step with the upload of the previous one, because a master drops a replica that
+    /// reads nothing for as long as a whole part can take.
+    /// </summary>
+    private bool IsAheadOfLink => !_sending.IsCompleted && _upload.PartBytes - _filling.Length < (_length - _upload.SentBytes) / 2;
+
     public async ValueTask WriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken stop)
     {
+        while (IsAheadOfLink)
+        {
+            await await Task.WhenAny(_sending, files.Loop.DelayAsync(PaceMs, stop));
+        }
+
         while (!bytes.IsEmpty)
         {
             if (_filling.Length == _upload.PartBytes)

@@ -11,6 +11,9 @@ internal sealed class UnreliableStore(JobEventLoop loop, IArchiveStore store) : 
 
     public long LatencyMs { get; set; }
 
+    /// <summary>The rate at which snapshots are uploaded; 0: no limit.</summary>
+    public int UploadBytesPerSecond { get; init; }
+
     public int Calls { get; private set; }
 
     public string Location => store.Location;
@@ -20,7 +23,9 @@ internal sealed class UnreliableStore(JobEventLoop loop, IArchiveStore store) : 
     public Task<bool> TryCreateAsync(string name, ReadOnlyMemory<byte> bytes, CancellationToken stop) =>
         CallAsync(() => store.TryCreateAsync(name, bytes, stop));
 
-    public IArchiveFileUpload BeginUpload(string name, long estimatedBytes) => store.BeginUpload(name, estimatedBytes);
+    public IArchiveFileUpload BeginUpload(string name, long estimatedBytes) => UploadBytesPerSecond > 0
+        ? new SlowUpload(loop, store.BeginUpload(name, estimatedBytes), UploadBytesPerSecond)
+        : store.BeginUpload(name, estimatedBytes);
 
     public async Task<IArchiveFileDownload?> OpenAsync(string name, long offset, CancellationToken stop)
     {
@@ -51,6 +56,32 @@ internal sealed class UnreliableStore(JobEventLoop loop, IArchiveStore store) : 
         if (loop.Machine.Random.NextDouble() < FailureRate)
         {
             throw new BackupException(BackupFailureKind.Unreachable, "The store does not answer.");
+        }
+    }
+
+    private sealed class SlowUpload(JobEventLoop loop, IArchiveFileUpload upload, int bytesPerSecond) : IArchiveFileUpload
+    {
+        public bool IsLost => upload.IsLost;
+
+        public int PartBytes => 8 << 20;
+
+        public long? SentBytes { get; private set; } = 0;
+
+        public Task WriteAsync(ReadOnlyMemory<byte> part, CancellationToken stop) => SendAsync(upload.WriteAsync, part, stop);
+
+        public Task CompleteAsync(ReadOnlyMemory<byte> lastPart, CancellationToken stop) => SendAsync(upload.CompleteAsync, lastPart, stop);
+
+        public Task AbortAsync() => upload.AbortAsync();
+
+        private async Task SendAsync(Func<ReadOnlyMemory<byte>, CancellationToken, Task> store, ReadOnlyMemory<byte> part, CancellationToken stop)
+        {
+            for (var left = part.Length; left > 0; left -= bytesPerSecond)
+            {
+                await loop.DelayAsync(1_000, stop);
+                SentBytes += Math.Min(left, bytesPerSecond);
+            }
+
+            await store(part, stop);
         }
     }
 
