@@ -70,6 +70,9 @@ public sealed class ReplicaHandshake
     /// </summary>
     public int ValkeyMajorVersion { get; private set; }
 
+    /// <summary>The minor version that goes with <see cref="ValkeyMajorVersion"/>.</summary>
+    public int ValkeyMinorVersion { get; private set; }
+
     /// <summary>
     /// Whether the master that is handing over its role allows this node to take over only if it has the whole replication stream ("capa lossless-failover",
     /// AkkaKv's own).
@@ -185,7 +188,9 @@ public sealed class ReplicaHandshake
                 return "ERR Unrecognized version format";
             }
 
+            var rest = value[(value.IndexOf((byte)'.') + 1)..];
             ValkeyMajorVersion = major;
+            ValkeyMinorVersion = TryInteger(rest[..Math.Max(rest.IndexOf((byte)'.'), 0)], 0, byte.MaxValue, out var minor) ? minor : 0;
         }
         else if (Ascii.EqualsIgnoreCase(option, "rdb-only"u8))
         {

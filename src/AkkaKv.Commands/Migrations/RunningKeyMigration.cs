@@ -36,6 +36,9 @@ public sealed class RunningKeyMigration
     /// </summary>
     public ValkeyMigrationRetry? Retry { get; internal init; }
 
+    /// <summary>Replaces <see cref="Request"/> if the target is Redis 8.8 or Valkey 9.1; null if all servers read the keys in the same form.</summary>
+    public byte[]? CompactRequest { get; internal init; }
+
     /// <summary>The number of the local database that holds the migrating keys.</summary>
     internal int DatabaseIndex { get; }
 

@@ -22,9 +22,8 @@ internal sealed unsafe class ListSnapshotIterator : LargeValueSnapshotIterator
         for (var i = 0; i < _nodes.Length; i++, node = node.Next)
         {
             _nodes[i] = (nint)node.Address;
+            Count += new QuicklistNodeEnumerator(node.Entries, node.Count).CountNodes();
         }
-
-        Count = _nodes.Length;
     }
 
     /// <summary>Copies a list node that is about to be changed or freed, if the snapshot has not visited it.</summary>

@@ -28,6 +28,39 @@ internal static class MigrateCommandTransfer
             LineLengthMax = ReplyLengthMax,
             Traffic = traffic,
         };
+        if (migration.CompactRequest is not { } compact)
+        {
+            Send(machine, migration, request, keyspace);
+            return;
+        }
+
+        // The target would accept the wrong form too, and the key would be deleted here. Commands without their arguments show its version without a login.
+        var probe = new OutputBuffer();
+        probe.Write("*1\r\n$5\r\nXNACK\r\n*1\r\n$7\r\nDELIFEQ\r\n*1\r\n$6\r\nMSETEX\r\n"u8);
+        RespCall.Start(machine.Network, machine.Workers, request with { Commands = probe, ReplyCount = 3 }, outcome =>
+        {
+            var answer = ResultOf(outcome);
+            if (answer.Failure != MigrationFailure.None)
+            {
+                migration.Request.Clear();
+                keyspace.Post(new MigrationEnded(migration, answer with { Replies = [] }));
+                return;
+            }
+
+            // Redis 8.8 lacks only DELIFEQ, Valkey 9.1 only XNACK, and AkkaKv none of the three.
+            bool[] known = [.. answer.Replies.Select(reply => !reply.StartsWith("-ERR unknown command", StringComparison.Ordinal))];
+            if (known is [true, false, true] or [false, true, true])
+            {
+                migration.Request.Clear();
+                migration.Request.Write(compact);
+            }
+
+            Send(machine, migration, request, keyspace);
+        });
+    }
+
+    private static void Send(MachineServices machine, RunningKeyMigration migration, RespRequest request, IMailbox keyspace)
+    {
         RespCall.Start(machine.Network, machine.Workers, request, outcome =>
         {
             var first = ResultOf(outcome);

@@ -1,3 +1,4 @@
+using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -37,7 +38,7 @@ internal sealed class FullSyncCoordinator(
         var handshake = feed.Session.Handshake;
         _queue.Enqueue(
             Now, feed.Number, isAlone: !handshake.UnderstandsEndMark || handshake.ExcludesData, _outbox,
-            format: feed.Dialect == ReceiverFormatSupport.Valkey9 ? 1 : 0);
+            format: (feed.Dialect == ReceiverFormatSupport.Valkey9 ? 1 : 0) + (feed.BackLengths == BackLengthForms.Compact ? 2 : 0));
         Perform();
     }
 
@@ -159,7 +160,12 @@ internal sealed class FullSyncCoordinator(
             IndexDefinitions = handshake is { ExcludesData: true } ? [] : engine.Indexes.GetDefinitionRequests(),
             QuorumMembers = replicas.QuorumMembers,
         };
-        var format = RdbFormat.Stream with { Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000), IsForValkey = isForValkey };
+        var format = RdbFormat.Stream with
+        {
+            Use = engine.KeyUseAt(engine.Server.UnixTimeMicroseconds / 1000),
+            IsForValkey = isForValkey,
+            HasCompactBackLengths = numbers.Any(number => replicas.Find(number)?.Feed.BackLengths == BackLengthForms.Compact),
+        };
         _snapshot = new ChunkedRdbSnapshotWriter(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
         context.Log.Info("Taking a snapshot to send to {0}", Plural.Of(numbers.Count, this == replicas.ObserverSyncs ? "backup or copy job" : "replica"));
         var decided = new ReplicaSessionInput.PsyncDecided(PsyncDecision.Full(FullSyncReason.NothingInCommon), history.Id, history.Offset);
@@ -207,7 +213,7 @@ internal sealed class FullSyncCoordinator(
     /// </summary>
     private bool DropIfUnable(long number, ChunkedRdbSnapshotWriter snapshot)
     {
-        if (replicas.Find(number)?.Feed is not { } feed || snapshot.NewerKeys.FirstOrDefault(key => !feed.Dialect.Supports(key.Feature)) is not { } obstacle)
+        if (replicas.Find(number)?.Feed is not { } feed || snapshot.NewerKeys.FirstOrDefault(key => !CanRead(feed, key.Feature)) is not { } obstacle)
         {
             return false;
         }
@@ -216,6 +222,9 @@ internal sealed class FullSyncCoordinator(
         feed.Connection.Close();
         return true;
     }
+
+    private static bool CanRead(SharedReplicaLinkState feed, PostRedis70ValueFeature feature) =>
+        feature == PostRedis70ValueFeature.BoundaryEntry ? feed.BackLengths != BackLengthForms.None : feed.Dialect.Supports(feature);
 
     private static OutputBuffer Copy(OutputBuffer piece)
     {

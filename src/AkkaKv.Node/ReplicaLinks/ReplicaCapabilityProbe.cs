@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Table;
+using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Outbound;
@@ -58,6 +59,15 @@ internal static class ReplicaCapabilityProbe
 
         return handshake.OffersRdbChannel ? ReceiverFormatSupport.Redis74 : ReceiverFormatSupport.Redis70;
     }
+
+    /// <summary>The form of listpacks that a replica reads; none for a Redis 8 whose exact version is not known.</summary>
+    public static BackLengthForms BackLengthsOf(ReplicaHandshake handshake, ReceiverFormatSupport dialect) => dialect switch
+    {
+        ReceiverFormatSupport.Valkey9 when handshake is { ValkeyMajorVersion: > 9 } or { ValkeyMinorVersion: > 0 } => BackLengthForms.Compact,
+        ReceiverFormatSupport.Redis88 or ReceiverFormatSupport.Redis88WithModules => BackLengthForms.Compact,
+        ReceiverFormatSupport.Redis74 or ReceiverFormatSupport.Redis74WithModules when handshake.OffersRdbChannel => BackLengthForms.None,
+        _ => BackLengthForms.Wide,
+    };
 
     /// <summary>
     /// Probes a Redis for the commands and data types that it supports. <paramref name="answered"/> is called on any thread, with null if there is no usable

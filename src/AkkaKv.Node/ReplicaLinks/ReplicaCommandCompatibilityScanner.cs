@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Table;
+using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Node.ReplicaLinks;
@@ -11,10 +12,10 @@ namespace AkkaKv.Node.ReplicaLinks;
 /// everything has no filter.
 /// </summary>
 /// <remarks>
-/// The filter does not buffer the replication stream. It detects an unsupported command before that command's last byte is sent. Closing the connection at that
+/// The filter does not delay the replication stream. It detects an unsupported command before that command's last byte is sent. Closing the connection at that
 /// point is safe, because a replica never executes an incomplete command or transaction.
 /// </remarks>
-internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport dialect)
+internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport dialect, BackLengthForms backLengths = BackLengthForms.Wide)
 {
     /// <summary>The maximum number of bytes reported of a key that the replica cannot handle; a longer key is truncated.</summary>
     private const int KeyLengthMax = 1024;
@@ -28,6 +29,7 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
     private readonly byte[] _key = new byte[KeyLengthMax];
     private readonly byte[] _head = new byte[ReceiverFormatCapabilities.PayloadHeadLength];
     private List<byte>? _libraries;
+    private byte[]? _payload;
     private int _nameLength;
     private int _wordLength;
     private int _keyLength;
@@ -174,6 +176,31 @@ internal sealed class ReplicaCommandCompatibilityScanner(ReceiverFormatSupport d
         else if (versionAt >= 0 && versionAt < content.Length && !dialect.ReadsVersion(content[(int)versionAt]))
         {
             Stop(PostRedis70ValueFeature.None, $"RESTORE with RDB version {content[(int)versionAt]}");
+        }
+        else if (PayloadBackLengths.HasListpacks(head[0]))
+        {
+            ReadListpacks(content, (int)offset);
+        }
+    }
+
+    /// <summary>Collects a RESTORE payload, and checks the form of its listpacks. The snapshot that follows a disconnection has the replica's form.</summary>
+    private void ReadListpacks(ReadOnlySpan<byte> content, int offset)
+    {
+        if (content.Length < _length)
+        {
+            content.CopyTo((_payload ??= new byte[_length]).AsSpan(offset));
+            if (offset + content.Length < _length)
+            {
+                return;
+            }
+
+            content = _payload;
+            _payload = null;
+        }
+
+        if ((PayloadBackLengths.Of(content) & ~backLengths) != BackLengthForms.None)
+        {
+            Stop(PostRedis70ValueFeature.BoundaryEntry);
         }
     }
 

@@ -1,3 +1,4 @@
+using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Network;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -38,6 +39,9 @@ internal sealed class SharedReplicaLinkState(long number, IReplicaConnection con
     /// The set of commands and data types that the replica understands. The keyspace sets it before <see cref="ReplicaActorMessage.BeginReplicaSync"/>.
     /// </summary>
     public ReceiverFormatSupport Dialect { get; set; }
+
+    /// <inheritdoc cref="ReplicaCapabilityProbe.BackLengthsOf"/>
+    public BackLengthForms BackLengths => ReplicaCapabilityProbe.BackLengthsOf(Session.Handshake, Dialect);
 
     /// <summary>The delimiter, forty random characters, that marks the end of the snapshot sent to the replica.</summary>
     public string EndMark { get; } = endMark;

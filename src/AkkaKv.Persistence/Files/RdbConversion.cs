@@ -20,6 +20,12 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
     /// <summary>Whether the RDB conversion drops search indexes and other search module data. If false, it refuses a file that contains them.</summary>
     public bool DropsIndexes { get; init; }
 
+    /// <summary>Whether <see cref="ReceiverFormatSupport.Valkey9"/> means Valkey 9.0 instead of 9.1.</summary>
+    public bool IsForValkey90 { get; init; }
+
+    /// <summary>After a conversion, the first key that other versions than the chosen one may misread; null if there is none.</summary>
+    public IncompatibleKey? VersionBoundKey { get; private set; }
+
     /// <summary>
     /// Converts an RDB file. Returns null on success, or the reason for the failure. The target is written only if it does not exist and the receiving server
     /// supports every key.
@@ -74,8 +80,14 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
             };
             using var snapshot = store.TryBeginSnapshot(inParts: true) ?? throw new InvalidOperationException(
                 "A store that nobody uses has room for a snapshot.");
-            var format = new RdbFormat(Compress: true, Checksum: true) { IsForValkey = dialect == ReceiverFormatSupport.Valkey9 };
-            Write(new ChunkedRdbSnapshotWriter(snapshot, preamble, format, clock, workers), target, appendFileName);
+            var format = new RdbFormat(Compress: true, Checksum: true)
+            {
+                IsForValkey = dialect == ReceiverFormatSupport.Valkey9,
+                HasCompactBackLengths = dialect.Core() == ReceiverFormatSupport.Redis88 || (dialect == ReceiverFormatSupport.Valkey9 && !IsForValkey90),
+            };
+            var dump = new ChunkedRdbSnapshotWriter(snapshot, preamble, format, clock, workers);
+            Write(dump, target, appendFileName);
+            VersionBoundKey = dump.NewerKeys.FirstOrDefault(key => key.Feature == PostRedis70ValueFeature.BoundaryEntry);
             return null;
         }
         catch (RdbFormatException e)

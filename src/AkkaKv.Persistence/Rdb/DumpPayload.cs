@@ -2,6 +2,8 @@ using System.Buffers;
 using System.Buffers.Binary;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
+using AkkaKv.Keyspace.Values.Packed;
+using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb;
@@ -15,6 +17,9 @@ public static class DumpPayload
 
     /// <summary>The first RDB version number that Valkey 9 uses. The version is the only sign of which server wrote a DUMP payload.</summary>
     private const int ValkeyVersion = 80;
+
+    /// <summary>The last RDB version that both Redis and Valkey read.</summary>
+    private const byte LastCommonVersion = 11;
 
     /// <summary>Creates the DUMP payload of a key's value.</summary>
     /// <param name="entry">The store entry whose value is dumped.</param>
@@ -30,6 +35,37 @@ public static class DumpPayload
         output.Byte(type);
         WriterOf(output, limits).Write(entry);
         Finish(output, buffer, VersionOf(type));
+        return buffer.WrittenMemory;
+    }
+
+    /// <summary>Whether the value is a stream for which Redis 8.8 and Valkey 9.1 need <see cref="CreateCompact"/>.</summary>
+    public static bool HasTwoForms(KeyValueEntry entry)
+    {
+        if (entry.Type != DataType.Stream)
+        {
+            return false;
+        }
+
+        for (var nodes = new StreamView(entry.Block, hasher: null).Nodes; nodes.MoveNext();)
+        {
+            if (BackLengths.HasBoundary(nodes.Pack))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Creates a DUMP payload for Redis 8.8 and Valkey 9.1. Its version makes Redis 7.0 refuse it, instead of misreading it.</summary>
+    public static ReadOnlyMemory<byte> CreateCompact(KeyValueEntry entry)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        var output = new RdbOutput(buffer, checksum: true, compress: true);
+        var type = RdbValueWriter.TypeOf(entry);
+        output.Byte(type);
+        new RdbValueWriter(output) { HasCompactBackLengths = true }.Write(entry);
+        Finish(output, buffer, Math.Max(VersionOf(type), LastCommonVersion));
         return buffer.WrittenMemory;
     }
 

@@ -25,7 +25,7 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
             RdbValueType.HashZipmap => Checked(Zipmap.Check(bytes), "zipmap"),
             RdbValueType.SetIntset => Checked(Intset.Validate(bytes, deep: true) ? Intset.Count(bytes) : -1, "intset"),
             RdbValueType.ListZiplist or RdbValueType.SortedSetZiplist or RdbValueType.HashZiplist => Checked(Ziplist.Check(bytes), "ziplist"),
-            _ => CheckListpack(bytes),
+            _ => CheckListpack(ref bytes),
         };
         if (count == 0)
         {
@@ -84,14 +84,18 @@ internal sealed class PackedValueReader(IRdbValueSink sink)
     /// <summary>Adds a listpack's elements to the list being loaded from the RDB file. An empty listpack is skipped.</summary>
     public void AddListpackToList(ReadOnlySpan<byte> bytes)
     {
-        if (CheckListpack(bytes) > 0)
+        if (CheckListpack(ref bytes) > 0)
         {
             sink.OnElements(bytes);
         }
     }
 
-    /// <summary>Validates an untrusted listpack and returns its number of entries.</summary>
-    internal static int CheckListpack(ReadOnlySpan<byte> bytes) => Listpack.Validate(bytes, deep: true) ? Listpack.Count(bytes) : Checked(-1, "listpack");
+    /// <summary>Validates an untrusted listpack, converts it to the store's form, and returns its number of entries.</summary>
+    internal static int CheckListpack(ref ReadOnlySpan<byte> bytes)
+    {
+        bytes = BackLengths.Convert(bytes, BackLengthForms.Wide);
+        return Listpack.Validate(bytes, deep: true) ? Listpack.Count(bytes) : Checked(-1, "listpack");
+    }
 
     /// <summary>Checks that a field's expiry time is in range.</summary>
     internal static void CheckFieldExpiry(long expireAtMs)

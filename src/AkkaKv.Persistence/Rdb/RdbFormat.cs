@@ -11,4 +11,7 @@ public sealed record RdbFormat(bool Compress, bool Checksum, IAccessClockConvert
 
     /// <summary>Whether to write Valkey 9's format, which Redis does not read.</summary>
     public bool IsForValkey { get; init; }
+
+    /// <summary>Whether streams are written for Redis 8.8 or Valkey 9.1. Unlike the other types, they have no encoding without listpacks.</summary>
+    public bool HasCompactBackLengths { get; init; }
 }

@@ -15,6 +15,12 @@ internal sealed class RdbValueWriter(RdbOutput output, long plainLength = Encodi
 {
     private readonly ListpackBuffer _buffer = new();
 
+    /// <inheritdoc cref="RdbFormat.HasCompactBackLengths"/>
+    public bool HasCompactBackLengths { get; init; }
+
+    /// <summary>Whether a stream was written that only servers with the chosen form of <see cref="BackLengths"/> can read.</summary>
+    public bool HasWrittenBoundary { get; private set; }
+
     long IRdbValueOutput.ListPlainLength => plainLength;
 
     /// <summary>The value type that <see cref="Write(KeyValueEntry)"/> writes for an entry.</summary>
@@ -52,4 +58,10 @@ internal sealed class RdbValueWriter(RdbOutput output, long plainLength = Encodi
     }
 
     void IRdbValueOutput.Listpack(ReadOnlySpan<byte> entries, int count) => output.String(_buffer.Wrap(entries, count));
+
+    void IRdbValueOutput.StreamNode(ReadOnlySpan<byte> pack)
+    {
+        HasWrittenBoundary = HasWrittenBoundary || BackLengths.HasBoundary(pack);
+        output.String(HasCompactBackLengths ? BackLengths.Convert(pack, BackLengthForms.Compact) : pack);
+    }
 }

@@ -72,6 +72,9 @@ public enum PostRedis70ValueFeature
 
     /// <summary>The definition of a search index (not a value). All other servers skip it in our snapshots, even a Redis with search.</summary>
     SearchIndex,
+
+    /// <summary>A listpack entry that every server can store, but reads only in its own <see cref="Keyspace.Values.Packed.BackLengthForms"/>.</summary>
+    BoundaryEntry,
 }
 
 /// <summary>A key, function library or search index that some kinds of receiving server cannot store.</summary>
@@ -96,6 +99,8 @@ public sealed record IncompatibleKey(byte[] Key, PostRedis70ValueFeature Feature
         PostRedis70ValueFeature.VectorSet => $"the key {Quote(Key)} is a vector set, which needs Redis 8 or this version of AkkaKv",
         PostRedis70ValueFeature.SearchIndex =>
             $"the search index {Quote(Key)} needs this version of AkkaKv, because any other server would lose its definition",
+        PostRedis70ValueFeature.BoundaryEntry =>
+            $"the key {Quote(Key)} has an element of 16,378, 2,097,146 or 268,435,450 bytes, which Redis 8.8 and Valkey 9.1 encode unlike earlier versions",
         _ => $"the stream {Quote(Key)} has idempotency state or entries released by XNACK, which needs Redis 8.8 or this version of AkkaKv",
     };
 

@@ -37,7 +37,7 @@ public sealed class StoreRdbWriter
         format ??= RdbFormat.Stream;
         (_accessClockConverter, _isForValkey) = (format.Use, format.IsForValkey);
         _writer = new RdbWriter(output, format.Checksum, format.Compress);
-        _values = new RdbValueWriter(_writer.Output);
+        _values = new RdbValueWriter(_writer.Output) { HasCompactBackLengths = format.HasCompactBackLengths };
         preamble.WriteTo(_writer, snapshot.HashSeed, _isForValkey);
         RdbOrigin.Write(_writer, snapshot.ContinuesRedis88);
         _writer.Flush();
@@ -113,6 +113,7 @@ public sealed class StoreRdbWriter
         else
         {
             _values.Write(entry);
+            NoteBoundary(entry);
         }
     }
 
@@ -130,6 +131,15 @@ public sealed class StoreRdbWriter
         else
         {
             _values.Write(part);
+            NoteBoundary(part.Key);
+        }
+    }
+
+    private void NoteBoundary(KeyValueEntry key)
+    {
+        if (_values.HasWrittenBoundary && !HasWritten(PostRedis70ValueFeature.BoundaryEntry))
+        {
+            _newerKeys.Add(new IncompatibleKey(key.Key.ToArray(), PostRedis70ValueFeature.BoundaryEntry));
         }
     }
 

@@ -98,7 +98,7 @@ internal sealed class StreamValueReader(IRdbValueSink sink, RdbLimits limits)
         }
 
         var master = Id(id);
-        if (PackedValueReader.CheckListpack(listpack) == 0)
+        if (PackedValueReader.CheckListpack(ref listpack) == 0)
         {
             throw new RdbRefusedException("a stream with an empty node");
         }

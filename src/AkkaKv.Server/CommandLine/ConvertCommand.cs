@@ -23,6 +23,8 @@ internal static class ConvertCommand
         ["redis-8.0-modules"] = ReceiverFormatSupport.Redis80WithModules,
         ["redis-8.8-modules"] = ReceiverFormatSupport.Redis88WithModules,
         ["valkey-9"] = ReceiverFormatSupport.Valkey9,
+        ["valkey-9.0"] = ReceiverFormatSupport.Valkey9,
+        ["valkey-9.1"] = ReceiverFormatSupport.Valkey9,
     };
 
     /// <summary>Creates the <c>akkakv convert</c> command.</summary>
@@ -32,7 +34,7 @@ internal static class ConvertCommand
         var target = new Argument<string>("TARGET") { Description = "The new RDB file, or with --aof the new directory. It must not exist." };
         var server = new Option<string>("--for")
         {
-            Description = "The oldest server that is to load it; with -modules, it has ReJSON and bf.",
+            Description = "The server that is to load it; with -modules, it has ReJSON and bf. valkey-9 means 9.1.",
             Required = true,
         };
         server.AcceptOnlyFromAmong([.. Servers.Keys]);
@@ -57,9 +59,14 @@ internal static class ConvertCommand
 
             var conversion = new RdbConversion(SystemDisk.Instance, SystemClock.Instance, SystemBackgroundWorkRunner.Instance,
                 parsed.GetValue(databases))
-            { DropsIndexes = parsed.GetValue(withoutIndexes) };
+            { DropsIndexes = parsed.GetValue(withoutIndexes), IsForValkey90 = parsed.GetValue(server) == "valkey-9.0" };
             string? problem = conversion.Convert(
                 parsed.GetValue(source)!, parsed.GetValue(target)!, Servers[parsed.GetValue(server)!], parsed.GetValue(aof) ? "appendonly.aof" : null);
+            if (conversion.VersionBoundKey is { } key)
+            {
+                Console.Error.WriteLine($"Load the result only into the version that --for names (valkey-9 means 9.1): {key.Reason}");
+            }
+
             if (problem is null)
             {
                 return ExitCodes.Ok;

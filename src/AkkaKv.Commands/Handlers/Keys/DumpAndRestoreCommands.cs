@@ -3,6 +3,7 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Commands.Handlers.Keys;
@@ -18,7 +19,8 @@ internal static class DumpAndRestoreCommands
         KeyValueEntry entry = context.LookupRead(context.Args[1]);
         if (entry.Exists)
         {
-            context.Reply.Bulk(DumpPayload.Create(entry, compress: true, context.Store.Limits).Span);
+            bool isCompact = context.Settings.RepliesAsRedis8 && DumpPayload.HasTwoForms(entry);
+            context.Reply.Bulk((isCompact ? DumpPayload.CreateCompact(entry) : DumpPayload.Create(entry, compress: true, context.Store.Limits)).Span);
         }
         else
         {
@@ -134,7 +136,8 @@ internal static class DumpAndRestoreCommands
             PropagateRestore(context, entry, DumpPayload.CreateHashWithoutExpiries(entry).Span, isRelative);
             PropagateFieldExpiries(context, entry);
         }
-        else if (DumpPayload.IsNewerThanRedis70(context.Args[3]))
+        else if (DumpPayload.IsNewerThanRedis70(context.Args[3])
+            || (entry.MemoryUsage > BackLengths.FirstBoundary && PayloadBackLengths.Of(context.Args[3]) != BackLengthForms.None))
         {
             PropagateRestore(context, entry, DumpPayload.Create(entry, compress: true, context.Store.Limits).Span, isRelative);
         }

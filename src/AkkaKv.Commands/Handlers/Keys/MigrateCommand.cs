@@ -37,6 +37,7 @@ internal static class MigrateCommand
         var migration = new RunningKeyMigration(request.Target, context.Database.Index, request.Copy, keys, output, preliminaries)
         {
             Retry = RetryForValkey(context, request, keys),
+            CompactRequest = CompactRequest(context, request, keys),
         };
         if (!context.Engine.Server.BeginMigration(migration))
         {
@@ -100,6 +101,26 @@ internal static class MigrateCommand
         }
 
         return any;
+    }
+
+    private static byte[]? CompactRequest(CommandContext context, MigrationRequest request, List<MigratingKey> keys)
+    {
+        if (!keys.Exists(key => DumpPayload.HasTwoForms(context.Database.Find(key.Name))))
+        {
+            return null;
+        }
+
+        var output = new OutputBuffer();
+        WriteAuthAndSelect(context, request, output);
+        foreach (MigratingKey key in keys)
+        {
+            KeyValueEntry entry = context.Database.Find(key.Name);
+            WriteRestore(context, request, entry, DumpPayload.CreateCompact(entry).Span, output);
+        }
+
+        byte[] commands = output.ToArray();
+        output.Clear();
+        return commands;
     }
 
     private static ValkeyMigrationRetry? RetryForValkey(CommandContext context, MigrationRequest request, List<MigratingKey> keys)

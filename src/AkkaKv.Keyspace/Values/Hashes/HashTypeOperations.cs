@@ -128,8 +128,8 @@ internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICol
     }
 
     internal override byte RdbTypeOf(KeyValueEntry entry) => entry.HasExpiringFields
-        ? entry.IsCompact ? RdbValueType.HashListpackExpiry : RdbValueType.HashMetadata
-        : entry.IsCompact ? RdbValueType.HashListpack : RdbValueType.Hash;
+        ? IsSavedPacked(entry) ? RdbValueType.HashListpackExpiry : RdbValueType.HashMetadata
+        : IsSavedPacked(entry) ? RdbValueType.HashListpack : RdbValueType.Hash;
 
     internal override void Save(KeyValueEntry entry, IRdbValueOutput output)
     {
@@ -141,7 +141,7 @@ internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICol
             output.Int64(nextExpiryMs);
         }
 
-        if (entry.IsCompact)
+        if (IsSavedPacked(entry))
         {
             // Write only the listpack's own bytes, because the buffer that holds it may be longer.
             output.String(hash.Pack[..Listpack.TotalBytes(hash.Pack)]);
@@ -160,6 +160,9 @@ internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICol
             output.String(field.Value);
         }
     }
+
+    /// <summary>A listpack that some servers would misread is saved field by field.</summary>
+    private static bool IsSavedPacked(KeyValueEntry entry) => entry.IsCompact && !BackLengths.HasBoundary(ViewOf(entry).Pack);
 
     private static LargeHashHeader* RootOf(KeyValueMemoryBlock entry) => (LargeHashHeader*)entry.ValueAddress;
 

@@ -76,7 +76,7 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
         }
         else if (part.Kind == SnapshotPartKind.Element)
         {
-            SaveNode(part.Entries, part.EntryCount, output);
+            SaveNodes(new QuicklistNodeEnumerator(part.Entries, part.EntryCount), output);
         }
     }
 
@@ -118,15 +118,18 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
 
     internal override void Save(KeyValueEntry entry, IRdbValueOutput output)
     {
-        var list = new ListView(entry.Block);
-        var count = 0UL;
-        for (var nodes = new QuicklistNodeEnumerator(list, output.ListPlainLength); nodes.MoveNext();)
-        {
-            count++;
-        }
+        var nodes = new QuicklistNodeEnumerator(new ListView(entry.Block), output.ListPlainLength);
+        output.Number((ulong)nodes.CountNodes());
+        SaveNodes(nodes, output);
+    }
 
-        output.Number(count);
-        for (var nodes = new QuicklistNodeEnumerator(list, output.ListPlainLength); nodes.MoveNext();)
+    internal override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output) => output.Restore(entry);
+
+    private static LargeListHeader* RootOf(KeyValueMemoryBlock entry) => (LargeListHeader*)entry.ValueAddress;
+
+    private static void SaveNodes(QuicklistNodeEnumerator nodes, IRdbValueOutput output)
+    {
+        while (nodes.MoveNext())
         {
             if (nodes.IsPlain)
             {
@@ -135,19 +138,10 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
             }
             else
             {
-                SaveNode(nodes.Entries, nodes.Count, output);
+                output.Number(PackedNode);
+                output.Listpack(nodes.Entries, nodes.Count);
             }
         }
-    }
-
-    internal override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output) => output.Restore(entry);
-
-    private static LargeListHeader* RootOf(KeyValueMemoryBlock entry) => (LargeListHeader*)entry.ValueAddress;
-
-    private static void SaveNode(ReadOnlySpan<byte> entries, int count, IRdbValueOutput output)
-    {
-        output.Number(PackedNode);
-        output.Listpack(entries, count);
     }
 
     private sealed class ListCommandRewriter : IIncrementalCommandRewriter

@@ -30,10 +30,12 @@ internal static class ListpackEntry
     /// <summary>The maximum overhead of a listpack entry in bytes, on top of the length of the element that it stores.</summary>
     public const int MaxOverhead = 10;
 
+    /// <summary>The first byte of an entry whose length follows in 32 bits.</summary>
+    public const byte LongText = 0xF0;
+
     private const byte SixBitText = 0x80;
     private const byte ThirteenBitInteger = 0xC0;
     private const byte TwelveBitText = 0xE0;
-    private const byte LongText = 0xF0;
     private const byte Integer16 = 0xF1;
     private const byte Integer24 = 0xF2;
     private const byte Integer32 = 0xF3;
@@ -201,8 +203,8 @@ internal static class ListpackEntry
         _ => 9,
     };
 
-    // The size in bytes of a listpack entry's trailing length field. To match Redis, the lengths 16,383, 2,097,151 and 268,435,455 take one byte more than they
-    // need.
+    // The size in bytes of a listpack entry's trailing length field. The lengths 16,383, 2,097,151 and 268,435,455 take one byte more than they
+    // need; see BackLengths.
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int BackLengthSize(long bodySize) => bodySize switch
     {

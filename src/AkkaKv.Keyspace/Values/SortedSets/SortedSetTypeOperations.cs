@@ -102,11 +102,11 @@ internal sealed unsafe class SortedSetTypeOperations : HashTableValueOperations,
         }
     }
 
-    internal override byte RdbTypeOf(KeyValueEntry entry) => entry.IsCompact ? RdbValueType.SortedSetListpack : RdbValueType.SortedSet2;
+    internal override byte RdbTypeOf(KeyValueEntry entry) => IsSavedPacked(entry) ? RdbValueType.SortedSetListpack : RdbValueType.SortedSet2;
 
     internal override void Save(KeyValueEntry entry, IRdbValueOutput output)
     {
-        if (entry.IsCompact)
+        if (IsSavedPacked(entry))
         {
             // Save only the listpack's own bytes; the buffer that holds it may be longer.
             output.String(entry.Block.Value[..Listpack.TotalBytes(entry.Block.Value)]);
@@ -122,6 +122,9 @@ internal sealed unsafe class SortedSetTypeOperations : HashTableValueOperations,
             output.Double(walk.Score);
         }
     }
+
+    /// <summary>A listpack that some servers would misread is saved member by member.</summary>
+    private static bool IsSavedPacked(KeyValueEntry entry) => entry.IsCompact && !BackLengths.HasBoundary(entry.Block.Value);
 
     private static LargeSortedSetHeader* RootOf(KeyValueMemoryBlock entry) => (LargeSortedSetHeader*)entry.ValueAddress;
 

@@ -73,7 +73,7 @@ internal static class StreamSaver
         Span<byte> id = stackalloc byte[IdSize];
         Put(id, masterId);
         output.String(id);
-        output.String(pack);
+        output.StreamNode(pack);
     }
 
     /// <summary>Writes a stream's metadata, which in the RDB format comes after the listpacks of entries and before the consumer groups.</summary>

@@ -28,4 +28,7 @@ internal interface IRdbValueOutput
 
     /// <summary>Writes encoded listpack entries as an RDB string, adding the listpack's header and terminator.</summary>
     void Listpack(ReadOnlySpan<byte> entries, int count);
+
+    /// <summary>Writes the listpack of a stream node as an RDB string, in the receiver's form; see <see cref="Packed.BackLengths"/>.</summary>
+    void StreamNode(ReadOnlySpan<byte> pack);
 }
