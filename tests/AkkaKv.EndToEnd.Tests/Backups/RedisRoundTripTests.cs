@@ -32,14 +32,14 @@ public sealed class RedisRoundTripTests : IDisposable
         await FillAsync(source);
 
         List<string> expected;
-        using (var first = await LocalCluster.StartShardsAsync(3, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=5s"))
+        using (var first = await LocalCluster.StartWithOneSentinelAsync(shards: 3, replicas: 2, "--set", "akkakv.sentinel.master-defaults.down-after=5s"))
         {
             expected = await CopyUnderWritesAsync(source, first);
             await KillMasterAsync(first);
             await BackupCommandRunner.ResultAsync(variables, "backup", "create", Archive, "--from", $"127.0.0.1:{first.RouterPort}", "--max-pause", "500ms");
         }
 
-        using var second = await LocalCluster.StartShardsAsync(2, replicas: 0, "--set", "akkakv.sentinel.master-defaults.down-after=30s");
+        using var second = await LocalCluster.StartWithOneSentinelAsync(shards: 2, replicas: 0, "--set", "akkakv.sentinel.master-defaults.down-after=30s");
         await BackupCommandRunner.ResultAsync(variables, "restore", Archive, "--to", $"127.0.0.1:{second.RouterPort}");
         Assert.Equal("OK", (await RespConnection.OnceAsync(second.RouterPort, "AUTH", "shop", "secret")).Text);
 

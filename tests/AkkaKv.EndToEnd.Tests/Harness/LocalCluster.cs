@@ -47,6 +47,10 @@ public sealed class LocalCluster : IDisposable
     public static Task<LocalCluster> StartShardsAsync(int shards, int replicas, params string[] arguments) =>
         StartShardsAsync(TestProcess.Program, shards, replicas, arguments);
 
+    /// <summary>Starts a topology with several shards and a single sentinel, which takes less processor time.</summary>
+    public static Task<LocalCluster> StartWithOneSentinelAsync(int shards, int replicas, params string[] arguments) =>
+        StartAsync(new LocalCluster(replicas, sentinels: 1, ["--shards", $"{shards}", .. arguments], shards));
+
     /// <summary>Starts a topology with several shards, using another build of <c>akkakv</c>.</summary>
     public static Task<LocalCluster> StartShardsAsync(string program, int shards, int replicas, params string[] arguments) =>
         StartAsync(new LocalCluster(replicas, sentinels: 3, ["--shards", $"{shards}", .. arguments], shards, program));
