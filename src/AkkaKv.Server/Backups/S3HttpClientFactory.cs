@@ -3,10 +3,9 @@ using Amazon.Runtime;
 
 namespace AkkaKv.Server.Backups;
 
-/// <summary>Gives the AWS SDK HTTP clients whose handshakes download nothing, and whose calls can always be cancelled.</summary>
+/// <summary>Gives the AWS SDK HTTP clients whose handshakes download nothing, and whose uploads report their real progress.</summary>
 internal sealed class S3HttpClientFactory : HttpClientFactory
 {
-    private const int DocumentBytesMax = 16 << 20;
     private const int UnsentBytesMax = 256 << 10;
 
     /// <summary>Linux's TCP_NOTSENT_LOWAT.</summary>
@@ -16,7 +15,7 @@ internal sealed class S3HttpClientFactory : HttpClientFactory
     {
         var handler = OfflineTlsHttpHandler.Create(usesProxy: true);
         handler.ConnectCallback = OperatingSystem.IsLinux() ? ConnectAsync : null;
-        var client = new HttpClient(new DocumentBufferingHandler(handler));
+        var client = new HttpClient(handler);
         client.Timeout = clientConfig.Timeout ?? client.Timeout;
         return client;
     }
@@ -51,33 +50,6 @@ internal sealed class S3HttpClientFactory : HttpClientFactory
         catch (SocketException)
         {
             // A sandbox may lack the option. Progress is then only reported in larger steps.
-        }
-    }
-
-    /// <summary>
-    /// Receives listings and other XML documents completely before the SDK sees them. The SDK parses them with blocking reads that ignore the call's deadline.
-    /// </summary>
-    private sealed class DocumentBufferingHandler(HttpMessageHandler inner) : DelegatingHandler(inner)
-    {
-        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
-        {
-            var response = await base.SendAsync(request, cancellationToken);
-            var isListing = request.RequestUri!.Query.Contains("list-type=", StringComparison.Ordinal);
-            if (request.Method == HttpMethod.Head || (request.Method == HttpMethod.Get && response.IsSuccessStatusCode && !isListing))
-            {
-                return response;
-            }
-
-            try
-            {
-                await response.Content.LoadIntoBufferAsync(DocumentBytesMax, cancellationToken);
-                return response;
-            }
-            catch
-            {
-                response.Dispose();
-                throw;
-            }
         }
     }
 }

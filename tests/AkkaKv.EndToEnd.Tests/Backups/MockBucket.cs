@@ -35,7 +35,7 @@ internal sealed class MockBucket : IDisposable
     public bool IgnoresConditions { get; init; }
 
     /// <summary>Whether answers stop after the first byte of their body.</summary>
-    public bool Stalls { get; init; }
+    public bool Stalls { get; set; }
 
     public void Dispose() => _listener.Abort();
 
@@ -56,8 +56,9 @@ internal sealed class MockBucket : IDisposable
                 var (status, body) = Answer(call.Request, received.ToArray());
                 (call.Response.StatusCode, call.Response.ContentLength64) = (status, body.Length);
                 call.Response.AddHeader("ETag", $"\"{Convert.ToHexStringLower(MD5.HashData(call.Request.HttpMethod == "PUT" ? received.ToArray() : body))}\"");
-                await call.Response.OutputStream.WriteAsync(body.AsMemory(0, Stalls ? 1 : body.Length));
-                if (!Stalls)
+                var stalls = Stalls;
+                await call.Response.OutputStream.WriteAsync(body.AsMemory(0, stalls ? 1 : body.Length));
+                if (!stalls)
                 {
                     call.Response.Close();
                 }

@@ -38,8 +38,12 @@ public sealed class ObjectStoreRuleTests
     [Fact]
     public async Task A_listing_or_an_error_that_stalls_after_its_headers_times_out()
     {
-        using var bucket = new MockBucket { Stalls = true };
+        using var bucket = new MockBucket();
         using var store = S3Server.OpenStoreAt(bucket.Endpoint, Url, timeout: TimeSpan.FromSeconds(2));
+
+        // On a busy machine the SDK's first call times out before it is sent.
+        await Eventually.ResultAsync<object>("a listing", async () => await store.ListAsync("", default));
+        bucket.Stalls = true;
 
         foreach (var call in (Task[])[store.ListAsync("", default), store.OpenAsync("missing", 0, default)])
         {
