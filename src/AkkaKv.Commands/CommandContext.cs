@@ -76,7 +76,7 @@ public sealed class CommandContext
     /// Whether the command replays a write from another server: this server's master, the source of a slot move, or a server whose data is being imported. Only
     /// that other server decides which keys have expired.
     /// </summary>
-    internal bool IsReplicated => IsFromMaster || Session.Import is not null || (Session.ReplaysStream && IsFromImportTool);
+    internal bool IsReplicated => IsFromMaster || Session.Import is not null || (Session.ReplaysStream && (Session.IsBackupTool || IsFromImportTool));
 
     /// <summary>
     /// Whether this command ignores key expiry because another server decides it. This holds for replicated writes, and for commands of a data import tool in

@@ -62,6 +62,11 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
             loop.Log.Warning("{0}", problem);
         }
 
+        if (mark is { Job: not LiveCopyTargetCluster.Job })
+        {
+            await target.ClearPartialValuesAsync(stop);
+        }
+
         await target.FinishAsync(stop);
     }
 

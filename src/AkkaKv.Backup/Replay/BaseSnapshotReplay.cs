@@ -1,8 +1,10 @@
+using AkkaKv.Backup.Staging;
 using AkkaKv.Commands.Search;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
+using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;
 
@@ -10,7 +12,8 @@ namespace AkkaKv.Backup.Replay;
 internal sealed class BaseSnapshotReplay : RdbKeyReader
 {
     /// <summary>The largest value sent in one RESTORE. A larger value is sent in parts, so that it does not stall the target.</summary>
-    private const int WholeValueBytesMax = 256 * 1024;
+    public const int WholeValueBytesMax = 256 * 1024;
+
     private const int StepsPerSlice = 16;
 
     private readonly SelectedKeyWriter _writer;
@@ -22,10 +25,8 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
     public BaseSnapshotReplay(JobEventLoop loop, SelectedKeyWriter writer)
         : base(loop) => (_writer, _commands) = (writer, new KeyCommandWriter(_output));
 
-    /// <summary>Keys that expire before this Unix time are left out. By default no key is left out, because the log may extend its expiry.</summary>
-    public long DropsExpiredAtMs { get; init; }
-
-    public long ExpiredKeys { get; private set; }
+    /// <summary>If set, the selected keys are only counted here by slot, and not written.</summary>
+    public long[]? KeysBySlot { get; init; }
 
     /// <summary>
     /// Replays the RDB snapshot. Returns the state needed to replay the replication stream that follows it: the selected database, the function libraries and
@@ -79,7 +80,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
 
     protected override void OnText(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, in RdbKeyMetadata facts)
     {
-        if (Admits(key, facts.ExpireAtMs))
+        if (Admits(key))
         {
             _writer.WriteString(DatabaseIndex, key, value, facts.ExpireAtMs);
         }
@@ -87,7 +88,7 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
 
     protected override void OnValue(KeyValueEntry entry)
     {
-        if (!Admits(entry.Key, entry.ExpireAtMs))
+        if (!Admits(entry.Key))
         {
             return;
         }
@@ -105,8 +106,8 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
         PassCommands(DatabaseIndex);
     }
 
-    /// <summary>Whether a key from the snapshot should be written to the destination. A dry run only counts the key, and returns false.</summary>
-    private bool Admits(ReadOnlySpan<byte> key, long expireAtMs)
+    /// <summary>Whether a key from the snapshot should be written to the destination. An expired one is, because the log may extend it.</summary>
+    private bool Admits(ReadOnlySpan<byte> key)
     {
         if (!_writer.Selection.Needs(key))
         {
@@ -114,19 +115,14 @@ internal sealed class BaseSnapshotReplay : RdbKeyReader
             return false;
         }
 
-        if (expireAtMs != Database.NoExpiry && expireAtMs < DropsExpiredAtMs)
+        if (KeysBySlot is { } counts)
         {
-            ExpiredKeys++;
+            counts[KeySlot.Of(key)]++;
             return false;
         }
 
-        if (_writer.Target is not DryRunReplayTarget check)
-        {
-            return true;
-        }
-
-        check.CountKey(_writer.Databases[DatabaseIndex], key);
-        return false;
+        (_writer.Target as SpooledHistory)?.CountKey(key);
+        return true;
     }
 
     private async Task WriteInPartsAsync(int database, KeyValueStore store, CancellationToken stop)

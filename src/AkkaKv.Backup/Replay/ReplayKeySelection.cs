@@ -18,9 +18,6 @@ internal sealed class ReplayKeySelection(SlotSet slots, byte[]? glob)
     private readonly bool _hasAllSlots = slots.IsAll;
     private readonly Dictionary<byte[], byte[]> _temporaryNames = new(ByteKeyComparer.Instance);
 
-    /// <summary>A glob that matches every temporary key name of a replay.</summary>
-    public static ReadOnlySpan<byte> TemporaryGlob => "akkakv-replay:{*"u8;
-
     public SlotSet Slots => slots;
 
     public bool HasGlob => glob is not null;
@@ -47,7 +44,7 @@ internal sealed class ReplayKeySelection(SlotSet slots, byte[]? glob)
         // that replayed commands do not span shards.
         var slot = KeySlot.Of(key);
         var tag = TagOfSlot.Value[slots.Has(slot) ? slot : slots.Ranges[0].First];
-        _temporaryNames.Add(key.ToArray(), [.. TemporaryGlob[..^1], .. Digits(tag), (byte)'}', .. key]);
+        _temporaryNames.Add(key.ToArray(), [.. "akkakv-replay:{"u8, .. Digits(tag), (byte)'}', .. key]);
         return true;
     }
 

@@ -13,41 +13,9 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
 {
     /// <summary>The replay state (selected database, functions and search indexes) at each log position that an earlier replay has reached.</summary>
     private readonly Dictionary<(string ChainId, long Offset), ReplayStreamState> _states = [];
-
-    /// <summary>
-    /// For each shard of a restore point that a dry run has verified, the keys to replay: the requested keys, plus the keys they were derived from, such as the
-    /// source of a RENAME.
-    /// </summary>
-    private readonly Dictionary<ShardRestorePosition, ReplayKeySelection> _checked = [];
     private readonly HashSet<string> _reportedLosses = [];
     private FunctionLibrarySet? _sentLibraries;
     private IndexDefinitionSet? _sentIndexes;
-
-    /// <summary>
-    /// A glob pattern that limits the restore to matching keys; functions and search indexes are then not restored. When the destination clears slots, it must
-    /// delete only matching keys too.
-    /// </summary>
-    public byte[]? Match { get; init; }
-
-    /// <summary>Whether to keep the target's function libraries that the restore point does not have.</summary>
-    public bool KeepsOtherFunctions { get; init; }
-
-    /// <summary>
-    /// Verifies a restore point with a dry run, which reads all the data that it needs and writes nothing. Returns the restore point's functions and search
-    /// indexes.
-    /// </summary>
-    public async Task<(FunctionLibrarySet Libraries, IndexDefinitionSet Indexes)> CheckAsync(
-        RestorePoint point, DryRunReplayTarget check, CancellationToken stop)
-    {
-        foreach (var shard in point.Shards)
-        {
-            await BuildAsync(check, shard, _checked[shard] = new ReplayKeySelection(shard.Slots, Match), stop);
-        }
-
-        var indexes = await FindIndexesAsync(point, stop);
-        _reportedLosses.UnionWith(indexes.SkipErrors);
-        return (await FindLibrariesAsync(point, stop), indexes);
-    }
 
     /// <summary>
     /// Updates the data on the destination server from restore point <paramref name="from"/> to restore point <paramref name="to"/>, and commits the result. A
@@ -86,7 +54,7 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         {
             foreach (var part in point.Shards.Select(shard => shard with { Slots = shard.Slots.Intersect(slots) }).Where(part => !part.Slots.IsEmpty))
             {
-                await BuildAsync(target, part, _checked.GetValueOrDefault(part) ?? new ReplayKeySelection(part.Slots, Match), stop);
+                await BuildAsync(part, stop);
             }
 
             await SendLibrariesAsync(point, stop);
@@ -119,11 +87,11 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
         }
 
         var slots = to.Slots.Intersect(path.Start.Slots);
-        var writer = new SelectedKeyWriter(target, new ReplayKeySelection(slots, Match), new SwapDbMap([]));
+        var writer = new SelectedKeyWriter(target, new ReplayKeySelection(slots, null), new SwapDbMap([]));
         var log = new LogReplay(writer, await FindStateAsync(path.Start, stop), progress);
         foreach (var (chainId, start, end) in path.Steps)
         {
-            await log.RunAsync(NameOfLog(chainId), archive.ReadLogAsync(chainId, start, end, stop), stop);
+            await log.RunAsync(ShardReplay.NameOfLog(archive, chainId), archive.ReadLogAsync(chainId, start, end, stop), stop);
         }
 
         if (log.HasFlushed)
@@ -131,63 +99,24 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
             _sentIndexes = null;
         }
 
-        return Conclude(to, log) ? slots : SlotSet.None;
-    }
-
-    private async Task BuildAsync(IReplayTarget into, ShardRestorePosition shard, ReplayKeySelection selection, CancellationToken stop)
-    {
-        var chain = await archive.FindChainAsync(shard.ChainId, stop);
-        var check = into as DryRunReplayTarget;
-        var (doneBytes, counts) = (progress.DoneBytes, check?.Counts ?? default);
-        if (await TryBuildAsync(into, chain, shard, selection, stop))
+        if (log.IsStuck)
         {
-            return;
+            return SlotSet.None;
         }
 
-        await new KeyDependencyFinder(selection).RunAsync(NameOfLog(chain.Id), archive.ReadLogAsync(chain.Id, chain.BaseOffset, shard.Offset, stop), stop);
-        await into.ClearAsync(selection.Slots, null, stop);
-        progress.DoneBytes = doneBytes;
-        check?.Counts = counts;
-        if (!await TryBuildAsync(into, chain, shard, selection, stop))
-        {
-            throw new BackupException(BackupFailureKind.Damaged, $"{NameOfLog(chain.Id)} is damaged: it has a SWAPDB that the archive does not list");
-        }
+        _states[(to.ChainId, to.Offset)] = log.State;
+        return slots;
     }
 
-    private async Task<bool> TryBuildAsync(
-        IReplayTarget into, BackupChain chain, ShardRestorePosition shard, ReplayKeySelection selection, CancellationToken stop)
-    {
-        var writer = new SelectedKeyWriter(into, selection, new SwapDbMap(chain.Events.Where(it => it.Offset >= chain.BaseOffset && it.Offset < shard.Offset)));
-        using var snapshot = new BaseSnapshotReplay(loop, writer);
-        var log = new LogReplay(writer, await snapshot.RunAsync(archive.NameOfBase(chain.Id), archive.ReadBaseAsync(chain.Id, stop), progress, stop), progress);
-        if (shard.Offset > chain.BaseOffset)
-        {
-            await log.RunAsync(NameOfLog(chain.Id), archive.ReadLogAsync(chain.Id, chain.BaseOffset, shard.Offset, stop), stop);
-        }
-
-        await writer.RemoveInputsAsync(SlotSet.All, stop);
-        return Conclude(shard, log);
-    }
-
-    /// <summary>
-    /// Finishes replaying a shard's log. Returns true if the replay reached the requested offset, or false if the keys must be rebuilt from the snapshot.
-    /// </summary>
-    private bool Conclude(ShardRestorePosition position, LogReplay log)
-    {
-        if (!log.IsStuck)
-        {
-            _states[(position.ChainId, position.Offset)] = log.State;
-        }
-
-        return !log.IsStuck;
-    }
+    private async Task BuildAsync(ShardRestorePosition shard, CancellationToken stop) => _states[(shard.ChainId, shard.Offset)] =
+        await new ShardReplay(loop, archive, target, progress).RunAsync(shard, new ReplayKeySelection(shard.Slots, null), stop);
 
     private async ValueTask<ReplayStreamState> FindStateAsync(ShardRestorePosition position, CancellationToken stop)
     {
         // After a restart the replay state (selected database, functions and search indexes) is not cached, so rebuild it by reading the snapshot and its log.
         if (!_states.ContainsKey((position.ChainId, position.Offset)))
         {
-            await BuildAsync(target, position, new ReplayKeySelection(SlotSet.None, null), stop);
+            await BuildAsync(position with { Slots = SlotSet.None }, stop);
         }
 
         return _states[(position.ChainId, position.Offset)];
@@ -206,15 +135,10 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
 
     private async Task SendLibrariesAsync(RestorePoint point, CancellationToken stop)
     {
-        if (Match is not null)
-        {
-            return;
-        }
-
         var libraries = await FindLibrariesAsync(point, stop);
         if (!libraries.IsSameAs(_sentLibraries))
         {
-            await target.BroadcastAsync(libraries.ToCommand(KeepsOtherFunctions), stop);
+            await target.BroadcastAsync(libraries.ToCommand(keepsOthers: false), stop);
         }
 
         _sentLibraries = libraries;
@@ -234,11 +158,6 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
 
     private async Task SendIndexesAsync(RestorePoint point, CancellationToken stop)
     {
-        if (Match is not null)
-        {
-            return;
-        }
-
         var indexes = await FindIndexesAsync(point, stop);
         foreach (var loss in indexes.SkipErrors.Where(_reportedLosses.Add))
         {
@@ -252,6 +171,4 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
 
         _sentIndexes = indexes;
     }
-
-    private string NameOfLog(string chainId) => $"The log that follows {archive.NameOfBase(chainId)}";
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using System.Buffers.Text;
+using AkkaKv.Backup.Staging;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Table;
 using AkkaKv.Keyspace;
@@ -13,13 +14,13 @@ namespace AkkaKv.Backup.Replay;
 /// <summary>
 /// Forwards the replayed writes of the selected keys to the destination of a restore or copy, translating key names and database numbers on the way.
 /// </summary>
-internal sealed class SelectedKeyWriter(IReplayTarget target, ReplayKeySelection selection, SwapDbMap databases)
+internal sealed class SelectedKeyWriter(IKeyWriteTarget target, ReplayKeySelection selection, SwapDbMap databases)
 {
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
     private readonly RequestBuilder _request = new();
     private readonly SortedSet<int> _databasesWithInputs = [];
 
-    public IReplayTarget Target => target;
+    public IKeyWriteTarget Target => target;
 
     public ReplayKeySelection Selection => selection;
 
@@ -89,9 +90,9 @@ internal sealed class SelectedKeyWriter(IReplayTarget target, ReplayKeySelection
     /// </summary>
     public void Skip(ReadOnlySpan<byte> key, bool exists)
     {
-        if (target is DryRunReplayTarget check && selection.Slots.Has(KeySlot.Of(key)))
+        if (target is SpooledHistory history && selection.Slots.Has(KeySlot.Of(key)))
         {
-            check.NoteMark(key, exists);
+            history.NoteMark(key, exists);
         }
     }
 

@@ -1,22 +1,24 @@
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Replay;
+using AkkaKv.Backup.Staging;
+using AkkaKv.Commands.Search;
 
 namespace AkkaKv.Backup.Restoring;
 
 /// <summary>Supplies the data for a restore from one restore point in a backup archive.</summary>
-internal sealed class ArchiveRestoreSource(
-    JobEventLoop loop, IArchiveReader archive, RestorePoint point, RestorePointReplayer replayer, bool acceptsHalfRestored,
-    JobProgress progress) : IRestoreSource
+internal sealed class ArchiveRestoreSource(JobEventLoop loop, IArchiveReader archive, RestorePoint point, RestoreOptions options, JobProgress progress)
+    : IRestoreSource
 {
     public IReadOnlyList<string> Users => point.Users;
 
     /// <summary>Whether verification has found that the source cluster was itself being restored when this restore point was taken.</summary>
     public bool IsHalfRestored { get; private set; }
 
-    public async Task<RestoreReport> CheckAsync(int databases, CancellationToken stop)
+    public async Task<(RestoreReport Report, FunctionLibrarySet Libraries, IndexDefinitionSet Indexes)> StageAsync(StagedKeys keys, CancellationToken stop)
     {
-        var (bytes, missing, shards) = (0L, SlotSet.All, new HashSet<string>());
-        foreach (var shard in point.Shards)
+        var (bytes, missing, shards) = (0L, options.Slots, new HashSet<string>());
+        var needed = point.Shards.Where(shard => !shard.Slots.Intersect(options.Slots).IsEmpty).ToList();
+        foreach (var shard in needed)
         {
             var chain = await archive.FindChainAsync(shard.ChainId, stop);
             bytes += chain.BaseBytes + shard.Offset - chain.BaseOffset;
@@ -30,7 +32,7 @@ internal sealed class ArchiveRestoreSource(
             warnings.Add($"No shard served the slots {missing} at that time. They stay empty.");
         }
 
-        if (!point.IsOrdered)
+        if (!point.IsOrdered && needed.Count > 1)
         {
             warnings.Add(
                 "The shards end at slightly different moments. A write from after the restored time may be restored without an earlier write to "
@@ -38,10 +40,19 @@ internal sealed class ArchiveRestoreSource(
         }
 
         progress.Begin("verifying", bytes);
-        using var check = new DryRunReplayTarget(loop, databases);
-        var (libraries, indexes) = await replayer.CheckAsync(point, check, stop);
-        IsHalfRestored = check.RestoreMarks.Count > 0;
-        if (IsHalfRestored && !acceptsHalfRestored)
+        var (libraries, indexes, baseKeys, logWrites) = (FunctionLibrarySet.Empty, IndexDefinitionSet.Empty, 0L, 0L);
+        foreach (var shard in needed)
+        {
+            // All of the shard's slots are replayed, because a wanted key may derive from any other.
+            using var history = new SpooledHistory(loop, keys.Options);
+            var state = await new ShardReplay(loop, archive, history, progress).RunAsync(shard, new ReplayKeySelection(shard.Slots, options.Match), stop);
+            await history.FoldAsync(ShardReplay.NameOfLog(archive, shard.ChainId), keys, stop);
+            (libraries, indexes) = (libraries.Union(state.Libraries), indexes.Union(state.Indexes));
+            (baseKeys, logWrites) = (baseKeys + history.Counts.Keys, logWrites + history.Counts.Writes);
+            IsHalfRestored |= history.RestoreMarks.Count > 0;
+        }
+
+        if (IsHalfRestored && options.AtMs is null)
         {
             throw new BackupException(BackupFailureKind.Damaged,
                 "At the archive's newest point the source was in the middle of a restore, so keys may be missing. Choose a time with --at");
@@ -52,19 +63,16 @@ internal sealed class ArchiveRestoreSource(
             warnings.Add("The source was itself in the middle of a restore at that time, so keys may be missing.");
         }
 
-        return new RestoreReport
+        var report = new RestoreReport
         {
             TimeMs = point.TimeMs,
             IsOrdered = point.IsOrdered,
             SourceShards = shards.Count,
             Bytes = bytes,
-            BaseKeys = check.Counts.Keys,
-            LogWrites = check.Counts.Writes,
-            Libraries = libraries.Count,
-            Indexes = indexes.Count,
+            BaseKeys = baseKeys,
+            LogWrites = logWrites,
             Warnings = [.. warnings, .. indexes.SkipErrors],
         };
+        return (report, libraries, indexes);
     }
-
-    public Task WriteAsync(SlotSet slots, CancellationToken stop) => replayer.FillAsync(point, slots, stop);
 }

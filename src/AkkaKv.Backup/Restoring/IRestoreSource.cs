@@ -1,3 +1,7 @@
+using AkkaKv.Backup.Replay;
+using AkkaKv.Backup.Staging;
+using AkkaKv.Commands.Search;
+
 namespace AkkaKv.Backup.Restoring;
 
 /// <summary>The data to restore: a restore point of an archive, or RDB files.</summary>
@@ -7,13 +11,7 @@ internal interface IRestoreSource
     IReadOnlyList<string> Users { get; }
 
     /// <summary>
-    /// Reads and validates all data to restore, for a target with the given number of databases. Returns a restore report with the fields about the source
-    /// filled in.
+    /// Reads and validates all data, and adds the keys to the local copy. The source is not needed afterwards. The report has the fields about the source.
     /// </summary>
-    Task<RestoreReport> CheckAsync(int databases, CancellationToken stop);
-
-    /// <summary>
-    /// Writes the backup's functions, its search indexes and the keys of the given hash slots to the target cluster. Those slots must be empty on the target.
-    /// </summary>
-    Task WriteAsync(SlotSet slots, CancellationToken stop);
+    Task<(RestoreReport Report, FunctionLibrarySet Libraries, IndexDefinitionSet Indexes)> StageAsync(StagedKeys keys, CancellationToken stop);
 }

@@ -1,5 +1,5 @@
 using AkkaKv.Backup.Replay;
-using AkkaKv.Backup.Targets;
+using AkkaKv.Backup.Staging;
 using AkkaKv.Commands.Search;
 using AkkaKv.Platform;
 using AkkaKv.Slots;
@@ -11,25 +11,22 @@ namespace AkkaKv.Backup.Restoring;
 /// An RDB file does not say which hash slots its server owned, so every key is restored. A slot migration can leave part of a slot's keys in another shard's
 /// file. So the file with the most keys of a slot is written last, and its values win.
 /// </remarks>
-internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> paths, IReplayTarget target, RestoreOptions options, JobProgress progress)
+internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> paths, RestoreOptions options, JobProgress progress)
     : IRestoreSource, IDisposable
 {
     private const int PieceBytes = 1024 * 1024;
 
     /// <summary>
-    /// The RDB files to restore. They are kept open, so that the verified data are restored even if a server replaces a file with a new save in the meantime.
+    /// The RDB files to restore. They are kept open, so that every pass reads the same data even if a server replaces a file with a new save in the meantime.
     /// </summary>
     private readonly List<IDiskFile> _files = [];
     private readonly List<(int File, SlotSet Slots)> _passes = [];
-    private readonly long _nowMs = loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();
-    private FunctionLibrarySet _libraries = FunctionLibrarySet.Empty;
-    private IndexDefinitionSet _indexes = IndexDefinitionSet.Empty;
 
     public IReadOnlyList<string> Users => [];
 
-    public async Task<RestoreReport> CheckAsync(int databases, CancellationToken stop)
+    public async Task<(RestoreReport Report, FunctionLibrarySet Libraries, IndexDefinitionSet Indexes)> StageAsync(StagedKeys keys, CancellationToken stop)
     {
-        var (bytes, keys, expired) = (0L, 0L, 0L);
+        var bytes = 0L;
         foreach (var path in paths)
         {
             var file = await AccessAsync(path, () => loop.Machine.Disk.Open(path, FileMode.Open, FileAccess.Read));
@@ -37,68 +34,44 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
             bytes += await AccessAsync(path, () => file.Length);
         }
 
-        progress.Begin("verifying", bytes);
+        using var history = new SpooledHistory(loop, keys.Options);
         var counts = paths.Select(_ => new long[KeySlot.Count]).ToArray();
-        var ofEmptyFiles = IndexDefinitionSet.Empty;
-        for (var file = 0; file < paths.Count; file++)
+        progress.Begin("verifying", bytes);
+        for (var file = 0; file < paths.Count && paths.Count > 1; file++)
         {
-            using var check = new DryRunReplayTarget(loop, databases) { KeysBySlot = paths.Count > 1 ? counts[file] : null };
-            using var replay = CreateReplay(check, SlotSet.All);
-            var state = await replay.RunAsync(paths[file], ReadAsync(file), progress, stop);
-            _libraries = state.Libraries.Union(_libraries);
-            if (check.Counts.Keys > 0)
-            {
-                _indexes = state.Indexes.Union(_indexes);
-            }
-            else
-            {
-                ofEmptyFiles = state.Indexes.Union(ofEmptyFiles);
-            }
-
-            (keys, expired) = (keys + check.Counts.Keys, expired + replay.ExpiredKeys);
-        }
-
-        // Use the index definitions of RDB files without keys only if no file has keys. Such a file may come from a shard without slots, which still lists
-        // indexes that have since been dropped.
-        if (keys == 0)
-        {
-            _indexes = ofEmptyFiles;
+            await ReplayAsync(file, history, SlotSet.All, counts[file], stop);
         }
 
         var shared = PlanPasses(counts);
+        var passes = _passes.FindAll(pass => !pass.Slots.IsEmpty);
+        var (libraries, indexes) = (FunctionLibrarySet.Empty, IndexDefinitionSet.Empty);
+        var hasKeys = Array.ConvertAll(counts, slots => slots.Any(count => count > 0));
+        progress.Begin("verifying", passes.Sum(pass => _files[pass.File].Length));
+        foreach (var (file, slots) in passes)
+        {
+            var state = await ReplayAsync(file, history, slots, keysBySlot: null, stop);
+            libraries = state.Libraries.Union(libraries);
+
+            // A file without keys may come from a shard without slots, which still lists indexes that have since been dropped.
+            if (hasKeys[file] || !hasKeys.Contains(true))
+            {
+                indexes = state.Indexes.Union(indexes);
+            }
+        }
+
+        await history.FoldAsync(string.Join(", ", paths), keys, stop);
         var warning = $"Several files have keys of the same slots ({shared.Count} in all). If a key is in two files, the file with more keys of its slot wins, "
             + $"or else the later file. "
             + "If slots were moving when the files were saved, deleted keys may be back.";
-        return new RestoreReport
+        var report = new RestoreReport
         {
             IsOrdered = paths.Count == 1,
             SourceShards = paths.Count,
             Bytes = bytes,
-            BaseKeys = keys,
-            ExpiredKeys = expired,
-            Libraries = _libraries.Count,
-            Indexes = _indexes.Count,
-            Warnings = shared.IsEmpty ? _indexes.SkipErrors : [warning, .. _indexes.SkipErrors],
+            BaseKeys = history.Counts.Keys - keys.ExpiredKeys,
+            Warnings = shared.IsEmpty ? indexes.SkipErrors : [warning, .. indexes.SkipErrors],
         };
-    }
-
-    public async Task WriteAsync(SlotSet slots, CancellationToken stop)
-    {
-        var passes = _passes.Select(pass => pass with { Slots = pass.Slots.Intersect(slots) }).Where(pass => !pass.Slots.IsEmpty).ToList();
-        progress.TotalBytes = passes.Sum(pass => _files[pass.File].Length);
-        foreach (var pass in passes)
-        {
-            using var replay = CreateReplay(target, pass.Slots);
-            await replay.RunAsync(paths[pass.File], ReadAsync(pass.File), progress, stop);
-        }
-
-        if (options.Match is not null)
-        {
-            return;
-        }
-
-        await target.BroadcastAsync(_libraries.ToCommand(keepsOthers: !options.Replaces), stop);
-        await target.SetIndexesAsync(_indexes, stop);
+        return (report, libraries, indexes);
     }
 
     public void Dispose() => _files.ForEach(file => file.Dispose());
@@ -127,8 +100,12 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
         return new SlotSet(lost.SelectMany(ranges => ranges));
     }
 
-    private BaseSnapshotReplay CreateReplay(IReplayTarget into, SlotSet slots) =>
-        new(loop, new SelectedKeyWriter(into, new ReplayKeySelection(slots, options.Match), new SwapDbMap([]))) { DropsExpiredAtMs = _nowMs };
+    private async Task<ReplayStreamState> ReplayAsync(int file, SpooledHistory into, SlotSet slots, long[]? keysBySlot, CancellationToken stop)
+    {
+        var writer = new SelectedKeyWriter(into, new ReplayKeySelection(slots, options.Match), new SwapDbMap([]));
+        using var replay = new BaseSnapshotReplay(loop, writer) { KeysBySlot = keysBySlot };
+        return await replay.RunAsync(paths[file], ReadAsync(file), progress, stop);
+    }
 
     private async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(int file)
     {

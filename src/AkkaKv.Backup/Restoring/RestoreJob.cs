@@ -1,6 +1,6 @@
 using AkkaKv.Backup.Archives;
-using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Servers;
+using AkkaKv.Backup.Staging;
 using AkkaKv.Backup.Stores;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Persistence.Rdb;
@@ -8,8 +8,8 @@ using AkkaKv.Persistence.Rdb;
 namespace AkkaKv.Backup.Restoring;
 
 /// <summary>
-/// Restores a backup archive or RDB files into a cluster. The whole backup is read and verified before anything is written, and the cluster is marked as
-/// incomplete until the restore finishes.
+/// Restores a backup archive or RDB files into a cluster. It first computes the final values in a local copy, and checks that they fit. So the target never
+/// executes a key's history, and nothing that happens to the source can stop a restore that has begun to delete. The cluster is marked as incomplete meanwhile.
 /// </summary>
 internal static class RestoreJob
 {
@@ -26,13 +26,10 @@ internal static class RestoreJob
         {
             using var cluster = await OpenAsync(
                 loop, access, options with { Description = $"{options.Description}{TimeLabel}{point.TimeMs}" }, progress, stop);
-            var replayer = new RestorePointReplayer(loop, archive, Limit(cluster, options),
-                progress)
-            { Match = options.Match, KeepsOtherFunctions = !options.Replaces };
-            var source = new ArchiveRestoreSource(loop, archive, point, replayer, acceptsHalfRestored: options.AtMs is not null, progress);
+            var source = new ArchiveRestoreSource(loop, archive, point, options, progress);
             try
             {
-                var report = await RunAsync(source, cluster, options, progress, stop);
+                var report = await RunAsync(loop, source, cluster, options, progress, stop);
                 return report with { EndsBeforeFlush = choice.EndsBeforeFlush, Warnings = [.. choice.Warnings, .. report.Warnings] };
             }
             catch (BackupException) when (source.IsHalfRestored && options.AtMs is null)
@@ -65,8 +62,8 @@ internal static class RestoreJob
         }
 
         using var cluster = await OpenAsync(loop, access, options, progress, stop);
-        using var source = new RdbFileSource(loop, paths, Limit(cluster, options), options, progress);
-        return await RunAsync(source, cluster, options, progress, stop);
+        using var source = new RdbFileSource(loop, paths, options, progress);
+        return await RunAsync(loop, source, cluster, options, progress, stop);
     }
 
     private static async Task<ClusterRestoreTarget> OpenAsync(
@@ -85,15 +82,13 @@ internal static class RestoreJob
         return cluster;
     }
 
-    private static IReplayTarget Limit(ClusterRestoreTarget cluster, RestoreOptions options) =>
-        options.Match is { } glob ? new KeyFilteredRestoreTarget(cluster, glob) : cluster;
-
     /// <summary>
     /// Describes which keys a restore replaces. This text begins the description in the restore's marker key on the target cluster, so that a later run knows
     /// what an interrupted restore covered. The glob pattern is quoted in chunks, because the quoting function truncates long input.
     /// </summary>
     private static string ScopeOf(RestoreOptions options) =>
-        options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => IncompatibleKey.Quote(piece)))} from " : "all keys from ";
+        (options.Match is { } glob ? $"keys that match {string.Concat(glob.Chunk(100).Select(piece => IncompatibleKey.Quote(piece)))}" : "all keys")
+        + (options.Slots.IsAll ? " from " : $" of the slots {options.Slots} from ");
 
     private static bool IsRepeated(TargetClusterState state, RestoreOptions options) =>
         state.Mark is { Job: JobName } mark && mark.Description.StartsWith(ScopeOf(options), StringComparison.Ordinal);
@@ -102,17 +97,26 @@ internal static class RestoreJob
         IsRepeated(state, options) && state.Mark!.Description.Split(TimeLabel) is [_, .., var time] && long.TryParse(time, out var timeMs) ? timeMs : null;
 
     private static async Task<RestoreReport> RunAsync(
-        IRestoreSource source, ClusterRestoreTarget cluster, RestoreOptions options, JobProgress progress, CancellationToken stop)
+        JobEventLoop loop, IRestoreSource source, ClusterRestoreTarget cluster, RestoreOptions options, JobProgress progress, CancellationToken stop)
     {
-        var report = await source.CheckAsync((await AdmitAsync(cluster, options, stop)).Databases, stop);
+        // The target's clock decides which keys have expired, as it would if they were sent.
+        var state = await AdmitAsync(cluster, options, stop);
+        using var keys = new StagedKeys(loop, new StagingOptions(options.WorkDirectory, state.Databases, options.Slots, state.UnixMs));
+        var (report, libraries, indexes) = await source.StageAsync(keys, stop);
+        await cluster.CheckAsync(new TargetCapacityCheck(keys.Footprint, options.Slots, options.Match), stop);
 
         // Check the target cluster again, because clients may have written to it while the backup files were being verified.
-        var state = await AdmitAsync(cluster, options, stop);
-        var users = new AclUserRestorer(options.Match is null ? source.Users : [], state, options.Replaces);
+        state = await AdmitAsync(cluster, options, stop);
+        var users = new AclUserRestorer(options.IsWhole ? source.Users : [], state, options.Replaces);
         var warnings = report.Warnings.ToList();
-        if (options.Match is not null && state.Mark is { } mark && !IsRepeated(state, options))
+        if (!options.IsWhole && state.Mark is { } mark && !IsRepeated(state, options))
         {
-            warnings.Add($"The target had an unfinished {mark.Job} ({mark.Description}). Keys that do not match may still be incomplete.");
+            warnings.Add($"The target had an unfinished {mark.Job} ({mark.Description}). Keys outside this restore may still be incomplete.");
+        }
+
+        if (!options.Slots.IsAll && keys.Footprint.Of(options.Slots).Keys == 0)
+        {
+            warnings.Add("The backup has no keys of these slots. If their shard was lost, choose a time before the loss with --at.");
         }
 
         report = report with
@@ -120,8 +124,9 @@ internal static class RestoreJob
             IsDryRun = options.IsDryRun,
             TargetShards = state.Shards,
             KeysBefore = state.Keys,
-            Libraries = options.Match is null ? report.Libraries : 0,
-            Indexes = options.Match is null ? report.Indexes : 0,
+            ExpiredKeys = keys.ExpiredKeys,
+            Libraries = options.IsWhole ? libraries.Count : 0,
+            Indexes = options.IsWhole ? indexes.Count : 0,
             Users = users.Restored,
             SkippedUsers = users.Skipped,
             Warnings = warnings,
@@ -132,37 +137,60 @@ internal static class RestoreJob
         }
 
         await cluster.BeginAsync(stop);
-        var target = Limit(cluster, options);
-        var isEmpty = !options.Replaces && state.Mark is null;
-        for (var slots = SlotSet.All; !slots.IsEmpty; slots = await target.CommitAsync(stop))
+        var (isEmpty, mayHavePartialValues) = (!options.Replaces && state.Mark is null, state.Mark is not null);
+        for (var slots = options.Slots; !slots.IsEmpty; slots = (await cluster.CommitAsync(stop)).Intersect(options.Slots))
         {
             progress.Begin("clearing");
             if (!isEmpty)
             {
-                await target.ClearAsync(slots, null, stop);
+                await cluster.ClearMatchingAsync(options.Match, slots, stop);
             }
 
-            isEmpty = false;
-            progress.Begin("restoring", report.Bytes);
-            await source.WriteAsync(slots, stop);
-            await users.ApplyAsync(target, stop);
+            if (mayHavePartialValues)
+            {
+                await cluster.ClearPartialValuesAsync(stop);
+            }
+
+            (isEmpty, mayHavePartialValues) = (false, false);
+            await keys.WriteAsync(cluster, slots, progress, stop);
+            if (options.IsWhole)
+            {
+                await cluster.BroadcastAsync(libraries.ToCommand(keepsOthers: !options.Replaces), stop);
+                await cluster.SetIndexesAsync(indexes, stop);
+                await users.ApplyAsync(cluster, stop);
+            }
+            else if (options.Match is null)
+            {
+                await cluster.SupplyDefinitionsAsync(slots, indexes, stop);
+            }
         }
 
-        var keys = (await cluster.InspectAsync(stop)).Keys;
+        var after = await cluster.InspectAsync(stop);
+        if (after.EvictedKeys > state.EvictedKeys)
+        {
+            warnings.Add(
+                $"The target has evicted keys meanwhile ({after.EvictedKeys - state.EvictedKeys}), by its maxmemory-policy. They may include restored ones.");
+        }
+
         await cluster.FinishAsync(stop);
         progress.CompleteUntilMs = report.TimeMs;
-        return report with { Keys = keys, Warnings = users.Warning is { } warning ? [.. warnings, warning] : warnings };
+        return report with { Keys = after.Keys, Warnings = users.Warning is { } warning ? [.. warnings, warning] : warnings };
     }
 
     private static async Task<TargetClusterState> AdmitAsync(ClusterRestoreTarget cluster, RestoreOptions options, CancellationToken stop)
     {
         var state = await cluster.InspectAsync(stop);
+        if (!state.AcceptsRestores)
+        {
+            throw new BackupException(BackupFailureKind.Usage, "A master of the target runs an earlier release. Upgrade it, or restore with that release");
+        }
+
         if (options.Replaces || IsRepeated(state, options) || state is { Keys: 0, Mark: null })
         {
             return state;
         }
 
-        var removed = options.Match is null ? "all its keys" : "its matching keys";
+        var removed = options.IsWhole ? "all its keys" : options.Match is null ? "its keys of those slots" : "its matching keys";
         throw new BackupException(BackupFailureKind.InUse, state.Mark is { } mark
             ? $"The target has an unfinished {mark.Job} ({mark.Description}). Run that again, or add --replace to remove {removed}"
             : $"The target is not empty (keys: {state.Keys}). Restore into an empty cluster, or add --replace to remove {removed}, "

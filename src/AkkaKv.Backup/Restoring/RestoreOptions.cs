@@ -14,6 +14,15 @@ internal sealed record RestoreOptions
     /// <summary>Only keys that match this glob are removed and written. Functions, search indexes and users stay as they are.</summary>
     public byte[]? Match { get; init; }
 
+    /// <summary>Only keys of these slots are removed and written.</summary>
+    public SlotSet Slots { get; init; } = SlotSet.All;
+
+    /// <summary>Whether the restore covers all keys, and so the functions, search indexes and users too.</summary>
+    public bool IsWhole => Match is null && Slots.IsAll;
+
+    /// <summary>Where the local copy of the data is kept while the restore runs.</summary>
+    public string WorkDirectory { get; init; } = "/tmp";
+
     /// <summary>
     /// A description of the backup being restored. It is stored in a marker key that stays in the target cluster until the restore is complete.
     /// </summary>

@@ -28,7 +28,7 @@ internal sealed record RestoreReport
     /// <summary>The number of writes that the restore took from the backup's replication logs.</summary>
     public long LogWrites { get; init; }
 
-    /// <summary>The number of keys in plain RDB files that were not restored because they had expired.</summary>
+    /// <summary>The number of keys that were not restored because they had expired.</summary>
     public long ExpiredKeys { get; init; }
 
     /// <summary>The number of keys in the target before the restore.</summary>

@@ -34,7 +34,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
         (_loop, _access, _options) = (loop, access, options);
         _masters = new TargetMasters(loop, access, options.UnavailableTimeoutMs);
         _claim = new RestoreTargetLock(loop, _masters, options);
-        _sender = new TargetShardBatchSender(_masters, _claim);
+        _sender = new TargetShardBatchSender(_masters, _claim, options);
     }
 
     public bool IsFull => _filling.IsFull;
@@ -59,14 +59,19 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     }
 
     /// <summary>
-    /// Begins a restore or copy on the target: sets a key in every shard that marks the job as unfinished, turns import-mode on, and stops any earlier run that
-    /// is still writing.
+    /// Begins a restore or copy on the target: sets a key in every shard that marks the job as unfinished, and stops any earlier run that is still writing.
+    /// A copy turns import-mode on. A restore turns it off, in case it replaces a copy.
     /// </summary>
     public Task BeginAsync(CancellationToken stop)
     {
-        _claim.KeepsImportMode = true;
-        return _claim.RetryAsync(() => _masters.SendToEmptyShardsAsync(SetImportMode("yes"), stop), stop);
+        _claim.IsWriting = true;
+        return _options.ReplaysLog
+            ? _claim.RetryAsync(() => _masters.SendToEmptyShardsAsync(SetImportMode("yes"), stop), stop)
+            : BroadcastAsync(SetImportMode("no"), stop);
     }
+
+    public Task CheckAsync(TargetCapacityCheck check, CancellationToken stop) =>
+        _masters.RetryAsync(() => _masters.EachAsync(shard => check.RunAsync(shard, stop)), stop);
 
     public void Write(int database, in RequestArguments command) => _filling.Add(database, command);
 
@@ -87,11 +92,18 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
 
     public Task ClearAsync(SlotSet slots, int? database, CancellationToken stop) => RemoveAsync(slots, database, glob: null, stop);
 
-    /// <summary>Removes the keys that match a pattern, in all databases.</summary>
-    public Task ClearMatchingAsync(byte[] glob, CancellationToken stop) => RemoveAsync(SlotSet.All, database: null, glob, stop);
+    /// <summary>Removes the keys of some slots from all databases: those that match a pattern, or all.</summary>
+    public Task ClearMatchingAsync(byte[]? glob, SlotSet slots, CancellationToken stop) => RemoveAsync(slots, database: null, glob, stop);
 
-    /// <summary>Removes the keys that match a pattern in the given slots, in one database or all.</summary>
-    public Task ClearMatchingAsync(byte[] glob, SlotSet slots, int? database, CancellationToken stop) => RemoveAsync(slots, database, glob, stop);
+    /// <summary>Removes the large values that an interrupted restore had begun to build.</summary>
+    public Task ClearPartialValuesAsync(CancellationToken stop) => ClearMatchingAsync([.. ImportMarkerKeys.PartialValuePrefix, (byte)'*'], SlotSet.All, stop);
+
+    /// <inheritdoc cref="LostShardDefinitions"/>
+    public async Task SupplyDefinitionsAsync(SlotSet slots, IndexDefinitionSet indexes, CancellationToken stop)
+    {
+        await DrainAsync(stop);
+        await new LostShardDefinitions(_masters, _claim, slots).SupplyAsync(indexes, stop);
+    }
 
     /// <summary>Executes a command on every shard of the target. If a shard refuses it, throws immediately; the target can still be used afterwards.</summary>
     public async Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop)
@@ -187,10 +199,10 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
     public async Task FinishAsync(CancellationToken stop)
     {
         await DrainAsync(stop);
-        var hasBegun = _claim.KeepsImportMode;
+        var hasBegun = _claim.IsWriting;
         await _claim.CheckAsync(stop);
         RefuseLoss();
-        _claim.KeepsImportMode = false;
+        _claim.IsWriting = false;
         await BroadcastAsync(SetImportMode("no"), stop);
         RefuseLoss();
         await _claim.RemoveMarksAsync(stop);
@@ -273,6 +285,9 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
             [.. needed.Where(name => name.Length > 0).Select(AsLatin1).Distinct()])
         {
             HasRedisAclCategories = facts.All(master => master.HasRedisAclCategories),
+            UnixMs = facts.Min(master => master.UnixMs),
+            EvictedKeys = facts.Sum(master => master.EvictedKeys),
+            AcceptsRestores = facts.TrueForAll(master => master.AcceptsRestores),
         };
     }
 }

@@ -18,7 +18,8 @@ internal sealed class CommandBatch
     /// <summary>
     /// The size at which a batch is full. A master executes its share of a batch without interruption, which takes a few milliseconds at this size.
     /// </summary>
-    private const int FullBytes = 512 * 1024;
+    public const int FullBytes = 512 * 1024;
+
     private const int FullCount = 4096;
 
     private const int PairBytesMax = 1024;

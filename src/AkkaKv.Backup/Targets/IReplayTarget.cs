@@ -9,28 +9,8 @@ namespace AkkaKv.Backup.Targets;
 /// <remarks>
 /// The methods must not be called concurrently. If the target cluster permanently refuses a command, the exception is thrown by a later call.
 /// </remarks>
-internal interface IReplayTarget
+internal interface IReplayTarget : IKeyWriteTarget
 {
-    /// <summary>Whether the caller should await <see cref="MakeRoomAsync"/> before it writes more.</summary>
-    bool IsFull { get; }
-
-    /// <summary>Buffers a copy of a write command, whose keys may belong to any slots.</summary>
-    void Write(int database, in RequestArguments command);
-
-    /// <summary>Buffers a string key without an expiry. Such strings are sent together, which is faster.</summary>
-    void WriteString(int database, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
-
-    /// <summary>
-    /// Sends the buffered commands to the target cluster, and waits until more can be buffered. The commands written between two calls become visible
-    /// atomically on each shard, unless one of them spans shards.
-    /// </summary>
-    ValueTask MakeRoomAsync(CancellationToken stop);
-
-    /// <summary>
-    /// Deletes the keys of the given hash slots from the target cluster, in one database or in all. The deletion is applied after all earlier writes.
-    /// </summary>
-    Task ClearAsync(SlotSet slots, int? database, CancellationToken stop);
-
     /// <summary>Executes a command that may be repeated, such as FUNCTION LOAD REPLACE or ACL SETUSER, on every shard.</summary>
     Task BroadcastAsync(OwnedRequestArguments command, CancellationToken stop);
 

@@ -4,8 +4,8 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>
-/// A restore or copy run's exclusive claim on its target cluster. It keeps a marker key in each shard, keeps import-mode on, and uses the marker keys to detect
-/// lost writes after a failure.
+/// A restore or copy run's exclusive claim on its target cluster. It keeps a marker key in each shard, and uses the marker keys to detect lost writes after
+/// a failure. For a copy it also keeps import-mode on.
 /// </summary>
 /// <remarks>
 /// Every transaction writes a new value to its shard's marker key, under a WATCH that was acknowledged before the transaction was sent. After reconnecting, the
@@ -29,8 +29,11 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     private long _knownSinceMs;
     private long _sequence;
 
+    /// <summary>Whether the job has begun and is not finishing yet.</summary>
+    public bool IsWriting { get; set; }
+
     /// <summary>Whether the job turns on <c>import-mode</c> at the target's masters and expects it to stay on.</summary>
-    public bool KeepsImportMode { get; set; }
+    public bool KeepsImportMode => IsWriting && options.ReplaysLog;
 
     /// <summary>
     /// Whether the target is fully loaded. The flag is stored in the job's progress marker keys on the target, and is cleared if the target loses data.
@@ -105,6 +108,8 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     /// <summary>Removes from the target the keys that mark an unfinished restore or copy, both this run's and those of earlier runs.</summary>
     public Task RemoveMarksAsync(CancellationToken stop) => masters.RetryAsync(() => RemoveMarksExceptAsync([], stop), stop);
 
+    private static bool IsReported(string key) => key == JobMarkerKeyValue.KeyOf("restore", 0);
+
     private async Task RecoverAsync(CancellationToken stop)
     {
         var found = await masters.ReadMarkersAndRefreshAsync(stop);
@@ -123,7 +128,8 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
                 Lose(shard.Slots, shard, reason);
             }
 
-            var mark = _marks.Find(mark => masters.OwnerOf(mark.Key) == shard);
+            // The marker key of slot 0 stays wherever that slot moves, and is removed last, because INFO looks only for that one.
+            var mark = _marks.Where(mark => masters.OwnerOf(mark.Key) == shard).MaxBy(mark => IsReported(mark.Key));
             if (mark is null)
             {
                 _marks.Add(mark = new JobMarkerKeyState(JobMarkerKeyValue.KeyOf(options.Job, shard.Slots.Ranges[0].First)));
@@ -206,18 +212,18 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     /// </summary>
     private string? FindSilentDataLoss(TargetShard shard)
     {
-        if (_known is null || !KeepsImportMode)
+        if (_known is null || !IsWriting)
         {
             return null;
         }
 
         var (facts, old) = (shard.MasterInfo, _known.FirstOrDefault(old => old.Name == shard.Name));
-        if (!facts.Imports)
+        if (KeepsImportMode && !facts.Imports)
         {
             return "import-mode was off, so keys may have expired";
         }
 
-        if (facts.RunId != old?.MasterInfo.RunId && facts.UptimeMs <= loop.NowMs - _knownSinceMs && facts.HasDroppedData)
+        if (KeepsImportMode && facts.RunId != old?.MasterInfo.RunId && facts.UptimeMs <= loop.NowMs - _knownSinceMs && facts.HasDroppedData)
         {
             return "keys have expired after a restart";
         }
@@ -280,7 +286,7 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
         {
             var found = await masters.ReadMarkersAndRefreshAsync(stop);
             RefuseNewerRun(found);
-            var surplus = found.Where(pair => !kept.Exists(mark => mark.Key == pair.Key)).ToList();
+            var surplus = found.Where(pair => !kept.Exists(mark => mark.Key == pair.Key)).OrderBy(pair => IsReported(pair.Key)).ToList();
             if (surplus.Count == 0)
             {
                 return;

@@ -7,6 +7,12 @@ internal sealed record TargetClusterOptions
     public required string Job { get; init; }
 
     /// <summary>
+    /// Whether the job replays a log, whose commands rely on keys that only the source may expire or evict, so that the target needs <c>import-mode</c>.
+    /// A restore sends only final values.
+    /// </summary>
+    public bool ReplaysLog => Job == "copy";
+
+    /// <summary>
     /// A description of the data's source, for operators. It is stored in the marker keys that flag a restore or copy as unfinished on the target cluster.
     /// </summary>
     public string Description { get; init; } = "";

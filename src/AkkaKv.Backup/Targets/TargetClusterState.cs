@@ -12,6 +12,15 @@ internal sealed record TargetClusterState(
 {
     /// <summary>Whether all masters have <c>acl-categories redis</c>.</summary>
     public bool HasRedisAclCategories { get; init; }
+
+    /// <summary>The earliest of the masters' clocks.</summary>
+    public long UnixMs { get; init; }
+
+    /// <summary>How many keys the masters have evicted since they started.</summary>
+    public long EvictedKeys { get; init; }
+
+    /// <summary>Whether all masters take a restore's commands without <c>import-mode</c>.</summary>
+    public bool AcceptsRestores { get; init; }
 }
 
 /// <summary>A restore or copy that is running or was interrupted.</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -50,7 +48,7 @@ internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock 
         do
         {
             RespValue? page = null;
-            await claim.RetryAsync(async () => page = masters.Shards.Contains(shard) ? await ScanAsync(shard, database, cursor, glob, stop) : null, stop);
+            await claim.RetryAsync(async () => page = masters.Shards.Contains(shard) ? await shard.ScanAsync(database, cursor, glob, stop) : null, stop);
             if (page is null)
             {
                 return;
@@ -65,20 +63,5 @@ internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock 
             await sender.ApplyAsync(batch, stop);
         }
         while (cursor != "0");
-    }
-
-    private static async Task<RespValue> ScanAsync(TargetShard shard, int database, string cursor, byte[]? glob, CancellationToken stop)
-    {
-        var requests = new OutputBuffer();
-        string[] words = ["SCAN", cursor, "COUNT", "2000", "MATCH"];
-        RequestWriter.Write(requests, "SELECT", database.ToString(CultureInfo.InvariantCulture));
-        RequestWriter.Write(requests, new OwnedRequestArguments([.. words.Select(Encoding.ASCII.GetBytes), glob ?? "*"u8.ToArray()]).View);
-        RequestWriter.Write(requests, "SELECT", "0");
-        shard.Connection.Send(requests);
-        await shard.ReadAsync("SELECT", stop);
-        var page = await shard.ReadAsync("SCAN", stop);
-        await shard.ReadAsync("SELECT", stop);
-        await shard.CheckRoleAsync(stop);
-        return page;
     }
 }

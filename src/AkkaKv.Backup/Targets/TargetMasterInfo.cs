@@ -8,6 +8,7 @@ namespace AkkaKv.Backup.Targets;
 internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, string> settings)
 {
     private static readonly string[] DropCounters = ["expired_keys", "expired_subkeys", "evicted_keys", "rdb_last_load_keys_expired"];
+    private static readonly string[] OverheadFields = ["used_memory_startup", "mem_replication_backlog", "mem_clients_normal", "used_memory_scripts"];
 
     public string RunId => info["run_id"];
 
@@ -19,6 +20,26 @@ internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, 
 
     /// <summary>Whether the master's process has ever expired or evicted any data.</summary>
     public bool HasDroppedData => DropCounters.Any(name => info.Number(name) > 0);
+
+    public long UnixMs => (long)info.Number("server_time_usec") / 1000;
+
+    public bool AcceptsRestores => info["restore_incomplete"].Length > 0;
+
+    public long EvictedKeys => (long)info.Number("evicted_keys");
+
+    public bool EvictsAnyKey => info["maxmemory_policy"].StartsWith("allkeys", StringComparison.Ordinal);
+
+    public bool EvictsExpiringKeys => info["maxmemory_policy"] != "noeviction";
+
+    public long MaxMemory => (long)info.Number("maxmemory");
+
+    /// <summary>The bytes that count towards maxmemory.</summary>
+    public long CountedMemory => (long)(info.Number("used_memory") - info.Number("mem_not_counted_for_evict"));
+
+    public long MemoryWithoutKeys => (long)OverheadFields.Sum(info.Number);
+
+    public long UnusedBacklogBytes =>
+        info["repl_backlog_active"] == "1" ? (long)Math.Max(0, info.Number("repl_backlog_size") - info.Number("mem_replication_backlog")) : 0;
 
     public bool Imports => settings["import-mode"] == "yes";
 
@@ -39,7 +60,7 @@ internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, 
 
     public static async Task<TargetMasterInfo> ReadAsync(ServerConnection connection, CancellationToken stop)
     {
-        var info = await connection.RequireAsync(["INFO", "server", "persistence", "stats", "replication", "keyspace"], stop);
+        var info = await connection.RequireAsync(["INFO", "server", "memory", "persistence", "stats", "replication", "keyspace"], stop);
         var settings = await connection.RequireAsync(
             ["CONFIG", "GET", "import-mode", "databases", "masteruser", "proto-max-bulk-len", "client-query-buffer-limit", "acl-categories"], stop);
         return new TargetMasterInfo(new ParsedInfoReply(info.Text), settings.Items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1].Text));

@@ -15,6 +15,9 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
     private const long FirstWarningMs = 2_000;
     private const long WarningIntervalMs = 30_000;
 
+    /// <summary>An attempt that seems to take longer may include a pause of this process, which says nothing about the target.</summary>
+    private const long CountedAttemptMaxMs = 20_000;
+
     private readonly ClusterFinder _finder = new(loop, access);
     private readonly int[] _owners = new int[KeySlot.Count];
     private bool _hasConnected;
@@ -33,7 +36,8 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
     /// </summary>
     public async Task RetryAsync(Func<Task> step, CancellationToken stop)
     {
-        long? firstFailureMs = null;
+        long? lastFailureMs = null;
+        var failingMs = 0L;
 
         // A job that cannot even begin says why at once. Later, short interruptions such as slot moves are normal and not worth a line.
         var warningAfterMs = _hasConnected ? FirstWarningMs : 0;
@@ -54,7 +58,8 @@ internal sealed class TargetMasters(JobEventLoop loop, ServerConnectionOptions a
             catch (Exception e)
             {
                 Dispose();
-                var failingMs = loop.NowMs - (firstFailureMs ??= loop.NowMs);
+                failingMs += Math.Min(loop.NowMs - (lastFailureMs ?? loop.NowMs), CountedAttemptMaxMs);
+                lastFailureMs = loop.NowMs;
                 if (e is not BackupException { IsTransient: true })
                 {
                     throw;

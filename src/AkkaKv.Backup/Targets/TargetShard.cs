@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Platform;
@@ -131,6 +132,21 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         await ReadWatchAsync(expected, needsImportMode, stop);
     }
 
+    public async Task<RespValue> ScanAsync(int database, string cursor, byte[]? glob, CancellationToken stop)
+    {
+        var requests = new OutputBuffer();
+        string[] words = ["SCAN", cursor, "COUNT", "2000", "MATCH"];
+        RequestWriter.Write(requests, "SELECT", database.ToString(CultureInfo.InvariantCulture));
+        RequestWriter.Write(requests, new OwnedRequestArguments([.. words.Select(Encoding.ASCII.GetBytes), glob ?? "*"u8.ToArray()]).View);
+        RequestWriter.Write(requests, "SELECT", "0");
+        connection.Send(requests);
+        await ReadAsync("SELECT", stop);
+        var page = await ReadAsync("SCAN", stop);
+        await ReadAsync("SELECT", stop);
+        await CheckRoleAsync(stop);
+        return page;
+    }
+
     /// <summary>Returns the next reply, or throws its error.</summary>
     public async Task<RespValue> ReadAsync(string command, CancellationToken stop)
     {
@@ -147,7 +163,7 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         }
 
         return connection.Refusal(
-            command, $"{error.TrimEnd('.')}. The target evicts nothing during an import. Raise its maxmemory, add shards or remove keys, and run this again.");
+            command, $"{error.TrimEnd('.')}. Raise its maxmemory, add shards or remove keys, and run this again. The target of a copy evicts nothing.");
     }
 
     public BackupException Changed(string what) => new(BackupFailureKind.Unreachable, $"{connection.Address}: {what}");

@@ -1,4 +1,5 @@
 using System.Collections;
+using AkkaKv.Commands.Execution;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -8,7 +9,7 @@ namespace AkkaKv.Backup.Targets;
 /// Applies a batch of commands to the target cluster in rounds, each of which sends one transaction to every shard involved. A command that spans shards is
 /// replaced by single-shard commands, and later commands for its slots wait until it is applied.
 /// </summary>
-internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTargetLock claim)
+internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTargetLock claim, TargetClusterOptions options)
 {
     private const int PairsPerCommandMax = 256;
 
@@ -92,7 +93,8 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
         crossings.Clear();
         for (var index = 0; index < batch.Count; index++)
         {
-            if (batch[index].IsApplied)
+            // A restore writes slots that have lost data again. Going on with them now could give its name to a value that lacks some parts.
+            if (batch[index].IsApplied || (!options.ReplaysLog && claim.Lost.Has(batch.SlotsOf(index)[0])))
             {
                 continue;
             }
@@ -226,6 +228,12 @@ internal sealed class TargetShardBatchSender(TargetMasters masters, RestoreTarge
 
     private void NoteError(TargetShard shard, CommandBatch batch, int index, string error)
     {
+        // A value, or all fields of a hash, may expire just before it gets its name.
+        if (!options.ReplaysLog && error == "ERR no such key" && ImportMarkerKeys.IsPartialValue(batch.Parse(index)[1]))
+        {
+            return;
+        }
+
         var advice = error.Contains("Cluster mode", StringComparison.Ordinal)
             ? "Use a target without shards, or start from a snapshot that was taken after this command."
             : "Check that the target runs this release, that no client writes to it and that its limits are those of the source, and run this again.";

@@ -21,6 +21,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             FindLoginMismatch(),
             FindDiskError(),
             FindFullMemory(),
+            FindUnfinishedRestore(),
             FindClientLimit(),
             FindStrayKeys(),
         }
@@ -184,6 +185,11 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             ? new("memory_full", ProblemSeverity.Degraded, "A replica holds more than its max-memory, and would refuse writes as the master",
                 "Give it as much memory as its master has.")
             : null;
+
+    private HealthFinding? FindUnfinishedRestore() => node.IsMaster && Info["restore_incomplete"] == "1"
+        ? new("restore_incomplete", ProblemSeverity.Degraded, "A restore is running or was interrupted, so any shard may lack keys",
+            "If akkakv restore has ended, run it again. To keep the data as they are, run akkakv copy --promote --force --to ADDRESS.")
+        : null;
 
     private HealthFinding? FindClientLimit() => Info.Integer("maxclients") is > 0 and var limit && Info.Number("connected_clients") >= NearlyFull * limit
         ? new("client_limit", Info.Number("connected_clients") >= limit ? ProblemSeverity.Degraded : ProblemSeverity.Warning,

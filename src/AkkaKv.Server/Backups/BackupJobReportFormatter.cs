@@ -106,7 +106,7 @@ internal static class BackupJobReportFormatter
             .. If(report.SkippedUsers.Count > 0, $"Users left as they are: {string.Join(", ", report.SkippedUsers)}."),
             .. report.Warnings.Select(warning => $"Warning: {warning}"),
             .. If(report is { IsDryRun: true, KeysBefore: > 0 }, "With --replace, the target's keys are DELETED first, also those written after the backup. "
-                + "With --match, only the matching ones are."),
+                + "With --match or --slots, only the matching ones are."),
             $"The target has {Count(report.Keys ?? report.KeysBefore, "key")}.{(report.IsDryRun ? " Nothing was written." : "")}",
         ],
         () => new()

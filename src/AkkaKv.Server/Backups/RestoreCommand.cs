@@ -20,10 +20,16 @@ internal static class RestoreCommand
             Description = "The time to restore, as 2026-03-01T14:05:09Z or Unix time. The default is the newest.",
             HelpName = "time",
         };
-        var replace = new Option<bool>("--replace") { Description = "Delete the target's keys first; with --match, only those that match." };
+        var replace = new Option<bool>("--replace") { Description = "Delete the target's keys first; with --match or --slots, only the chosen ones." };
         var dryRun = new Option<bool>("--dry-run") { Description = "Check the files and the target, say what would happen, and change nothing." };
         var match = new Option<string?>("--match") { Description = "Restore only the keys that match a pattern of SCAN.", HelpName = "pattern" };
-        var command = new Command("restore", "Write a backup into a cluster with any number of shards.") { source, at, replace, dryRun, match };
+        var slots = new Option<string?>("--slots") { Description = "Restore only the keys of these hash slots, as 0-99,200.", HelpName = "ranges" };
+        var work = new Option<string?>("--work-dir")
+        {
+            Description = "Where to keep a local copy of the data meanwhile. The default is the directory for temporary files.",
+            HelpName = "directory",
+        };
+        var command = new Command("restore", "Write a backup into a cluster with any number of shards.") { source, at, replace, dryRun, match, slots, work };
         var store = new ArchiveStoreOption(command);
         var to = new SourceOrTargetServerOptions(command, "--to");
         return BackupJobContext.Attach(command,
@@ -37,6 +43,8 @@ internal static class RestoreCommand
                 Replaces = parsed.GetValue(replace),
                 IsDryRun = parsed.GetValue(dryRun),
                 Match = parsed.GetValue(match) is { } pattern ? Encoding.UTF8.GetBytes(pattern) : null,
+                Slots = parsed.GetValue(slots) is { } ranges ? ReadSlots(ranges) : SlotSet.All,
+                WorkDirectory = Path.GetFullPath(parsed.GetValue(work) is { Length: > 0 } directory ? directory : Path.GetTempPath()),
                 Description = sources[0],
             };
             return BackupJobReportFormatter.Of(files.Count > 0
@@ -44,6 +52,10 @@ internal static class RestoreCommand
                 : await RestoreJob.FromArchiveAsync(run.Loop, store.Open(run, sources[0]), to.Read(parsed), options, run.Progress, run.Stop));
         });
     }
+
+    private static SlotSet ReadSlots(string text) => SlotSet.TryParse(text, out var slots) && !slots.IsEmpty
+        ? slots
+        : throw new BackupException(BackupFailureKind.Usage, $"--slots: expected slots from 0 to 16383, such as 0-99,200, found '{text}'");
 
     private static long ReadTime(string text) =>
         CommandLineTimeFormat.ParseTime(text) ?? throw new BackupException(

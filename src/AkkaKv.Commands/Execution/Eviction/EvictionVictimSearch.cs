@@ -147,7 +147,7 @@ internal sealed class EvictionVictimSearch(CommandEngine engine)
         for (int i = 0; i < DrawsMax; i++)
         {
             KeyValueEntry entry = _policy.OnlyExpiring ? database.RandomExpiringEntry(engine.Random.Next()) : database.RandomEntry(engine.Random.Next());
-            if (engine.Owns(entry.Key))
+            if (engine.Owns(entry.Key) && !ImportMarkerKeys.IsNeverEvicted(entry.Key))
             {
                 return entry;
             }

@@ -110,6 +110,7 @@ internal static class ServerInfoSections
         text.Section("Persistence");
         text.Flag("loading", loading is not null);
         text.Field("async_loading", 0);
+        text.Flag("restore_incomplete", ImportMarkerKeys.ShowsUnfinishedRestore(engine));
         text.Field("current_save_keys_processed", facts.CurrentSaveKeys);
         text.Field("current_save_keys_total", facts.CurrentSaveKeysTotal);
         text.Field("rdb_changes_since_last_save", engine.Propagation.Changes - facts.ChangesAtLastSave);
