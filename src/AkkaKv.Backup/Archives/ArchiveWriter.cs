@@ -38,7 +38,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         _pages = new ManifestPageWriter(files, backup.Manifest.Run, _closed.Token);
         _committer = new BatchCommitter(files, backup, _pages, options, _closed.Token);
         _openLogs = backup.Manifest.Chains.ToDictionary(chain => chain.Id, chain => (chain.BaseOffset, chain.End.Offset));
-        _lastAdded = LastStored;
+        (_lastAdded, SuspectedClockError) = (LastStored, backup.Manifest.SuspectedClockError);
         (_due, Stored) = (new EventLoopConditionVariable(files.Loop), new EventLoopConditionVariable(files.Loop));
         Reader = new ArchiveReader(files, [backup]);
     }
@@ -62,6 +62,9 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         get => _committer.KeepFromMs;
         set => _committer.KeepFromMs = value;
     }
+
+    /// <inheritdoc cref="Manifest.SuspectedClockError"/>
+    public ClockError? SuspectedClockError { get; set; }
 
     /// <summary>A reader for the backup being written, up to <see cref="LastStored"/>.</summary>
     public IArchiveReader Reader { get; }
@@ -157,6 +160,9 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
         }
     }
 
+    /// <summary>Removes an error from the archive's times. Nothing may be added afterwards.</summary>
+    public void Correct(ClockError error) => (_batch.Correction, SuspectedClockError) = (error, null);
+
     public async Task FlushAsync(CancellationToken stop)
     {
         var batch = _batch;
@@ -240,6 +246,7 @@ internal sealed class ArchiveWriter : IArchiveWriter, IDisposable
     private async Task StoreBatchAsync()
     {
         var batch = _batch;
+        batch.SuspectedClockError = SuspectedClockError;
         (_batch, _storingBytes) = (new PendingArchiveAdditions(), batch.Bytes);
         var logBytes = batch.Changes.Values.Sum(change => change.Segments.Sum(segment => (long)segment.Length));
         await _committer.StoreAsync(batch);

@@ -70,7 +70,7 @@ internal sealed class BackupChainRecorder(BackupRecorderContext run, string shar
 
     public void Adopt(BackupChain chain)
     {
-        var ageMs = Math.Max(0, (run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds() - chain.FirstPointMs) ?? 0);
+        var ageMs = Math.Max(0, (run.ReadUnixMs() - chain.FirstPointMs) ?? 0);
         Log = new BackupChainLogState(chain, run.Loop.NowMs - ageMs) { ReachedMs = _lastPointBeforeMs };
         if (_closed.IsCancellationRequested)
         {

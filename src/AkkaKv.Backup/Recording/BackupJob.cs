@@ -1,4 +1,5 @@
 using AkkaKv.Backup.Archives;
+using AkkaKv.Backup.Archives.Format;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Backup.Stores;
 
@@ -23,9 +24,22 @@ internal static class BackupJob
         var finder = new ClusterFinder(loop, access);
         var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, ClusterBackupRecorder.NoProgressTimeoutMs, stop);
         var writer = await ArchiveWriter.OpenAsync(loop, store, archiveOptions with { IsContinuous = false, ClusterId = layout.ClusterId }, stop);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         try
         {
-            var point = await new ClusterBackupRecorder(loop, finder, access, writer, recorderOptions, progress).RecordOnceAsync(stop);
+            var source = new SourceClockReader(loop, finder, access);
+            var clock = new RecordingClock(loop, source.ReadAsync);
+            var earlier = await BackupFolder.LoadAllAsync(new ArchiveFiles(loop, store), stop);
+            var sourceMs = await source.ReadAsync(stop);
+            clock.Start(earlier.Select(backup => backup.Manifest.NewestPoint()?.TimeMs).Where(timeMs => timeMs <= sourceMs).Max() ?? 0, null, sourceMs);
+            var sourceOffsetMs = sourceMs - loop.NowMs;
+
+            // A single backup has no earlier points to correct.
+            _ = clock.WatchAsync(_ => { }, ended.Token);
+            var point = await new ClusterBackupRecorder(loop, finder, access, writer, recorderOptions with { Clock = clock }, progress).RecordOnceAsync(stop);
+
+            // Backups expire only if the source's clock agrees.
+            writer.KeepFromMs = clock.Suspicion is null ? null : loop.NowMs + sourceOffsetMs - archiveOptions.RetentionMs;
             progress.TotalBytes = progress.DoneBytes;
             await writer.FlushAsync(stop);
             progress.CompleteUntilMs = point.TimeMs;
@@ -33,6 +47,7 @@ internal static class BackupJob
         }
         finally
         {
+            ended.Cancel();
             await writer.CloseAsync();
         }
     }
@@ -45,35 +60,73 @@ internal static class BackupJob
     {
         var finder = new ClusterFinder(loop, access);
         var layout = await ClusterLayoutMonitor.FindFirstAsync(loop, finder, access, long.MaxValue, stop);
-        var writer = await ArchiveWriter.OpenAsync(loop, store, archiveOptions with { IsContinuous = true, ClusterId = layout.ClusterId }, stop);
+        var clock = new RecordingClock(loop, new SourceClockReader(loop, finder, access).ReadAsync);
 
         // By default, take a new snapshot after half the retention period. A snapshot and its replication log are deleted together, so data can outlive that
         // period by up to the time between two snapshots.
-        var options = recorderOptions with
+        var options = recorderOptions with { RebaseAfterMs = recorderOptions.RebaseAfterMs ?? (archiveOptions.RetentionMs / 2), Clock = clock };
+
+        // After a correction of the archive's times a new run begins, so that nothing remembers the wrong ones.
+        while (true)
         {
-            RebaseAfterMs = recorderOptions.RebaseAfterMs ?? (archiveOptions.RetentionMs / 2),
-            LastPointMs = writer.LastStored?.TimeMs ?? 0,
-        };
-        try
-        {
-            var following = new ClusterBackupRecorder(loop, finder, access, writer, options, progress).FollowAsync(stop);
-            while (!following.IsCompleted)
+            var writer = await ArchiveWriter.OpenAsync(loop, store, archiveOptions with { IsContinuous = true, ClusterId = layout.ClusterId }, stop);
+            try
             {
                 progress.CompleteUntilMs = writer.LastStored?.TimeMs;
-                await Task.WhenAny(following, writer.Stored.WaitAsync(CancellationToken.None));
+                var lastMs = writer.LastStored?.TimeMs ?? 0;
+                var recorder = new ClusterBackupRecorder(loop, finder, access, writer, options with { LastPointMs = lastMs }, progress);
+                var error = await clock.ResumeAsync(writer.Reader, lastMs, writer.SuspectedClockError, stop)
+                    ?? await RecordUntilMisdatedAsync(loop, recorder, writer, clock, progress, stop);
+                loop.Log.Warning("The newest restore points were dated by a wrong clock. Moving them by {0} s", -error.AheadMs / 1000);
+                writer.Correct(error);
+                await writer.FlushAsync(stop);
             }
-
-            if (stop.IsCancellationRequested)
+            finally
             {
-                await FlushBrieflyAsync(loop, writer);
+                await writer.CloseAsync();
             }
-
-            progress.CompleteUntilMs = writer.LastStored?.TimeMs;
-            await following;
         }
-        finally
+    }
+
+    private static async Task<ClockError> RecordUntilMisdatedAsync(
+        JobEventLoop loop, ClusterBackupRecorder recorder, ArchiveWriter writer, RecordingClock clock, JobProgress progress, CancellationToken stop)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        ClockError? error = null;
+        writer.SuspectedClockError = clock.Suspicion;
+        var watching = clock.WatchAsync(OnJudged, ended.Token);
+        var following = recorder.FollowAsync(ended.Token);
+        while (!following.IsCompleted && !watching.IsFaulted)
         {
-            await writer.CloseAsync();
+            progress.CompleteUntilMs = writer.LastStored?.TimeMs;
+            await Task.WhenAny(following, writer.Stored.WaitAsync(CancellationToken.None));
+        }
+
+        ended.Cancel();
+        if (stop.IsCancellationRequested)
+        {
+            await FlushBrieflyAsync(loop, writer);
+        }
+
+        progress.CompleteUntilMs = writer.LastStored?.TimeMs;
+        if (error is null || following.IsFaulted)
+        {
+            await (watching.IsFaulted ? watching : following);
+        }
+
+        return error ?? throw new OperationCanceledException(stop);
+
+        void OnJudged(ClockError? found)
+        {
+            error = found;
+            if (found is null)
+            {
+                writer.SuspectedClockError = clock.Suspicion;
+            }
+            else
+            {
+                ended.Cancel();
+            }
         }
     }
 

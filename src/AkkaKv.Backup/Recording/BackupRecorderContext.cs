@@ -1,5 +1,6 @@
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Servers;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Recording;
 
@@ -40,6 +41,8 @@ internal sealed class BackupRecorderContext(
 
     /// <summary>The backup recorder's most recent problem; null once that problem is resolved.</summary>
     public (string Topic, string Message)? Problem { get; private set; }
+
+    public long ReadUnixMs() => options.Clock?.Read() ?? loop.Machine.Clock.UnixMs();
 
     public Task WaitForHoldAsync(CancellationToken stop) => Hold?.WaitAsync(stop) ?? Task.CompletedTask;
 

@@ -6,7 +6,7 @@ namespace AkkaKv.Backup.Recording;
 /// </summary>
 internal sealed class CheckpointRound(long timeMs, long startedAt, bool seeksPoint)
 {
-    /// <summary>The Unix time just before the round's first checkpoint request was sent. Each round has a later time than the previous round.</summary>
+    /// <summary>The Unix time just before the round's first checkpoint request was sent. A follower's rounds have rising times.</summary>
     public long TimeMs => timeMs;
 
     /// <summary>The start of the checkpoint round on the monotonic clock.</summary>

@@ -41,6 +41,7 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
 
     public void Start(List<ShardRecorder> shards)
     {
+        var timeMs = Math.Max(run.ReadUnixMs(), run.IsContinuous ? (_last?.TimeMs ?? run.Options.LastPointMs) + 1 : 0);
         var available = shards.FindAll(shard => shard.IsAvailable);
         var owners = available.FindAll(shard => shard.Last is { Slots.IsEmpty: false });
         IneligibleReason = FindIneligibleReason(available, owners);
@@ -49,7 +50,6 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
         var seeksPoint = IneligibleReason is null && (run.IsContinuous || (points.IsEmpty && (mayHold || !wantsHold)));
         var hold = seeksPoint && wantsHold && mayHold ? new CheckpointBarrier(run.Loop, owners.Count, run.Options.HoldMs) : null;
 
-        var timeMs = Math.Max(run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds(), (_last?.TimeMs ?? run.Options.LastPointMs) + 1);
         _last = new CheckpointRound(timeMs, run.Loop.NowMs, seeksPoint);
         if (seeksPoint)
         {
@@ -73,6 +73,11 @@ internal sealed class CheckpointRoundScheduler(BackupRecorderContext run, Cluste
         {
             cluster.IsSuspect = true;
             return mismatch;
+        }
+
+        if (run.Options.Clock is { IsUndecided: true })
+        {
+            return "this machine's clock has jumped, and the source has not told its time yet";
         }
 
         if (run.Writer.IsFull)

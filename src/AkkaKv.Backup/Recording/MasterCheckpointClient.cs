@@ -20,7 +20,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
     {
         if (cluster.Layout.HasCheckpoints && !_lacksCheckpoints)
         {
-            var askedMs = run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();
+            var askedMs = run.ReadUnixMs();
             var mark = await connection.CallAsync(["CHECKPOINT", "MARK", $"{hold?.LengthMaxMs ?? 0}"], stop);
             if (!mark.IsError)
             {
@@ -76,7 +76,7 @@ internal sealed class MasterCheckpointClient(BackupRecorderContext run, ServerCo
     private async Task<MasterOffsetCheckpoint> CommitAsync(RespValue mark, long askedMs, CheckpointRound round, CheckpointBarrier? hold, CancellationToken stop)
     {
         RequireTimely(round);
-        var answeredMs = run.Loop.Machine.Clock.UtcNow.ToUnixTimeMilliseconds();
+        var answeredMs = run.ReadUnixMs();
         if (hold is not null)
         {
             hold.CountMark();

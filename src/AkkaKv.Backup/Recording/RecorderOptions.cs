@@ -18,4 +18,7 @@ internal sealed record RecorderOptions
 
     /// <summary>The time of the archive's last restore point. New restore points get later times, even if the clock is set back.</summary>
     public long LastPointMs { get; init; }
+
+    /// <summary>Dates the restore points; null: the wall clock does, as for a copy, whose points nobody chooses by their time.</summary>
+    public RecordingClock? Clock { get; init; }
 }

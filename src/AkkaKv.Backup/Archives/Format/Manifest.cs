@@ -12,15 +12,19 @@ namespace AkkaKv.Backup.Archives.Format;
 /// <param name="Periods">The time ranges in which restore points follow each other without a gap.</param>
 /// <param name="Chains">The backup chains (a snapshot and its log) whose logs may still grow.</param>
 /// <param name="EndedChains">The backup chains whose logs have ended, in the order in which they ended.</param>
+/// <param name="SuspectedClockError">Set while points are dated by a clock that differs from the source's, so that a later run can correct them.</param>
 internal sealed record Manifest(
     long Sequence, int Run, string Writer, string ClusterId, ManifestPagedList<RestorePoint> Points, ManifestPagedList<RestorableTimeRange> Periods,
     ManifestChainEntry[] Chains,
-    ManifestPagedList<ManifestChainEntry> EndedChains)
+    ManifestPagedList<ManifestChainEntry> EndedChains, ClockError? SuspectedClockError = null)
 {
     public static Manifest Empty { get; } = new(0, 0, "", "", new([], []), new([], []), [], new([], []));
 
     public RestorePoint? NewestPoint() => Points.Items.LastOrDefault();
 }
+
+/// <summary>The archive's times after <paramref name="AfterMs"/> are too late by <paramref name="AheadMs"/>, or too early if that is negative.</summary>
+internal sealed record ClockError(long AfterMs, long AheadMs);
 
 /// <summary>
 /// A list whose older items are stored in separate files (pages), so that the manifest stays small however long the list is. Each page is itself such a list.

@@ -37,6 +37,7 @@ internal static class ManifestListTypes
 
     public static bool IsValid(Manifest manifest) =>
         manifest is { Sequence: > 0, Run: > 0 } && (manifest.Points.Items.Length > 0 || manifest.Points.Pages.Length == 0)
+        && (manifest.SuspectedClockError is not { } error || (IsTime(error.AfterMs) && (IsTime(error.AheadMs) || IsTime(-error.AheadMs))))
         && Points.IsValid(manifest.Points) && Periods.IsValid(manifest.Periods) && Chains.IsValid(manifest.EndedChains)
         && manifest.Chains.All(IsValid) && manifest.Chains.DistinctBy(chain => chain.Id).Count() == manifest.Chains.Length;
 

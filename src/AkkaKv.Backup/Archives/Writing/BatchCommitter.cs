@@ -51,7 +51,12 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Ma
         }
 
         _manifest = await _builder.AddAsync(_manifest, batch);
-        if (options.IsContinuous)
+        if (batch.Correction is { } error)
+        {
+            _manifest = await _builder.CorrectAsync(_manifest, error);
+            await CommitAsync(writesSpare: true);
+        }
+        else if (options.IsContinuous)
         {
             var hasPruned = batch.Points.Count > 0 && await TryPruneAsync();
             await CommitAsync(writesSpare: hasPruned || batch.IsAwaited || files.Loop.NowMs >= _nextFallbackMs);
@@ -103,7 +108,12 @@ internal sealed class BatchCommitter(ArchiveFiles files, BackupFolder backup, Ma
         try
         {
             var whole = _manifest;
-            _manifest = await _builder.PruneAsync(whole, keepFromMs);
+            var periods = await pages.Reader.ReadAllAsync(backup.Index, ManifestListTypes.Periods, whole.Periods, stop);
+            if (RetentionStart.OfFollower(periods, options.RetentionMs.Value) is { } recordedFromMs)
+            {
+                _manifest = await _builder.PruneAsync(whole, Math.Min(keepFromMs, recordedFromMs));
+            }
+
             return _manifest != whole;
         }
         catch (BackupException e) when (e.Failure == BackupFailureKind.Damaged)

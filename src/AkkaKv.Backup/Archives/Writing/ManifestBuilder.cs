@@ -58,9 +58,36 @@ internal sealed class ManifestBuilder(BackupFolder backup, ManifestPageWriter pa
         {
             Points = await pages.BuildAsync(backup.Index, ManifestListTypes.Points, manifest.Points.Pages, [.. points]),
             Periods = await pages.BuildAsync(backup.Index, ManifestListTypes.Periods, manifest.Periods.Pages, [.. periods]),
+            SuspectedClockError = batch.SuspectedClockError,
             Chains = [.. byEnd[false]],
             EndedChains = await pages.BuildAsync(
                 backup.Index, ManifestListTypes.Chains, manifest.EndedChains.Pages, [.. manifest.EndedChains.Items, .. byEnd[true]]),
+        };
+    }
+
+    /// <summary>Moves misdated points and flushes to their true times, as far as that keeps them after the others. None is removed.</summary>
+    public async Task<Manifest> CorrectAsync(Manifest manifest, ClockError error)
+    {
+        var (fromMs, index) = (error.AfterMs + 1, backup.Index);
+        var first = await pages.Reader.FindFirstAsync(index, ManifestListTypes.Points, manifest.Points, fromMs, long.MaxValue, stop);
+        var aheadMs = Math.Min(error.AheadMs, (first?.TimeMs ?? long.MaxValue) - fromMs);
+        return manifest with
+        {
+            Points = await pages.MapAsync(index, ManifestListTypes.Points, manifest.Points, it => new(it with { TimeMs = Move(it.TimeMs) }), fromMs, _unused),
+            Periods = await pages.MapAsync(
+                index, ManifestListTypes.Periods, manifest.Periods, it => new(it with { FromMs = Move(it.FromMs), ToMs = Move(it.ToMs) }), fromMs, _unused),
+            Chains = await Task.WhenAll(manifest.Chains.Select(chain => MoveChainAsync(chain).AsTask())),
+            EndedChains = await pages.MapAsync(index, ManifestListTypes.Chains, manifest.EndedChains, MoveChainAsync, long.MinValue, _unused),
+        };
+
+        long Move(long timeMs) => timeMs < fromMs ? timeMs : Math.Max(fromMs, timeMs - aheadMs);
+
+        async ValueTask<ManifestChainEntry> MoveChainAsync(ManifestChainEntry chain) => chain with
+        {
+            FirstPointMs = chain.FirstPointMs is { } firstMs ? Move(firstMs) : null,
+            LastPointMs = chain.LastPointMs is { } lastMs ? Move(lastMs) : null,
+            Events = await pages.MapAsync(
+                ArchivePathNames.FolderOf(chain.Id), ManifestListTypes.Events, chain.Events, it => new(it with { TimeMs = Move(it.TimeMs) }), 0, _unused),
         };
     }
 

@@ -87,6 +87,29 @@ internal sealed class ManifestPageWriter(ArchiveFiles files, int run, Cancellati
         return list.Pages.Length == 0 && items.Length == list.Items.Length ? list : new ManifestPagedList<T>([], items);
     }
 
+    /// <summary>Replaces the items of a list, and rewrites the pages that change. Pages whose keys are all below <paramref name="unreadBelow"/> stay.</summary>
+    public async Task<ManifestPagedList<T>> MapAsync<T>(
+        string folder, ManifestListPagingRules<T> kind, ManifestPagedList<T> list, Func<T, ValueTask<T>> map, long unreadBelow, UnusedArchiveFiles unused)
+    {
+        var (links, items) = (list.Pages.ToArray(), list.Items.ToArray());
+        foreach (var (i, link) in list.Pages.Index().Where(page => page.Item.Max >= unreadBelow))
+        {
+            var page = await Reader.ReadAsync(folder, kind, link, stop);
+            if (await MapAsync(folder, kind, page, map, unreadBelow, unused) is var mapped && mapped != page)
+            {
+                links[i] = await WritePageAsync(folder, kind, mapped);
+                unused.Files.Add($"{folder}/{link.File.Name}");
+            }
+        }
+
+        for (var i = 0; i < items.Length; i++)
+        {
+            items[i] = await map(items[i]);
+        }
+
+        return Enumerable.SequenceEqual(links, list.Pages) && Enumerable.SequenceEqual(items, list.Items) ? list : new ManifestPagedList<T>(links, items);
+    }
+
     private async Task<ManifestPageLink> WritePageAsync<T>(string folder, ManifestListPagingRules<T> kind, ManifestPagedList<T> page)
     {
         var keys = page.Pages.Select(link => (link.Min, link.Max)).Concat(page.Items.Select(kind.Keys)).ToList();

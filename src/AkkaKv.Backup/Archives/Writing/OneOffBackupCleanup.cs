@@ -12,6 +12,10 @@ internal static class OneOffBackupCleanup
     public static async Task PruneAsync(ArchiveFiles files, long? keepFromMs, CancellationToken stop)
     {
         var backups = (await BackupFolder.LoadAllAsync(files, stop)).FindAll(backup => !backup.IsContinuous);
+        if (keepFromMs is { } fromMs)
+        {
+            keepFromMs = RetentionStart.OfSingleBackups(backups.Select(backup => backup.Manifest.NewestPoint()?.TimeMs).OfType<long>(), fromMs);
+        }
 
         // Keep the last backup before the retention period: it is needed to restore the period's beginning.
         var oldestMs = backups.Select(backup => backup.Manifest.NewestPoint()?.TimeMs).Where(timeMs => timeMs <= keepFromMs).Max();

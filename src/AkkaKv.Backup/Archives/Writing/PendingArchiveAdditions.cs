@@ -11,6 +11,12 @@ internal sealed class PendingArchiveAdditions
 
     public List<RestorePoint> Points { get; } = [];
 
+    /// <summary>An error to remove from the archive's times, those of this batch included.</summary>
+    public ClockError? Correction { get; set; }
+
+    /// <inheritdoc cref="Manifest.SuspectedClockError"/>
+    public ClockError? SuspectedClockError { get; set; }
+
     /// <summary>The approximate memory, in bytes, used by this batch of pending additions to the backup archive.</summary>
     public long Bytes { get; set; }
 
@@ -19,7 +25,7 @@ internal sealed class PendingArchiveAdditions
 
     public bool IsStored { get; set; }
 
-    public bool IsEmpty => NewChains.Count == 0 && Changes.Count == 0 && Points.Count == 0;
+    public bool IsEmpty => NewChains.Count == 0 && Changes.Count == 0 && Points.Count == 0 && Correction is null;
 
     public BackupChainUpdate ChangeOf(string chainId) => Changes.TryGetValue(chainId, out var change) ? change : Changes[chainId] = new BackupChainUpdate();
 }
