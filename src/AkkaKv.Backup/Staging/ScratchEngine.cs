@@ -36,8 +36,8 @@ internal sealed class ScratchEngine : IDisposable
         _session.DatabaseIndex = database;
         if (_engine.Execute(_session, command, _nowMs, follows: true) != ExecutionResult.Continue || _session.Reply.ErrorCount > 0)
         {
-            throw new BackupException(BackupFailureKind.Other,
-                $"{_sourceName} cannot be restored: AkkaKv cannot read or apply its {IncompatibleKey.Quote(command[0])} of {IncompatibleKey.Quote(command[1])}");
+            throw new BackupException(BackupFailureKind.Other, $"{_sourceName} cannot be restored: "
+                + $"AkkaKv cannot read or apply its {IncompatibleKey.Quote(command[0])} of {IncompatibleKey.Quote(command[1])}");
         }
 
         _session.Output.Restart();

@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Execution;
@@ -25,9 +26,11 @@ internal sealed class StagedKeys : IDisposable
     private readonly ReplicationCommandAssembler _parsed = new();
     private readonly RequestBuilder _request = new();
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
+
+    /// <summary>The wanted keys whose values are too large for one command, and have not been added yet.</summary>
+    private readonly HashSet<(int Database, string Key)> _largeKeys = [];
     private int _database;
     private int _slot;
-    private bool _hasLargeValues;
 
     /// <summary>The name under which the current value is built; null if it is written under its own, or left out.</summary>
     private byte[]? _partialName;
@@ -47,14 +50,14 @@ internal sealed class StagedKeys : IDisposable
     public async Task AddAsync(KeyValueStore store, CancellationToken stop)
     {
         var (self, cursor) = (this, 0UL);
-        for ((_database, _hasLargeValues) = (0, false); _database < store.DatabaseCount; _database += cursor == 0 ? 1 : 0)
+        for (_database = 0; _database < store.DatabaseCount; _database += cursor == 0 ? 1 : 0)
         {
             cursor = store[_database].Scan(cursor, ref self, static (ref StagedKeys it, KeyValueEntry entry) => it.Visit(entry));
             await _spool.MakeRoomAsync(stop);
         }
 
         // Only a snapshot can deliver a value in parts.
-        using var snapshot = _hasLargeValues ? store.TryBeginSnapshot(inParts: true)! : null;
+        using var snapshot = _largeKeys.Count > 0 ? store.TryBeginSnapshot(inParts: true)! : null;
         while (snapshot is { IsFinished: false })
         {
             snapshot.Continue(
@@ -63,6 +66,11 @@ internal sealed class StagedKeys : IDisposable
                 static (ref StagedKeys it, int database, KeyValueEntry entry) => it.VisitLarge(database, entry),
                 static (ref StagedKeys it, int database, in LargeValueSnapshotPart part) => it.VisitPart(database, part));
             await _spool.MakeRoomAsync(stop);
+        }
+
+        if (_largeKeys.Count > 0 || _partialName is not null)
+        {
+            throw new InvalidOperationException("The snapshot has not delivered every large value.");
         }
     }
 
@@ -96,15 +104,27 @@ internal sealed class StagedKeys : IDisposable
         _file.Dispose();
     }
 
-    private static bool IsLarge(KeyValueEntry entry) => entry.Type != DataType.String && entry.MemoryUsage > BaseSnapshotReplay.WholeValueBytesMax;
-
     private void Visit(KeyValueEntry entry)
     {
-        if (IsLarge(entry))
+        _slot = KeySlot.Of(entry.Key);
+        if (!Options.Slots.Has(_slot) || ImportMarkerKeys.IsPartialValue(entry.Key))
         {
-            _hasLargeValues = true;
+            return;
         }
-        else if (TryBegin(_database, entry))
+
+        if (entry.IsExpired(Options.ExpiredAtMs))
+        {
+            ExpiredKeys++;
+            return;
+        }
+
+        var bytes = entry.MemoryUsage;
+        Footprint.AddKey(_slot, bytes, expires: entry.ExpireAtMs != Database.NoExpiry);
+        if (entry.Type != DataType.String && bytes > BaseSnapshotReplay.WholeValueBytesMax)
+        {
+            _largeKeys.Add((_database, Encoding.Latin1.GetString(entry.Key)));
+        }
+        else
         {
             AddWhole(entry);
         }
@@ -112,7 +132,7 @@ internal sealed class StagedKeys : IDisposable
 
     private void VisitLarge(int database, KeyValueEntry entry)
     {
-        if (IsLarge(entry) && TryBegin(database, entry))
+        if (entry.Type != DataType.String && TryBeginLarge(database, entry))
         {
             AddWhole(entry);
         }
@@ -120,7 +140,7 @@ internal sealed class StagedKeys : IDisposable
 
     private void VisitPart(int database, in LargeValueSnapshotPart part)
     {
-        if (part.Kind == SnapshotPartKind.Start && IsLarge(part.Key) && TryBegin(database, part.Key))
+        if (part.Kind == SnapshotPartKind.Start && TryBeginLarge(database, part.Key))
         {
             BeginPartial();
         }
@@ -138,22 +158,10 @@ internal sealed class StagedKeys : IDisposable
         }
     }
 
-    private bool TryBegin(int database, KeyValueEntry entry)
+    private bool TryBeginLarge(int database, KeyValueEntry entry)
     {
         (_database, _slot) = (database, KeySlot.Of(entry.Key));
-        if (!Options.Slots.Has(_slot) || ImportMarkerKeys.IsPartialValue(entry.Key))
-        {
-            return false;
-        }
-
-        if (entry.IsExpired(Options.ExpiredAtMs))
-        {
-            ExpiredKeys++;
-            return false;
-        }
-
-        Footprint.AddKey(_slot, entry.MemoryUsage, expires: entry.ExpireAtMs != Database.NoExpiry);
-        return true;
+        return _largeKeys.Remove((database, Encoding.Latin1.GetString(entry.Key)));
     }
 
     private void AddWhole(KeyValueEntry entry)

@@ -11,11 +11,12 @@ internal sealed class LostShardDefinitions(TargetMasters masters, RestoreTargetL
         async () =>
         {
             await SupplyAsync(["FT._LIST"], _ => Task.FromResult(indexes.ToCommand(keepsOthers: true)), stop);
-            await SupplyAsync(["FUNCTION", "LIST"], async healthy => new OwnedRequestArguments(
-                "FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), (await healthy.Connection.RequireAsync(["FUNCTION", "DUMP"], stop)).Bytes, "REPLACE"u8.ToArray()),
-                stop);
+            await SupplyAsync(["FUNCTION", "LIST"], healthy => ReadFunctionsAsync(healthy, stop), stop);
         },
         stop);
+
+    private static async Task<OwnedRequestArguments> ReadFunctionsAsync(TargetShard shard, CancellationToken stop) =>
+        new("FUNCTION"u8.ToArray(), "RESTORE"u8.ToArray(), (await shard.Connection.RequireAsync(["FUNCTION", "DUMP"], stop)).Bytes, "REPLACE"u8.ToArray());
 
     private async Task SupplyAsync(string[] listing, Func<TargetShard, Task<OwnedRequestArguments>> makeCommand, CancellationToken stop)
     {

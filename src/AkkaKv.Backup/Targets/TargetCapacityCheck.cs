@@ -6,7 +6,7 @@ using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Targets;
 
-/// <summary>Refuses a restore whose keys a master cannot hold, even after the keys that it replaces are deleted and all others are evicted that may be.</summary>
+/// <summary>Refuses a restore whose keys a master cannot hold, even without the keys that are replaced or may be evicted.</summary>
 internal sealed class TargetCapacityCheck(RestoreFootprint footprint, SlotSet slots, byte[]? glob)
 {
     /// <summary>A key's share of the hash table's empty places, which MEMORY USAGE leaves out.</summary>
@@ -44,7 +44,9 @@ internal sealed class TargetCapacityCheck(RestoreFootprint footprint, SlotSet sl
     private async Task<long> FindLackingBytesAsync(TargetShard shard, RestoreFootprint.Share share, CancellationToken stop)
     {
         var master = shard.MasterInfo;
-        var (keys, bytes) = master.EvictsAnyKey ? (0, 0) : master.EvictsExpiringKeys ? (share.PersistentKeys, share.PersistentBytes) : (share.Keys, share.Bytes);
+        var (keys, bytes) = master.EvictsAnyKey ? (0, 0)
+            : master.EvictsExpiringKeys ? (share.PersistentKeys, share.PersistentBytes)
+            : (share.Keys, share.Bytes);
         var needed = bytes + (SlackBytesPerKey * keys) + Math.Min(share.RequestBytes, master.UnusedBacklogBytes)
             + (TransactionCopies * Math.Min(share.RequestBytes, CommandBatch.FullBytes + share.RequestBytesMax));
         if (master.EvictsAnyKey || (glob is null && shard.Slots.Except(slots).IsEmpty))
