@@ -21,7 +21,7 @@ public sealed class ClusterRestoreTargetTests(ITestOutputHelper output) : Restor
     }
 
     [Fact]
-    public void A_target_is_marked_and_expires_nothing_until_it_is_finished()
+    public void The_target_of_a_copy_is_marked_and_expires_nothing_until_it_is_finished()
     {
         Start(SingleServer);
         Ask(Entry, "SET", "old", "1");
@@ -29,9 +29,9 @@ public sealed class ClusterRestoreTargetTests(ITestOutputHelper output) : Restor
         Do(() => target.ClearAsync(SlotSet.All, null, Never));
         Assert.True(Commit(target, "SET a 1 PXAT 5", "INCR a", "PERSIST a", "SET akkakv:copy-in-progress:{1} of-the-source").IsEmpty);
 
-        Assert.Contains("The data are incomplete", Ask(Entry, "GET", JobMarkerKeyValue.KeyOf("restore", 0)));
+        Assert.Contains("Nothing expires", Ask(Entry, "GET", JobMarkerKeyValue.KeyOf("copy", 0)));
         var state = Inspect(Open());
-        Assert.Equal((1, new UnfinishedJobMarker("restore", "from a test", null)), (state.Keys, state.Mark));
+        Assert.Equal((1, new UnfinishedJobMarker("copy", "from a test", null)), (state.Keys, state.Mark));
 
         Do(() => target.FinishAsync(Never));
         Assert.Equal(("2", "1", "no"), (Ask(Entry, "GET", "a"), Ask(Entry, "DBSIZE"), Call(Entry, "CONFIG", "GET", "import-mode")[1].Text));
@@ -41,7 +41,7 @@ public sealed class ClusterRestoreTargetTests(ITestOutputHelper output) : Restor
     public void Marks_are_found_among_many_keys()
     {
         Start(SingleServer);
-        var target = Begin();
+        var target = Begin("restore");
         for (var i = 0; i < 17_000; i++)
         {
             target.WriteString(0, BitConverter.GetBytes(i), new byte[i == 9 ? 100_000 : 1]);
@@ -62,7 +62,7 @@ public sealed class ClusterRestoreTargetTests(ITestOutputHelper output) : Restor
         var slot = KeySlot.Of("a"u8);
 
         Do(() => target.ClearAsync(new SlotSet([new(slot, slot)]), 0, Never));
-        Do(() => target.ClearMatchingAsync("a*"u8.ToArray(), Never));
+        Do(() => target.ClearMatchingAsync("a*"u8.ToArray(), SlotSet.All, Never));
 
         Assert.True(Inspect(target) is { Keys: 2, Mark: not null });
         Do(() => target.FinishAsync(Never));
@@ -158,6 +158,31 @@ public sealed class ClusterRestoreTargetTests(ITestOutputHelper output) : Restor
         Restart(Entry);
 
         Assert.True(Commit(target, "INCR a").IsAll);
+    }
+
+    [Fact]
+    public void A_restore_does_not_complete_a_value_whose_first_parts_were_lost()
+    {
+        Start(SingleServer);
+        var target = Begin("restore");
+        Commit(target, "RPUSH akkakv:restore-part:{a} 1");
+        Kill(Entry);
+        Restart(Entry);
+
+        Assert.True(Commit(target, "RPUSH akkakv:restore-part:{a} 2", "RENAME akkakv:restore-part:{a} a").IsAll);
+        Assert.Equal("0", Ask(Entry, "EXISTS", "a"));
+    }
+
+    [Fact]
+    public void A_restore_ends_the_import_mode_of_a_copy_and_lets_a_value_expire_before_it_has_its_name()
+    {
+        Start(SingleServer);
+        Begin("copy");
+        var target = Begin("restore");
+        Commit(target, "SET akkakv:restore-part:{a} 1 PXAT 5");
+        AwaitReply("1", Entry, "DBSIZE");
+
+        Assert.True(Commit(target, "RENAME akkakv:restore-part:{a} a").IsEmpty);
     }
 
     [Fact]

@@ -9,10 +9,8 @@ using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Backups;
 
-public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(output)
+public sealed class RestoreJobTests(ITestOutputHelper output) : RestoreJobTestBase(output)
 {
-    private const string Archive = "/archive";
-
     private static readonly RestoreOptions MatchingUsers = new() { Match = "user:*"u8.ToArray(), Replaces = true };
 
     [Fact]
@@ -79,14 +77,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(o
         Do(target, "FT.CREATE own SCHEMA f TAG");
 
         // The second run of a restore first removes what the first has written.
-        var progress = new JobProgress();
-        var interrupted = StartRestore(target, new(), progress);
-        while (progress.Phase != "restoring")
-        {
-            World.Run(1);
-        }
-
-        interrupted.Kill();
+        StartRestoreUntilItWrites(target, new()).Kill();
         Assert.Equal(1, Restore(target, new()).Indexes);
         AssertNames("own", "saved");
         Assert.Equal(2, Call(EntryOf(target), "FT.SEARCH", "current", "@color:{red}", "NOCONTENT")[0].Integer);
@@ -121,29 +112,14 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(o
     {
         Start(SingleServer);
         Call(Node(1), ["MSET", .. Enumerable.Range(0, 40_000).Select(number => $"{number}")]);
-        var (followed, restored) = (new JobProgress(), new JobProgress());
-        Tool.Start((loop, stop) => BackupJob.FollowAsync(
-            loop, AccessTo(World), new DirectoryArchiveStore(loop, Archive), new RecorderOptions(), new ArchiveOptions(), followed, stop));
-        AwaitPoint();
-        var interrupted = StartRestore(World, new() { Replaces = true }, restored);
-        while (restored.Phase != "restoring" && !interrupted.HasEnded)
-        {
-            World.Run(1);
-        }
-
-        interrupted.Kill();
+        Follow();
+        StartRestoreUntilItWrites(World, new() { Replaces = true }).Kill();
         AwaitPoint();
         Assert.InRange(Call(Node(1), "DBSIZE").Integer, 1, 19_999);
 
         Assert.Equal(20_000, Restore(World, new() { Replaces = true }).Keys);
         AwaitPoint();
         Assert.Empty(Restore(World, new() { Replaces = true, IsDryRun = true }).Warnings);
-
-        void AwaitPoint()
-        {
-            var nowMs = Tool.UnixMs;
-            Await("a new point", () => followed.CompleteUntilMs > nowMs);
-        }
     }
 
     [Fact]
@@ -183,14 +159,7 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(o
         Assert.Equal(BackupFailureKind.InUse, Assert.Throws<BackupException>(() => Restore(World, new())).Failure);
         Assert.Equal(2, Restore(World, new() { Replaces = true, IsDryRun = true }).BaseKeys);
 
-        var progress = new JobProgress();
-        var interrupted = StartRestore(World, MatchingUsers, progress);
-        while (progress.Phase != "restoring" && !interrupted.HasEnded)
-        {
-            World.Run(1);
-        }
-
-        interrupted.Kill();
+        StartRestoreUntilItWrites(World, MatchingUsers).Kill();
 
         foreach (var other in (RestoreOptions[])[new(), new() { Match = "*"u8.ToArray() }])
         {
@@ -240,18 +209,6 @@ public sealed class RestoreJobTests(ITestOutputHelper output) : BackupTestBase(o
 
         Assert.Equal(expected, DataOf(World));
     }
-
-    private void Do(ClusterSimulation cluster, params string[] lines) =>
-        Assert.All(lines, line => Assert.False(Call(EntryOf(cluster), line.Split(' ')).IsError));
-
-    private void Create() =>
-        Run((loop, stop) => BackupJob.CreateAsync(
-            loop, AccessTo(World), new DirectoryArchiveStore(loop, Archive), new RecorderOptions(), new JobProgress(), stop));
-
-    private SimulatedBackupToolProcess<RestoreReport> StartRestore(ClusterSimulation target, RestoreOptions options, JobProgress progress) =>
-        Tool.Start((loop, stop) => RestoreJob.FromArchiveAsync(loop, new DirectoryArchiveStore(loop, Archive), AccessTo(target), options, progress, stop));
-
-    private RestoreReport Restore(ClusterSimulation target, RestoreOptions options) => AwaitEnd(StartRestore(target, options, new JobProgress()));
 
     private RestoreReport RestoreFiles(RestoreOptions options, params string[] paths) =>
         Run((loop, stop) => RestoreJob.FromFilesAsync(loop, paths, AccessTo(World), options, new JobProgress(), stop));

@@ -21,11 +21,11 @@ public abstract class RestoreTargetTestBase(ITestOutputHelper output) : BackupTe
 
     private protected static OwnedRequestArguments Words(string line) => new([.. line.Split(' ').Select(Encoding.UTF8.GetBytes)]);
 
-    private protected ClusterRestoreTarget Open(string job = "restore", long? patienceMs = null) =>
+    private protected ClusterRestoreTarget Open(string job = "copy", long? patienceMs = null) =>
         Do(() => ClusterRestoreTarget.OpenAsync(
             Process.Loop, AccessTo(World), new TargetClusterOptions { Job = job, Description = "from a test", UnavailableTimeoutMs = patienceMs }, Never));
 
-    private protected ClusterRestoreTarget Begin(string job = "restore")
+    private protected ClusterRestoreTarget Begin(string job = "copy")
     {
         var target = Open(job);
         Do(() => target.BeginAsync(Never));

@@ -102,7 +102,7 @@ public sealed class RestoreToShardedClusterTests(ITestOutputHelper output) : Res
 
             if (batch == batches / 2)
             {
-                Do(() => target.ClearMatchingAsync("*"u8.ToArray(), Never));
+                Do(() => target.ClearMatchingAsync("*"u8.ToArray(), SlotSet.All, Never));
             }
 
             Replay(target, history, batch == batches / 2 ? 0 : from);
@@ -123,7 +123,10 @@ public sealed class RestoreToShardedClusterTests(ITestOutputHelper output) : Res
             ClusterContentsReader.TrySend(
                 EntryOf(model), [.. history.SelectMany(write => (string[][])[["SELECT", $"{write.Database}"], write.Line.Split(' ')])]));
         Assert.Equal(DataOf(model), DataOf(World));
-        Assert.All(World.Monitoring.Masters.ToList(), master => Assert.Equal("no", Call(master, "CONFIG", "GET", "import-mode")[1].Text));
+
+        // A job does not wait for a shard without slots, which leaves import-mode when it gets some.
+        var owners = World.Monitoring.Masters.ToList().Where(master => Call(master, "CHECKPOINT", "MARK", "0")[2].Text.Length > 0);
+        Assert.All(owners, master => Assert.Equal("no", Call(master, "CONFIG", "GET", "import-mode")[1].Text));
     }
 
     private void Replay(ClusterRestoreTarget target, List<(int Database, string Line)> history, int from)

@@ -193,7 +193,9 @@ public sealed class ArchiveWritingTests(ITestOutputHelper output) : ArchiveTestB
     [Fact]
     public void A_single_backup_deletes_only_expired_and_abandoned_single_backups()
     {
-        var (followed, _, kept) = (Store(Following), Store(new()), Store(new()));
+        var (followed, _) = (Store(Following), Store(new()));
+        Tool.Hardware.DateErrorMs += OneOffBackupCleanup.AbandonedAfterMs;
+        var kept = Store(new());
         Run((loop, _) => BeginAsync(loop, new()));
         Tool.Hardware.DateErrorMs += OneOffBackupCleanup.AbandonedAfterMs + 1_000;
         Run((loop, _) => BeginAsync(loop, new()));

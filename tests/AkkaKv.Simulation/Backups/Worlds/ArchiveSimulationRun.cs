@@ -31,6 +31,7 @@ internal abstract class ArchiveSimulationRun(ClusterSimulation source, BackupSim
         Await("end of the verification", () => listing.HasEnded && _verifier!.HasEnded);
 
         var target = new TargetCluster(Source, Plan.Target, Random.Fork());
+        target.ExpectOnlyFinalValues();
         Restore(target, atMs: null, hasFaults: true);
         ExpectEqualData("the restore of the last point", target);
         var times = DrawTimes(listing.GetResult().Ranges).OrderBy(_ => Random.Next()).Take(EarlierRestores).ToList();

@@ -60,6 +60,18 @@ internal sealed class TargetCluster
         }
     }
 
+    /// <summary>
+    /// Fails if a restore sends what would disturb live clients: an append to one of the ledger's lists, which shows them a state in between, or a command that
+    /// stops expiry and eviction.
+    /// </summary>
+    public void ExpectOnlyFinalValues() => World.Fabric.Sent += (end, bytes) =>
+    {
+        if (BackupToolMachine.HasAddress(end.Host) && (bytes.IndexOf("RPUSH\r\n$8\r\nledger:"u8) >= 0 || bytes.IndexOf("import-mode\r\n$3\r\nyes"u8) >= 0))
+        {
+            World.Fail("final values", $"a restore replays a list's history or turns on import-mode at {end.Peer.Host}");
+        }
+    };
+
     private static bool ServesSlots(SimulatedHost node) =>
         ClusterContentsReader.TrySend(node, ["CLUSTER", "MYID"], ["CLUSTER", "SLOTS"]) is not [var id, var ranges]
             || ranges.Items.Any(range => range.Items.Skip(2).Any(server => server[2].Text == id.Text));

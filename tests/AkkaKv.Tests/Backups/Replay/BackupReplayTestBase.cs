@@ -63,7 +63,7 @@ public abstract class BackupReplayTestBase : IDisposable
     private protected static SlotSet SlotsOf(params string[] keys) =>
         new(keys.Select(key => KeySlot.Of(Encoding.Latin1.GetBytes(key))).Select(slot => new SlotRange(slot, slot)));
 
-    private protected RestorePointReplayer CreateReplayer(byte[]? match = null) => new(Loop, Archive, Target, new JobProgress()) { Match = match };
+    private protected RestorePointReplayer CreateReplayer() => new(Loop, Archive, Target, new JobProgress());
 
     private protected async Task AdvanceAsync(params ShardRestorePosition[] shards) => _held = await Loop.RunAsync(async () =>
     {

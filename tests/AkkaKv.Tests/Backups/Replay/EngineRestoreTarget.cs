@@ -35,6 +35,8 @@ internal sealed class EngineRestoreTarget : IReplayTarget
     /// <summary>The hash slots whose restored data this fake target will report as lost at its next commit.</summary>
     public SlotSet Lost { get; set; } = SlotSet.None;
 
+    public Action? BatchEnded { get; set; }
+
     public bool IsFull => true;
 
     public void Write(int database, in RequestArguments command)
@@ -58,6 +60,7 @@ internal sealed class EngineRestoreTarget : IReplayTarget
     public ValueTask MakeRoomAsync(CancellationToken stop)
     {
         Calls.Add(EndOfBatch);
+        BatchEnded?.Invoke();
         return ValueTask.CompletedTask;
     }
 

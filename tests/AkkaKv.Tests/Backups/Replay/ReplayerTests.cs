@@ -27,18 +27,6 @@ public sealed class ReplayerTests : BackupReplayTestBase
     }
 
     [Fact]
-    public async Task Only_the_selected_documents_of_a_multi_document_write_arrive()
-    {
-        Replayer = CreateReplayer("[ac]"u8.ToArray());
-        await AdvanceAsync(Source.At());
-        Source.Do("JSON.MSET a $ [1] b $ [2] c $ [3]", "JSON.MSET b $[0] 4 c $[0] 5");
-
-        await AdvanceAsync(Source.At());
-
-        AssertTargetEqualsSource(key => key[0] != 'b');
-    }
-
-    [Fact]
     public void A_write_to_several_documents_becomes_one_for_each_slot()
     {
         var batch = new CommandBatch();
@@ -190,25 +178,6 @@ public sealed class ReplayerTests : BackupReplayTestBase
         Assert.Contains("RESTORE", Target.Calls);
     }
 
-    [Theory]
-    [InlineData("GRAPH.QUERY g q", "GRAPH.QUERY")]
-    [InlineData("EVAL return 1 a", "EVAL")]
-    [InlineData("MOVE a 9", "database 9")]
-    [InlineData("RESTORE a 0 nonsense", "cannot read")]
-    [InlineData("MULTI", "ends inside")]
-    [InlineData("SWAPDB 0 1", "does not list")]
-    public async Task A_check_names_the_chain_and_what_cannot_be_replayed(string line, string reason)
-    {
-        Source.Append("SET a 1", line);
-        using var check = new DryRunReplayTarget(Loop, databases: 9);
-
-        var failure = await Assert.ThrowsAsync<BackupException>(
-            () => Loop.RunAsync(() => Replayer.CheckAsync(new RestorePoint(0, [Source.At()], true, []), check, default)));
-
-        Assert.Matches($"chain-0.rdb.*{reason}", failure.Message);
-        Assert.Empty(Target.Calls);
-    }
-
     [Fact]
     public async Task The_target_has_the_libraries_of_all_shards_and_gets_them_only_when_they_change()
     {
@@ -243,13 +212,10 @@ public sealed class ReplayerTests : BackupReplayTestBase
         }
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Any_selection_of_keys_follows_random_derivations_swaps_flushes_and_losses(bool matches)
+    [Fact]
+    public async Task Any_selection_of_slots_follows_random_derivations_swaps_flushes_and_losses()
     {
         var random = new Random(7);
-        Replayer = CreateReplayer(matches ? "?[0-2]"u8.ToArray() : null);
         string[] keys = [.. Enumerable.Range(0, 8).Select(i => $"k{i}")];
         var slots = SlotSet.All;
         for (var step = 1; step <= 2_000; step++)
@@ -284,7 +250,7 @@ public sealed class ReplayerTests : BackupReplayTestBase
 
             await AdvanceAsync(Source.At(slots));
 
-            AssertTargetEqualsSource(key => slots.Has(KeySlot.Of(key)) && (!matches || key[1] <= '2'));
+            AssertTargetEqualsSource(key => slots.Has(KeySlot.Of(key)));
         }
 
         string Pick() => keys[random.Next(keys.Length)];
