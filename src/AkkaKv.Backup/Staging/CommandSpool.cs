@@ -16,6 +16,9 @@ internal sealed class CommandSpool(SpoolFile file, int chunkBytes = CommandSpool
 
     private readonly List<SpoolFile.Chunk> _chunks = [];
     private readonly RequestBuilder _request = new();
+
+    /// <summary>Chunks that have filled up since room was last made, as within one large value.</summary>
+    private readonly Queue<byte[]> _unwritten = [];
     private ArrayBufferWriter<byte> _tail = new();
 
     /// <summary>The total length of the commands' arguments.</summary>
@@ -23,14 +26,20 @@ internal sealed class CommandSpool(SpoolFile file, int chunkBytes = CommandSpool
 
     public long Count { get; private set; }
 
-    public bool IsFull => _tail.WrittenCount >= chunkBytes;
+    public bool IsFull => _unwritten.Count > 0 || _tail.WrittenCount >= chunkBytes;
 
     public void Add(int database, int label, in RequestArguments command)
     {
+        if (_tail.WrittenCount >= chunkBytes)
+        {
+            _unwritten.Enqueue(_tail.WrittenSpan.ToArray());
+            _tail.ResetWrittenCount();
+        }
+
         var length = command.TotalLength + (sizeof(int) * (3L + command.Count));
         if (_tail.WrittenCount + length > Array.MaxLength)
         {
-            throw new BackupException(BackupFailureKind.Other, "The source has a value or transaction of more than 2 GB, which cannot be restored.");
+            throw new BackupException(BackupFailureKind.Other, "The source has a value of more than 2 GB, which cannot be restored.");
         }
 
         var rest = _tail.GetSpan((int)length);
@@ -57,6 +66,11 @@ internal sealed class CommandSpool(SpoolFile file, int chunkBytes = CommandSpool
             return;
         }
 
+        while (_unwritten.TryDequeue(out var bytes))
+        {
+            _chunks.Add(await file.AppendAsync(bytes));
+        }
+
         _chunks.Add(await file.AppendAsync(_tail.WrittenMemory));
         _tail = _tail.Capacity > 4 * chunkBytes ? new() : _tail;
         _tail.ResetWrittenCount();
@@ -65,6 +79,7 @@ internal sealed class CommandSpool(SpoolFile file, int chunkBytes = CommandSpool
     /// <summary>Passes all commands on in order, and awaits <paramref name="makeRoom"/> after each.</summary>
     public async Task ReadAsync(SpooledCommandHandler take, Func<ValueTask> makeRoom, CancellationToken stop)
     {
+        await MakeRoomAsync(stop);
         var buffer = GC.AllocateUninitializedArray<byte>(_chunks.Select(chunk => chunk.Length).DefaultIfEmpty().Max());
         for (var index = 0; index <= _chunks.Count; index++)
         {

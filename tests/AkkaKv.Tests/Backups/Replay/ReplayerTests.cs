@@ -1,7 +1,5 @@
 using System.Text;
 using AkkaKv.Backup;
-using AkkaKv.Backup.Archives;
-using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Samples;
