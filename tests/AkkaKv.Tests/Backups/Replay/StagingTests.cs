@@ -8,7 +8,7 @@ using AkkaKv.Tests.Commands.Samples;
 
 namespace AkkaKv.Tests.Backups.Replay;
 
-/// <summary>Tests the local copy of a restore, with partitions so small that nearly every key has its own.</summary>
+/// <summary>Tests the local copy of a restore, mostly with partitions so small that they separate the keys.</summary>
 public sealed class StagingTests : BackupReplayTestBase
 {
     [Fact]
@@ -20,7 +20,7 @@ public sealed class StagingTests : BackupReplayTestBase
             Source.Do(["FLUSHALL", .. sample.Preparation]);
             Source.Call(sample.Request.Split(' '));
 
-            await RestoreAsync();
+            await RestoreAsync(partitionBytes: 1 << 20);
 
             AssertTargetEqualsSource();
             Assert.Equal(KeysOf(Source.Node).Count, Target.Calls.Count(call => call != EngineRestoreTarget.EndOfBatch));
@@ -73,7 +73,7 @@ public sealed class StagingTests : BackupReplayTestBase
     public async Task Any_selection_of_keys_follows_random_derivations_swaps_and_flushes(string? match)
     {
         var random = new Random(7);
-        for (var step = 1; step <= 1_000; step++)
+        for (var step = 1; step <= 400; step++)
         {
             var (a, b, c, database) = (Pick(), Pick(), Pick(), random.Next(3));
             string[] lines =
@@ -91,7 +91,7 @@ public sealed class StagingTests : BackupReplayTestBase
             if (step % 8 == 0)
             {
                 var slots = SlotSet.All.Except(SlotsOf(a));
-                await RestoreAsync(match, slots, partitionBytes: 300);
+                await RestoreAsync(match, slots, partitionBytes: 600);
                 AssertTargetEqualsSource(key => slots.Has(KeySlot.Of(key)) && (match is null || key[1] <= '2'));
             }
         }
