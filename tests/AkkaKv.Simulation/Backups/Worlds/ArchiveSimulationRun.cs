@@ -24,6 +24,7 @@ internal abstract class ArchiveSimulationRun(ClusterSimulation source, BackupSim
 
     public override void Finish()
     {
+        var evictions = CountSourceEvictions();
         StoreFinalData();
         Await("end of the verification", () => _verifier is not { HasEnded: false });
         Verify();
@@ -33,7 +34,7 @@ internal abstract class ArchiveSimulationRun(ClusterSimulation source, BackupSim
         var target = new TargetCluster(Source, Plan.Target, Random.Fork());
         target.ExpectOnlyFinalValues();
         Restore(target, atMs: null, hasFaults: true);
-        ExpectEqualData("the restore of the last point", target);
+        ExpectEqualData("the restore of the last point", target, evictions);
         var times = DrawTimes(listing.GetResult().Ranges).OrderBy(_ => Random.Next()).Take(EarlierRestores).ToList();
         foreach (var atMs in times)
         {

@@ -1,5 +1,6 @@
 using AkkaKv.Backup;
 using AkkaKv.Backup.Servers;
+using AkkaKv.Node.Operations;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Engine;
 using AkkaKv.Simulation.Failures;
@@ -129,8 +130,11 @@ internal abstract class BackupToolRun
 
     protected long TrueMsOf(long unixMs) => unixMs - Tool.UnixMs + Source.Queue.NowMs;
 
+    protected long CountSourceEvictions() => Source.DataHosts.ToList().Sum(
+        node => new ParsedInfoReply(ClusterContentsReader.TrySend(node, ["INFO", "stats"])?[0].Text ?? "").Integer("evicted_keys") ?? 0);
+
     /// <summary>Hash slots may still be moving, so a scan can miss a key or see it twice. Only a difference that persists is a failure.</summary>
-    protected void ExpectEqualData(string what, TargetCluster target)
+    protected void ExpectEqualData(string what, TargetCluster target, long? evictionsBefore = null)
     {
         const int Attempts = 8;
         for (var attempt = 1; ; attempt++, Source.Run(1_000))
@@ -138,6 +142,13 @@ internal abstract class BackupToolRun
             var (expected, found) = (ClusterContentsReader.Read(Source), ClusterContentsReader.Read(target.World));
             if (expected.Except(found).Concat(found.Except(expected)).Select(pair => pair.Key).Distinct().ToList() is not [var key, ..] keys)
             {
+                break;
+            }
+
+            // A slot move after the last point can make a full source evict keys, which the backup rightly has.
+            if (attempt == Attempts && !keys.Exists(expected.ContainsKey) && keys.Count <= CountSourceEvictions() - evictionsBefore)
+            {
+                Source.Count(ClusterSimulationResult.GaveUp + "keys of sources that evicted after the last point");
                 break;
             }
 
