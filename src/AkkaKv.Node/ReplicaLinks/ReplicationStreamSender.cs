@@ -143,7 +143,8 @@ internal sealed class ReplicationStreamSender
     private void OnBegin(ReplicaActorMessage.BeginReplicaSync begin)
     {
         _cursor = begin.Cursor;
-        _compatibilityScanner = _feed.Dialect == ReceiverFormatSupport.Current ? null : new ReplicaCommandCompatibilityScanner(_feed.Dialect, _feed.BackLengths);
+        _compatibilityScanner =
+            _feed.Dialect == ReceiverFormatSupport.Current ? null : new ReplicaCommandCompatibilityScanner(_feed.Dialect, _feed.BackLengths);
         Step(begin.Decided);
         if (!begin.Decided.Decision.IsContinue)
         {

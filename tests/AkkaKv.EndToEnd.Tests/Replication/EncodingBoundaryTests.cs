@@ -14,7 +14,7 @@ public sealed class EncodingBoundaryTests
 
     // Where a listpack's entry header or back length, an RDB length, compression or a default limit changes.
     private static readonly int[] Lengths =
-        [0, 1, 20, 21, 63, 64, 65, 125, 126, 4_095, 4_096, 8_191, 8_192, 16_377, 16_378, 16_379, 16_383, 16_384, 65_536, 2_097_145, 2_097_146, 2_097_147];
+        [0, 1, 20, 21, 63, 64, 65, 125, 126, 4_095, 4_096, 8_191, 8_192, 16_377, 16_378, 16_379, 16_383, 16_384, 65_536, 2_097_146];
 
     private static readonly string[] Integers =
     [
@@ -40,12 +40,12 @@ public sealed class EncodingBoundaryTests
         await using var node = await InProcessNode.StartWithFilesAsync(
             folder => File.Copy(Path.Combine(files.FullName, "dump.rdb"), Path.Combine(Directory.CreateDirectory(folder).FullName, "dump.rdb")),
             $"akkakv.redis-version={(isOld ? "7.0" : "8.8")}");
-        using var ours = new RawConnection(node.Port);
         Assert.Equal(expected, Read(node.Port));
 
         await node.FollowAsync(peer.Port);
         Assert.Equal(expected, Read(node.Port));
-        ours.Ask("REPLICAOF", "NO", "ONE");
+        await node.CallAsync("REPLICAOF", "NO", "ONE");
+        using var ours = new RawConnection(node.Port);
         CopyPayloads(theirs, ours, "*");
         Assert.Equal(expected, Read(node.Port));
 
@@ -97,7 +97,9 @@ public sealed class EncodingBoundaryTests
             Add($"integer:{integer}", [integer]);
         }
 
-        AddTexts("default", Lengths[..^3]);
+        // From 65,535 entries on, a listpack's header has no count.
+        Assert.False(server.Ask(["XADD", "stream:wide", "1-1", .. Enumerable.Repeat("1", 65_528)]).IsError);
+        AddTexts("default", Lengths[..^1]);
         Assert.Equal("OK", server.Ask(RaisedLimits).Text);
         server.Ask("CONFIG", "SET", "set-max-listpack-value", "3000000");
         AddTexts("packed", Lengths);

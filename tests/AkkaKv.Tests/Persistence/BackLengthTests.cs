@@ -17,6 +17,8 @@ public sealed class BackLengthTests
     [InlineData(16_378, "00FFFF", "7FFF")]
     [InlineData(16_379, "018080", "018080")]
     [InlineData(2_097_146, "00FFFFFF", "7FFFFF")]
+    [InlineData(2_097_145, "7FFFFE", "7FFFFE")]
+    [InlineData(2_097_147, "01808080", "01808080")]
     public void Only_an_entry_at_a_boundary_has_two_forms(int length, string wide, string compact)
     {
         var pack = Pack(length);
