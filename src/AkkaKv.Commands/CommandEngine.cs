@@ -47,6 +47,7 @@ public sealed class CommandEngine : IDisposable
         Queries = new QueryScheduler(this);
         Events = new EngineHostEventHandler(this);
         Definitions = new NonKeyStateTransfer(this);
+        LostWrites = new LostWriteList(this);
         store.Limits.CopyFrom(settings.Encodings);
         settings.Encodings = store.Limits;
         Access = AccessControl.Of(settings, Table.WithCategories(settings.Get(Setting.HasRedisAclCategories)));
@@ -220,6 +221,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>Exports and imports users, functions, scripts and settings, for files and other nodes.</summary>
     public NonKeyStateTransfer Definitions { get; }
+
+    /// <summary>What this server lacks of its master's data.</summary>
+    public LostWriteList LostWrites { get; }
 
     /// <summary>The random number source for eviction and for commands that choose at random.</summary>
     internal RandomSequence Random { get; }

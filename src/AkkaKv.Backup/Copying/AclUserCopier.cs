@@ -2,6 +2,8 @@ using System.Text;
 using AkkaKv.Backup.Restoring;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Table;
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Copying;
@@ -53,6 +55,12 @@ internal sealed class AclUserCopier(JobEventLoop loop, IReplayTarget target)
             .Select(gain => state.HasRedisAclCategories
                 ? $"The user {gain.User} may run {gain.Commands} at the target, as in Redis 8. If the source forbids them, forbid them by name."
                 : $"The user {gain.User} gains rights that its rules do not give in Redis 8: {gain.Commands}. Start the target with acl-categories redis.");
+
+    /// <summary>A message for each user whose rules AkkaKv does not support. The target's own logins are never copied, and do not count.</summary>
+    public static IEnumerable<string> FindUnsupported(IReadOnlyList<string> users, TargetClusterState state) => users
+        .Where(line => line.Split(' ', 3) is [_, var name, var rules]
+            && !state.ProtectedUsers.Contains(name) && AclFile.CheckUser(name, rules, CommandTable.Default) is not null)
+        .Select(line => $"The user {IncompatibleKey.Quote(Encoding.Latin1.GetBytes(NameOf(line)))} is left out, because AkkaKv does not support its rules");
 
     private static string NameOf(string line) => line.Split(' ').ElementAtOrDefault(1) ?? "";
 }

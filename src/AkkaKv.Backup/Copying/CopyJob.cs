@@ -29,12 +29,12 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
     private CutoverWritePause? _pause;
 
     public static Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, CancellationToken stop) =>
-        PromoteAsync(loop, to, acceptsIncomplete: false, stop);
+        PromoteAsync(loop, to, acceptsIncomplete: false, acceptsDataLoss: false, stop);
 
     /// <summary>
     /// Promotes a copy's target to normal use after the source is lost. A copy that still runs ends with <see cref="BackupFailureKind.InUse"/>.
     /// </summary>
-    public static async Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, bool acceptsIncomplete, CancellationToken stop)
+    public static async Task PromoteAsync(JobEventLoop loop, ServerConnectionOptions to, bool acceptsIncomplete, bool acceptsDataLoss, CancellationToken stop)
     {
         using var target = await ClusterRestoreTarget.OpenAsync(
             loop, to,
@@ -60,6 +60,17 @@ internal sealed class CopyJob(JobEventLoop loop, ServerConnectionOptions from, S
             }
 
             loop.Log.Warning("{0}", problem);
+        }
+
+        if (mark is { LeftOut.Length: > 0 })
+        {
+            if (!acceptsDataLoss && !acceptsIncomplete)
+            {
+                throw new BackupException(
+                    BackupFailureKind.Different, $"The target lacks data of its source. Add --accept-data-loss to use it as it is: {mark.LeftOut}");
+            }
+
+            loop.Log.Warning("{0}", mark.LeftOut);
         }
 
         if (mark is { Job: not LiveCopyTargetCluster.Job })

@@ -11,4 +11,8 @@ namespace AkkaKv.Backup.Copying;
 /// </param>
 /// <param name="PausedUntilMs">The Unix time at which the source takes writes again; null: it is not paused.</param>
 /// <param name="PausedForMs">How long writes on the source cluster had been paused when the target cluster was opened for normal use.</param>
-internal sealed record CopyReport(bool IsCutOver, long Keys, string Digest, long? CompleteUntilMs, long? PausedUntilMs, long PausedForMs);
+internal sealed record CopyReport(bool IsCutOver, long Keys, string Digest, long? CompleteUntilMs, long? PausedUntilMs, long PausedForMs)
+{
+    /// <summary>What the target lacks of the source, with the operator's consent.</summary>
+    public IReadOnlyList<string> LeftOut { get; init; } = [];
+}

@@ -128,6 +128,17 @@ internal sealed class CopySession(
         var startedAtMs = loop.NowMs;
         await pause.BeginAsync(stop);
         var (expected, found) = await new Cutover(loop, work, standby, pause, progress).CompareAsync(source, target, abort);
+
+        // The new snapshots decide, not the warnings so far: the operator may have removed such data from the source since.
+        string[] leftOut = [.. expected.LeftOut.Union(standby.LeftOutUsers)];
+        if (leftOut.Length > 0 && !options.AcceptsDataLoss)
+        {
+            throw new BackupException(
+                BackupFailureKind.Different,
+                "The target cannot hold all of the source's data. Nothing was cut over. Remove these at the source, or add --accept-data-loss, and run this "
+                    + $"again: {string.Join(". ", leftOut)}");
+        }
+
         var different = found.SlotsDifferentFrom(expected);
         if (!different.IsEmpty || !found.HasDefinitionsOf(expected))
         {
@@ -154,7 +165,8 @@ internal sealed class CopySession(
         }
 
         return new CopyReport(IsCutOver: true, expected.Keys, expected.Text, progress.CompleteUntilMs, options.PauseMs > 0 ? nowMs + options.PauseMs : null,
-            loop.NowMs - startedAtMs);
+            loop.NowMs - startedAtMs)
+        { LeftOut = leftOut };
     }
 
     private void PlanRepair(SlotSet slots)

@@ -1,5 +1,6 @@
 using AkkaKv.Backup.Recording;
 using AkkaKv.Backup.Servers;
+using AkkaKv.Commands.Search;
 using AkkaKv.Node.Operations;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -59,6 +60,7 @@ internal sealed class LiveCopyClusterReader(JobEventLoop loop, ServerConnectionO
             using var sink = new SnapshotDigestSink(digests, master.Slots, expiredAtMs);
             await ReadSnapshotAsync(master.Address, new RdbReader(sink, SnapshotDigestSink.Limits), stop);
             digests.AddDefinitions(sink.DigestDefinitions());
+            digests.LeftOut.AddRange(IndexDefinitionSet.Of(sink.Indexes).SkipErrors);
         }));
         return masters.SequenceEqual(await FindMastersAsync(stop))
             ? digests

@@ -21,6 +21,9 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
 {
     public const string Job = "copy";
 
+    /// <summary>The marker keys are written with every transaction, so they name only a few losses.</summary>
+    private const int MarkedLossesMax = 5;
+
     private readonly CopyReloadTarget _marking = new(target, progress);
     private readonly AclUserCopier _users = new(loop, target);
     private IReadOnlyList<string> _sentUsers = [];
@@ -46,6 +49,9 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
 
     /// <summary>A counter that changes whenever the copy clears hash slots on the target cluster in order to refill them.</summary>
     public long Clears => _marking.Clears;
+
+    /// <inheritdoc cref="AclUserCopier.FindUnsupported"/>
+    public IReadOnlyList<string> LeftOutUsers { get; private set; } = [];
 
     public async Task<long> CountKeysAsync(CancellationToken stop) => (await target.InspectAsync(stop)).Keys;
 
@@ -173,9 +179,18 @@ internal sealed class LiveCopyTargetCluster(JobEventLoop loop, ClusterRestoreTar
     private async Task CompleteAsync(RestorePoint point, CancellationToken stop)
     {
         // Send the ACL users if they have changed, and also after slots were rebuilt on the target: a shard that has lost keys may have lost its users too.
-        if (_completedClears != Clears || !_sentUsers.SequenceEqual(point.Users))
+        var sendsUsers = _completedClears != Clears || !_sentUsers.SequenceEqual(point.Users);
+        if (sendsUsers)
         {
             await _users.ApplyAsync(_sentUsers, point.Users, _state!, stop);
+            LeftOutUsers = [.. AclUserCopier.FindUnsupported(point.Users, _state!)];
+        }
+
+        string[] losses = [.. _replayer!.LeftOut, .. LeftOutUsers];
+        var leftOut = string.Join(". ", losses.Take(MarkedLossesMax)) + (losses.Length > MarkedLossesMax ? ". The log of the copy names more" : "");
+        if (sendsUsers || leftOut != target.LeftOut)
+        {
+            target.LeftOut = leftOut;
             await target.SetCompleteAsync(true, stop);
         }
 

@@ -11,6 +11,9 @@ internal sealed class SlotDigests
     private readonly long[] _keys = new long[KeySlot.Count];
     private readonly List<IReadOnlySet<ulong>> _definitions = [];
 
+    /// <summary>What the snapshots hold that AkkaKv cannot, and that no digest therefore covers.</summary>
+    public List<string> LeftOut { get; } = [];
+
     public long Keys => _keys.Sum();
 
     /// <summary>One digest of the whole cluster's data as text, independent of how the slots are divided into shards.</summary>

@@ -17,6 +17,9 @@ internal sealed class RestorePointReplayer(JobEventLoop loop, IArchiveReader arc
     private FunctionLibrarySet? _sentLibraries;
     private IndexDefinitionSet? _sentIndexes;
 
+    /// <summary>What was left out of the restore point that was written last.</summary>
+    public IReadOnlyList<string> LeftOut => _sentIndexes?.SkipErrors ?? [];
+
     /// <summary>
     /// Updates the data on the destination server from restore point <paramref name="from"/> to restore point <paramref name="to"/>, and commits the result. A
     /// null <paramref name="from"/> means that the destination is empty.

@@ -164,6 +164,13 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
         return _sender.TakeLost();
     }
 
+    /// <inheritdoc cref="JobMarkerKeyValue.LeftOut"/>
+    public string LeftOut
+    {
+        get => _claim.LeftOut;
+        set => _claim.LeftOut = value;
+    }
+
     /// <summary>
     /// Records on the target cluster whether it holds a complete copy of the data (<see cref="UnfinishedJobMarker.IsComplete"/>). Any data loss on the target
     /// resets the flag.

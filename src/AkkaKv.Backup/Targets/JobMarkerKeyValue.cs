@@ -26,6 +26,9 @@ internal sealed record JobMarkerKeyValue(string Job, string Description, string 
 
     public bool IsComplete { get; init; }
 
+    /// <summary>Sentences that name what a copy has left out of its source; empty if there is nothing.</summary>
+    public string LeftOut { get; init; } = "";
+
     /// <summary>
     /// For a suspended restore or copy: the position that it had reached, and the total number of keys in the destination at that time. Null if the job is not
     /// suspended.
@@ -51,6 +54,7 @@ internal sealed record JobMarkerKeyValue(string Job, string Description, string 
             Sequence = Number("sequence"),
             Marks = Number("marks"),
             IsComplete = Text("loaded") == "yes",
+            LeftOut = Uri.UnescapeDataString(Text("left-out") ?? ""),
             Suspension = Text("suspended") is { } position ? (Uri.UnescapeDataString(position), Number("keys")) : null,
         };
 
@@ -76,7 +80,8 @@ internal sealed record JobMarkerKeyValue(string Job, string Description, string 
             && first.Suspension?.Keys == shards.Sum(shard => shard.MasterInfo.Keys) - marks.Count
             && marks.All(mark => mark.Run == first.Run && mark.Suspension == first.Suspension);
         return new UnfinishedJobMarker(
-            first.Job, first.Description, isUnchanged ? first.Suspension?.Position : null, areAllThere && marks.All(mark => mark.IsComplete));
+            first.Job, first.Description, isUnchanged ? first.Suspension?.Position : null, areAllThere && marks.All(mark => mark.IsComplete),
+            marks.MaxBy(mark => mark.LeftOut.Length)!.LeftOut);
     }
 
     public override string ToString()
@@ -86,9 +91,10 @@ internal sealed record JobMarkerKeyValue(string Job, string Description, string 
             : "The data are incomplete: 'akkakv restore' is running or was interrupted. If it has ended, run it again.";
         var suspension = Suspension is var (position,
             keys) ? string.Create(CultureInfo.InvariantCulture, $" suspended={Uri.EscapeDataString(position)} keys={keys}") : "";
+        var leftOut = LeftOut.Length > 0 ? $" left-out={Uri.EscapeDataString(LeftOut)}" : "";
         return string.Create(
             CultureInfo.InvariantCulture,
             $"{advice}{Separator}job={Job} run={Run} sequence={Sequence} marks={Marks} "
-                + $"loaded={(IsComplete ? "yes" : "no")}{suspension}{Separator}{Description}");
+                + $"loaded={(IsComplete ? "yes" : "no")}{suspension}{leftOut}{Separator}{Description}");
     }
 }

@@ -40,6 +40,9 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     /// </summary>
     public bool IsComplete { get; set; }
 
+    /// <inheritdoc cref="JobMarkerKeyValue.LeftOut"/>
+    public string LeftOut { get; set; } = "";
+
     /// <summary>
     /// How far the restore or copy had got when it was suspended, and the target's key count at that time. Both are stored in the job's progress marker keys,
     /// unless the target has lost data.
@@ -170,6 +173,7 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
         _formerRuns = [.. found.Values.Select(value => JobMarkerKeyValue.Parse(value).Run)];
         var former = JobMarkerKeyValue.Summarize(found.Values, masters.Shards);
         IsComplete = former is { IsComplete: true } && former.Job == options.Job;
+        LeftOut = former?.Job == options.Job ? former.LeftOut : "";
         if (Inherited is null)
         {
             return;
@@ -320,6 +324,7 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
             Sequence = ++_sequence,
             Marks = masters.Shards.Count,
             IsComplete = IsComplete && Lost.IsEmpty,
+            LeftOut = LeftOut,
             Suspension = Lost.IsEmpty ? Suspension : null,
         }).ToString();
 }

@@ -30,4 +30,5 @@ internal sealed record TargetClusterState(
 /// The name of the restore point at which the job was suspended; null if it was not suspended, or if the destination's data have changed since.
 /// </param>
 /// <param name="IsComplete">Whether the restore or copy has marked every shard as fully loaded.</param>
-internal sealed record UnfinishedJobMarker(string Job, string Description, string? SuspendedAt, bool IsComplete = false);
+/// <param name="LeftOut">See <see cref="JobMarkerKeyValue.LeftOut"/>.</param>
+internal sealed record UnfinishedJobMarker(string Job, string Description, string? SuspendedAt, bool IsComplete = false, string LeftOut = "");

@@ -44,12 +44,12 @@ public sealed class NonKeyStateTransfer(CommandEngine engine)
         engine.Scripts.Functions.LoadAll(libraries, keepsOthers, replaces, out _);
 
     /// <summary>Replaces the search indexes with those of loaded data, outside of any command, and logs any that could not be loaded.</summary>
-    public void ReplaceIndexes(IndexDefinitionSet indexes)
+    /// <returns>What was left out of the indexes and of the snapshot that they came with.</returns>
+    public IReadOnlyList<string> ReplaceIndexes(IndexDefinitionSet indexes)
     {
-        foreach (string loss in indexes.SkipErrors.Concat(
-            engine.Indexes.ReplaceDefinitions(indexes.Requests).Select(problem => $"A search index is left out: {problem}")))
-        {
-            engine.Server.Log(3, loss);
-        }
+        List<string> losses =
+            [.. indexes.SkipErrors, .. engine.Indexes.ReplaceDefinitions(indexes.Requests).Select(problem => $"A search index is left out: {problem}")];
+        losses.ForEach(loss => engine.Server.Log(3, loss));
+        return losses;
     }
 }

@@ -29,7 +29,7 @@ public sealed class IndexDefinitionSet
     public int Count => _indexes.Count;
 
     /// <summary>
-    /// An error message for each search index definition or search command from another server that could not be applied. At most 100 are kept.
+    /// A message for each index, search command or other part of another server's snapshot that was left out. At most 100 are kept.
     /// </summary>
     public ImmutableList<string> SkipErrors { get; }
 

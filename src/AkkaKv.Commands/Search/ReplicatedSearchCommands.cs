@@ -8,20 +8,13 @@ namespace AkkaKv.Commands.Search;
 
 /// <summary>
 /// Handles search commands in a replication stream or AOF that are not in the command table. Redis 8 writes all of them with a leading underscore. An
-/// unsupported one is logged and skipped, because an unknown command would discard the other writes of its transaction.
+/// unsupported one is skipped as a lost write, because an unknown command would discard the other writes of its transaction.
 /// </summary>
 public sealed class ReplicatedSearchCommands
 {
     internal const string NotServed = "The command is not served";
 
-    /// <summary>
-    /// The maximum number of log lines about skipped search commands. A limit is needed because a master may replicate FT.SUGADD for any number of keys, each
-    /// of which would get its own line.
-    /// </summary>
-    private const int LinesMax = 1_000;
-
     private readonly CommandEngine _engine;
-    private readonly HashSet<string> _logged = [];
 
     internal ReplicatedSearchCommands(CommandEngine engine) => _engine = engine;
 
@@ -49,11 +42,7 @@ public sealed class ReplicatedSearchCommands
             return dispatcher.Dispatch(session, new OwnedRequestArguments(words).View, nowMs);
         }
 
-        if (_logged.Count < LinesMax && DescribeSkippedCommand(request, NotServed) is var line && _logged.Add(line))
-        {
-            _engine.Server.Log(3, _logged.Count < LinesMax ? line : $"{line}. Further such commands are not logged");
-        }
-
+        _engine.LostWrites.Report(DescribeSkippedCommand(request, NotServed));
         return ExecutionResult.Continue;
     }
 

@@ -107,7 +107,7 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
 
         return Info["slave_data_may_differ"] == "1"
             ? new("data_may_differ", ProblemSeverity.Degraded, "A replica could not execute all of its master's writes",
-                "Its log names them. REPLICAOF NO ONE, then REPLICAOF to its master, forces a full resynchronisation.")
+                "REPLCONF LOST-WRITES LIST names them. REPLICAOF NO ONE, then REPLICAOF to its master, forces a full resynchronisation.")
             : null;
     }
 

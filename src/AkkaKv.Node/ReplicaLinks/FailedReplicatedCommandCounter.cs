@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Host;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.ReplicaLinks;
@@ -14,17 +15,17 @@ internal sealed class FailedReplicatedCommandCounter(ReplicationContext context)
 
     private const int NameLengthMax = 64;
 
-    private long _count;
     private long _unloggedCount;
     private long _loggedAtMs = long.MinValue / 2;
-
-    /// <summary>Whether a command replicated from the master has failed on this replica since the last full resynchronisation.</summary>
-    public bool Any => _count > 0;
 
     /// <summary>Counts a command from the master that failed on this replica, and logs it unless another failure was logged recently.</summary>
     public void Add(in RequestArguments request, ReplyWriter reply, long nowMs)
     {
-        _count++;
+        if (!context.Engine.LostWrites.IsFull)
+        {
+            context.Engine.LostWrites.Add($"The command {LostWriteList.NameOf(request)} {Outcome(request, reply)}");
+        }
+
         _unloggedCount++;
         context.Engine.Statistics.UnexpectedErrorReplies++;
         if (Math.Abs(nowMs - _loggedAtMs) < LineIntervalMs)
@@ -37,11 +38,11 @@ internal sealed class FailedReplicatedCommandCounter(ReplicationContext context)
             "The master's command '{0}' {1}; failed commands since the last such line: {2}. The data here may differ from the master's until the next full "
                 + "resynchronisation",
             name,
-            context.Engine.Table.FindForCall(request) is null ? "is not known here" : $"has failed here ({Encoding.Latin1.GetString(reply.LastErrorCode)})",
+            Outcome(request, reply),
             _unloggedCount);
         (_loggedAtMs, _unloggedCount) = (nowMs, 0);
     }
 
-    /// <summary>Resets the count of failed commands from the master, after a full resynchronisation or this node's promotion.</summary>
-    public void Forget() => _count = 0;
+    private string Outcome(in RequestArguments request, ReplyWriter reply) =>
+        context.Engine.Table.FindForCall(request) is null ? "is not known here" : $"has failed here ({Encoding.Latin1.GetString(reply.LastErrorCode)})";
 }

@@ -45,6 +45,9 @@ internal sealed class FollowedMaster
     /// <summary>The client session in which this replica executes the commands from its master's replication stream.</summary>
     public ReplicationStreamSession Session { get; }
 
+    /// <summary>The record of what this replica lacks.</summary>
+    public required LostWriteJournal LostWrites { get; init; }
+
     /// <summary>The replication offsets that this replica may confirm to its master.</summary>
     public ConfirmableOffsets Offsets { get; }
 
@@ -61,9 +64,9 @@ internal sealed class FollowedMaster
     public UpstreamSettings? Settings => _settings;
 
     /// <summary>
-    /// Whether this replica failed to execute a command from its master, so that its data may not match the master's at any replication offset.
+    /// Whether this replica lacks a write or a part of the snapshot of its master, so that its data may not match the master's at any replication offset.
     /// </summary>
-    public bool MayDiffer => IsFollowing && Session.Failed.Any;
+    public bool MayDiffer => IsFollowing && _context.Engine.LostWrites.Lines.Count > 0;
 
     /// <summary>
     /// On a quorum replica, records the replication offset stored in the append-only file (null if there is no file) and confirms it to the master, which
@@ -260,12 +263,7 @@ internal sealed class FollowedMaster
 
         _context.Engine.KeyChanges.DataReplaced(nowMs);
         var old = _context.Engine.Store.AdoptDetached(load.Store);
-        _context.Engine.Definitions.ReplaceIndexes(load.Indexes);
-        foreach (var module in load.SkippedModules.Distinct())
-        {
-            _context.Log.Warning("The master's snapshot holds data of the module {0}, which is not loaded", module);
-        }
-
+        LostWrites.Reset(_context.Engine.Definitions.ReplaceIndexes(load.Indexes));
         Change(WithIdentity);
         _replicas.DropAll();
         _history.AdoptFullSync(load.Id, load.Offset);
@@ -273,7 +271,6 @@ internal sealed class FollowedMaster
         Session.IsFromRedis8 = load.IsFromRedis8;
         RenewSession(nowMs, load.StreamDatabase);
         _context.Engine.KeyChanges.DataLoaded(nowMs);
-        Session.Failed.Forget();
         _listener.DataAdopted();
         Offsets.DataReplaced();
         _upstream.Post(new UpstreamMessage.SnapshotInstalled(generation, old));
@@ -308,6 +305,8 @@ internal sealed class FollowedMaster
         {
             _upstream.Post(new UpstreamMessage.MasterCommandsApplied(commands));
         }
+
+        LostWrites.SaveAdditions();
     }
 
     /// <summary>Adds this node's hash seed fingerprint and shard name, which the handshake sends to the master.</summary>

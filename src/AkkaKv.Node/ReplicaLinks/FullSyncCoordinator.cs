@@ -159,6 +159,7 @@ internal sealed class FullSyncCoordinator(
             FunctionLibraries = handshake is { ExcludesFunctions: true } ? [] : engine.Definitions.GetFunctionLibraries(),
             IndexDefinitions = handshake is { ExcludesData: true } ? [] : engine.Indexes.GetDefinitionRequests(),
             QuorumMembers = replicas.QuorumMembers,
+            LostWrites = [.. engine.LostWrites.Lines],
         };
         var format = RdbFormat.Stream with
         {

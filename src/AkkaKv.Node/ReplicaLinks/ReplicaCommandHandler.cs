@@ -15,6 +15,9 @@ internal sealed class ReplicaCommandHandler(
     ClusterIdConnectionFilter guard,
     ReplicationRole role, PlannedFailover failover)
 {
+    /// <summary>A former master reads at most 1,024 bytes of the reply to its PSYNC.</summary>
+    private const int RefusalLengthMax = 900;
+
     private bool _hasAcknowledgements;
 
     /// <summary>Whether a replica has confirmed an offset since the last call.</summary>
@@ -113,6 +116,12 @@ internal sealed class ReplicaCommandHandler(
                 return;
             }
 
+            if (Ascii.EqualsIgnoreCase(option, "lost-writes"u8))
+            {
+                ListOrAcceptLostWrites(session, value);
+                return;
+            }
+
             if (replicas.Handshake(session).Apply(option, value) is { } error)
             {
                 session.Reply.Error(Encoding.UTF8.GetBytes(error));
@@ -147,9 +156,13 @@ internal sealed class ReplicaCommandHandler(
             return "ERR value is not an integer or out of range";
         }
 
-        if (master.MayDiffer)
+        if (context.Engine.LostWrites is { BlocksHandover: true, Lines: var lost })
         {
-            return "ERR This replica could not execute all commands of its master, so a failover would lose those writes. REPLICAOF NO ONE promotes it anyway.";
+            var reason = "This replica could not execute all commands of its master, so a failover would lose those writes. "
+                + $"REPLCONF LOST-WRITES ACCEPT at the replica allows it. {string.Join(". ", lost)}";
+            context.Log.Warning("The failover is refused. {0}", reason);
+            var shown = Encoding.ASCII.GetString(Encoding.ASCII.GetBytes(reason));
+            return shown.Length <= RefusalLengthMax ? $"ERR {shown}" : $"ERR {shown[..RefusalLengthMax]}... See REPLCONF LOST-WRITES LIST";
         }
 
         var refusal = TakeoverRules.Refusal(!master.IsFollowing, master.WasLinkUp, history, asked, next - 1, replicas.Handshake(session));
@@ -159,6 +172,28 @@ internal sealed class ReplicaCommandHandler(
         }
 
         return refusal;
+    }
+
+    /// <summary>REPLCONF LOST-WRITES LIST|ACCEPT, from an operator. Both reply with the list.</summary>
+    private void ListOrAcceptLostWrites(ClientSession session, ReadOnlySpan<byte> action)
+    {
+        var lost = context.Engine.LostWrites;
+        if (Ascii.EqualsIgnoreCase(action, "accept"u8))
+        {
+            lost.Accept();
+            context.Log.Warning("{0} has accepted {1} of this replica", session.Address, Plural.Of(lost.Lines.Count, "lost write"));
+        }
+        else if (!Ascii.EqualsIgnoreCase(action, "list"u8))
+        {
+            session.Reply.Error("ERR syntax error"u8);
+            return;
+        }
+
+        session.Reply.Array(lost.Lines.Count);
+        foreach (var line in lost.Lines)
+        {
+            session.Reply.Bulk(line);
+        }
     }
 
     private void Acknowledge(ClientSession session, ReadOnlySpan<byte> value, bool cannotWrite)

@@ -60,7 +60,10 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         _access = new MasterConnectOptions(settings, inForce, tls, _guard, context.Machine.Random);
         Quorum = new ShardQuorum(settings, _history, fence, this, context.Machine, context.Log);
         _replicas = new AttachedReplicas(context, _history, Quorum, links, fullSync, settings.StateDirectory, DatabaseAfterSnapshot) { Access = _access };
-        _master = new FollowedMaster(context, _history, _replicas, Quorum, _access, _fromMaster, listener);
+        _master = new FollowedMaster(context, _history, _replicas, Quorum, _access, _fromMaster, listener)
+        {
+            LostWrites = new LostWriteJournal(context, settings.StateDirectory),
+        };
         _permission = new MasterServingPermission(fence, Quorum, () => context.Engine, _replicas.DropAll);
         _role = new ReplicationRole(context, _history, _master, _replicas, _access, _permission, listener);
         _stream = new OutgoingReplicationStream(context, _history, _master, _replicas, Quorum, upkeep);
@@ -190,6 +193,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
 
     /// <inheritdoc cref="ReplicationRole.Restore"/>
     public void Restore(ReplicationId? id, long offset, int streamDatabase) => _role.Restore(id, offset, streamDatabase);
+
+    /// <inheritdoc cref="LostWriteJournal.Restore"/>
+    public void RestoreLostWrites(IReadOnlyList<string> leftOut, bool hasPosition) => _master.LostWrites.Restore(leftOut, IsReplica, hasPosition);
 
     /// <inheritdoc cref="ReplicationRole.Release"/>
     public void Release()

@@ -120,13 +120,14 @@ internal sealed class ReplicationRole(
         history.Promote(context.NewId());
         context.Log.Info(
             "MASTER MODE enabled. New replication ID is {0}, the old one {1} is valid up to offset {2}", history.Id, history.SecondId, history.SecondOffset);
-        if (master.Session.Failed.Any)
+        if (context.Engine.LostWrites.Lines.Count > 0)
         {
             // This newly promoted master failed to execute some commands of its former master that the other replicas did execute. Force those replicas into a
             // full resynchronisation, because after a partial one their data would differ from this node's.
             context.Log.Warning(
-                "This node could not execute all commands of its former master. Its data is now authoritative, and its replicas get a full resynchronisation");
-            master.Session.Failed.Forget();
+                "This node lacks writes of its former master. Its data is now authoritative, and its replicas get a full resynchronisation. {0}",
+                string.Join(". ", context.Engine.LostWrites.Lines));
+            master.LostWrites.Reset([]);
             history.Reset(context.NewId());
         }
 

@@ -16,15 +16,13 @@ internal sealed class ReplicationStreamSession(
     ReplicationContext context, ReplicationHistory history, ShardQuorum quorum, ConfirmableOffsets offsets, Action<string> giveUp) : ISessionHost
 {
     private readonly ArrayBufferWriter<byte> _openTransaction = new();
+    private readonly FailedReplicatedCommandCounter _failed = new(context);
 
     private ClientSession? _session;
     private int _lastDatabase;
     private bool _isExecuting;
     private bool _ackRequested;
     private bool _hasDiverged;
-
-    /// <summary>The commands of the master's stream that could not be executed here.</summary>
-    public FailedReplicatedCommandCounter Failed { get; } = new(context);
 
     /// <summary>The database that the master's stream has selected.</summary>
     public int Database => _session?.DatabaseIndex ?? _lastDatabase;
@@ -105,7 +103,7 @@ internal sealed class ReplicationStreamSession(
             _isExecuting = false;
             if (session.Reply.ErrorCount != errors)
             {
-                Failed.Add(request, session.Reply, nowMs);
+                _failed.Add(request, session.Reply, nowMs);
             }
 
             if (session.IsClosing || session != _session || _hasDiverged)

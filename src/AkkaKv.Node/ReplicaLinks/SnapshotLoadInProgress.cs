@@ -44,9 +44,6 @@ internal sealed class SnapshotLoadInProgress : IDisposable
     /// <summary>The master's search indexes, once the snapshot is complete.</summary>
     public IndexDefinitionSet Indexes { get; private set; } = IndexDefinitionSet.Empty;
 
-    /// <inheritdoc cref="RdbKeyspaceLoader.SkippedModules"/>
-    public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
-
     /// <inheritdoc cref="RdbKeyspaceLoader.IsFromRedis8"/>
     public bool IsFromRedis8 => _loader.IsFromRedis8;
 

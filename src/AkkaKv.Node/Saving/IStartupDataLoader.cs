@@ -26,9 +26,6 @@ internal interface IStartupDataLoader : IDisposable
     /// <summary>The search indexes defined in the loaded files.</summary>
     IndexDefinitionSet Indexes { get; }
 
-    /// <summary>The Redis modules whose data were skipped while loading the files.</summary>
-    IReadOnlyList<string> SkippedModules { get; }
-
     /// <summary>The replication id, offset and selected database that the loaded data correspond to; null if the files do not record them.</summary>
     (ReplicationId Id, long Offset, int StreamDatabase)? History { get; }
 

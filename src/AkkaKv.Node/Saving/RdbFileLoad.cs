@@ -57,9 +57,6 @@ internal sealed class RdbFileLoad : IStartupDataLoader
     /// <inheritdoc/>
     public IndexDefinitionSet Indexes { get; private set; } = IndexDefinitionSet.Empty;
 
-    /// <summary>The names of the Redis modules whose data in the RDB file were not loaded.</summary>
-    public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
-
     /// <summary>The replication id, offset and selected database that the RDB file records for its data; null if it records no valid id and offset.</summary>
     public (ReplicationId Id, long Offset, int StreamDatabase)? History =>
         _loader.ReplicationId is { } text && _loader.ReplicationOffset >= 0

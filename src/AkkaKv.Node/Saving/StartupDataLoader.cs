@@ -50,6 +50,7 @@ internal sealed class StartupDataLoader(
         var isAofWanted = settings.Get(Setting.AppendOnly);
         if (!isAofWanted && !_disk.FileExists(persistence.File.FilePath))
         {
+            replication.RestoreLostWrites([], hasPosition: false);
             End(failure: null);
             return;
         }
@@ -173,7 +174,8 @@ internal sealed class StartupDataLoader(
         }
 
         // With quorum writes, an append-only file that was just created from the RDB file has no replication position of its own, so use the RDB file's.
-        var position = load.History ?? (replication.Quorum.IsOn ? rdb?.History : null);
+        // Data of which a part was left out have no position: a partial resynchronisation would hide the loss.
+        var position = load.Indexes.SkipErrors.Count > 0 ? null : load.History ?? (replication.Quorum.IsOn ? rdb?.History : null);
         var files = new LoadedDataSummary(
             position?.Id.ToString(), position?.Offset ?? 0, load is AofStartupLoader { History: not null }, load.KeyCount > 0, _filesAge);
         var keepsHistory = true;
@@ -187,12 +189,7 @@ internal sealed class StartupDataLoader(
 
         persistence.Loaded = (load.KeyCount, load.ExpiredCount);
         context.Engine.Store.AdoptDetached(load.Store).Dispose();
-        context.Engine.Definitions.ReplaceIndexes(load.Indexes);
-        foreach (var module in load.SkippedModules)
-        {
-            _log.Warning("The file holds data of the module {0}, which is not loaded", module);
-        }
-
+        replication.RestoreLostWrites(context.Engine.Definitions.ReplaceIndexes(load.Indexes), hasPosition: position is not null);
         if (load is AofStartupLoader file)
         {
             aof.Continue(file.TakeIncrement());

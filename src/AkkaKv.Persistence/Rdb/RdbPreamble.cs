@@ -14,6 +14,11 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
     /// <summary>The version of Redis whose RDB format is written.</summary>
     public const string CompatibleVersion = "7.0.15";
 
+    internal const int LostWriteLengthMax = 2_048;
+
+    /// <summary>The name of the auxiliary field that is written for each of the <see cref="LostWrites"/>.</summary>
+    internal static ReadOnlySpan<byte> LostWriteName => "akkakv-lost-write"u8;
+
     /// <summary>
     /// The name of the RDB's auxiliary field with the hash seed, as 16 hexadecimal digits. A node that adopts the seed can continue the clients' SCAN cursors.
     /// </summary>
@@ -27,6 +32,9 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
     /// membership changes in the replication stream.
     /// </summary>
     public IReadOnlyList<string> QuorumMembers { get; init; } = [];
+
+    /// <summary>In a snapshot that a replica sends, what it lacks of its master's data. The receiver has the same offset, and lacks the same.</summary>
+    public IReadOnlyList<string> LostWrites { get; init; } = [];
 
     /// <summary>The texts of the server's libraries of functions.</summary>
     public IReadOnlyList<byte[]> FunctionLibraries { get; init; } = [];
@@ -63,6 +71,11 @@ public sealed record RdbPreamble(string ServerVersion, long CreatedAtSeconds, lo
         if (IndexDefinitions.Count > 0)
         {
             writer.Aux(SavedIndexes.AuxName, IndexDefinitionsPayload.Create(IndexDefinitions));
+        }
+
+        foreach (var loss in LostWrites)
+        {
+            writer.Aux(LostWriteName, Encoding.UTF8.GetBytes(loss));
         }
 
         foreach (var library in FunctionLibraries)

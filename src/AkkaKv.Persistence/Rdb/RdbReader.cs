@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
+using System.Text;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb.Indexes;
 
@@ -268,6 +269,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
                 }
 
                 sink.OnModuleSkipped("key metadata");
+                sink.Indexes?.AddLoss("The metadata that modules have attached to keys is left out");
                 return true;
             case RdbOpcode.KeyMetadata:
                 throw new RdbRefusedException(
@@ -328,6 +330,10 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         {
             sink.Indexes?.ReadAux(value);
         }
+        else if (name.SequenceEqual(RdbPreamble.LostWriteName))
+        {
+            sink.Indexes?.AddLoss(Encoding.UTF8.GetString(value[..Math.Min(value.Length, RdbPreamble.LostWriteLengthMax)]));
+        }
 
         sink.OnAux(name, value);
         return true;
@@ -359,6 +365,7 @@ public sealed class RdbReader(IRdbSink sink, RdbLimits? limits = null)
         else
         {
             sink.OnModuleSkipped(_moduleType);
+            sink.Indexes?.AddLoss($"The snapshot holds data of the module {_moduleType}, which is not loaded");
         }
 
         return true;

@@ -133,7 +133,10 @@ internal static class BackupJobReportFormatter
     public static BackupJobReport Of(CopyReport report) => report.IsCutOver
         ? new(
             [
-                $"Cut over. Source and target have equal data: {Count(report.Keys, "key")}, digest {report.Digest}.",
+                report.LeftOut.Count == 0
+                    ? $"Cut over. Source and target have equal data: {Count(report.Keys, "key")}, digest {report.Digest}."
+                    : $"Cut over with {Count(report.Keys, "key")}, digest {report.Digest}, and with these accepted losses:",
+                .. report.LeftOut,
                 report.PausedUntilMs is null
                     ? "The source takes writes again, and they are no longer copied."
                     : $"The source's writes are paused until {Time(report.PausedUntilMs)}. Point all clients at the target before then.",
@@ -143,6 +146,7 @@ internal static class BackupJobReportFormatter
                 ["is_cut_over"] = true,
                 ["keys"] = report.Keys,
                 ["digest"] = report.Digest,
+                ["left_out"] = new JsonArray([.. report.LeftOut.Select(loss => JsonValue.Create(loss))]),
                 ["paused_until"] = Time(report.PausedUntilMs),
                 ["paused_for_ms"] = report.PausedForMs,
             })

@@ -33,6 +33,10 @@ internal sealed class CopyCommand
     {
         Description = "With --promote: even if the target lacks some slots' keys. With --replace: even if a standby's source seems to have lost its data.",
     };
+    private readonly Option<bool> _acceptDataLoss = new("--accept-data-loss")
+    {
+        Description = "Cut over or promote although keys, indexes or users that AkkaKv cannot hold were left out. Without it, they are listed.",
+    };
     private readonly Command _command;
     private readonly MetricsPortOption _metrics;
     private readonly SourceOrTargetServerOptions _from;
@@ -43,7 +47,7 @@ internal sealed class CopyCommand
         _command = new Command(
             "copy", "Keep a live copy of Redis, Valkey or AkkaKv. A running copy cuts over at SIGUSR1, or when the line \"cutover\" is piped to it.")
         {
-            _replace, _cutover, _pause, _workDirectory, _promote, _force,
+            _replace, _cutover, _pause, _workDirectory, _promote, _force, _acceptDataLoss,
         };
         _metrics = new MetricsPortOption(_command, "akkakv_copy");
         (_from, _to) = (new SourceOrTargetServerOptions(_command, "--from"), new SourceOrTargetServerOptions(_command, "--to"));
@@ -64,6 +68,7 @@ internal sealed class CopyCommand
             WorkDirectory = Path.GetFullPath(parsed.GetValue(_workDirectory) is { Length: > 0 } directory ? directory : DefaultDirectory(to.Address)),
             Replaces = parsed.GetValue(_replace),
             Forces = parsed.GetValue(_force),
+            AcceptsDataLoss = parsed.GetValue(_acceptDataLoss),
             PauseMs = CommandLineTimeFormat.ReadDuration(parsed, _pause) ?? 0,
         };
         using var port = _metrics.Open(run);
@@ -97,7 +102,7 @@ internal sealed class CopyCommand
             throw new BackupException(BackupFailureKind.Usage, "--promote is for a source that is lost, and takes only --to. With a source, use --cutover");
         }
 
-        await CopyJob.PromoteAsync(run.Loop, _to.Read(run.Arguments), acceptsIncomplete: run.Arguments.GetValue(_force), run.Stop);
+        await CopyJob.PromoteAsync(run.Loop, _to.Read(run.Arguments), run.Arguments.GetValue(_force), run.Arguments.GetValue(_acceptDataLoss), run.Stop);
         return new BackupJobReport(["Promoted. The target no longer follows, and expires and evicts keys again."], () => new() { ["is_promoted"] = true });
     }
 }

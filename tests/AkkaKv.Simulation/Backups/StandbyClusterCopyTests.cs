@@ -187,7 +187,7 @@ public sealed class StandbyClusterCopyTests(ITestOutputHelper output) : ClusterC
 
         AssertFails(BackupFailureKind.InUse, "--force", Tool.Start((loop, stop) => CopyJob.PromoteAsync(loop, AccessTo(To), stop)));
 
-        Run((loop, stop) => CopyJob.PromoteAsync(loop, AccessTo(To), acceptsIncomplete: true, stop));
+        Run((loop, stop) => CopyJob.PromoteAsync(loop, AccessTo(To), acceptsIncomplete: true, acceptsDataLoss: false, stop));
         Assert.Equal("no", Call(To, "CONFIG", "GET", "import-mode")[1].Text);
     }
 

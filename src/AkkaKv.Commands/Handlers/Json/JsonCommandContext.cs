@@ -2,6 +2,7 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Json;
 using AkkaKv.Keyspace.Values.Json.Paths;
+using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Json;
@@ -108,8 +109,27 @@ internal readonly ref struct JsonCommandContext(CommandContext context)
             return false;
         }
 
+        // With a legacy path the command fails instead. Clearing what does not exist loses nothing.
+        if (Matches.Count == 0 && !Path.IsLegacy && !Context.IsWord(0, "JSON.CLEAR"u8))
+        {
+            NoteMissingPath();
+        }
+
         editor = Context.Database.EditJson(entry);
         return true;
+    }
+
+    /// <summary>
+    /// Called when a write finds nothing to change. A master propagates only writes that changed something, so its write is lost here. That happens if Redis
+    /// has created the path (<c>json-auto-create-deep-paths</c>).
+    /// </summary>
+    public void NoteMissingPath(int keyIndex = 1)
+    {
+        if (Context.IsFromMaster)
+        {
+            Context.Engine.LostWrites.Report(
+                $"The command {IncompatibleKey.Quote(Context.Args[0])} for {IncompatibleKey.Quote(Context.Args[keyIndex])} found nothing to change here");
+        }
     }
 
     /// <summary>

@@ -101,6 +101,12 @@ internal static class JsonMsetCommand
                 return request.Fail(JsonErrors.NoParent);
             }
 
+            // Redis 8 may also have created the path, and its stream does not show which it did.
+            if (action == JsonSetAction.None && !request.Path.IsRoot && request.Context.Session.IsFromRedis8)
+            {
+                request.NoteMissingPath(key);
+            }
+
             foreach (int match in action == JsonSetAction.None ? [] : request.Matches.OutermostInEditOrder())
             {
                 if (!JsonSetPlanner.TryRecordLocation(request, request.Context.Database.ReadJson(entry), match))

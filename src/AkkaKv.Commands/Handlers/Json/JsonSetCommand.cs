@@ -93,6 +93,7 @@ internal static class JsonSetCommand
     {
         if (action == JsonSetAction.None)
         {
+            request.NoteMissingPath();
             request.Reply.NullBulk();
             return;
         }

@@ -51,18 +51,13 @@ internal static class SearchCommand
     }
 
     /// <summary>
-    /// Replies with a search command's error. If the command was replicated from a Redis master, the error is only logged. An error reply would mark this
-    /// replica as diverged, and a full resynchronisation would only bring the same failing index definition again.
+    /// Replies with a search command's error. A master's command is recorded as a lost write instead, with the reason.
     /// </summary>
     private static void Refuse(CommandContext context, string error)
     {
         if (context.IsFromMaster)
         {
-            context.Engine.Server.Log(3, ReplicatedSearchCommands.DescribeSkippedCommand(context.Args, error));
-        }
-
-        if (context.IsFromMaster && (context.Row.IsInternal || context.Session.IsFromRedis8))
-        {
+            context.Engine.LostWrites.Report(ReplicatedSearchCommands.DescribeSkippedCommand(context.Args, error));
             context.Reply.Ok();
         }
         else

@@ -70,9 +70,6 @@ internal sealed class AofStartupLoader(
     public IndexDefinitionSet Indexes { get; private set; } = IndexDefinitionSet.Empty;
 
     /// <inheritdoc/>
-    public IReadOnlyList<string> SkippedModules => _loader.SkippedModules;
-
-    /// <inheritdoc/>
     public (ReplicationId Id, long Offset, int StreamDatabase)? History { get; private set; }
 
     /// <inheritdoc/>

@@ -1,3 +1,4 @@
+using System.Text;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Persistence.Rdb.Indexes;
@@ -12,6 +13,7 @@ namespace AkkaKv.Persistence.Rdb.Indexes;
 internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
 {
     private const int OldestVersion = 17;
+    private const int DefaultFieldsVersionMax = 18;
     private const int IndexAllVersion = 24;
 
     private const ulong KeepsOffsets = 0x01;
@@ -95,10 +97,20 @@ internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
 
         foreach (var option in (string[])["FILTER", "LANGUAGE_FIELD", "SCORE_FIELD", "PAYLOAD_FIELD"])
         {
-            // Older versions save default names such as __score for the language, score and payload fields when the user has set none.
-            if (fields.TakeNumber() != 0 && fields.TakeText() is var text && !IsDefaultField(text))
+            if (fields.TakeNumber() == 0)
+            {
+                continue;
+            }
+
+            // FT.CREATE refuses these two options, but Redis sets them by itself: early versions always, later ones when FT.ADD uses them.
+            var text = fields.TakeText();
+            if ((option, Encoding.Latin1.GetString(text)) is not (("LANGUAGE_FIELD", "__language") or ("PAYLOAD_FIELD", "__payload")))
             {
                 create.Add(option).Add(text);
+            }
+            else if (fields.Version > DefaultFieldsVersionMax)
+            {
+                Losses.Add($"The {option} of the search index {QuotedName} is left out, because AkkaKv does not support it");
             }
         }
 
@@ -113,9 +125,6 @@ internal sealed class RedisIndexReader(RdbModuleFieldBuffer fields)
 
         return language == 0;
     }
-
-    private static bool IsDefaultField(ReadOnlySpan<byte> name) =>
-        name.SequenceEqual("__language"u8) || name.SequenceEqual("__score"u8) || name.SequenceEqual("__payload"u8);
 
     /// <summary>Skips the synonyms, each a word with a list of its groups. Returns whether there were any.</summary>
     private bool SkipSynonyms()

@@ -14,6 +14,7 @@ public sealed class SavedIndexes
     private const string DictionariesType = "scdtype00";
     private const string ValkeyType = "Vk-Search";
     private const int NamedKeysMax = 10;
+    private const int LossesMax = 1_000;
 
     private readonly List<string> _losses = [];
     private long _suggestionKeys;
@@ -24,7 +25,7 @@ public sealed class SavedIndexes
     /// <summary>Whether the search indexes were saved by Redis, which supports index options that AkkaKv refuses.</summary>
     public bool AreFromRedis { get; private set; }
 
-    /// <summary>One message for each part of a search module's data that was left out.</summary>
+    /// <summary>One message for each part of a module's data that was left out, here or by the replica that wrote the snapshot.</summary>
     public IReadOnlyList<string> Losses =>
         _suggestionKeys > NamedKeysMax ? [.. _losses, $"{_suggestionKeys - NamedKeysMax} more keys with suggestions are left out"] : _losses;
 
@@ -67,6 +68,14 @@ public sealed class SavedIndexes
         catch (InvalidDataException)
         {
             _losses.Add($"The data of the search module's type {type} is left out, because its version {fields.Version} cannot be read");
+        }
+    }
+
+    internal void AddLoss(string loss)
+    {
+        if (_losses.Count < LossesMax && !_losses.Contains(loss))
+        {
+            _losses.Add(loss);
         }
     }
 

@@ -37,6 +37,7 @@ public sealed class ReplicatedIndexDefinitionTests : IDisposable
 
         Assert.Equal(2, _node.Store[0].Count);
         Assert.Equal(0, master.Session.Reply.ErrorCount);
+        Assert.Equal(_node.Server.Warnings, _node.Engine.LostWrites.Lines);
         Assert.Collection(
             _node.Server.Warnings,
             line => Assert.Contains("\"words\"", line),
@@ -47,7 +48,8 @@ public sealed class ReplicatedIndexDefinitionTests : IDisposable
     [Fact]
     public void A_definition_of_our_own_master_that_is_refused_counts_as_a_failure()
     {
-        Assert.Equal(1, Follow("FT.CREATE shapes SCHEMA area GEOSHAPE").Session.Reply.ErrorCount);
+        Follow("FT.CREATE shapes SCHEMA area GEOSHAPE");
+        Assert.True(_node.Engine.LostWrites.BlocksHandover);
         Assert.Contains("\"shapes\"", Assert.Single(_node.Server.Warnings));
     }
 

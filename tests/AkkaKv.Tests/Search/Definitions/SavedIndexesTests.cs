@@ -99,6 +99,21 @@ public sealed class SavedIndexesTests : IDisposable
         Assert.Equal(Database.NoExpiry, _store[0].Find("later"u8).ExpireAtMs);
     }
 
+    [Theory]
+    [InlineData(18, 0)]
+    [InlineData(23, 2)]
+    public void Of_the_fields_that_Redis_sets_by_itself_the_score_is_kept(int version, int losses)
+    {
+        object[] index = ["i", UsualFlags, 1, Price, "HASH", 0, 0, 1, "__language", 1, "__score", 1, "__payload", 1.0, 0, 0, 0];
+        var saved = Load(File(SavedAs(version, index)));
+        Assert.Equal(["FT.CREATE i ON HASH SCORE_FIELD __score SCORE 1 SCHEMA price NUMERIC"], Lines(saved.Requests));
+        Assert.Equal(losses, saved.Losses.Count);
+    }
+
+    [Fact]
+    public void The_data_of_an_unknown_module_count_as_a_loss() =>
+        Assert.Contains("GearsType", Assert.Single(Load(File(ModuleData("GearsType", 1, 1), LaterKey)).Losses));
+
     [Fact]
     public void An_encoding_that_has_changed_is_named_with_the_index_at_which_reading_ends()
     {

@@ -1,0 +1,109 @@
+using System.Text;
+using AkkaKv.EndToEnd.Tests.Backups;
+using AkkaKv.EndToEnd.Tests.Harness;
+
+namespace AkkaKv.EndToEnd.Tests.Replication;
+
+/// <summary>What a replica or a copy leaves out stops a handover or cutover, until the operator accepts the loss.</summary>
+public sealed class LeftOutDataTests
+{
+    private static readonly string History = new('a', 40);
+
+    /// <summary>Written by RediSearch 8.0.2 in Redis 8.8. AkkaKv cannot hold the key "names" and the indexes "german" and "sounds".</summary>
+    private static readonly byte[] Snapshot = File.ReadAllBytes(Path.Combine(AppContext.BaseDirectory, "Replication", "search-8.0.2.rdb"));
+
+    [Fact]
+    public async Task A_replica_reports_its_losses_across_a_restart_and_refuses_a_handover()
+    {
+        using var master = new HostileMaster();
+        using var replica = await DataNode.StartAsync($"akkakv.replication.replicaof=127.0.0.1:{master.Port}");
+        await SynchronizeAsync();
+        await replica.CallAsync("SAVE");
+        replica.Process.Kill();
+        await replica.RestartAsync();
+        Assert.Equal("1", await RespConnection.InfoAsync(replica.Port, "replication", "slave_data_may_differ"));
+        Assert.Equal(3, (await replica.CallAsync("REPLCONF", "LOST-WRITES", "LIST")).Items.Count);
+
+        await SynchronizeAsync();
+        AssertNamesLosses((await replica.CallAsync("PSYNC", History, "1", "FAILOVER")).Text);
+        Assert.Equal("slave", await RespConnection.InfoAsync(replica.Port, "replication", "role"));
+
+        await replica.CallAsync("REPLICAOF", "NO", "ONE");
+        Assert.False(File.Exists(Path.Combine(replica.Folder, "lost-writes.txt")));
+
+        Task SynchronizeAsync() => Eventually.TrueAsync("the snapshot", async () =>
+        {
+            await master.ServeOnceAsync([.. Encoding.ASCII.GetBytes($"+FULLRESYNC {History} 0\r\n${Snapshot.Length}\r\n"), .. Snapshot]);
+            return await RespConnection.InfoAsync(replica.Port, "replication", "master_replid") == History;
+        });
+    }
+
+    [Fact]
+    public async Task A_file_that_loads_in_part_keeps_a_score_field_but_not_its_replication_position()
+    {
+        // Auxiliary fields go after the header. A checksum of zero is not verified.
+        var position = ((string[][])[["repl-stream-db", "0"], ["repl-id", History], ["repl-offset", "77"]])
+            .SelectMany(field => Encoding.Latin1.GetBytes($"\u00fa{(char)field[0].Length}{field[0]}{(char)field[1].Length}{field[1]}"));
+        byte[] file = [.. Snapshot[..9], .. position, .. Snapshot[9..^8], .. new byte[8]];
+        await using var node = await InProcessNode.StartWithFilesAsync(
+            folder => File.WriteAllBytes(Path.Combine(Directory.CreateDirectory(folder).FullName, "dump.rdb"), file));
+
+        await Eventually.TrueAsync("the better document first", async () =>
+            (await RespConnection.OnceAsync(node.Port, "FT.SEARCH", "ranked", "tea", "NOCONTENT")).Items is [_, { Text: "doc:2" }, { Text: "doc:1" }]);
+        Assert.DoesNotContain(History, await node.CallAsync("INFO", "replication"));
+    }
+
+    [RequiresProgram(ReferenceServer.Redis88Server)]
+    public async Task The_replica_of_a_replica_inherits_its_losses_and_Redis_hands_over_when_they_are_accepted()
+    {
+        using var source = new CopySource(ReferenceServer.Redis88);
+        var port = await source.StartServerAsync();
+        await using var first = await InProcessNode.StartAsync();
+        await using var second = await InProcessNode.StartAsync();
+        await first.FollowAsync(port);
+        await RespConnection.OnceAsync(port, "ARSET", "array", "0", "x");
+        await Eventually.TrueAsync("the loss", async () => await first.InfoAsync("replication", "slave_data_may_differ") == "1");
+        await second.FollowAsync(first.Port);
+        Assert.Contains("ARSET", (await RespConnection.OnceAsync(second.Port, "REPLCONF", "LOST-WRITES", "LIST")).ToString());
+
+        Assert.Equal("master", await FailOverAsync());
+        await first.CallAsync("REPLCONF", "LOST-WRITES", "ACCEPT");
+        Assert.Equal("slave", await FailOverAsync());
+
+        async Task<string?> FailOverAsync()
+        {
+            await Eventually.TrueAsync("the start", async () => !(await RespConnection.OnceAsync(port, "FAILOVER")).IsError);
+            await Eventually.TrueAsync("the end", async () => await RespConnection.InfoAsync(port, "replication", "master_failover_state") == "no-failover");
+            return await RespConnection.InfoAsync(port, "replication", "role");
+        }
+    }
+
+    [RequiresProgram(ReferenceServer.Redis88Server)]
+    public async Task A_copy_is_cut_over_or_promoted_only_when_its_losses_are_accepted()
+    {
+        using var source = new CopySource(ReferenceServer.Redis88);
+        var port = await source.StartServerAsync();
+        Assert.Equal("OK", (await RespConnection.OnceAsync(port, "ACL", "SETUSER", "worker", "+lolwut")).Text);
+        using var proxy = new SnapshotReplacingProxy(port, Snapshot);
+        await using var target = await InProcessNode.StartAsync();
+        string[] to = ["copy", "--to", $"127.0.0.1:{target.Port}"];
+        string[] copy = [.. to, "--from", $"127.0.0.1:{proxy.Port}", "--cutover", "--pause", "1s", "--work-dir", Path.Combine(target.Folder, "work")];
+
+        Assert.Contains("Nothing was cut over", await RunAsync(succeeds: false, copy));
+        await RunAsync(succeeds: false, [.. to, "--promote"]);
+        Assert.DoesNotContain("equal data", await RunAsync(succeeds: true, [.. copy, "--accept-data-loss"]));
+        Assert.Equal(2, (await RespConnection.OnceAsync(target.Port, "DBSIZE")).Integer);
+
+        static async Task<string> RunAsync(bool succeeds, string[] arguments)
+        {
+            using var process = TestProcess.AkkaKv(arguments);
+            Assert.True(succeeds == (await process.EndAsync() == 0), process.Output);
+            var verdict = process.Output[process.Output.IndexOf("accept", StringComparison.Ordinal)..];
+            AssertNamesLosses(verdict);
+            Assert.Contains("The user \"worker\"", verdict);
+            return process.Output;
+        }
+    }
+
+    private static void AssertNamesLosses(string text) => Assert.All(["names", "german", "sounds"], name => Assert.Contains($"\"{name}\"", text));
+}
