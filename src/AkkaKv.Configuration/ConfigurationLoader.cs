@@ -102,7 +102,7 @@ internal static partial class ConfigurationLoader
         IReadOnlyList<string> overruled = [];
         if (problems.Count == 0)
         {
-            settings = settings with { StateFolder = StateDirectoryChoice.Of(disk, settings).Folder };
+            settings = settings with { StateFolder = StateDirectoryChoice.Of(disk, settings).Folder, Identity = settings.Identity };
         }
 
         if (problems.Count == 0 && settings.Has(RoleSet.Data))
@@ -115,7 +115,7 @@ internal static partial class ConfigurationLoader
             {
                 settings = WithMembership(ReadSettings(disk, effective, problems), member,
                     awaited) with
-                { Name = settings.Name, DataDir = settings.DataDir, StateFolder = settings.StateFolder };
+                { Name = settings.Name, DataDir = settings.DataDir, StateFolder = settings.StateFolder, Identity = settings.Identity };
             }
 
             settings = settings with { Declared = declared, DeclaredUserLines = declaredUsers, Rewritten = rewritten };
@@ -124,9 +124,9 @@ internal static partial class ConfigurationLoader
             {
                 settings = WithShardAssignment(disk, settings, problems);
             }
-            else if (awaited is not null && StateFiles.Data(disk, settings.StateDirectory, settings) is { Count: > 0 } data)
+            else if (awaited is not null && StateFiles.Data(disk, settings.DataHome, settings) is { Count: > 0 } data)
             {
-                problems.Add($"{Path.GetFullPath(settings.StateDirectory)} has data ({string.Join(", ", data)}) of a server without a cluster, "
+                problems.Add($"{Path.GetFullPath(settings.DataHome)} has data ({string.Join(", ", data)}) of a server without a cluster, "
                     + $"which would not be served: start it without one and copy its keys with redis-cli --cluster import, or move the files away");
             }
         }
@@ -168,7 +168,8 @@ internal static partial class ConfigurationLoader
     {
         try
         {
-            return !StateFiles.HasDataOrSavedSettings(disk, settings.StateDirectory, settings);
+            return !StateFiles.HasDataOrSavedSettings(disk, settings.StateDirectory, settings)
+                && StateFiles.Data(disk, settings.DataHome, settings).Count == 0;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

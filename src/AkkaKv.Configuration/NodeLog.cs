@@ -60,6 +60,12 @@ internal static partial class NodeLog
         12, LogLevel.Warning, "Another server has its files in {Directory}, too. They overwrite each other's {FileName}: give each its own dir or dbfilename")]
     public static partial void DirectoryShared(ILogger log, string directory, string fileName);
 
+    /// <summary>Warns of settings that an earlier release saved in a directory of several servers.</summary>
+    [LoggerMessage(
+        20, LogLevel.Warning, "Several servers seem to use {Directory}, and its settings.json does not say which one saved it. This server has a copy in "
+            + "{Own}, except for a replicaof that would demote it. Check each server's role and settings, then delete the original")]
+    public static partial void SettingsUnowned(ILogger log, string directory, string own);
+
     /// <summary>A data node has a new shard assignment.</summary>
     [LoggerMessage(13, LogLevel.Information, "{Name} belongs to {Shard} from now on. It restarts within this process to apply that",
         EventName = "HasPlace")]

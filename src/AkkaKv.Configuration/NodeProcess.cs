@@ -96,9 +96,14 @@ internal sealed class NodeProcess : INodeLifeCycleListener
             return false;
         }
 
-        if (life.Directory.IsShared && settings.AwaitedCluster is null)
+        if (life.Directory.IsDumpShared && settings.AwaitedCluster is null)
         {
             NodeLog.DirectoryShared(life.Log, settings.DataDir, settings.Get(Setting.DbFileName));
+        }
+
+        if (life.Directory.HasUnownedSettings)
+        {
+            NodeLog.SettingsUnowned(life.Log, settings.DataDir, settings.StateDirectory);
         }
 
         if (ShardReassignment.TakeFirstShard(_machine.Disk, settings))

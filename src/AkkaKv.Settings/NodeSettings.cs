@@ -40,7 +40,13 @@ public sealed record NodeSettings
     /// The directory of the RDB file and the append-only file. A node without a shard has no keys, but a client can still make it save. It uses a separate
     /// directory, so that its next start does not mistake those files for another server's data.
     /// </summary>
-    public string DataFileDirectory => IsSpare || AwaitedCluster is not null ? Path.Combine(StateDirectory, "no-shard") : StateDirectory;
+    public string DataFileDirectory => IsSpare || AwaitedCluster is not null ? Path.Combine(StateDirectory, "no-shard") : DataHome;
+
+    /// <summary>The directory of the data files of a node that may hold keys. With <see cref="OwnsDataDir"/>, other servers may use it too.</summary>
+    public string DataHome => OwnsDataDir ? DataDir : StateDirectory;
+
+    /// <summary>The identity by the configuration alone, without the saved settings, which are found by it.</summary>
+    public ServerIdentity Identity { get => field ?? ServerIdentity.Of(this); init; }
 
     /// <summary>The settings of a data node's RESP port.</summary>
     public required GatewaySettings Gateway { get; init; }

@@ -39,7 +39,7 @@ internal static class MisplacedDataFiles
             return;
         }
 
-        string directory = settings.StateDirectory;
+        string directory = settings.DataHome;
         IReadOnlyList<string> own = StateFiles.Data(disk, directory, settings);
         IReadOnlyList<string> given = settings.OwnsDataDir ? [] : StateFiles.Data(disk, settings.DataDir, settings);
         string[] others =

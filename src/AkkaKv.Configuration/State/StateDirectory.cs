@@ -31,16 +31,17 @@ internal sealed class StateDirectory : IDisposable
     /// </summary>
     private static readonly TimeSpan PreviousOwnerWaitMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>The name of the lock file in a directory that may also contain other files.</summary>
-    private const string HiddenLockName = ".akkakv-lock";
-
     private readonly IDiskFile? _lock;
     private IDiskFile? _clusterFileLock;
+    private IDiskFile? _appendLock;
 
     private StateDirectory(IDiskFile? held) => _lock = held;
 
-    /// <summary>Whether another process keeps its files in the same directory. If both save an RDB file of the same name, the last one wins.</summary>
-    public bool IsShared => _lock is null;
+    /// <inheritdoc cref="SharedDataDirectory.IsDumpShared"/>
+    public bool IsDumpShared { get; private set; }
+
+    /// <inheritdoc cref="SharedDataDirectory.HasUnownedSettings"/>
+    public bool HasUnownedSettings { get; private set; }
 
     /// <summary>
     /// Creates the node's state directory if it is missing, checks that it is writable, fsyncs its contents, and locks it until the result is disposed. Returns
@@ -82,7 +83,7 @@ internal sealed class StateDirectory : IDisposable
             DurableFiles.CreateDirectory(machine.Disk, settings.DataDir);
             if (settings.OwnsDataDir)
             {
-                return Synced(machine.Disk, settings, LockUnlessShared(machine, settings));
+                return OpenShared(machine, settings);
             }
 
             if (settings.IsNamed)
@@ -139,11 +140,11 @@ internal sealed class StateDirectory : IDisposable
     }
 
     /// <summary>Whether a process holds the lock on the given state directory.</summary>
-    public static bool IsInUse(IDisk disk, string path)
+    public static bool IsInUse(IDisk disk, string path, string lockName = LockName)
     {
         try
         {
-            disk.Open(Path.Combine(path, LockName), FileMode.Open, FileAccess.Read, FileShare.Read).Dispose();
+            disk.Open(Path.Combine(path, lockName), FileMode.Open, FileAccess.Read, FileShare.Read).Dispose();
             return false;
         }
         catch (FileNotFoundException)
@@ -160,18 +161,70 @@ internal sealed class StateDirectory : IDisposable
     public void Dispose()
     {
         _clusterFileLock?.Dispose();
+        _appendLock?.Dispose();
         _lock?.Dispose();
     }
 
+    private static StateDirectory? OpenShared(MachineServices machine, NodeSettings settings)
+    {
+        var shared = new SharedDataDirectory(machine.Disk, settings);
+        if (shared.TakesOverSettings)
+        {
+            Pause(machine, PreviousOwnerWaitMax);
+        }
+
+        using IDiskFile choosing = Lock(machine, Path.Combine(settings.DataDir, SelectionLockName), SelectionLockWaitMax);
+
+        // A node with automatic shards moves all data files of its directory aside when it changes its shard.
+        bool appends = settings.Has(RoleSet.Data) && settings.Get(Setting.AppendOnly);
+        if ((appends && shared.IsUsedByEarlierRelease) || (settings.AutoShards is not null && settings.StateFolder.Length > 0))
+        {
+            throw new NodeStartException($"akkakv.data-dir: {settings.DataDir} is in use by another process");
+        }
+
+        IDiskFile? appendLock = appends ? LockAppendOnlyFile(machine, settings) : null;
+        try
+        {
+            if (!shared.Claim())
+            {
+                return null;
+            }
+
+            var findings = (shared.IsDumpShared, shared.HasUnownedSettings);
+            DurableFiles.SyncExistingDirectory(machine.Disk, settings.DataDir);
+            StateDirectory opened = Synced(machine.Disk, settings, LockUnlessShared(machine, settings));
+            (opened.IsDumpShared, opened.HasUnownedSettings) = findings;
+            (opened._appendLock, appendLock) = (appendLock, null);
+            return opened;
+        }
+        finally
+        {
+            appendLock?.Dispose();
+        }
+    }
+
+    private static IDiskFile LockAppendOnlyFile(MachineServices machine, NodeSettings settings)
+    {
+        try
+        {
+            return Lock(machine, Path.Combine(settings.DataDir, $"{SharedDataDirectory.LockName}-{settings.Identity.AppendOnlyFile}"), LockWaitMax);
+        }
+        catch (IOException e) when (IsHeld(e))
+        {
+            throw new NodeStartException(
+                $"akkakv.data-dir: {settings.DataDir} is in use by another process with the same append-only file: give each its own dir or appendfilename");
+        }
+    }
+
     /// <summary>
-    /// Locks the data directory. Returns null if another process holds the lock and this node has no append-only file, because such servers may share a
-    /// directory, as in Redis when <c>dir</c> is not set.
+    /// Locks a server's state in a shared directory. Returns null if the same server runs already and has no append-only file: as in Redis, this one then
+    /// fails because its port is in use, unless the system chooses the port.
     /// </summary>
     private static IDiskFile? LockUnlessShared(MachineServices machine, NodeSettings settings)
     {
         try
         {
-            return Lock(machine, Path.Combine(settings.DataDir, HiddenLockName), LockWaitMax);
+            return Lock(machine, Path.Combine(settings.StateDirectory, SharedDataDirectory.LockName), LockWaitMax);
         }
         catch (IOException e) when (IsHeld(e) && !settings.Get(Setting.AppendOnly))
         {

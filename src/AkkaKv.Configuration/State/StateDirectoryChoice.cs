@@ -24,7 +24,7 @@ internal sealed record StateDirectoryChoice(string Folder, string? Before = null
     {
         if (settings.OwnsDataDir)
         {
-            return new StateDirectoryChoice("");
+            return new StateDirectoryChoice(new SharedDataDirectory(disk, settings).ChooseFolder());
         }
 
         if (settings.IsNamed)

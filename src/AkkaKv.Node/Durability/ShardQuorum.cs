@@ -63,7 +63,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
         MemberState = new QuorumMemberState(new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort).ToString());
         if (IsOn)
         {
-            var cache = PageCacheId.Read(machine.Disk, settings.StateDirectory, settings.Get(Setting.AppendDirName));
+            var cache = PageCacheId.Read(machine.Disk, settings.DataHome, settings.Get(Setting.AppendDirName));
             _journal = new QuorumMemberStateJournal(MemberState, history, _file, cache, _logMessages, log);
         }
     }

@@ -1,0 +1,110 @@
+using System.Collections;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.Configuration;
+using AkkaKv.Configuration.State;
+using AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.Node;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Platform;
+using AkkaKv.Settings;
+
+namespace AkkaKv.EndToEnd.Tests.Configuration;
+
+/// <summary>Servers that keep their data files in one directory have separate state. The tests lock directories, but open no port.</summary>
+public sealed class SharedDirectoryTests : IDisposable
+{
+    private readonly TestDirectory _directory = new();
+    private readonly List<StateDirectory> _running = [];
+
+    public void Dispose()
+    {
+        StopAll();
+        _directory.Dispose();
+    }
+
+    [Theory]
+    [InlineData("b.rdb", false)]
+    [InlineData("a.rdb", true)]
+    public void Each_server_finds_only_its_own_settings_in_any_order_of_starts(string otherDump, bool isDumpShared)
+    {
+        SaveSettings(Start(7001, "a.rdb").StateDirectory);
+        Assert.Equal(_directory.FullName, Start(7002, otherDump).DataFileDirectory);
+        Assert.Equal(isDumpShared, _running[^1].IsDumpShared);
+        StopAll();
+
+        Assert.Empty(Start(7003, "c.rdb").Rewritten);
+        Assert.Empty(Start(7002, otherDump).Rewritten);
+        Assert.NotNull(Start(7001, "a.rdb").Replication.ReplicaOf);
+    }
+
+    [Theory]
+    [InlineData(7002, "a.rdb")]
+    [InlineData(7001, "b.rdb")]
+    public void A_server_keeps_its_settings_when_its_port_or_its_file_name_changes(int port, string dump)
+    {
+        SaveSettings(Start(7001, "a.rdb").StateDirectory);
+        StopAll();
+
+        Assert.NotNull(Start(port, dump).Replication.ReplicaOf);
+    }
+
+    [Fact]
+    public void The_only_server_of_a_released_directory_keeps_its_files_in_place()
+    {
+        SaveSettings(_directory.FullName);
+        _directory.Write("a.rdb", "");
+        _directory.Write("before-flush-a.rdb", "");
+
+        var settings = Start(7001, "a.rdb");
+
+        Assert.Equal((_directory.FullName, 2), (settings.StateDirectory, settings.Rewritten.Count));
+    }
+
+    [Fact]
+    public void The_servers_of_a_released_directory_keep_the_saved_password_and_their_keys()
+    {
+        SaveSettings(_directory.FullName);
+        _directory.Write("b.rdb", "");
+
+        Assert.All([Start(7001, "a.rdb"), Start(7002, "b.rdb")], settings => Assert.Equal("akkakv.gateway.password", Assert.Single(settings.Rewritten)));
+        Assert.True(_running[^1].HasUnownedSettings);
+    }
+
+    [Fact]
+    public void Only_servers_with_different_append_only_files_run_together()
+    {
+        var appends = $"{Setting.AppendOnly.Path}=on";
+        Start(7001, "a.rdb", appends);
+
+        Assert.Contains("the same append-only file", Assert.Throws<NodeStartException>(() => Start(7002, "b.rdb", appends)).Message);
+        Start(7002, "b.rdb", appends, $"{Setting.AppendFileName.Path}=b.aof");
+    }
+
+    private static void SaveSettings(string directory) => new ConfigRewriteFile(SystemDisk.Instance, directory).Write(
+    [
+        new("akkakv.replication.replicaof", "127.0.0.1:7000", ConfigRewriteFile.FingerprintOf("")),
+        new("akkakv.gateway.password", "secret", ConfigRewriteFile.FingerprintOf("")),
+    ]);
+
+    private NodeSettings Start(int port, string dump, params string[] more)
+    {
+        string[] sets =
+            [$"akkakv.data-dir={_directory.FullName}", "akkakv.own-data-dir=on", $"akkakv.gateway.port={port}", $"{Setting.DbFileName.Path}={dump}", .. more];
+        while (true)
+        {
+            var loaded = ConfigurationLoader.Load(SystemDisk.Instance, [], sets, new Hashtable());
+            Assert.Empty(loaded.Problems);
+            if (StateDirectory.Open(MachineServices.Real, loaded.Settings!) is { } opened)
+            {
+                _running.Add(opened);
+                return loaded.Settings!;
+            }
+        }
+    }
+
+    private void StopAll()
+    {
+        _running.ForEach(directory => directory.Dispose());
+        _running.Clear();
+    }
+}
