@@ -269,8 +269,9 @@ public sealed class MasterMonitor
             case FailoverRequested requested when !Failover.IsRunning && MayVote:
                 State.Outbox.Add(new WriteLog(SentinelEventSeverity.Warning, $"Executing user requested FAILOVER of '{Name}'"));
                 // In a shard with a write quorum, a lagging replica could not serve as master. So use a coordinated handover, in which the master waits for the
-                // replica to catch up.
-                Failover.Start(manual: true, requested.IsCoordinated || (QuorumReplicaSelection.IsNeeded(State) && !State.Master.IsDown));
+                // replica to catch up. It is also the only kind that a replica with lost writes can refuse.
+                var needsHandover = QuorumReplicaSelection.IsNeeded(State) || ReplicaSelection.Rank(State) is [{ MayDiffer: true }, ..];
+                Failover.Start(manual: true, requested.IsCoordinated || (needsHandover && !State.Master.IsDown));
                 break;
             case FailoverRequested:
                 break;

@@ -78,6 +78,19 @@ public class ReplicaSelectionTests
     }
 
     [Fact]
+    public void A_requested_failover_to_a_replica_whose_data_may_differ_is_a_handover_that_it_can_refuse()
+    {
+        var world = World((7002, 900, 100));
+        world.Instance(7002)!.MayDiffer = true;
+        world.Run(15_000);
+
+        world.Sentinel("s1").Feed(new FailoverRequested());
+        world.Run(1_000);
+
+        Assert.Contains(world.Trace, line => line.Contains("+failover-state-send-failover", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void If_two_replicas_have_taken_over_the_one_that_the_old_master_follows_wins()
     {
         var world = World((7002, 100, 100), (7003, 900, 10));
