@@ -2,6 +2,8 @@ using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Archives.Format;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Backup.Stores;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;
 
@@ -34,12 +36,18 @@ internal static class BackupJob
             clock.Start(earlier.Select(backup => backup.Manifest.NewestPoint()?.TimeMs).Where(timeMs => timeMs <= sourceMs).Max() ?? 0, null, sourceMs);
             var sourceOffsetMs = sourceMs - loop.NowMs;
 
+            var isHalfRestored = await IsHalfRestoredAsync(loop, access, layout.Masters.Select(master => master.Address), stop);
+            if (isHalfRestored)
+            {
+                loop.Log.Warning("The source has an unfinished restore, so this backup may lack keys. It is used only with --at, and no older one is deleted");
+            }
+
             // A single backup has no earlier points to correct.
             _ = clock.WatchAsync(_ => { }, ended.Token);
             var point = await new ClusterBackupRecorder(loop, finder, access, writer, recorderOptions with { Clock = clock }, progress).RecordOnceAsync(stop);
 
             // Backups expire only if the source's clock agrees.
-            writer.KeepFromMs = clock.Suspicion is null ? null : loop.NowMs + sourceOffsetMs - archiveOptions.RetentionMs;
+            writer.KeepFromMs = isHalfRestored ? 0 : clock.Suspicion is null ? null : loop.NowMs + sourceOffsetMs - archiveOptions.RetentionMs;
             progress.TotalBytes = progress.DoneBytes;
             await writer.FlushAsync(stop);
             progress.CompleteUntilMs = point.TimeMs;
@@ -84,6 +92,26 @@ internal static class BackupJob
             finally
             {
                 await writer.CloseAsync();
+            }
+        }
+    }
+
+    private static async Task<bool> IsHalfRestoredAsync(
+        JobEventLoop loop, ServerConnectionOptions access, IEnumerable<HostPort> masters, CancellationToken stop)
+    {
+        return (await Task.WhenAll(masters.Select(AskAsync))).Contains(true);
+
+        async Task<bool> AskAsync(HostPort master)
+        {
+            try
+            {
+                using var connection = await ServerConnection.OpenAsync(loop, access, master, stop);
+                return new ParsedInfoReply((await connection.RequireAsync(["INFO", "persistence"], stop)).Text)["restore_incomplete"] == "1";
+            }
+            catch (BackupException)
+            {
+                // The recorder reports problems with the source.
+                return false;
             }
         }
     }

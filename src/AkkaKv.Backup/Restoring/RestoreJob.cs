@@ -101,7 +101,8 @@ internal static class RestoreJob
     {
         // The target's clock decides which keys have expired, as it would if they were sent.
         var state = await AdmitAsync(cluster, options, stop);
-        using var keys = new StagedKeys(loop, new StagingOptions(options.WorkDirectory, state.Databases, options.Slots, state.UnixMs));
+        using var keys = new StagedKeys(
+            loop, new StagingOptions(options.WorkDirectory, state.Databases, options.Slots, state.UnixMs) { EncodingLimits = state.EncodingLimits });
         var (report, libraries, indexes) = await source.StageAsync(keys, stop);
         await cluster.CheckAsync(new TargetCapacityCheck(keys.Footprint, options.Slots, options.Match), stop);
 
@@ -109,11 +110,6 @@ internal static class RestoreJob
         state = await AdmitAsync(cluster, options, stop);
         var users = new AclUserRestorer(options.IsWhole ? source.Users : [], state, options.Replaces);
         var warnings = report.Warnings.ToList();
-        if (!options.IsWhole && state.Mark is { } mark && !IsRepeated(state, options))
-        {
-            warnings.Add($"The target had an unfinished {mark.Job} ({mark.Description}). Keys outside this restore may still be incomplete.");
-        }
-
         if (!options.Slots.IsAll && keys.Footprint.Of(options.Slots).Keys == 0)
         {
             warnings.Add("The backup has no keys of these slots. If their shard was lost, choose a time before the loss with --at.");
@@ -183,6 +179,13 @@ internal static class RestoreJob
         if (!state.AcceptsRestores)
         {
             throw new BackupException(BackupFailureKind.Usage, "A master of the target runs an earlier release. Upgrade it, or restore with that release");
+        }
+
+        // This restore would remove the marker keys at its end, although other keys stay incomplete.
+        if (!options.IsWhole && state.Mark is { } other && !IsRepeated(state, options))
+        {
+            throw new BackupException(BackupFailureKind.InUse, $"The target has an unfinished {other.Job} ({other.Description}). "
+                + "First run that again, or keep the data as they are with akkakv copy --promote --force");
         }
 
         if (options.Replaces || IsRepeated(state, options) || state is { Keys: 0, Mark: null })

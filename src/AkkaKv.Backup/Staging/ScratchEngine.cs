@@ -19,12 +19,17 @@ internal sealed class ScratchEngine : IDisposable
     private readonly string _sourceName;
     private readonly long _nowMs;
 
-    public ScratchEngine(JobEventLoop loop, int databases, string sourceName)
+    public ScratchEngine(JobEventLoop loop, StagingOptions options, string sourceName)
     {
         var host = new AofReplayEngineHost(loop.Machine.Clock);
         (_sourceName, _nowMs) = (sourceName, loop.Machine.Clock.UnixMs());
-        Store = new KeyValueStore(databases, loop.Machine.Random.NextUInt64());
-        _engine = new CommandEngine(Store, new ServerSettings { Databases = databases }, host, host, host, randomSeed: 1);
+        Store = new KeyValueStore(options.Databases, loop.Machine.Random.NextUInt64());
+        _engine = new CommandEngine(Store, new ServerSettings { Databases = options.Databases }, host, host, host, randomSeed: 1);
+        foreach (var (setting, value) in options.EncodingLimits)
+        {
+            _engine.Settings.Set(setting, value);
+        }
+
         _session = _engine.Connect(host, "", "", _nowMs);
         (_session.Kind, _session.IsAuthenticated) = (SessionKind.Master, true);
     }

@@ -118,7 +118,7 @@ internal sealed class SpooledHistory : IKeyWriteTarget, IDisposable
         using var file = new SpoolFile(_loop, _options.Directory);
         foreach (var partition in await PartitionAsync(file, stop))
         {
-            using var engine = new ScratchEngine(_loop, _options.Databases, name);
+            using var engine = new ScratchEngine(_loop, _options, name);
             await partition.ReadAsync(Apply, () => ValueTask.CompletedTask, stop);
             await result.AddAsync(engine.Store, stop);
 

@@ -1,3 +1,5 @@
+using AkkaKv.Commands.Parameters;
+
 namespace AkkaKv.Backup.Staging;
 
 /// <summary>How a restore prepares its local copy of the data.</summary>
@@ -7,6 +9,9 @@ namespace AkkaKv.Backup.Staging;
 /// <param name="ExpiredAtMs">Keys that expire before this Unix time are left out.</param>
 internal sealed record StagingOptions(string Directory, int Databases, SlotSet Slots, long ExpiredAtMs)
 {
+    /// <summary>The lowest limits of the compact encodings at any master of the target.</summary>
+    public IReadOnlyList<(Setting<long> Setting, long Value)> EncodingLimits { get; init; } = [];
+
     /// <summary>About this many bytes of commands are executed in one engine. The values that they build can take several times as much.</summary>
     public long PartitionBytes { get; init; } = 32 << 20;
 }

@@ -292,6 +292,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
             [.. needed.Where(name => name.Length > 0).Select(AsLatin1).Distinct()])
         {
             HasRedisAclCategories = facts.All(master => master.HasRedisAclCategories),
+            EncodingLimits = [.. TargetMasterInfo.EncodingSettings.Select(setting => (setting, facts.Min(master => master.ValueOf(setting))))],
             UnixMs = facts.Min(master => master.UnixMs),
             EvictedKeys = facts.Sum(master => master.EvictedKeys),
             AcceptsRestores = facts.TrueForAll(master => master.AcceptsRestores),

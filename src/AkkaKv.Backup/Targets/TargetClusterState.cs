@@ -1,3 +1,5 @@
+using AkkaKv.Commands.Parameters;
+
 namespace AkkaKv.Backup.Targets;
 
 /// <summary>The state of the cluster that a restore or copy writes to: its keys, its ACL users, and any unfinished restore or copy.</summary>
@@ -12,6 +14,9 @@ internal sealed record TargetClusterState(
 {
     /// <summary>Whether all masters have <c>acl-categories redis</c>.</summary>
     public bool HasRedisAclCategories { get; init; }
+
+    /// <summary>The lowest limits of the compact encodings at any master of the target.</summary>
+    public IReadOnlyList<(Setting<long> Setting, long Value)> EncodingLimits { get; init; } = [];
 
     /// <summary>The earliest of the masters' clocks.</summary>
     public long UnixMs { get; init; }

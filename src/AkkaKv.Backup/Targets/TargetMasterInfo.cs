@@ -1,5 +1,6 @@
 using System.Globalization;
 using AkkaKv.Backup.Servers;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Backup.Targets;
@@ -9,6 +10,13 @@ internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, 
 {
     private static readonly string[] DropCounters = ["expired_keys", "expired_subkeys", "evicted_keys", "rdb_last_load_keys_expired"];
     private static readonly string[] OverheadFields = ["used_memory_startup", "mem_replication_backlog", "mem_clients_normal", "used_memory_scripts"];
+
+    /// <summary>The limits of the compact encodings. A collection beyond them takes several times the memory.</summary>
+    public static IReadOnlyList<Setting<long>> EncodingSettings { get; } =
+    [
+        Setting.HashMaxListpackEntries, Setting.HashMaxListpackValue, Setting.SetMaxIntsetEntries, Setting.SetMaxListpackEntries,
+        Setting.SetMaxListpackValue, Setting.ZsetMaxListpackEntries, Setting.ZsetMaxListpackValue,
+    ];
 
     public string RunId => info["run_id"];
 
@@ -62,9 +70,12 @@ internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, 
     {
         var info = await connection.RequireAsync(["INFO", "server", "memory", "persistence", "stats", "replication", "keyspace"], stop);
         var settings = await connection.RequireAsync(
-            ["CONFIG", "GET", "import-mode", "databases", "masteruser", "proto-max-bulk-len", "client-query-buffer-limit", "acl-categories"], stop);
+            ["CONFIG", "GET", "import-mode", "databases", "masteruser", "proto-max-bulk-len", "client-query-buffer-limit", "acl-categories",
+                .. EncodingSettings.Select(setting => setting.Name)], stop);
         return new TargetMasterInfo(new ParsedInfoReply(info.Text), settings.Items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1].Text));
     }
+
+    public long ValueOf(Setting<long> setting) => (long)ParsedInfoReply.NumberOf(settings.GetValueOrDefault(setting.Name, ""));
 
     public long KeysIn(int database) =>
         (long)ParsedInfoReply.NumberOf(ParsedInfoReply.Parts(info[string.Create(CultureInfo.InvariantCulture, $"db{database}")]).GetValueOrDefault("keys", ""));

@@ -106,7 +106,8 @@ public sealed class LiveRestoreTests(ITestOutputHelper output) : RestoreJobTestB
         Do(World, [.. Enumerable.Range(1, 450).Select(id => $"XADD cart:log {id} f {Filler}")]);
         Do(World, "XGROUP CREATE cart:log g 0", "XREADGROUP GROUP g c COUNT 2 STREAMS cart:log >", "XDEL cart:log 1");
         Create();
-        Do(World, "MSET akkakv:restore-incomplete:{1} interrupted akkakv:restore-part:{1} left");
+        StartRestoreUntilItWrites(World, Carts).Kill();
+        Do(World, "SET akkakv:restore-part:{1} left");
 
         Assert.Equal(1, Restore(World, Carts).Keys);
 
@@ -129,6 +130,41 @@ public sealed class LiveRestoreTests(ITestOutputHelper output) : RestoreJobTestB
 
         Assert.Equal(("red", "blue", "1"), (Ask(Router, "HGET", "a", "color"), Ask(Router, "HGET", "b", "color"), Ask(lost, "FCALL", "one", "1", "a")));
         Assert.Equal(1, Call(Router, "FT.SEARCH", "colors", "@color:{red}", "NOCONTENT")[0].Integer);
+    }
+
+    [Theory]
+    [InlineData("HSET", "hash")]
+    [InlineData("ZADD", "zset")]
+    public void The_size_of_a_restore_follows_the_encodings_of_the_target(string command, string type)
+    {
+        Start(SingleServer);
+        Do(World, $"CONFIG SET {type}-max-listpack-entries 512");
+        Do(World, [.. Enumerable.Range(0, 400).Select(number => $"{command} cart:{number} {string.Join(' ', Enumerable.Range(0, 800))}")]);
+        Create();
+        Do(World, $"CONFIG SET maxmemory {LimitWithRoomFor(2_500_000)} repl-backlog-size 64kb");
+        Assert.Equal(400, Restore(World, Carts).Keys);
+
+        Do(World, $"CONFIG SET {type}-max-listpack-entries 16");
+
+        AssertRefused(Carts);
+    }
+
+    [Fact]
+    public void An_unfinished_restore_is_not_hidden_by_a_smaller_one_and_keeps_its_backup()
+    {
+        Start(SingleServer);
+        Fill("cart", 100);
+        Create();
+        StartRestoreUntilItWrites(World, new() { Replaces = true }).Kill();
+
+        Assert.Contains("unfinished restore", Assert.Throws<BackupException>(() => Restore(World, Carts)).Message);
+        for (var round = 0; round < 4; round++)
+        {
+            World.Run(10_000);
+            Create(retentionMs: 5_000);
+        }
+
+        Assert.Equal(100, Restore(World, new() { Replaces = true }).Keys);
     }
 
     private void AssertRefused(RestoreOptions options) =>
