@@ -57,8 +57,8 @@ public interface IServerControl
     /// <summary>Whether writes are refused because saving fails (<c>stop-writes-on-bgsave-error</c>).</summary>
     bool RefusesWrites => false;
 
-    /// <summary>Whether a disk error makes the node refuse writes, or would if it were a master.</summary>
-    bool CannotWrite => RefusesWrites || AofWriteError is not null;
+    /// <summary>Whether a failed or stalled disk keeps the node from taking writes, or would if it were a master.</summary>
+    bool CannotWrite => false;
 
     /// <summary>Why writes are refused because the append-only file cannot be written; null: they are not.</summary>
     string? AofWriteError => null;

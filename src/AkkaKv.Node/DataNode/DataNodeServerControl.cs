@@ -59,6 +59,9 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public string? AofWriteError => aof.WriteError;
 
     /// <inheritdoc/>
+    public bool CannotWrite => persistence.RefusesWrites || aof.IsFailingOrStalled;
+
+    /// <inheritdoc/>
     public bool CanForwardToSuccessor => true;
 
     /// <inheritdoc/>

@@ -36,7 +36,7 @@ public sealed class FailingDisk : IDisposable
     public static string ErrorOf(string operation) => operation == "write" ? "No space left on device" : "Input/output error";
 
     /// <summary>Makes one kind of disk operation fail from now on for matching files, replacing any earlier fault.</summary>
-    /// <param name="operation">One of <see cref="Operations"/>.</param>
+    /// <param name="operation">One of <see cref="Operations"/>, or "stall" for writes that wait.</param>
     /// <param name="pattern">A shell pattern for the whole path, in which * also matches /. For rename it is the new path.</param>
     public void Fail(string operation, string pattern)
     {

@@ -2,6 +2,7 @@
 //
 // FAILING_DISK names a control file, which is read at every call. While it holds "OPERATION PATTERN", that operation fails for
 // each path that matches the shell pattern (for rename: the new path), and one byte is appended to FAILING_DISK.hits.
+// The operation "stall" makes pwrite wait instead.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -77,6 +78,8 @@ ssize_t write(int file, const void *bytes, size_t count)
 
 ssize_t pwrite64(int file, const void *bytes, size_t count, off64_t offset)
 {
+    while (file_fails("stall", file))
+        usleep(20000);
     int fails = file_fails("write", file);
     ssize_t written = REAL(pwrite64)(file, bytes, fails ? count / 2 : count, offset);
     return fails ? fail(ENOSPC) : written;

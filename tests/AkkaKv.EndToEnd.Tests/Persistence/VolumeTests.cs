@@ -52,6 +52,27 @@ public sealed class VolumeTests
         await Eventually.TrueAsync("writes", async () => (await node.CallAsync("SET", "other", "value")).Text == "OK");
     }
 
+    [FailingDiskFact]
+    public async Task A_master_does_not_hand_over_to_a_replica_whose_disk_has_stalled()
+    {
+        using var disk = await FailingDisk.CreateAsync();
+        using var master = await DataNode.StartAsync();
+        using var replica = await DataNode.StartAsync(disk.Environment, $"akkakv.replication.replicaof=127.0.0.1:{master.Port}");
+        await Eventually.TrueAsync("the link", async () => await RespConnection.InfoAsync(replica.Port, "replication", "master_link_status") == "up");
+        Assert.Equal("OK", (await replica.CallAsync("CONFIG", "SET", "appendonly", "yes")).Text);
+        await Eventually.TrueAsync("the append-only file", async () => (await replica.CallAsync("INFO", "persistence")).Text is var info
+            && info.Contains("aof_rewrite_in_progress:0", StringComparison.Ordinal) && info.Contains("aof_rewrite_scheduled:0", StringComparison.Ordinal));
+        disk.Fail("stall", "*.incr.aof");
+        using var client = await master.ConnectAsync();
+        await Eventually.TrueAsync("the stall", async () => (await client.CallAsync("INCR", "counter")).Integer > 0
+            && await RespConnection.InfoAsync(replica.Port, "replication", "slave_cannot_write") == "1");
+
+        await client.CallAsync("INCR", "counter");
+        Assert.Equal(1, (await client.CallAsync("WAIT", "1", "0")).Integer);
+
+        Assert.Contains("cannot write to its disk", (await client.CallAsync("FAILOVER")).Text);
+    }
+
     private static async Task RunAsync(string program, params string[] arguments)
     {
         var (exitCode, output) = await TestProcess.RunAsync(program, arguments);

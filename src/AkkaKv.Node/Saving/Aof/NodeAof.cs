@@ -54,6 +54,9 @@ internal sealed class NodeAof
     /// <summary>Whether the append-only files contain all of the node's data, so that appending a command to them makes it durable.</summary>
     public bool IsComplete => _state == AofState.On;
 
+    /// <summary>Whether the disk would now make a client's write fail or wait.</summary>
+    public bool IsFailingOrStalled => Commits.AreWritesRefused || _feed.Stream is { IsStalled: true };
+
     /// <summary>Whether the files can be loaded: they are complete and in use, or BGREWRITEAOF wrote them while <c>appendonly</c> is off.</summary>
     public bool IsLoadable => IsComplete || (_state == AofState.Off && !_directory.Manifest.IsEmpty);
 
