@@ -63,8 +63,15 @@ internal static partial class NodeLog
     /// <summary>Warns of settings that an earlier release saved in a directory of several servers.</summary>
     [LoggerMessage(
         20, LogLevel.Warning, "Several servers seem to use {Directory}, and its settings.json does not say which one saved it. This server has a copy in "
-            + "{Own}, except for a replicaof that would demote it. Check each server's role and settings, then delete the original")]
+            + "{Own}, except for a replicaof that would demote it and a maxmemory-policy that would turn eviction on. "
+            + "Check each server's role and settings, then delete the original")]
     public static partial void SettingsUnowned(ILogger log, string directory, string own);
+
+    /// <summary>Warns of settings that are this server's only if its data files were renamed.</summary>
+    [LoggerMessage(
+        21, LogLevel.Warning, "{File} was saved at this address, but for other data files, so its replicaof and maxmemory-policy may not apply here. "
+            + "If you have renamed this server's files, check its role and settings, then delete that file")]
+    public static partial void AddressReused(ILogger log, string file);
 
     /// <summary>A data node has a new shard assignment.</summary>
     [LoggerMessage(13, LogLevel.Information, "{Name} belongs to {Shard} from now on. It restarts within this process to apply that",

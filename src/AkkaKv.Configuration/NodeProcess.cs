@@ -101,6 +101,11 @@ internal sealed class NodeProcess : INodeLifeCycleListener
             NodeLog.DirectoryShared(life.Log, settings.DataDir, settings.Get(Setting.DbFileName));
         }
 
+        if (life.Directory.PredecessorSettings is { } file)
+        {
+            NodeLog.AddressReused(life.Log, file);
+        }
+
         if (life.Directory.HasUnownedSettings)
         {
             NodeLog.SettingsUnowned(life.Log, settings.DataDir, settings.StateDirectory);

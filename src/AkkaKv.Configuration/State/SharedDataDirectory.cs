@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Parameters;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
@@ -8,7 +9,7 @@ namespace AkkaKv.Configuration.State;
 /// <summary>Gives each server its own state files in a directory that several may use for their data files (<c>own-data-dir</c>), as Redis allows.</summary>
 /// <remarks>
 /// The first server keeps its state in the directory itself, where earlier releases look for it; each further one gets a subdirectory. Both record their
-/// owner's <see cref="ServerIdentity"/>. A server finds its state after a change of its address or of its file names, but not of both.
+/// owner's <see cref="ServerIdentity"/>. State belongs with the data files, because an address can pass from one server to another.
 /// </remarks>
 internal sealed class SharedDataDirectory(IDisk disk, NodeSettings settings)
 {
@@ -22,10 +23,11 @@ internal sealed class SharedDataDirectory(IDisk disk, NodeSettings settings)
 
     private static readonly string[] ClusterFileNames = ["quorum.json", "cluster.json", "sentinel.json", ShardAssignmentFile.Name];
 
-    private readonly ConfigRewriteFile _topSettings = new(disk, settings.DataDir);
-
     /// <summary>Whether an earlier release saved settings here, and no server could be shown to own them.</summary>
-    public bool HasUnownedSettings => OwnerOf(Top) is null && disk.FileExists(_topSettings.FilePath);
+    public bool HasUnownedSettings => OwnerOf(Top) is null && disk.FileExists(SettingsOf(Top).FilePath);
+
+    /// <summary>The file with the settings of a server that had this address and other data files; null if there is none.</summary>
+    public string? PredecessorSettings => Predecessor is { } folder ? SettingsOf(folder).FilePath : null;
 
     /// <summary>Whether a process of an earlier release runs here. It does not say which files it writes.</summary>
     public bool IsUsedByEarlierRelease => settings.StateFolder != Top && OwnerOf(Top) is null && IsInUse(Top);
@@ -37,6 +39,9 @@ internal sealed class SharedDataDirectory(IDisk disk, NodeSettings settings)
     /// <summary>Whether the chosen folder has settings that were saved under another identity, whose server may be about to start too.</summary>
     public bool TakesOverSettings => OwnerOf(settings.StateFolder) is { } owner && owner != settings.Identity
         && disk.FileExists(new ConfigRewriteFile(disk, settings.StateDirectory).FilePath);
+
+    private string? Predecessor => Homes().Find(home => home.Folder != settings.StateFolder && home.Owner.Address == settings.Identity.Address
+        && disk.FileExists(SettingsOf(home.Folder).FilePath) && !IsInUse(home.Folder)).Folder;
 
     /// <summary>Chooses the folder of the server's state, without changing anything on the disk. An empty name means the directory itself.</summary>
     public string ChooseFolder()
@@ -61,10 +66,10 @@ internal sealed class SharedDataDirectory(IDisk disk, NodeSettings settings)
         }
 
         ServerIdentity? before = OwnerOf(settings.StateFolder);
-        bool inherits = before is null && settings.StateFolder != Top && HasUnownedSettings;
-        if (inherits)
+        string? source = before is null && settings.StateFolder != Top ? Predecessor ?? (HasUnownedSettings ? Top : null) : null;
+        if (source is not null)
         {
-            CopyUnownedSettings();
+            CopyDoubtfulSettings(source);
         }
 
         if (before != settings.Identity)
@@ -72,7 +77,7 @@ internal sealed class SharedDataDirectory(IDisk disk, NodeSettings settings)
             WriteOwner();
         }
 
-        return !inherits;
+        return source is null;
     }
 
     private void WriteOwner()
@@ -96,12 +101,16 @@ internal sealed class SharedDataDirectory(IDisk disk, NodeSettings settings)
             return known;
         }
 
-        var similar = homes.FindAll(home => home.Owner.Address == own.Address) is [_, ..] sameAddress
-            ? sameAddress
-            : homes.FindAll(home => home.Owner with { Address = own.Address } == own);
-        if (similar is [var only] && !IsInUse(only.Folder))
+        var sameFiles = homes.FindAll(home => home.Owner with { Address = own.Address } == own);
+        if (sameFiles is [var moved] && !IsInUse(moved.Folder))
         {
-            return only.Folder;
+            return moved.Folder;
+        }
+
+        if (homes.FindAll(home => home.Owner.Address == own.Address) is [var renamed] && !IsInUse(renamed.Folder)
+            && (HasOwnVotes(renamed.Folder) || !HasOtherDataThan(renamed.Owner)))
+        {
+            return renamed.Folder;
         }
 
         if (OwnerOf(Top) is null && MayClaimTop(hasNeighbours: homes.Count > 0))
@@ -113,47 +122,60 @@ internal sealed class SharedDataDirectory(IDisk disk, NodeSettings settings)
             .First(folder => !homes.Exists(home => home.Folder == folder));
     }
 
-    private bool MayClaimTop(bool hasNeighbours)
-    {
-        // A cluster's member must never start without its votes and epochs, and no two members can have shared them.
-        if ((settings.Cluster.Enabled || settings.Has(RoleSet.Sentinel)) && ClusterFileNames.Any(name => disk.FileExists(Path.Combine(settings.DataDir, name))))
-        {
-            return true;
-        }
+    private bool MayClaimTop(bool hasNeighbours) => HasOwnVotes(Top) || (!IsInUse(Top) && !(HasUnownedSettings && (hasNeighbours || HasOtherDump())));
 
-        return !IsInUse(Top) && !(HasUnownedSettings && (hasNeighbours || HasOtherDump()));
+    /// <summary>A cluster's member must never start without its votes and epochs, and no two members can have shared them.</summary>
+    private bool HasOwnVotes(string folder) => (settings.Cluster.Enabled || settings.Has(RoleSet.Sentinel))
+        && ClusterFileNames.Any(name => disk.FileExists(Path.Combine(settings.DataDir, folder, name)));
+
+    /// <summary>Whether a data file exists that only one of the two servers uses.</summary>
+    private bool HasOtherDataThan(ServerIdentity other)
+    {
+        ServerIdentity own = settings.Identity;
+        return (own.Dump != other.Dump && (HasDump(own) || HasDump(other)))
+            || (own.AppendOnlyFile != other.AppendOnlyFile && (settings.Get(Setting.AppendOnly) || HasManifest(own) || HasManifest(other)));
     }
+
+    private bool HasDump(ServerIdentity server) => disk.FileExists(Path.Combine(settings.DataDir, server.Dump));
+
+    private bool HasManifest(ServerIdentity server) => disk.ListDirectories(settings.DataDir).Any(path => $"{Path.GetFileName(path)}-" is var prefix
+        && server.AppendOnlyFile.StartsWith(prefix, StringComparison.Ordinal)
+        && disk.FileExists(Path.Combine(path, $"{server.AppendOnlyFile[prefix.Length..]}.manifest")));
 
     private bool HasOtherDump()
     {
-        string?[] own = [settings.Identity.Dump, .. ReadTopSettings().Select(entry => entry.Text)];
+        string?[] own = [settings.Identity.Dump, .. ReadSettings(Top).Select(entry => entry.Text)];
         return disk.ListFiles(settings.DataDir).Select(path => Path.GetFileName(path)).Any(name => name.EndsWith(".rdb", StringComparison.Ordinal)
             && !own.Contains(name) && !name.StartsWith("before-flush-", StringComparison.Ordinal) && !name.StartsWith("temp-", StringComparison.Ordinal));
     }
 
     /// <summary>
-    /// Earlier releases applied these settings to every server here, and dropping a saved password would open a server to everyone. Only the entry that turns
-    /// a configured master into a replica is dropped, because it would replace the keys.
+    /// Copies settings that may be this server's or a neighbour's, because dropping a saved password would open a server to everyone. Entries that would
+    /// cost keys are dropped: those that turn a configured master into a replica, or turn eviction on.
     /// </summary>
-    private void CopyUnownedSettings()
+    private void CopyDoubtfulSettings(string folder)
     {
-        new ConfigRewriteFile(disk, settings.StateDirectory)
-            .Write([.. ReadTopSettings().Where(entry => entry.Path != "akkakv.replication.replicaof" || settings.Replication.ReplicaOf is not null)]);
-        if (new StateFile(disk, settings.DataDir, PasswordMarkName).Read() is { } mark)
+        var harmless = ReadSettings(folder)
+            .Where(entry => entry.Path != "akkakv.replication.replicaof" || settings.Replication.ReplicaOf is not null)
+            .Where(entry => entry.Path != Setting.MaxMemoryPolicy.Path || settings.Get(Setting.MaxMemoryPolicy) != EvictionPolicy.NoEviction);
+        SettingsOf(settings.StateFolder).Write([.. harmless]);
+        if (new StateFile(disk, Path.Combine(settings.DataDir, folder), PasswordMarkName).Read() is { } mark)
         {
             new StateFile(disk, settings.StateDirectory, PasswordMarkName).Write(mark);
         }
     }
 
-    private IReadOnlyList<ConfigRewriteEntry> ReadTopSettings()
+    private ConfigRewriteFile SettingsOf(string folder) => new(disk, Path.Combine(settings.DataDir, folder));
+
+    private IReadOnlyList<ConfigRewriteEntry> ReadSettings(string folder)
     {
         try
         {
-            return _topSettings.Read();
+            return SettingsOf(folder).Read();
         }
         catch (FormatException e)
         {
-            throw new IOException($"{_topSettings.FilePath} {e.Message}", e);
+            throw new IOException($"{SettingsOf(folder).FilePath} {e.Message}", e);
         }
     }
 

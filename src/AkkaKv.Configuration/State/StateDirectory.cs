@@ -43,6 +43,9 @@ internal sealed class StateDirectory : IDisposable
     /// <inheritdoc cref="SharedDataDirectory.HasUnownedSettings"/>
     public bool HasUnownedSettings { get; private set; }
 
+    /// <inheritdoc cref="SharedDataDirectory.PredecessorSettings"/>
+    public string? PredecessorSettings { get; private set; }
+
     /// <summary>
     /// Creates the node's state directory if it is missing, checks that it is writable, fsyncs its contents, and locks it until the result is disposed. Returns
     /// null if the node should now use a different directory. The caller must then reload the configuration, because part of it is stored in the state
@@ -190,10 +193,10 @@ internal sealed class StateDirectory : IDisposable
                 return null;
             }
 
-            var findings = (shared.IsDumpShared, shared.HasUnownedSettings);
+            var findings = (shared.IsDumpShared, shared.HasUnownedSettings, shared.PredecessorSettings);
             DurableFiles.SyncExistingDirectory(machine.Disk, settings.DataDir);
             StateDirectory opened = Synced(machine.Disk, settings, LockUnlessShared(machine, settings));
-            (opened.IsDumpShared, opened.HasUnownedSettings) = findings;
+            (opened.IsDumpShared, opened.HasUnownedSettings, opened.PredecessorSettings) = findings;
             (opened._appendLock, appendLock) = (appendLock, null);
             return opened;
         }

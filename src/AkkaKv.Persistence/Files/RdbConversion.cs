@@ -26,6 +26,9 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
     /// <summary>After a conversion, the first key that other versions than the chosen one may misread; null if there is none.</summary>
     public IncompatibleKey? VersionBoundKey { get; private set; }
 
+    /// <summary>After a conversion, what the result lacks besides the definitions of readable indexes.</summary>
+    public IReadOnlyList<string> LeftOut { get; private set; } = [];
+
     /// <summary>
     /// Converts an RDB file. Returns null on success, or the reason for the failure. The target is written only if it does not exist and the receiving server
     /// supports every key.
@@ -52,15 +55,16 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
                 return $"{source}: it holds data of the module {module}, which would be lost";
             }
 
+            // This comes first, so that nobody accepts the loss of keys after being told only of an index.
+            if (!DropsIndexes && loader.Indexes.Losses is [_, ..] losses)
+            {
+                return $"{source}: {string.Join(". ", losses)}. Add --without-indexes to accept that, and the loss of all search indexes";
+            }
+
             if (!DropsIndexes && IncompatibleKey.OfIndexes(loader.Indexes.Requests) is { } index)
             {
                 return $"the search index {IncompatibleKey.Quote(index.Key)} would be lost. Add --without-indexes, and create the indexes again at the "
                     + $"other server";
-            }
-
-            if (!DropsIndexes && loader.Indexes.Losses is [var loss, ..])
-            {
-                return $"{source}: {loss}. Add --without-indexes to accept that";
             }
 
             if (FindIncompatibility(store, dialect) is { } obstacle)
@@ -87,6 +91,7 @@ public sealed class RdbConversion(IDisk disk, IClock clock, IBackgroundWorkRunne
             };
             var dump = new ChunkedRdbSnapshotWriter(snapshot, preamble, format, clock, workers);
             Write(dump, target, appendFileName);
+            LeftOut = loader.Indexes.Losses;
             VersionBoundKey = dump.NewerKeys.FirstOrDefault(key => key.Feature == PostRedis70ValueFeature.BoundaryEntry);
             return null;
         }

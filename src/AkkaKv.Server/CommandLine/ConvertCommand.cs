@@ -41,7 +41,7 @@ internal static class ConvertCommand
         var aof = new Option<bool>("--aof") { Description = "Write the directory of an append-only file named appendonly.aof." };
         var withoutIndexes = new Option<bool>("--without-indexes")
         {
-            Description = "Leave out the definitions of search indexes, which no other server loads from the file.",
+            Description = "Leave out the definitions of search indexes, which no other server loads from the file, and the keys of FT.SUGADD.",
         };
         var databases = new Option<int>("--databases") { Description = "How many databases the file may have.", DefaultValueFactory = _ => 16 };
         var command = new Command(
@@ -62,6 +62,11 @@ internal static class ConvertCommand
             { DropsIndexes = parsed.GetValue(withoutIndexes), IsForValkey90 = parsed.GetValue(server) == "valkey-9.0" };
             string? problem = conversion.Convert(
                 parsed.GetValue(source)!, parsed.GetValue(target)!, Servers[parsed.GetValue(server)!], parsed.GetValue(aof) ? "appendonly.aof" : null);
+            foreach (string loss in conversion.LeftOut)
+            {
+                Console.Error.WriteLine(loss);
+            }
+
             if (conversion.VersionBoundKey is { } key)
             {
                 Console.Error.WriteLine($"Load the result only into the version that --for names (valkey-9 means 9.1): {key.Reason}");

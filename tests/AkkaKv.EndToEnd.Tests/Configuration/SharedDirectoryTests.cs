@@ -40,12 +40,39 @@ public sealed class SharedDirectoryTests : IDisposable
     [Theory]
     [InlineData(7002, "a.rdb")]
     [InlineData(7001, "b.rdb")]
-    public void A_server_keeps_its_settings_when_its_port_or_its_file_name_changes(int port, string dump)
+    public void A_server_keeps_its_settings_when_its_port_or_an_unused_file_name_changes(int port, string dump)
     {
         SaveSettings(Start(7001, "a.rdb").StateDirectory);
         StopAll();
 
         Assert.NotNull(Start(port, dump).Replication.ReplicaOf);
+    }
+
+    [Fact]
+    public void Servers_that_swap_their_ports_keep_their_own_settings()
+    {
+        SaveSettings(Start(7001, "a.rdb").StateDirectory);
+        Start(7002, "b.rdb");
+        StopAll();
+
+        Assert.Empty(Start(7001, "b.rdb").Rewritten);
+        Assert.NotNull(Start(7002, "a.rdb").Replication.ReplicaOf);
+    }
+
+    [Theory]
+    [InlineData("a.rdb")]
+    [InlineData("b.rdb")]
+    [InlineData("appendonlydir/appendonly.aof.manifest")]
+    public void Other_data_at_a_known_address_get_its_password_but_not_its_master(string file)
+    {
+        SaveSettings(Start(7001, "a.rdb").StateDirectory);
+        Directory.CreateDirectory(Path.Combine(_directory.FullName, "appendonlydir"));
+        _directory.Write(file, "");
+        StopAll();
+
+        Assert.Equal("akkakv.gateway.password", Assert.Single(Start(7001, "b.rdb", $"{Setting.AppendFileName.Path}=b.aof").Rewritten));
+        Assert.NotNull(_running[^1].PredecessorSettings);
+        Assert.NotNull(Start(7002, "a.rdb").Replication.ReplicaOf);
     }
 
     [Fact]
@@ -57,7 +84,7 @@ public sealed class SharedDirectoryTests : IDisposable
 
         var settings = Start(7001, "a.rdb");
 
-        Assert.Equal((_directory.FullName, 2), (settings.StateDirectory, settings.Rewritten.Count));
+        Assert.Equal((_directory.FullName, 3), (settings.StateDirectory, settings.Rewritten.Count));
     }
 
     [Fact]
@@ -83,6 +110,7 @@ public sealed class SharedDirectoryTests : IDisposable
     private static void SaveSettings(string directory) => new ConfigRewriteFile(SystemDisk.Instance, directory).Write(
     [
         new("akkakv.replication.replicaof", "127.0.0.1:7000", ConfigRewriteFile.FingerprintOf("")),
+        new("akkakv.keyspace.eviction.policy", "allkeys-lru", ConfigRewriteFile.FingerprintOf("noeviction")),
         new("akkakv.gateway.password", "secret", ConfigRewriteFile.FingerprintOf("")),
     ]);
 

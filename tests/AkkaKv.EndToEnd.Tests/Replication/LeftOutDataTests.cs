@@ -105,5 +105,20 @@ public sealed class LeftOutDataTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_conversion_names_the_key_that_it_cannot_keep(bool isAccepted)
+    {
+        using var directory = new TestDirectory();
+        var source = Path.Combine(AppContext.BaseDirectory, "Replication", "search-8.0.2.rdb");
+        string[] convert = ["convert", "--for", "redis-8.8-modules", source, Path.Combine(directory.FullName, "dump.rdb")];
+        string[] arguments = isAccepted ? [.. convert, "--without-indexes"] : convert;
+        using var process = TestProcess.AkkaKv(arguments);
+
+        Assert.Equal(isAccepted, await process.EndAsync() == 0);
+        Assert.Contains("The key \"names\"", process.Output);
+    }
+
     private static void AssertNamesLosses(string text) => Assert.All(["names", "german", "sounds"], name => Assert.Contains($"\"{name}\"", text));
 }
