@@ -40,7 +40,7 @@ internal sealed class ClusterScaleOutCoordinator(
     /// which are). These are the master that the node names and, unless the configuration lists the shards, the masters of shards that the sentinels created.
     /// The latter are included because a shard that has since been removed would otherwise be watched forever.
     /// </summary>
-    public IReadOnlyList<MasterSummary> Handle(NodeAnnouncement announcement, ClusterView view)
+    public IReadOnlyList<MasterSummary> Handle(NodeAnnouncement announcement, ClusterView view, SlotMap? storedMap)
     {
         var name = announcement.MasterName;
 
@@ -50,8 +50,10 @@ internal sealed class ClusterScaleOutCoordinator(
             _joined.Remove(name);
         }
 
+        // After a restart the view has no map until the sentinels have agreed again. A former node must not bring back a removed shard meanwhile.
+        var known = view.Map is null && storedMap is not null && masters.Find(name) is null ? view.With(storedMap) : view;
         var isNamed = announcement.ViewDigest is not null && name.Length > 0 && announcement.Roles.Contains(RoleNames.Data)
-            && !(assignments is not null && ShardAssigner.IsDissolved(name, view));
+            && !(assignments is not null && ShardAssigner.IsDissolved(name, known));
         var candidates = assignments is not null ? masters.Masters : masters.SummaryOf(name) is { } named ? [named] : [];
         List<MasterSummary> joining =
             [.. candidates.Where(master => !HasShard(master.Name)

@@ -72,7 +72,7 @@ internal sealed class SentinelShardCoordinator
     public void Handle(NodeAnnouncement announcement, HostPort node, IMailbox sender)
     {
         Slots.Handle(announcement, sender, _profile.ClusterId);
-        foreach (var master in _scaleOut.Handle(announcement, Slots.View))
+        foreach (var master in _scaleOut.Handle(announcement, Slots.View, Slots.StoredMap))
         {
             Slots.Learn(master);
         }

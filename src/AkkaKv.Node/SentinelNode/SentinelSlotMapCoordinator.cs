@@ -142,6 +142,9 @@ internal sealed class SentinelSlotMapCoordinator(
     /// <summary>Whether the cluster has never had a slot map.</summary>
     public bool HasNoMap => agreement.HasNoSlotMap;
 
+    /// <inheritdoc cref="SlotMapConsensus.Accepted"/>
+    public SlotMap? StoredMap => agreement.Accepted;
+
     /// <summary>Proposes the cluster's first slot map. Does nothing if there already is one.</summary>
     public void Bootstrap(SlotMap first)
     {

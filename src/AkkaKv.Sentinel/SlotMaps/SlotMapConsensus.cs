@@ -94,6 +94,9 @@ public sealed class SlotMapConsensus
     /// </summary>
     public long AcceptedVersion => _state.Accepted?.Version ?? 0;
 
+    /// <summary>The newest map that this sentinel has accepted. Unlike <see cref="Chosen"/>, it is known right after a restart.</summary>
+    public SlotMap? Accepted => _state.Accepted;
+
     /// <summary>
     /// Whether all voting sentinels have reported that there has never been a slot map, so that the cluster may be bootstrapped with automatically assigned
     /// shards.

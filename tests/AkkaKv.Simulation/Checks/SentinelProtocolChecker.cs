@@ -18,7 +18,6 @@ internal sealed class SentinelProtocolChecker
     private readonly Dictionary<(string Master, long Epoch), string> _configurations = [];
     private readonly Dictionary<(SimulatedHost Sender, int Disk, string Master), SentinelHello> _hellos = [];
     private readonly Dictionary<long, SlotMap> _maps = [];
-    private readonly HashSet<string> _removedShards = [];
 
     private SentinelProtocolChecker(ClusterSimulation world) => _world = world;
 
@@ -31,29 +30,12 @@ internal sealed class SentinelProtocolChecker
     /// <summary>Whether the sentinels still have their persisted history. False once a majority of them have lost their disks.</summary>
     public static bool RemembersThePast(ClusterSimulation world) => !world.Counts.ContainsKey("wipe-sentinels");
 
-    public static void Watch(ClusterSimulation world)
-    {
-        var checker = new SentinelProtocolChecker(world);
-        world.Membership.Sent += checker.OnSent;
-        world.Logged += (_, line) => checker.OnLogged(line);
-    }
-
-    /// <summary>A sentinel deletes the epochs of a shard that it removes. If a former node brings that shard back, they begin again.</summary>
-    private void OnLogged(string line)
-    {
-        if (line.StartsWith("-monitor master ", StringComparison.Ordinal) && _removedShards.Add(line.Split(' ')[2]))
-        {
-            _world.Count(ClusterSimulationResult.GaveUp + "epochs of shards after their removal");
-        }
-    }
+    public static void Watch(ClusterSimulation world) => world.Membership.Sent += new SentinelProtocolChecker(world).OnSent;
 
     private void OnSent(SimulatedMember sender, object message)
     {
         switch (message)
         {
-            case PeerMessage peer when _removedShards.Contains(peer.MasterName):
-            case MasterChanged changed when _removedShards.Contains(changed.MasterName):
-                break;
             case VoteRequest request:
                 OnVote(sender, request, request.SenderId, request.Epoch);
                 break;
