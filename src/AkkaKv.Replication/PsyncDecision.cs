@@ -20,6 +20,9 @@ public enum FullSyncReason
 
     /// <summary>The part of the backlog that the replica needs contains a command that the replica does not support.</summary>
     UnknownCommandInBacklog,
+
+    /// <summary>This node lacks data of its own master, and only a snapshot passes that on.</summary>
+    LostWrites,
 }
 
 /// <summary>The answer to a PSYNC: a partial resynchronisation from an offset, or a full one.</summary>
@@ -46,6 +49,7 @@ public readonly record struct PsyncDecision
         FullSyncReason.OutsideBacklog => "its offset is outside the backlog; if this happens often, raise repl-backlog-size",
         FullSyncReason.OtherHashSeed => "its hash seed differs from this node's",
         FullSyncReason.UnknownCommandInBacklog => "the backlog has a command that it does not support",
+        FullSyncReason.LostWrites => "this node lacks data of its master, which the snapshot lists",
         _ => throw new InvalidOperationException($"Unknown reason {Reason}"),
     };
 

@@ -363,7 +363,8 @@ internal sealed class AttachedReplicas
     }
 
     private PsyncDecision Decide(string name, ReplicaHandshake handshake, ReceiverFormatSupport dialect, ReplicationId asked, long offset) =>
-        Refusals.Decide(name, dialect, handshake.Decide(_history.Decide(asked, offset), SeedFingerprint));
+        _context.Engine.LostWrites.Lines.Count > 0 ? PsyncDecision.Full(FullSyncReason.LostWrites)
+        : Refusals.Decide(name, dialect, handshake.Decide(_history.Decide(asked, offset), SeedFingerprint));
 
     private void AskForDialect(SharedReplicaLinkState feed, ReplicationId asked, long offset, bool isTakeover)
     {

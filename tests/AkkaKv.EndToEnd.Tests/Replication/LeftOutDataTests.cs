@@ -66,6 +66,9 @@ public sealed class LeftOutDataTests
         await second.FollowAsync(first.Port);
         Assert.Contains("ARSET", (await RespConnection.OnceAsync(second.Port, "REPLCONF", "LOST-WRITES", "LIST")).ToString());
 
+        await second.CallAsync("CLIENT", "KILL", "TYPE", "master");
+        await Eventually.TrueAsync("another snapshot", async () => await first.InfoAsync("stats", "sync_full") == "2");
+
         Assert.Equal("master", await FailOverAsync());
         await first.CallAsync("REPLCONF", "LOST-WRITES", "ACCEPT");
         Assert.Equal("slave", await FailOverAsync());
