@@ -151,19 +151,23 @@ internal sealed class SharedDataDirectory(IDisk disk, NodeSettings settings)
 
     /// <summary>
     /// Copies settings that may be this server's or a neighbour's, because dropping a saved password would open a server to everyone. Entries that would
-    /// cost keys are dropped: those that turn a configured master into a replica, or turn eviction on.
+    /// cost keys are dropped: those that turn a configured master into a replica, or make it evict more.
     /// </summary>
     private void CopyDoubtfulSettings(string folder)
     {
         var harmless = ReadSettings(folder)
             .Where(entry => entry.Path != "akkakv.replication.replicaof" || settings.Replication.ReplicaOf is not null)
-            .Where(entry => entry.Path != Setting.MaxMemoryPolicy.Path || settings.Get(Setting.MaxMemoryPolicy) != EvictionPolicy.NoEviction);
+            .Where(entry => entry.Path != Setting.MaxMemoryPolicy.Path || entry.Text == "noeviction")
+            .Where(entry => entry.Path != Setting.MaxMemory.Path || !EvictsMoreWith(entry.Text));
         SettingsOf(settings.StateFolder).Write([.. harmless]);
         if (new StateFile(disk, Path.Combine(settings.DataDir, folder), PasswordMarkName).Read() is { } mark)
         {
             new StateFile(disk, settings.StateDirectory, PasswordMarkName).Write(mark);
         }
     }
+
+    private bool EvictsMoreWith(string? limit) => settings.Get(Setting.MaxMemoryPolicy) != EvictionPolicy.NoEviction
+        && !(long.TryParse(limit, out long bytes) && (bytes == 0 || (settings.Get(Setting.MaxMemory) is > 0 and var own && bytes >= own)));
 
     private ConfigRewriteFile SettingsOf(string folder) => new(disk, Path.Combine(settings.DataDir, folder));
 
