@@ -46,6 +46,7 @@ internal sealed class ArchiveRestoreSource(JobEventLoop loop, IArchiveReader arc
             // All of the shard's slots are replayed, because a wanted key may derive from any other.
             using var history = new SpooledHistory(loop, keys.Options);
             var state = await new ShardReplay(loop, archive, history, progress).RunAsync(shard, new ReplayKeySelection(shard.Slots, options.Match), stop);
+            keys.Indexes = state.Indexes;
             await history.FoldAsync(ShardReplay.NameOfLog(archive, shard.ChainId), keys, stop);
             (libraries, indexes) = (libraries.Union(state.Libraries), indexes.Union(state.Indexes));
             (baseKeys, logWrites) = (baseKeys + history.Counts.Keys, logWrites + history.Counts.Writes);

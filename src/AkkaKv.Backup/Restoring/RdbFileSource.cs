@@ -59,6 +59,7 @@ internal sealed class RdbFileSource(JobEventLoop loop, IReadOnlyList<string> pat
             }
         }
 
+        keys.Indexes = indexes;
         await history.FoldAsync(string.Join(", ", paths), keys, stop);
         var warning = $"Several files have keys of the same slots ({shared.Count} in all). If a key is in two files, the file with more keys of its slot wins, "
             + $"or else the later file. "

@@ -101,8 +101,13 @@ internal static class RestoreJob
     {
         // The target's clock decides which keys have expired, as it would if they were sent.
         var state = await AdmitAsync(cluster, options, stop);
-        using var keys = new StagedKeys(
-            loop, new StagingOptions(options.WorkDirectory, state.Databases, options.Slots, state.UnixMs) { EncodingLimits = state.EncodingLimits });
+        using var keys = new StagedKeys(loop, new StagingOptions(options.WorkDirectory, state.Databases, options.Slots, state.UnixMs)
+        {
+            EncodingLimits = state.EncodingLimits,
+
+            // The target cannot say how much of its indexes a partial restore frees.
+            MeasuresIndexes = options.IsWhole,
+        });
         var (report, libraries, indexes) = await source.StageAsync(keys, stop);
         await cluster.CheckAsync(new TargetCapacityCheck(keys.Footprint, options.Slots, options.Match), stop);
 

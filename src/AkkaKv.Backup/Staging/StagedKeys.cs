@@ -2,11 +2,13 @@ using System.Text;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
+using AkkaKv.Search.Indexes;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Staging;
@@ -29,6 +31,7 @@ internal sealed class StagedKeys : IDisposable
 
     /// <summary>The wanted keys whose values are too large for one command, and have not been added yet.</summary>
     private readonly HashSet<(int Database, string Key)> _largeKeys = [];
+    private SearchIndex[] _indexes = [];
     private int _database;
     private int _slot;
 
@@ -45,16 +48,22 @@ internal sealed class StagedKeys : IDisposable
 
     public RestoreFootprint Footprint { get; } = new();
 
+    /// <summary>The search indexes that will be restored with the keys. Their memory is measured by indexing the keys here.</summary>
+    public IndexDefinitionSet Indexes { get; set; } = IndexDefinitionSet.Empty;
+
     public long ExpiredKeys { get; private set; }
 
     public async Task AddAsync(KeyValueStore store, CancellationToken stop)
     {
         var (self, cursor) = (this, 0UL);
+        _indexes = Options.MeasuresIndexes ? [.. Indexes.Definitions.Select(definition => new SearchIndex(definition, store))] : [];
         for (_database = 0; _database < store.DatabaseCount; _database += cursor == 0 ? 1 : 0)
         {
             cursor = store[_database].Scan(cursor, ref self, static (ref StagedKeys it, KeyValueEntry entry) => it.Visit(entry));
             await _spool.MakeRoomAsync(stop);
         }
+
+        Array.ForEach(_indexes, index => index.Dispose());
 
         // Only a snapshot can deliver a value in parts.
         using var snapshot = _largeKeys.Count > 0 ? store.TryBeginSnapshot(inParts: true)! : null;
@@ -119,7 +128,7 @@ internal sealed class StagedKeys : IDisposable
         }
 
         var bytes = entry.MemoryUsage;
-        Footprint.AddKey(_slot, bytes, expires: entry.ExpireAtMs != Database.NoExpiry);
+        Footprint.AddKey(_slot, bytes + MeasureIndexing(entry.Key), expires: entry.ExpireAtMs != Database.NoExpiry);
         if (entry.Type != DataType.String && bytes > BaseSnapshotReplay.WholeValueBytesMax)
         {
             _largeKeys.Add((_database, Encoding.Latin1.GetString(entry.Key)));
@@ -128,6 +137,22 @@ internal sealed class StagedKeys : IDisposable
         {
             AddWhole(entry);
         }
+    }
+
+    private long MeasureIndexing(ReadOnlySpan<byte> key)
+    {
+        var bytes = 0L;
+        foreach (var index in _indexes)
+        {
+            if (_database == 0 && index.Covers(key))
+            {
+                bytes -= index.UsedBytes;
+                index.Refresh(key, Options.ExpiredAtMs);
+                bytes += index.UsedBytes;
+            }
+        }
+
+        return bytes;
     }
 
     private void VisitLarge(int database, KeyValueEntry entry)

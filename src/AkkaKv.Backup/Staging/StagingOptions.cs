@@ -14,4 +14,7 @@ internal sealed record StagingOptions(string Directory, int Databases, SlotSet S
 
     /// <summary>About this many bytes of commands are executed in one engine. The values that they build can take several times as much.</summary>
     public long PartitionBytes { get; init; } = 32 << 20;
+
+    /// <summary>Whether the keys' share of the search indexes counts towards their memory.</summary>
+    public bool MeasuresIndexes { get; init; }
 }

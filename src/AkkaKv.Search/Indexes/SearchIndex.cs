@@ -69,6 +69,9 @@ public sealed class SearchIndex : IDisposable
     /// <summary>The table of the documents (keys) in this search index.</summary>
     public DocumentTable Documents { get; }
 
+    /// <summary>The memory that the index takes.</summary>
+    public long UsedBytes => Heap.UsedBytes;
+
     /// <summary>The index's current counts and sizes.</summary>
     public IndexStatistics Statistics
     {

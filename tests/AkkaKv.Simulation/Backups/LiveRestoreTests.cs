@@ -68,6 +68,22 @@ public sealed class LiveRestoreTests(ITestOutputHelper output) : RestoreJobTestB
     }
 
     [Fact]
+    public void A_restore_is_refused_if_its_keys_fit_but_not_their_index()
+    {
+        Start(SingleServer);
+        var limit = LimitWithRoomFor(1_500_000);
+        Do(World, [.. Enumerable.Range(0, 200).Select(key => $"HSET doc:{key} text {string.Join(',', Enumerable.Range(key * 200, 200))}")]);
+        Create();
+        Do(World, $"CONFIG SET maxmemory {limit} repl-backlog-size 64kb");
+        Assert.Equal(200, Restore(World, new() { Replaces = true }).Keys);
+
+        Do(World, "CONFIG SET maxmemory 0", "FT.CREATE words SCHEMA text TEXT");
+        Create();
+        Do(World, "FLUSHALL", $"CONFIG SET maxmemory {limit}");
+        AssertRefused(new() { Replaces = true });
+    }
+
+    [Fact]
     public void A_value_that_is_too_long_and_a_full_local_disk_stop_a_restore_before_it_deletes()
     {
         Start(SingleServer);
