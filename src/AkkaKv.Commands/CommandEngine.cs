@@ -210,6 +210,9 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Reports changed keys to WATCH, blocked clients, client-side caches and indexes.</summary>
     public KeyChangeNotifier KeyChanges { get; }
 
+    /// <summary>The changes that a majority does not have yet; null without a quorum.</summary>
+    public UnconfirmedChanges? Unconfirmed { get; set; }
+
     /// <summary>The search indexes.</summary>
     public IndexCatalog Indexes { get; }
 

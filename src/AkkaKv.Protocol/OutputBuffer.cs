@@ -150,6 +150,28 @@ public sealed class OutputBuffer : IBufferWriter<byte>
         Capacity = 0;
     }
 
+    /// <summary>Moves the first <paramref name="count"/> bytes to <paramref name="target"/>. Only a segment that must be split is copied.</summary>
+    public void MoveFirst(long count, OutputBuffer target)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(count, Length);
+        if (count == Length)
+        {
+            MoveTo(target);
+            return;
+        }
+
+        while (_head is { } first && first.Length <= count)
+        {
+            (_head, first.Next) = (first.Next, null);
+            (count, Length, Capacity) = (count - first.Length, Length - first.Length, Capacity - first.Capacity);
+            target.Length += first.Length;
+            target.Append(first);
+        }
+
+        target.Write(First.Span[..(int)count]);
+        Consume(count);
+    }
+
     /// <summary>Removes the first <paramref name="count"/> bytes, which have been sent.</summary>
     public void Consume(long count)
     {

@@ -94,7 +94,8 @@ internal static class RouterErrors
     /// durability with such errors.
     /// </summary>
     public static bool HidesReply(ReadOnlySpan<byte> error) =>
-        error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-MISCONF The command was executed"u8);
+        error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-MISCONF The command was executed"u8)
+        || error.StartsWith("-TRYAGAIN This master cannot confirm "u8);
 
     /// <summary>Whether an error is a MOVED redirection to another shard.</summary>
     public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);

@@ -239,6 +239,7 @@ internal sealed class CommandRunner
                 continue;
             }
 
+            _engine.Unconfirmed?.EndCommand(session, blocked.Row, _context.Args, awaited.DatabaseIndex, hasChanged: false);
             session.WriteOffset = _engine.Replication.Offset;
             bool failed = RecordErrors(session.Reply);
             ObserveLatency(blocked.Row, nanoseconds);
@@ -326,6 +327,7 @@ internal sealed class CommandRunner
         }
 
         _propagation.BeginCommand();
+        _engine.Unconfirmed?.BeginCommand(row);
         long started = _beginsAtLastEnd ? _endedAt : _engine.Server.TimestampNanoseconds;
         _beginsAtLastEnd = false;
         CommandExceptionRecovery.Run(_engine, context, row);
@@ -354,6 +356,7 @@ internal sealed class CommandRunner
         }
 
         _propagation.EndCommand(row, request, database.Index, changes > 0);
+        _engine.Unconfirmed?.EndCommand(session, row, request, database.Index, changes > 0);
         context.Changes = changesBefore + changes;
         session.WriteOffset = _engine.Replication.Offset;
 

@@ -17,6 +17,7 @@ public sealed class KeyChangeNotifier(CommandEngine engine)
     /// <summary>Notifies watchers, blocked clients and caches that a key was changed or removed. The session is null for expiry and eviction.</summary>
     internal void KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
     {
+        engine.Unconfirmed?.KeyChanged(database.Index, key);
         engine.WatchedKeys.Touch(database, key);
         engine.MigratingKeys.Touch(database, key);
         engine.AwaitedKeys.Signal(database, key);
@@ -47,6 +48,7 @@ public sealed class KeyChangeNotifier(CommandEngine engine)
     /// <summary>Reports that all keys of a database are about to be removed, or exchanged for those of <paramref name="replacement"/>.</summary>
     internal void AllKeysChanged(Database database, Database? replacement, long nowMs)
     {
+        engine.Unconfirmed?.AllKeysChanged();
         engine.WatchedKeys.TouchAll(database, replacement, nowMs);
         engine.MigratingKeys.TouchAll(database);
         engine.Slots.Imports.KeysRemoved();

@@ -75,6 +75,9 @@ public sealed class WriteCommandPropagator
     /// </summary>
     public bool IsInGroup => _grouping;
 
+    /// <summary>Whether the changes of all finished commands are in the replication stream.</summary>
+    internal bool IsFlushed => !_grouping && _pendingCount == 0;
+
     private bool HasStreamConsumers => _stream.HasConsumers(_replication.IsReplica);
 
     /// <summary>Whether a replica, the AOF or a slot move consumes the running command's writes.</summary>

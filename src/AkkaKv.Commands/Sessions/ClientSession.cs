@@ -172,6 +172,12 @@ public sealed class ClientSession
     public bool HasTouchedData { get; set; }
 
     /// <summary>
+    /// With a quorum, the replication offset of the last change that the session's replies may reveal, since the server last reset this property.
+    /// <see cref="long.MaxValue"/> stands for every change so far.
+    /// </summary>
+    public long RevealedOffset { get; set; }
+
+    /// <summary>
     /// Whether the session has executed a command whose reply may reveal data. Unlike in <see cref="HasTouchedData"/>, EXEC itself does not count, because
     /// sentinels use a transaction to change a node's role.
     /// </summary>

@@ -24,8 +24,10 @@ public static class CommandKeyExtractor
             return TryFindMigrating(row, request, keys);
         }
 
-        foreach (KeySpec spec in row.Keys)
+        // An enumerator would be allocated for each request.
+        for (int index = 0; index < row.Keys.Count; index++)
         {
+            KeySpec spec = row.Keys[index];
             if (!withChannels && spec.Flags.Contains("not_key", StringComparison.Ordinal))
             {
                 continue;
@@ -81,12 +83,11 @@ public static class CommandKeyExtractor
             case KeyStartAtPosition index:
                 return index.Position < request.Count ? index.Position : -1;
             case KeyStartAfterKeyword keyword:
-                byte[] word = Encoding.ASCII.GetBytes(keyword.Keyword);
                 int step = keyword.StartFrom > 0 ? 1 : -1;
                 int start = keyword.StartFrom > 0 ? keyword.StartFrom : request.Count + keyword.StartFrom;
                 for (int i = start; i > 0 && i < request.Count; i += step)
                 {
-                    if (Ascii.EqualsIgnoreCase(request[i], word))
+                    if (Ascii.EqualsIgnoreCase(request[i], keyword.Keyword))
                     {
                         return i + 1 < request.Count ? i + 1 : -1;
                     }

@@ -59,6 +59,12 @@ public sealed class CommandRow
     /// </summary>
     internal bool IsDataCommand { get; }
 
+    /// <summary>Whether running the command has no effect, so that a client that gets no result may simply repeat it.</summary>
+    public bool IsPlainRead { get; private set; }
+
+    /// <summary>Whether the command is a plain read whose reply depends only on the keys among its arguments.</summary>
+    internal bool ReadsOnlyItsKeys { get; private set; }
+
     /// <summary>Tells which options make this write command safe to execute twice, as a retry might do.</summary>
     internal WriteRetrySafetyRule RetrySafetyRule { get; }
 
@@ -207,6 +213,8 @@ public sealed class CommandRow
         FullName = Module is { HasUpperCaseNames: true } ? FullName.ToUpperInvariant() : FullName;
         _flagsOfRedis8 = Redis8CommandMetadataOverrides.Flags(FullName, _flags);
         Id = nextId++;
+        IsPlainRead = Has(CommandFlags.ReadOnly) && !Has(CommandFlags.RunsScript) && parent?.Name != "ft.cursor";
+        ReadsOnlyItsKeys = IsPlainRead && Keys.Count > 0 && Keys.All(spec => spec.Begin is not KeyStartUnknown);
         SingleKeyPosition = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyArgumentRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position
             ? first.Position
             : 0;

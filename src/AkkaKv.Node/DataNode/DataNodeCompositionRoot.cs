@@ -1,4 +1,5 @@
 using AkkaKv.Commands;
+using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Node.Moves;
@@ -38,6 +39,7 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
         var server = new DataNodeServerControl(context, Persistence, Aof, Replication, setup.Desk, setup.Tls, this);
 
         Engine = new CommandEngine(store, setup.InForce, server, Replication, Streams, machine.Random.NextUInt64()) { Status = context.Status };
+        Engine.Unconfirmed = Replication.Quorum.IsOn ? new UnconfirmedChanges(Engine) : null;
         if (settings.HasShards)
         {
             var cluster = Engine.Cluster = InitialClusterState.Of(settings, machine.Clock.UnixMs());

@@ -176,6 +176,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         {
             _engine.Housekeeping.Cron(_turn.NowMs);
             _turn.Lagging.Cron(_turn);
+            _engine.Unconfirmed?.Trim();
             _replication.Cron();
             _parts.Mover?.Cron();
             _parts.Bootstrap?.Cron(_turn.NowMs);

@@ -25,6 +25,9 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
     /// <summary>The gate that delays replies to clients until their writes are durable.</summary>
     public ReplyDurabilityGate Commits { get; } = commits;
 
+    /// <summary>The records of replies that wait in <see cref="Commits"/>.</summary>
+    public HeldReplyBatchPool HeldBatches { get; } = new();
+
     /// <summary>The clients' output buffer limits.</summary>
     public OutputBufferLimitCache Limits { get; } = new(engine.Settings);
 
@@ -107,6 +110,11 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
     /// </summary>
     public void End()
     {
+        if (Engine.Unconfirmed is { IsEmpty: false } changes)
+        {
+            changes.Confirm(Commits.Quorum!.AnswerableOffset);
+        }
+
         SendOutputs();
         _duration.End();
         IsUnderWay = false;

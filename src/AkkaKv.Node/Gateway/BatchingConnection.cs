@@ -166,7 +166,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     }
 
     /// <summary>
-    /// Called when all requests of the client's batch have been answered. Resumes reading from the socket, unless the socket's thread is still posting the
+    /// Called when all requests of the client's batch have been executed. Resumes reading from the socket, unless the socket's thread is still posting the
     /// batch and will resume reading itself.
     /// </summary>
     public void FinishBatch()

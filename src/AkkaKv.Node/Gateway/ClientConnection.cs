@@ -14,7 +14,7 @@ namespace AkkaKv.Node.Gateway;
 /// <summary>
 /// A client connection of a data node. Executes its batches inside the keyspace actor, and sends the replies or holds them until their writes are durable.
 /// </summary>
-internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, ISessionHost, IReplicaConnection, IConnectionAwaitingCommit
+internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, ISessionHost, IReplicaConnection
 {
     /// <summary>How long a batch of thousands of requests runs before it yields to other clients.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(1);
@@ -23,12 +23,25 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     private const int RequestsPerClockRead = 64;
 
     private readonly ClientConnectionServices _context;
+    private readonly ReadReplyRanges _reads = new();
     private KeyspaceWorkContext? _turn;
     private ClientSession? _session;
     private OutputBufferLimitEnforcer _output;
     private bool _sendsAtEnd;
+    private bool _isDeferred;
     private RepliesAwaitingDurability? _held;
     private long _changesBefore;
+
+    /// <summary>The bytes of the running batch that are not yet counted in the window of <see cref="_held"/>.</summary>
+    private long _requestBytes;
+
+    /// <summary>Whether replies wait in <see cref="_held"/>. The socket's thread reads it.</summary>
+    private volatile bool _hasHeldReplies;
+    private bool _waitsForWindow;
+    private bool _closesAfterReplies;
+
+    /// <summary>Whether replies were discarded. Nothing more is executed or answered.</summary>
+    private bool _hasDroppedReplies;
 
     /// <summary>
     /// Whether the client's pending replies must be turned into errors, because this master was replaced before a majority had all its writes; see
@@ -69,11 +82,13 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             }
 
             var received = InputEnd - (_executedFrom < 0 ? InputStart : _executedFrom);
-            return new(received + DirectBytes, Buffer.Length - received, UnsentBytes + (_held?.Output.Length ?? 0));
+            return new(received + DirectBytes, Buffer.Length - received, UnsentBytes + (_held?.Bytes ?? 0));
         }
     }
 
     private DeferredReplies Deferred => _context.Round.Replies;
+
+    private bool IsWindowFull => _hasHeldReplies && (_held!.IsFull || _turn!.Engine.MustAuthenticate(Session));
 
     /// <summary>Registers a new client connection with the keyspace actor, which then starts receiving the client's requests.</summary>
     public void Open()
@@ -110,7 +125,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         Deferred.End();
 
         // Nothing may be sent while earlier replies wait for the disk.
-        if (IsClosed || _session is not { } session || _held is { IsWaiting: true } || _isInDoubt || !TryTakeBatch())
+        if (IsClosed || _session is not { } session || _hasHeldReplies || _hasDroppedReplies || _isInDoubt || !TryTakeBatch())
         {
             return;
         }
@@ -134,8 +149,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     }
 
     /// <summary>
-    /// Sends the replies to a request batch, then resumes receiving from the client unless the socket's thread is going to do that. If the replies must wait
-    /// for durability, both are postponed.
+    /// Sends the replies to a request batch, then resumes receiving from the client unless the socket's thread is going to do that. Receiving is postponed while
+    /// too many replies wait for durability.
     /// </summary>
     private void EndBatch(bool isAfterWrite, bool isAboutData)
     {
@@ -156,12 +171,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             SendNow();
         }
 
-        if (_held is { IsWaiting: true } held)
+        if (IsWindowFull)
         {
-            // Release the receive buffer while the replies wait: thousands of clients may be waiting for one fsync or confirmation, and the pool holds only a
-            // few buffers.
             ReleaseInput();
-            held.NextAction = RepliesAwaitingDurability.ConnectionActionAfterReplies.Receive;
+            _waitsForWindow = true;
             return;
         }
 
@@ -176,6 +189,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             return false;
         }
 
+        _isDeferred = true;
         Deferred.Add(this, needsLease: _turn.Engine.Propagation.Changes != _changesBefore);
         return true;
     }
@@ -191,6 +205,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             Close();
         }
 
+        _isDeferred = false;
+        _reads.Clear();
         if (!IsClosed)
         {
             SendLoop();
@@ -200,110 +216,53 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     private void SendAndClose(bool isAfterWrite, bool isAboutData)
     {
         SendOutput(isAfterWrite, isAboutData);
-        if (_held is { IsWaiting: true } held)
-        {
-            held.NextAction = RepliesAwaitingDurability.ConnectionActionAfterReplies.Close;
-        }
-        else
+        CloseAfterReplies();
+    }
+
+    /// <summary>Closes the connection once its waiting replies are sent. Called inside the keyspace actor.</summary>
+    public void CloseAfterReplies()
+    {
+        _closesAfterReplies = true;
+        if (!_hasHeldReplies)
         {
             CloseWhenSent();
         }
     }
 
     /// <summary>
-    /// Replaces the replies that are waiting for durability with errors. Closes the connection instead if pub/sub or other pushed messages in its output cannot
-    /// be told apart from replies. Called inside the keyspace actor.
-    /// </summary>
-    public void FailHeld(string error)
-    {
-        if (IsClosed || _held is not { IsWaiting: true } held)
-        {
-            return;
-        }
-
-        if (Session.IsSubscribed || !UnknownOutcomePolicy.TryReplace(held.Output, error))
-        {
-            DropHeld();
-        }
-    }
-
-    /// <summary>
-    /// Fails the replies that are waiting for the quorum, because it is unknown whether a majority of the data nodes has their writes. Called inside the
-    /// keyspace actor.
-    /// </summary>
-    /// <param name="endsAnyway">Whether the client's connection is about to end.</param>
-    public void FailHeldUnknown(bool endsAnyway)
-    {
-        if (UnknownOutcomePolicy.Disconnects(Session, Batch.Count, endsAnyway))
-        {
-            DropHeld();
-        }
-        else
-        {
-            FailHeld(ReplyDurabilityGate.UnknownOutcome);
-        }
-    }
-
-    /// <summary>
-    /// Discards the replies that are waiting for durability, and all replies after them, which the client would otherwise match to the wrong requests.
-    /// </summary>
-    private void DropHeld()
-    {
-        _held?.Drop();
-        Session.Output.Clear();
-    }
-
-    /// <summary>
     /// Marks the client's pending replies as having an unknown outcome, because this master was replaced before a majority had all its writes. The
     /// <see cref="ReplyDurabilityGate"/> must then fail them; otherwise this node, now a replica, would send them without waiting for a majority. This covers
-    /// replies queued behind waiting ones, replies of the running batch, and replies due after the keyspace's current message. Called inside the keyspace
-    /// actor.
+    /// replies of the running batch, and replies due after the keyspace's current message. Called inside the keyspace actor.
     /// </summary>
     public void MarkOutputInDoubt() =>
-        _isInDoubt |= Session is { Kind: SessionKind.Normal, Output.Length: > 0 } && (_held is { IsWaiting: true } || Session.HasRunDataCommand || _sendsAtEnd);
+        _isInDoubt |= Session is { Kind: SessionKind.Normal, Output.Length: > 0 } && (Session.HasRunDataCommand || _sendsAtEnd);
 
-    /// <summary>Sends the held replies, now that their writes are durable. Called inside the keyspace actor.</summary>
-    public void ReleaseHeld()
+    /// <summary>Sends the held replies that need wait no longer, or the errors that replace them. Called inside the keyspace actor.</summary>
+    public void SendReleased()
     {
-        if (_held is not { IsWaiting: true } held)
+        if (_held is not { HasReleased: true } held)
         {
             return;
         }
 
-        if (!IsClosed && !_turn!.MayAnswerLate() && !(TryFailWithoutLease(held.Output) && TryFailWithoutLease(Session.Output)))
+        if (IsClosed || IsReplica)
         {
+            // A client that has sent PSYNC without waiting for its replies would get them inside the replication stream.
+            held.Discard();
             Close();
-        }
-
-        var then = held.End();
-        if (IsClosed)
-        {
-            held.Output.Clear();
             return;
         }
 
-        SendGuarded(held.Output);
-
-        // The client may have further replies, produced while its earlier replies were waiting for their writes to become durable. They may now have to wait in
-        // the same way.
-        if (then == RepliesAwaitingDurability.ConnectionActionAfterReplies.Close)
+        _hasDroppedReplies = !held.TryRelease(hasLease: _turn!.MayAnswerLate());
+        SendGuarded(held.Released);
+        _hasHeldReplies = held.IsWaiting;
+        if (_hasDroppedReplies || _closesAfterReplies)
         {
-            SendAndClose(isAfterWrite: true, isAboutData: true);
-            return;
+            CloseAfterReplies();
         }
-
-        SendOutput(isAfterWrite: true, isAboutData: true);
-        if (then != RepliesAwaitingDurability.ConnectionActionAfterReplies.Receive)
+        else if (_waitsForWindow && !IsWindowFull)
         {
-            return;
-        }
-
-        if (held.IsWaiting)
-        {
-            held.NextAction = then;
-        }
-        else
-        {
+            _waitsForWindow = false;
             FinishBatch();
         }
     }
@@ -314,12 +273,19 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     /// </summary>
     public bool MayAnswer(KeyspaceWorkContext turn) => turn.MayAnswer() || TryFailWithoutLease(Session.Output);
 
-    private bool TryFailWithoutLease(OutputBuffer replies) => UnknownOutcomePolicy.TryFailWithoutLease(Session, replies);
+    private bool TryFailWithoutLease(OutputBuffer replies)
+    {
+        var hasFailed = !UnknownOutcomePolicy.DisconnectsWithoutLease(Session, _held?.Effects ?? Session.Effects)
+            && UnknownOutcomePolicy.TryReplace(replies, UnknownOutcomePolicy.LeaseEnded, _reads, start: 0);
+        _reads.Clear(replies.Length);
+        return hasFailed;
+    }
 
     /// <summary>Ends the client's session. Called inside the keyspace actor.</summary>
     public void End(KeyspaceWorkContext turn)
     {
         DropLarge();
+        _held?.Discard();
         if (_session is not null)
         {
             turn.Engine.Disconnect(_session);
@@ -343,9 +309,12 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     /// <summary>Returns whether the session has output that may be sent now. Output that must wait until its writes are durable is set aside.</summary>
     private bool PassOutput(bool isAfterWrite, bool isAboutData)
     {
-        _sendsAtEnd = false;
         var session = Session;
-        if (session.Output.Length == 0 || _held is { IsWaiting: true })
+
+        // Messages and the replies of blocked commands may tell of any change.
+        session.RevealedOffset = _sendsAtEnd ? long.MaxValue : session.RevealedOffset;
+        _sendsAtEnd = false;
+        if (session.Output.Length == 0 || _hasDroppedReplies)
         {
             return false;
         }
@@ -359,33 +328,55 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             return false;
         }
 
-        if (_isInDoubt)
+        if (_isDeferred)
         {
-            _isInDoubt = false;
-            _turn!.Commits.HoldInDoubt(this);
+            // Until they are sent, the ranges of reads describe the deferred replies.
+            Deferred.Send();
         }
-        else if (session.Kind != SessionKind.Normal || !IsHeldByGate(isAfterWrite, isAboutData))
+
+        var isHeld = session.Kind == SessionKind.Normal && IsHeldByGate(isAfterWrite, isAboutData);
+        if (!isHeld && !_hasHeldReplies)
         {
             return true;
         }
 
-        (_held ??= new RepliesAwaitingDurability()).Begin(session.Output);
+        _reads.Note(session);
+        var batch = (_held ??= new(session, _turn!.HeldBatches)).Add(this, _reads, Batch.Count, _requestBytes);
+        (_hasHeldReplies, _requestBytes) = (true, 0);
+        if (!isHeld)
+        {
+            batch.ReleaseHeld();
+        }
+
         return false;
     }
 
     private bool IsHeldByGate(bool isAfterWrite, bool isAboutData)
     {
-        var wait = NextReply;
+        var (gate, batch, session, wait) = (_turn!.Commits, _turn.HeldBatches.Next, Session, NextReply);
         NextReply = ReplyWaitCondition.ByBatch;
-        if (wait == ReplyWaitCondition.None && !isAfterWrite && !isAboutData)
+        if (_isInDoubt)
         {
-            return false;
+            _isInDoubt = false;
+            gate.HoldInDoubt(batch);
+            return true;
         }
 
-        return _turn!.Commits.Holds(this, isAfterWrite || wait == ReplyWaitCondition.AsWrite, isAboutData || wait == ReplyWaitCondition.AsWrite);
+        var revealedOffset = session.RevealedOffset;
+        session.RevealedOffset = isAboutData ? 0 : revealedOffset;
+        return wait switch
+        {
+            ReplyWaitCondition.None when !isAfterWrite && !isAboutData => false,
+            ReplyWaitCondition.AsWrite => gate.Holds(batch, isAfterWrite: true, isAboutData: true),
+            _ => gate.Holds(batch, isAfterWrite, isAboutData, revealedOffset),
+        };
     }
 
-    private void SendNow() => SendGuarded(Session.Output);
+    private void SendNow()
+    {
+        SendGuarded(Session.Output);
+        _reads.Clear();
+    }
 
     private void SendGuarded(OutputBuffer output)
     {
@@ -466,12 +457,6 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     void ISessionHost.Close(string reason)
     {
         Deferred.Send();
-        if (_held is { IsWaiting: true } held)
-        {
-            held.NextAction = RepliesAwaitingDurability.ConnectionActionAfterReplies.Close;
-            return;
-        }
-
         if (_session is null)
         {
             CloseWhenSent();
@@ -479,6 +464,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         }
 
         HoldOutputUntilClose();
+        _session.RevealedOffset = long.MaxValue;
         SendAndClose(isAfterWrite: true, isAboutData: true);
     }
 
@@ -490,7 +476,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
 
     void IKeyspaceWorkItem.Execute(KeyspaceWorkContext turn)
     {
-        if (IsClosed || !TryTakeBatch())
+        if (IsClosed || _hasDroppedReplies || !TryTakeBatch())
         {
             return;
         }
@@ -513,9 +499,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         (session.HasTouchedData, session.HasRunDataCommand) = (false, false);
         if (first == 0)
         {
-            session.Effects = RequestRetrySafety.None;
+            (session.Effects, _requestBytes) = (RequestRetrySafety.None, (long)InputStart - BatchStart + DirectBytes);
         }
 
+        _reads.Note(session);
         while (NextRequest < Batch.Count)
         {
             if (NextRequest - first >= RequestsPerClockRead && (NextRequest - first) % RequestsPerClockRead == 0 && _context.Clock.Since(since) >= TurnMax)
@@ -540,6 +527,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             }
 
             var result = turn.Engine.Execute(session, Batch[NextRequest++], turn.NowMs, follows);
+            _reads.Note(session);
             if (Large is { IsTaken: true })
             {
                 DropLarge();
@@ -606,6 +594,19 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
 
     /// <inheritdoc/>
     protected override bool OnInput() => ReadBatch(_turn!.Engine, Session);
+
+    /// <inheritdoc/>
+    protected override void OnEndOfInput()
+    {
+        if (_hasHeldReplies)
+        {
+            _context.Keyspace.Post(new ClientInputEnded(this));
+        }
+        else
+        {
+            Close();
+        }
+    }
 
     /// <inheritdoc/>
     protected override void JoinRound(bool mayWait) => _context.Round.Add(this, Batch.Count, mayWait);

@@ -14,6 +14,12 @@ internal sealed record ClientHungUp(ClientConnection Connection) : IKeyspaceWork
     public void Execute(KeyspaceWorkContext turn) => turn.Engine.Closing.HandleHalfClose(Connection.Session);
 }
 
+/// <summary>A client has sent its last request, and may still read the replies that wait.</summary>
+internal sealed record ClientInputEnded(ClientConnection Connection) : IKeyspaceWorkItem
+{
+    public void Execute(KeyspaceWorkContext turn) => Connection.CloseAfterReplies();
+}
+
 /// <summary>Notifies the keyspace that a client's connection has closed.</summary>
 internal sealed record ConnectionClosed(ClientConnection Connection) : IKeyspaceWorkItem
 {

@@ -1,54 +1,124 @@
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Gateway;
 
 /// <summary>
-/// One client connection's replies that wait until the writes they depend on are durable. The connection reads no new requests meanwhile, so it has at most one
-/// batch of waiting replies.
+/// One connection's replies that wait until the writes they depend on are durable, and the replies behind those. The connection goes on executing requests
+/// until its window is full, so its rate does not depend on the round trip to a replica or on the time of an fsync.
 /// </summary>
-internal sealed class RepliesAwaitingDurability
+internal sealed class RepliesAwaitingDurability(ClientSession session, HeldReplyBatchPool pool)
 {
-    /// <summary>What a client connection does next, once the replies that were waiting for durability have been sent.</summary>
-    internal enum ConnectionActionAfterReplies
+    /// <summary>The most bytes of unanswered requests and their replies. One batch may exceed it.</summary>
+    public const int WindowBytesMax = 8 * 1024 * 1024;
+
+    /// <summary>The memory of a batch here and in the gate.</summary>
+    private const int BatchOverheadBytes = 128;
+
+    private readonly Queue<HeldReplyBatch> _batches = new();
+    private readonly OutputBuffer _waiting = new();
+    private readonly ReadReplyRanges _reads = new();
+    private long _windowBytes;
+
+    // Positions as in HeldReplyBatch.End: the start of the waiting output, and the ends of the last batches that have read and that have written.
+    private long _start;
+    private long _readUntil;
+    private long _writtenUntil;
+
+    /// <summary>The replies that may be sent.</summary>
+    public OutputBuffer Released { get; } = new();
+
+    public long Bytes => _waiting.Length;
+
+    public bool IsWaiting => _batches.Count > 0;
+
+    public bool HasReleased => _batches.TryPeek(out var first) && first.IsReleased;
+
+    public bool IsFull => _windowBytes >= WindowBytesMax;
+
+    /// <summary>The effects of all unanswered requests, which a client library would send again after a disconnect.</summary>
+    public RequestRetrySafety Effects => session.Effects
+        | (_readUntil > _start ? RequestRetrySafety.Reads : 0) | (_writtenUntil > _start ? RequestRetrySafety.Overwrites : 0);
+
+    /// <summary>Takes over the session's output as the pool's next batch.</summary>
+    public HeldReplyBatch Add(ClientConnection connection, ReadReplyRanges reads, int requestCount, long requestBytes)
     {
-        /// <summary>Continue executing the rest of the client's batch of requests.</summary>
-        GoOn,
-
-        /// <summary>Receive the client's next requests.</summary>
-        Receive,
-
-        /// <summary>Close the client's connection.</summary>
-        Close,
+        var batch = pool.Take();
+        (batch.Connection, batch.RequestCount, batch.LastCommand) = (connection, requestCount, session.LastCommand);
+        batch.WindowBytes = requestBytes + session.Output.Length + BatchOverheadBytes;
+        reads.MoveTo(_reads, _start + _waiting.Length);
+        session.Output.PackInto(_waiting);
+        batch.End = _start + _waiting.Length;
+        _readUntil = (session.Effects & RequestRetrySafety.Reads) != 0 ? batch.End : _readUntil;
+        _writtenUntil = (session.Effects & RequestRetrySafety.Overwrites) != 0 ? batch.End : _writtenUntil;
+        _windowBytes += batch.WindowBytes;
+        _batches.Enqueue(batch);
+        return batch;
     }
 
-    /// <summary>The buffer with the replies that wait for durability.</summary>
-    public OutputBuffer Output { get; } = new();
-
-    /// <summary>Whether any replies are waiting for their writes to become durable.</summary>
-    public bool IsWaiting { get; private set; }
-
-    /// <summary>What the connection does next, once the replies that wait for durability have been sent.</summary>
-    public ConnectionActionAfterReplies NextAction { get; set; }
-
-    /// <summary>Starts holding the given replies until their writes are durable.</summary>
-    public void Begin(OutputBuffer output)
+    /// <summary>
+    /// Moves the replies that need wait no longer to <see cref="Released"/>. Returns false if the client must be disconnected after those, because replies were
+    /// discarded and it would match later ones to the wrong requests.
+    /// </summary>
+    public bool TryRelease(bool hasLease)
     {
-        output.MoveTo(Output);
-        IsWaiting = true;
-        NextAction = ConnectionActionAfterReplies.GoOn;
+        var end = _start;
+        while (HasReleased)
+        {
+            var batch = _batches.Dequeue();
+            if (batch.Error is not null || !hasLease)
+            {
+                MoveUpTo(end, Released);
+                if (!TryFail(batch))
+                {
+                    Discard();
+                    return false;
+                }
+            }
+
+            end = batch.End;
+            _windowBytes -= batch.WindowBytes;
+            pool.Return(batch);
+        }
+
+        MoveUpTo(end, Released);
+        _reads.DropBefore(end);
+        return true;
     }
 
-    /// <summary>Stops holding the replies, and returns the connection's next step.</summary>
-    public ConnectionActionAfterReplies End()
+    /// <summary>Discards all waiting replies. Their batches are not reused, because the gate still refers to them.</summary>
+    public void Discard()
     {
-        IsWaiting = false;
-        return NextAction;
+        _batches.Clear();
+        _waiting.Clear();
     }
 
-    /// <summary>Discards the replies that wait for durability, and makes closing the connection its next action.</summary>
-    public void Drop()
+    private bool TryFail(HeldReplyBatch batch)
     {
-        Output.Clear();
-        NextAction = ConnectionActionAfterReplies.Close;
+        var disconnects = batch.Error switch
+        {
+            null => UnknownOutcomePolicy.DisconnectsWithoutLease(session, Effects),
+            ReplyDurabilityGate.UnknownOutcome => UnknownOutcomePolicy.Disconnects(session, batch, Effects, isLast: !IsWaiting),
+            _ => false,
+        };
+        var (replies, position) = (new OutputBuffer(), _start);
+        MoveUpTo(batch.End, replies);
+
+        // A subscriber's messages cannot be told apart from replies.
+        if (disconnects || session.IsSubscribed || !UnknownOutcomePolicy.TryReplace(replies, batch.Error ?? UnknownOutcomePolicy.LeaseEnded, _reads, position))
+        {
+            replies.Clear();
+            return false;
+        }
+
+        replies.PackInto(Released);
+        return true;
+    }
+
+    private void MoveUpTo(long end, OutputBuffer target)
+    {
+        _waiting.MoveFirst(end - _start, target);
+        _start = end;
     }
 }

@@ -13,42 +13,45 @@ namespace AkkaKv.Node.Gateway;
 /// </remarks>
 internal static class UnknownOutcomePolicy
 {
-    private const string LeaseEnded = "UNKNOWNOUTCOME The command was executed, but this master's lease ended before it could answer";
+    public const string LeaseEnded = "UNKNOWNOUTCOME The command was executed, but this master's lease ended before it could answer";
+
+    /// <summary>The error for a plain read, whose outcome is never in doubt.</summary>
+    public static ReadOnlySpan<byte> UnconfirmedRead => "-TRYAGAIN This master cannot confirm that the data which it has read are committed\r\n"u8;
 
     /// <summary>Whether a client whose writes have an unknown outcome is disconnected instead of getting errors.</summary>
-    /// <param name="session">The session of the client whose writes have an unknown outcome.</param>
-    /// <param name="requestCount">The number of requests in the client's batch.</param>
-    /// <param name="endsAnyway">Whether the client's connection is about to end.</param>
-    public static bool Disconnects(ClientSession session, int requestCount, bool endsAnyway) =>
-        session is { LastCommand: { } last, Effects: not RequestRetrySafety.Unrepeatable }
-        && (last.Has(CommandFlags.Blocking) || last.Name == "exec" || (endsAnyway && !session.IsRouted && requestCount == 1 && last.MayRevealData));
+    /// <param name="session">The client's session.</param>
+    /// <param name="batch">The replies that no majority has confirmed.</param>
+    /// <param name="effects">The effects of that batch and of all later requests.</param>
+    /// <param name="isLast">Whether no later reply waits.</param>
+    public static bool Disconnects(ClientSession session, HeldReplyBatch batch, RequestRetrySafety effects, bool isLast) =>
+        batch.LastCommand is { } last && effects != RequestRetrySafety.Unrepeatable && (last.Has(CommandFlags.Blocking) || last.Name == "exec"
+            || (batch is { EndsAnyway: true, RequestCount: 1 } && isLast && !session.IsRouted && last.MayRevealData));
 
     /// <summary>
-    /// Replaces a request batch's replies with errors because the master's lease expired after the writes were executed but before the replies were sent. Used
-    /// in shards without a quorum. Returns false if the client must be disconnected instead.
+    /// Whether a client is disconnected instead of getting errors if the master's lease has expired between its writes and their replies. Used in shards
+    /// without a quorum.
     /// </summary>
-    public static bool TryFailWithoutLease(ClientSession session, OutputBuffer replies) =>
-        session is { Kind: SessionKind.Normal, Effects: RequestRetrySafety.Unrepeatable, IsSubscribed: false, IsMonitor: false }
-            && TryReplace(replies, LeaseEnded);
+    public static bool DisconnectsWithoutLease(ClientSession session, RequestRetrySafety effects) =>
+        effects != RequestRetrySafety.Unrepeatable || session is not { Kind: SessionKind.Normal, IsSubscribed: false, IsMonitor: false };
 
     /// <summary>Replaces each reply with an error. Returns false if that is impossible because the output contains push messages.</summary>
-    public static bool TryReplace(OutputBuffer replies, string error)
+    /// <param name="replies">The replies to replace.</param>
+    /// <param name="error">The error for all but plain reads.</param>
+    /// <param name="reads">Where the replies to plain reads are.</param>
+    /// <param name="start">The position of the first reply in <paramref name="reads"/>.</param>
+    public static bool TryReplace(OutputBuffer replies, string error, ReadReplyRanges reads, long start)
     {
-        var count = 0;
         var scanner = new ReplyScanner();
-        var bytes = replies.ToArray();
-        for (var position = 0; position < bytes.Length; count++)
+        var (bytes, failure) = (replies.ToArray(), Encoding.UTF8.GetBytes($"-{error}\r\n"));
+        replies.Clear();
+        for (var position = 0; position < bytes.Length;)
         {
+            replies.Write(reads.Covers(start + position) ? UnconfirmedRead : failure);
             if (bytes[position] == (byte)'>' || scanner.Scan(bytes, ref position) != ParseStatus.Ok)
             {
+                replies.Clear();
                 return false;
             }
-        }
-
-        replies.Clear();
-        for (var number = 0; number < count; number++)
-        {
-            replies.Write(Encoding.UTF8.GetBytes($"-{error}\r\n"));
         }
 
         return true;

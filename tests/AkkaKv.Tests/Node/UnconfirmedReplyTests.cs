@@ -1,3 +1,5 @@
+using System.Text;
+using AkkaKv.Commands.Execution;
 using AkkaKv.Network;
 using AkkaKv.Node;
 using AkkaKv.Node.DataNode;
@@ -19,15 +21,18 @@ public sealed class UnconfirmedReplyTests : IDisposable
 {
     private const string Unknown = $"-{ReplyDurabilityGate.UnknownOutcome}\r\n";
 
+    private static readonly string Unconfirmed = Encoding.ASCII.GetString(UnknownOutcomePolicy.UnconfirmedRead);
+
     private readonly ManualClockAndWorkers _machine = new();
     private readonly TestNode _node = new();
-    private readonly ControlledReplyQuorum _quorum = new();
+    private readonly ControlledReplyQuorum _quorum;
     private readonly FakeKeyspaceMailbox _keyspace = new();
     private readonly BusyScriptResponder _desk;
     private readonly KeyspaceWorkContext _turn;
 
     public UnconfirmedReplyTests()
     {
+        (_quorum, _node.Engine.Unconfirmed) = (new(_node.Replication), new UnconfirmedChanges(_node.Engine));
         _desk = new BusyScriptResponder(_machine);
         _turn = new KeyspaceWorkContext(_node.Engine, new ReplyDurabilityGate(_machine, _quorum), fence: null, _machine.Machine);
     }
@@ -109,25 +114,116 @@ public sealed class UnconfirmedReplyTests : IDisposable
     public void A_client_whose_reply_waits_keeps_the_start_of_its_next_request_but_no_receive_buffer()
     {
         _quorum.Offset++;
-        var client = Connect("GET key\r\n*2\r\n$4\r\nECHO\r\n$5\r\nhel");
+        var client = Connect("DBSIZE\r\n*2\r\n$4\r\nECHO\r\n$5\r\nhel");
         Assert.Contains("qbuf=21 qbuf-free=43 ", Connect("CLIENT LIST TYPE normal\r\n").Sent, StringComparison.Ordinal);
 
         InTurn(() => _quorum.AnswerableOffset = _quorum.Offset);
         client.Arrive("lo\r\n");
         RunPosted();
-        Assert.Equal("$-1\r\n$5\r\nhello\r\n", client.Sent);
+        Assert.Equal(":0\r\n$5\r\nhello\r\n", client.Sent);
     }
 
     [Fact]
     public void No_reply_follows_those_that_were_dropped()
     {
         _quorum.Offset++;
-        var client = Connect("GET key\r\nBLPOP jobs 0\r\n");
+        var client = Connect("DBSIZE\r\nBLPOP jobs 0\r\n");
         InTurn(Push);
         InTurn(() => _machine.MonotonicMs += 1_000);
         InTurn(() => _quorum.AnswerableOffset = _quorum.Offset);
 
         Assert.Equal(("", true), (client.Sent, client.IsClosed));
+    }
+
+    [Fact]
+    public void Requests_run_while_earlier_replies_wait_and_the_replies_leave_in_order()
+    {
+        var client = Connect("INCR n\r\n");
+        var first = _quorum.Offset;
+        Send(client, "PING\r\n", "INCR n\r\n", "GET other\r\n");
+        Assert.Equal(("", "2"), (client.Sent, _node.Do("GET", "n").Text));
+
+        InTurn(() => _quorum.AnswerableOffset = first);
+        Assert.Equal(":1\r\n+PONG\r\n", client.Sent);
+        InTurn(() => _quorum.AnswerableOffset = _quorum.Offset);
+        Assert.Equal(":1\r\n+PONG\r\n:2\r\n$-1\r\n", client.Sent);
+    }
+
+    [Fact]
+    public void A_full_window_stops_the_connection_until_replies_leave()
+    {
+        _node.Do("SET", "large", new string('x', RepliesAwaitingDurability.WindowBytesMax));
+        var client = Connect("GET large\r\n");
+        client.ArriveIfReceiving("INCR n\r\n");
+        RunPosted();
+        Assert.Equal(0, _node.Do("EXISTS", "n").Integer);
+
+        InTurn(() => _quorum.AnswerableOffset = _quorum.Offset);
+        RunPosted();
+        Assert.Equal(1, _node.Do("EXISTS", "n").Integer);
+    }
+
+    [Fact]
+    public void A_client_that_has_closed_its_sending_side_gets_the_replies_that_wait()
+    {
+        var client = Connect("INCR n\r\n");
+        client.EndInput();
+        RunPosted();
+        InTurn(() => _quorum.AnswerableOffset = _quorum.Offset);
+
+        Assert.Equal((":1\r\n", true), (client.Sent, client.IsClosed));
+    }
+
+    [Fact]
+    public void Only_the_writes_of_a_failed_pipeline_have_an_unknown_outcome()
+    {
+        var client = Connect("GET n\r\nINCR n\r\n");
+        var first = _quorum.Offset;
+        Send(client, "GET n\r\nINCR n\r\nGET n\r\nDBSIZE\r\nINCR n\r\n", "GET other\r\n", "GET n\r\n");
+        InTurn(() => (_quorum.AnswerableOffset, _machine.MonotonicMs) = (first, _machine.MonotonicMs + 1_000));
+
+        Assert.Equal("$-1\r\n:1\r\n" + Unconfirmed + Unknown + Unconfirmed + Unconfirmed + Unknown + "$-1\r\n" + Unconfirmed, client.Sent);
+    }
+
+    [Fact]
+    public void A_repeatable_transaction_does_not_end_the_connection_if_a_later_request_must_not_run_twice()
+    {
+        var client = Connect("MULTI\r\nSET a 1\r\nEXEC\r\n");
+        Send(client, "INCR n\r\n", "PING\r\n");
+        InTurn(() => _machine.MonotonicMs += 1_000);
+
+        Assert.Equal((Unknown + Unknown + Unknown + Unknown + "+PONG\r\n", false), (client.Sent, client.IsClosed));
+    }
+
+    [Fact]
+    public void A_read_of_an_unchanged_key_waits_for_no_write_but_needs_the_lease()
+    {
+        Connect("INCR n\r\n");
+        Assert.Equal("$-1\r\n", Connect("GET other\r\n").Sent);
+
+        _quorum.AnswerableOffset = -1;
+        Assert.Equal("", Connect("GET other\r\n").Sent);
+    }
+
+    [Fact]
+    public void A_keyspace_event_waits_for_its_write()
+    {
+        _node.Line("CONFIG SET notify-keyspace-events KA");
+        var subscriber = Connect("PSUBSCRIBE *\r\n");
+        Connect("INCR n\r\n");
+        Assert.DoesNotContain("incrby", subscriber.Sent, StringComparison.Ordinal);
+
+        InTurn(() => _quorum.AnswerableOffset = _quorum.Offset);
+        Assert.Contains("incrby", subscriber.Sent, StringComparison.Ordinal);
+    }
+
+    private void Send(MemorySocket client, params string[] batches)
+    {
+        foreach (var batch in batches)
+        {
+            client.Arrive(batch);
+            RunPosted();
+        }
     }
 
     private void Push()
@@ -178,7 +274,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
         public void Post(object message) => Messages.Enqueue(message);
     }
 
-    private sealed class ControlledReplyQuorum : IWriteQuorumState
+    private sealed class ControlledReplyQuorum(FakeReplication stream) : IWriteQuorumState
     {
         public bool IsOn => true;
 
@@ -186,7 +282,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
 
         public bool HoldsReplies => Offset > AnswerableOffset;
 
-        public long Offset { get; set; }
+        public long Offset { get => stream.Offset; set => stream.Offset = value; }
 
         public long AnswerableOffset { get; set; }
 

@@ -40,11 +40,28 @@ internal sealed class MemorySocket : ConnectedSocket
         _owner?.OnReadable();
     }
 
+    /// <summary>Delivers bytes from the peer, which stay in the socket if the connection has stopped receiving.</summary>
+    public void ArriveIfReceiving(string text)
+    {
+        _io.Unread = Encoding.Latin1.GetBytes(text);
+        if (_io.IsWaiting)
+        {
+            _owner?.OnReadable();
+        }
+    }
+
     /// <summary>Simulates the peer closing its sending side while the connection has no receive pending.</summary>
     public void HangUp()
     {
         _io.IsEnded = true;
         _owner?.OnPeerEnded();
+    }
+
+    /// <summary>Simulates the peer closing its sending side while the connection waits to receive.</summary>
+    public void EndInput()
+    {
+        _io.IsAtEnd = true;
+        _owner?.OnReadable();
     }
 
     public override void SetKeepalive(int seconds)
@@ -77,18 +94,23 @@ internal sealed class MemorySocket : ConnectedSocket
 
         public bool IsEnded { get; set; }
 
+        public bool IsWaiting { get; private set; }
+
         public override bool HasPeerEnded => IsEnded;
 
-        public override bool IsDrained => Unread.IsEmpty;
+        public bool IsAtEnd { get; set; }
+
+        public override bool IsDrained => Unread.IsEmpty && !IsAtEnd;
 
         public override bool WaitsWithoutBuffer => true;
 
         public override bool Start() => false;
 
-        public override bool TryWait() => IsDrained;
+        public override bool TryWait() => IsWaiting = IsDrained;
 
         public override int Receive(Memory<byte> target)
         {
+            IsWaiting = false;
             var count = Math.Min(target.Length, Unread.Length);
             Unread[..count].CopyTo(target);
             Unread = Unread[count..];

@@ -1,6 +1,6 @@
 namespace AkkaKv.Node.Saving.Aof;
 
-/// <summary>A client's connection whose replies wait in the <see cref="ReplyDurabilityGate"/>. Called inside the keyspace actor.</summary>
+/// <summary>Replies of a client's connection that wait in the <see cref="ReplyDurabilityGate"/>. Called inside the keyspace actor.</summary>
 internal interface IConnectionAwaitingCommit
 {
     /// <summary>Replaces the replies that wait for their writes to become durable with an error. The caller calls <see cref="ReleaseHeld"/> next.</summary>
@@ -13,6 +13,9 @@ internal interface IConnectionAwaitingCommit
     /// <param name="endsAnyway">Whether the client's connection is about to end.</param>
     void FailHeldUnknown(bool endsAnyway);
 
-    /// <summary>Sends the replies that were held until their writes were durable.</summary>
+    /// <summary>Ends the wait. The caller calls <see cref="SendReleased"/> when it has released all that it can, so that replies share one send.</summary>
     void ReleaseHeld();
+
+    /// <summary>Sends the connection's released replies, unless earlier ones still wait.</summary>
+    void SendReleased();
 }

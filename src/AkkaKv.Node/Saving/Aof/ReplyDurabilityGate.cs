@@ -15,6 +15,7 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
     public const string UnknownOutcome = "UNKNOWNOUTCOME The command was executed, and it is not known whether a majority of the data nodes has it";
 
     private readonly Queue<HeldReply> _held = new();
+    private readonly Queue<IConnectionAwaitingCommit> _released = new();
 
     /// <summary>
     /// The replies that need no confirmation from a majority. They have their own queue because one may be a replica's handshake reply, which must not wait
@@ -68,14 +69,16 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
     /// <summary>
     /// Returns true if a connection's replies must wait until its writes are durable. In that case the replies are queued, and released later.
     /// </summary>
-    /// <param name="connection">The client's connection, whose output must not be held already.</param>
+    /// <param name="connection">The replies that may have to wait.</param>
     /// <param name="isAfterWrite">Whether the output is the reply to a write request.</param>
     /// <param name="isAboutData">Whether the reply may reveal data from the keyspace.</param>
-    public bool Holds(IConnectionAwaitingCommit connection, bool isAfterWrite, bool isAboutData)
+    /// <param name="revealedOffset">The replication offset of the last change that the reply may reveal; by default it may reveal all.</param>
+    public bool Holds(IConnectionAwaitingCommit connection, bool isAfterWrite, bool isAboutData, long revealedOffset = long.MaxValue)
     {
         // With a quorum, a reply need not wait separately for the master's append-only file, because that file is already part of the wait for a majority.
         var waitsForFile = Quorum is not { ServesByLease: true } && WaitsForFile(isAfterWrite);
-        var waitsForOthers = isAboutData && Quorum is { HoldsReplies: true };
+        var needed = Math.Min(revealedOffset, Quorum?.Offset ?? 0);
+        var waitsForOthers = isAboutData && Quorum is { HoldsReplies: true } && (needed == Quorum.Offset || needed > Quorum.AnswerableOffset);
         var checkpoint = isAboutData ? Checkpoints.Newest : 0;
         if (!waitsForFile && !waitsForOthers && checkpoint == 0)
         {
@@ -85,7 +88,7 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
         (waitsForOthers ? _held : _heldForFile).Enqueue(new HeldReply(
             connection,
             waitsForFile ? Stream!.EndOffset : 0,
-            waitsForOthers ? Quorum!.Offset : 0,
+            waitsForOthers ? needed : 0,
             waitsForOthers ? Now + (long)Quorum!.ReplyTimeout.TotalMilliseconds : long.MaxValue,
             checkpoint));
         return true;
@@ -132,6 +135,11 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
         {
             Release(_held, Quorum?.AnswerableOffset ?? long.MaxValue);
         }
+
+        while (_released.TryDequeue(out var released))
+        {
+            released.SendReleased();
+        }
     }
 
     /// <summary>This node is no longer the master: replies that still wait for a majority fail with an unknown outcome.</summary>
@@ -148,6 +156,7 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
         {
             held.Connection.FailHeldUnknown(endsAnyway: true);
             held.Connection.ReleaseHeld();
+            held.Connection.SendReleased();
         }
     }
 
@@ -196,6 +205,7 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
 
             queue.Dequeue();
             held.Connection.ReleaseHeld();
+            _released.Enqueue(held.Connection);
         }
     }
 

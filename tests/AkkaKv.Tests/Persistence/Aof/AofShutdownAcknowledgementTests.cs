@@ -50,6 +50,8 @@ public sealed class AofShutdownAcknowledgementTests
         public void FailHeldUnknown(bool endsAnyway) => Assert.Fail("there is no quorum");
 
         public void ReleaseHeld() => IsReleased = true;
+
+        public void SendReleased() => Assert.True(IsReleased);
     }
 
     /// <summary>A stub of a data node without replication. It ignores all messages, and fails the test if anything is logged.</summary>

@@ -223,9 +223,10 @@ public sealed class ReplyDurabilityGateTests
 
         public void FailHeldUnknown(bool endsAnyway) => events.Add(endsAnyway ? $"{name} unknown, ends" : $"{name} unknown");
 
-        public void ReleaseHeld()
+        public void ReleaseHeld() => events.Add($"{name} released");
+
+        public void SendReleased()
         {
-            events.Add($"{name} released");
             if (AfterRelease.TryDequeue(out var next))
             {
                 next();
