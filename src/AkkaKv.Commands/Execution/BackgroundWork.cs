@@ -1,18 +1,17 @@
 using AkkaKv.Commands.Handlers.Streams;
 using AkkaKv.Commands.Statistics;
 using AkkaKv.Keyspace;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>
 /// Background work that must keep pace with commands: expiry, freeing large removed values, trimming the tracking table, long queries and index builds. It runs
 /// in slices of half a millisecond between requests. Its budget is a share of the time, not a number of keys, so it scales with the load; an idle server gives
-/// it all the time.
+/// it all the time. Behind slow commands the slices are longer; see <see cref="BackgroundShare"/>.
 /// </summary>
 internal sealed class BackgroundWork(CommandEngine engine)
 {
-    private const long SliceNanoseconds = 500_000;
-
     // The number of elements that one step of background work handles, for example when freeing a large value. Such a step takes about 0.1 ms.
     private const int ElementsPerRound = 1000;
 
@@ -29,7 +28,8 @@ internal sealed class BackgroundWork(CommandEngine engine)
     private static readonly int JobCount = Enum.GetValues<BackgroundJobKind>().Length;
 
     private long _restsUntil;
-    private int _firstJob;
+    private long? _waitsSince;
+    private int _nextJob;
     private bool _hasWorkLeft;
     private bool _hadClientRequests;
 
@@ -96,7 +96,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
     private void DoSlice(long nowMs)
     {
         long started = engine.Server.TimestampNanoseconds;
-        long until = started + SliceNanoseconds;
+        long until = started + Math.Max(BackgroundShare.EarnedBy(started - (_waitsSince ?? started)), BackgroundShare.SliceNanoseconds);
         long ended = started;
         _hasWorkLeft = false;
         _hadClientRequests = false;
@@ -110,7 +110,8 @@ internal sealed class BackgroundWork(CommandEngine engine)
             }
 
             long begun = ended;
-            var job = (BackgroundJobKind)((_firstJob + i) % JobCount);
+            var job = (BackgroundJobKind)_nextJob;
+            _nextJob = (_nextJob + 1) % JobCount;
             _hasWorkLeft |= Do(job, nowMs, until, ref ended);
             if (job == BackgroundJobKind.Expire)
             {
@@ -119,7 +120,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
             }
         }
 
-        _firstJob = (_firstJob + 1) % JobCount;
+        _waitsSince = _hasWorkLeft ? ended : null;
         if (_hasWorkLeft)
         {
             int share = Share(nowMs);

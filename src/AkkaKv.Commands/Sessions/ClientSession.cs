@@ -216,6 +216,9 @@ public sealed class ClientSession
     /// <summary>READONLY: the client accepts reads from a cluster replica.</summary>
     public bool ReadsReplicas { get; set; }
 
+    /// <summary>Whether the source of a slot move sends its keys over this connection.</summary>
+    public bool IsImportingSlots => Import is not null;
+
     /// <summary>The slot import that this connection carries; null for other connections.</summary>
     internal Cluster.SlotImport? Import { get; set; }
 

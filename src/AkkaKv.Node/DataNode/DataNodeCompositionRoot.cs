@@ -30,9 +30,9 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
         var store = new KeyValueStore(
             settings.Get(Setting.Databases), settings.HasShards ? SharedHashSeed.Of(settings.Cluster) : machine.Random.NextUInt64(),
             freesElsewhere: memory => machine.Workers.Run(memory.Dispose));
-        var saving = new SaveAndLoadServices(this, machine, context.Shell.Keyspace, log);
+        var saving = new SaveAndLoadServices(this, machine, context.Shell.Keyspace, log) { Reserved = context.Reserved };
         Replication = new ReplicationController(settings, setup.InForce, setup.Tls, context.Traffic, setup.Fence,
-            new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log), this);
+            new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log) { Reserved = context.Reserved }, this);
         Persistence = new NodePersistence(saving, settings.Values, settings.DataFileDirectory);
         Aof = new NodeAof(saving, settings.Values, settings.DataFileDirectory, new ReplyDurabilityGate(machine.Clock, Replication.Quorum));
         Streams = new WritePropagationTargets(Replication, Aof);
@@ -47,7 +47,7 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
             Bootstrap = new ClusterBootstrapStateExchange(machine, cluster, Replication, context.Shell, log);
         }
 
-        Turn = new KeyspaceWorkContext(Engine, Aof.Commits, setup.Fence, machine);
+        Turn = new KeyspaceWorkContext(Engine, Aof.Commits, setup.Fence, machine) { Reserved = context.Reserved };
         Checkpoints = new CheckpointCommand(context, Engine, Replication, Aof.Commits);
         Startup = new StartupDataLoader(saving, Persistence, Aof, settings, Replication, OnLoaded);
         Role = new RoleChangeHandler(context, Replication, Startup, server);

@@ -15,6 +15,9 @@ internal sealed record DataNodeContext(NodeSettings Settings, MachineServices Ma
     /// <summary>Provides the cluster's status for operators.</summary>
     public IClusterStatusSource? Status { get; init; }
 
+    /// <summary>The mailbox for keyspace work that has a reserved share of the time.</summary>
+    public ReservedWorkQueue Reserved { get; } = new(Shell.Keyspace, Machine.Clock);
+
     /// <summary>Monotonic milliseconds, for timeouts.</summary>
     public long MonotonicMs => Machine.Clock.MonotonicMs;
 

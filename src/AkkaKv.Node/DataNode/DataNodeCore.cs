@@ -22,6 +22,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     private readonly KeyspaceWorkContext _turn;
     private readonly ReplicationController _replication;
     private readonly NodeAof _aof;
+    private readonly Func<object, bool> _runTurn;
     private bool _isAborted;
 
     /// <summary>Creates a node with an empty keyspace.</summary>
@@ -30,6 +31,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
         (_context, _fence) = (context, setup.Fence);
         _parts = new DataNodeCompositionRoot(context, setup);
         (_engine, _turn, _replication, _aof) = (_parts.Engine, _parts.Turn, _parts.Replication, _parts.Aof);
+        _runTurn = RunTurn;
         var keyspace = context.Shell.Keyspace;
         if (_fence is not null)
         {
@@ -58,6 +60,20 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     /// continues. But after a broken <see cref="Invariant"/> it handles nothing more, and stops.
     /// </remarks>
     public bool Receive(object message)
+    {
+        var reserved = _context.Reserved;
+        var isKnown = message == reserved || RunTurn(message);
+        if (message == reserved || reserved.HasWork)
+        {
+            reserved.Run(_turn, _runTurn, isOwnMessage: message == reserved);
+        }
+
+        return isKnown;
+    }
+
+    bool IKeyspaceWorkRunner.Receive(object message) => RunTurn(message);
+
+    private bool RunTurn(object message)
     {
         if (_isAborted)
         {

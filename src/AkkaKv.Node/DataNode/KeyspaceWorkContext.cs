@@ -34,6 +34,12 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
     /// <summary>Clients that exceed their soft output buffer limit.</summary>
     public ClientsOverSoftOutputLimit Lagging { get; } = new();
 
+    /// <inheritdoc cref="DataNodeContext.Reserved"/>
+    public IMailbox? Reserved { get; init; }
+
+    /// <summary>How long the running item of the <see cref="ReservedWorkQueue"/> may take; 0 for any other message.</summary>
+    public long EarnedNanoseconds { get; set; }
+
     /// <summary>The time at which the keyspace handles its current message, in Unix milliseconds.</summary>
     public long NowMs { get; private set; }
 

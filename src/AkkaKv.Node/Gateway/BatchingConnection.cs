@@ -93,7 +93,7 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
         }
 
         var mayWait = session.Kind == SessionKind.Normal && _large is null && InputEnd <= GatheredBytesMax;
-        if (round.ShouldGroup(mayWait))
+        if (!session.IsImportingSlots && round.ShouldGroup(mayWait))
         {
             // Leave it to the thread that finishes the request batch to resume reading from the socket. The current thread may first have to run another
             // client's long script.
@@ -127,11 +127,14 @@ internal abstract class BatchingConnection(ConnectedSocket socket, TrafficCounte
     protected void PostBatch()
     {
         Volatile.Write(ref _hasBatch, 1);
-        keyspace.Post(this);
+        (ReservedMailbox ?? keyspace).Post(this);
     }
 
     /// <summary>Called instead of parsing more input of a client that has not logged in and does not read its replies.</summary>
     protected abstract void OnUnreadBeforeLogin();
+
+    /// <summary>The mailbox for a connection whose requests have a reserved share of the keyspace's time; null for an ordinary client.</summary>
+    protected abstract IMailbox? ReservedMailbox { get; }
 
     /// <summary>Adds the connection's request batch to the current <see cref="RequestBatchGroup"/>.</summary>
     protected abstract void JoinRound(bool mayWait);

@@ -609,6 +609,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     }
 
     /// <inheritdoc/>
+    protected override IMailbox? ReservedMailbox => Session.IsImportingSlots ? _turn!.Reserved : null;
+
+    /// <inheritdoc/>
     protected override void JoinRound(bool mayWait) => _context.Round.Add(this, Batch.Count, mayWait);
 
     /// <inheritdoc/>

@@ -148,10 +148,10 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     }
 
     /// <summary>Sends the next keys to the slot move's target. Returns true when all keys have been sent.</summary>
-    public bool CopySome()
+    public bool CopySome(long earnedNanoseconds)
     {
         var dump = _dump!;
-        var piece = dump.WritePiece();
+        var piece = dump.WritePiece(earnedNanoseconds);
         _sentCommands += dump.CommandCount - _dumped;
         (_dumped, _sentWithCopy) = (dump.CommandCount, _sentCommands);
         KeyCount = dump.KeyCount;
@@ -298,12 +298,12 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     {
         public void Execute(KeyspaceWorkContext turn)
         {
-            if (!Dump.Clear())
+            if (!Dump.Clear(turn.EarnedNanoseconds))
             {
                 Host.Machine.Workers.Run(this);
             }
         }
 
-        void IThreadPoolWorkItem.Execute() => Host.Keyspace.Post(this);
+        void IThreadPoolWorkItem.Execute() => Host.Reserved.Post(this);
     }
 }

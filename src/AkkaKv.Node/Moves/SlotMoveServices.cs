@@ -22,6 +22,9 @@ internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine en
     /// <summary>The mailbox through which slot moves run work inside the keyspace actor.</summary>
     public IMailbox Keyspace => context.Shell.Keyspace;
 
+    /// <inheritdoc cref="DataNodeContext.Reserved"/>
+    public ReservedWorkQueue Reserved => context.Reserved;
+
     public CommandEngine Engine => engine;
 
     /// <summary>The cluster's shards and their slots. Never null, because slot moves run only on nodes in cluster mode.</summary>

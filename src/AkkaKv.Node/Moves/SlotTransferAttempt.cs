@@ -181,7 +181,14 @@ internal sealed class SlotTransferAttempt
     private TransferAttemptResult.PermanentTransferFailure? Measure()
     {
         _size ??= new SlotMoveMemoryEstimator(_host.Engine.Store, _move);
-        if (_size.Continue() is not { } bytes)
+        var until = _host.Machine.Clock.Nanoseconds + _pacer.EarnedNanoseconds;
+        var measured = _size.Continue();
+        while (measured is null && _host.Machine.Clock.Nanoseconds < until)
+        {
+            measured = _size.Continue();
+        }
+
+        if (measured is not { } bytes)
         {
             _state.Progress.NoteActivity(Now);
             _pacer.RequestTurn();
@@ -222,7 +229,7 @@ internal sealed class SlotTransferAttempt
             return null;
         }
 
-        var isComplete = _feed.CopySome();
+        var isComplete = _feed.CopySome(_pacer.EarnedNanoseconds);
         _history.KeysSent = _feed.KeyCount;
         _state.Progress.NoteActivity(Now);
         _state.Progress.Reached((int)Copying, _feed.KeyCount, Now);

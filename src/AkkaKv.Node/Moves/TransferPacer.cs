@@ -18,7 +18,11 @@ internal sealed class TransferPacer(SlotMoveServices host, SlotExportStateMachin
     private int _isRequested;
     private long _commandsSeen;
     private long _latestTickRequest;
+    private long _requestedAtNanoseconds;
     private volatile bool _shouldPause;
+
+    /// <summary>How long the running step may take. A pause earns time as a wait for the keyspace does, because a timer may be milliseconds late.</summary>
+    public long EarnedNanoseconds { get; private set; }
 
     /// <summary>Asks the keyspace to run the slot move's next step. Safe from any thread.</summary>
     /// <remarks>
@@ -32,6 +36,7 @@ internal sealed class TransferPacer(SlotMoveServices host, SlotExportStateMachin
             return;
         }
 
+        _requestedAtNanoseconds = host.Machine.Clock.Nanoseconds;
         if (_shouldPause)
         {
             host.Machine.Workers.RunAfter(PauseDuration, Post);
@@ -68,8 +73,10 @@ internal sealed class TransferPacer(SlotMoveServices host, SlotExportStateMachin
         var commands = host.Engine.Statistics.CommandsProcessed;
         (_shouldPause, _commandsSeen) = (state.Stage is SlotExportStage.Measuring or SlotExportStage.Copying && commands != _commandsSeen, commands);
         Volatile.Write(ref _isRequested, 0);
+        EarnedNanoseconds = turn.EarnedNanoseconds;
         step();
+        EarnedNanoseconds = 0;
     }
 
-    private void Post() => host.Keyspace.Post(this);
+    private void Post() => host.Reserved.Post(this, _requestedAtNanoseconds);
 }

@@ -19,6 +19,7 @@ internal sealed class FullSyncCoordinator(
 
     private ChunkedRdbSnapshotWriter? _snapshot;
     private bool _isPerforming;
+    private long _earnedNanoseconds;
 
     /// <summary>The settings for full resynchronisations, which may change at any time.</summary>
     public FullSyncSettings Settings
@@ -43,8 +44,9 @@ internal sealed class FullSyncCoordinator(
     }
 
     /// <summary>Called when a replica is ready to receive the next chunk of its snapshot.</summary>
-    public void Ready(SharedReplicaLinkState feed)
+    public void Ready(SharedReplicaLinkState feed, long earnedNanoseconds)
     {
+        _earnedNanoseconds = earnedNanoseconds;
         _queue.Ready(Now, feed.Number, _outbox);
         Perform();
     }
@@ -71,11 +73,11 @@ internal sealed class FullSyncCoordinator(
     /// <summary>
     /// Runs one slice of the cleanup of a snapshot that is no longer needed. The next slice is posted from another thread, so that requests go first.
     /// </summary>
-    public void Clear(ChunkedRdbSnapshotWriter snapshot)
+    public void Clear(ChunkedRdbSnapshotWriter snapshot, long earnedNanoseconds = 0)
     {
-        if (!snapshot.Clear())
+        if (!snapshot.Clear(earnedNanoseconds))
         {
-            context.Machine.Workers.Run(() => context.Actors.Keyspace.Post(new ReplicaKeyspaceWork.CleanUpAbandonedSnapshot(replicas, snapshot)));
+            context.Machine.Workers.Run(() => context.Reserved.Post(new ReplicaKeyspaceWork.CleanUpAbandonedSnapshot(replicas, snapshot)));
         }
     }
 
@@ -185,7 +187,7 @@ internal sealed class FullSyncCoordinator(
     private void WritePiece(IReadOnlyList<long> numbers)
     {
         var snapshot = _snapshot!;
-        var piece = snapshot.WritePiece();
+        var piece = snapshot.WritePiece(earnedNanoseconds: _earnedNanoseconds);
         var readers = snapshot.NewerKeys.Count == 0 ? numbers : [.. numbers.Where(number => !DropIfUnable(number, snapshot))];
         for (var index = 0; index < readers.Count; index++)
         {

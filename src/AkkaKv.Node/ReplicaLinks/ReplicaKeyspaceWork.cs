@@ -21,7 +21,7 @@ internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspa
     /// <summary>Asks the keyspace actor for the next chunk of the snapshot being sent to a replica, because the connection has room for more data.</summary>
     internal sealed class SnapshotChunkRequest(AttachedReplicas replicas, SharedReplicaLinkState feed) : ReplicaKeyspaceWork(replicas)
     {
-        public override void Execute(KeyspaceWorkContext turn) => Replicas.SyncsOf(feed).Ready(feed);
+        public override void Execute(KeyspaceWorkContext turn) => Replicas.SyncsOf(feed).Ready(feed, turn.EarnedNanoseconds);
     }
 
     /// <summary>Reports the result of probing which commands and data types a Redis replica supports.</summary>
@@ -42,7 +42,7 @@ internal abstract class ReplicaKeyspaceWork(AttachedReplicas replicas) : IKeyspa
     /// <summary>Continues the cleanup of an abandoned snapshot.</summary>
     internal sealed class CleanUpAbandonedSnapshot(AttachedReplicas replicas, ChunkedRdbSnapshotWriter snapshot) : ReplicaKeyspaceWork(replicas)
     {
-        public override void Execute(KeyspaceWorkContext turn) => Replicas.FullSyncs.Clear(snapshot);
+        public override void Execute(KeyspaceWorkContext turn) => Replicas.FullSyncs.Clear(snapshot, turn.EarnedNanoseconds);
     }
 
     /// <summary>Reports that a replica's actor has ended and no longer uses the state that it shares with the keyspace.</summary>

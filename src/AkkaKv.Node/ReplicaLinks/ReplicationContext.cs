@@ -17,6 +17,9 @@ internal sealed class ReplicationContext(Func<CommandEngine> engine, IReplicatio
 
     public IReplicationActors Actors { get; } = actors;
 
+    /// <summary>The mailbox for the slices of snapshots; see <see cref="DataNode.ReservedWorkQueue"/>.</summary>
+    public IMailbox Reserved { get => field ?? Actors.Keyspace; init; }
+
     public MachineServices Machine { get; } = machine;
 
     public ILog Log { get; } = log;

@@ -24,6 +24,7 @@ internal sealed class ReplicationStreamSender
     private readonly string _directory;
     private readonly AttachedReplicas _replicas;
     private readonly IMailbox _keyspace;
+    private readonly IMailbox _reserved;
     private readonly IReplicationLinkActor _actor;
     private readonly OutputBuffer _output = new();
     private readonly List<ReadOnlyMemory<byte>> _segments = [];
@@ -48,7 +49,8 @@ internal sealed class ReplicationStreamSender
     /// <param name="actor">The actor that runs the replica's feeder.</param>
     public ReplicationStreamSender(
         SharedReplicaLinkState feed, AttachedReplicas replicas, string directory, ReplicationContext context, IReplicationLinkActor actor) =>
-        (_feed, _replicas, _directory, _machine, _keyspace, _actor) = (feed, replicas, directory, context.Machine, context.Actors.Keyspace, actor);
+        (_feed, _replicas, _directory, _machine, _keyspace, _reserved, _actor) =
+            (feed, replicas, directory, context.Machine, context.Actors.Keyspace, context.Reserved, actor);
 
     /// <summary>Called when the replica's actor has started.</summary>
     public void Start()
@@ -282,7 +284,7 @@ internal sealed class ReplicationStreamSender
         // keyspace actor, stalling every client for milliseconds.
         _actor.YieldProcessor();
         _awaitsPiece = true;
-        _keyspace.Post(new ReplicaKeyspaceWork.SnapshotChunkRequest(_replicas, _feed));
+        _reserved.Post(new ReplicaKeyspaceWork.SnapshotChunkRequest(_replicas, _feed));
     }
 
     private void OnTick()

@@ -22,7 +22,7 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
     /// <param name="machine">Provides the clock and the worker threads.</param>
     /// <param name="dump">Produces the snapshot's bytes in RDB format.</param>
     /// <param name="file">The RDB file to write.</param>
-    /// <param name="keyspace">The keyspace's mailbox.</param>
+    /// <param name="keyspace">The keyspace's <see cref="ReservedWorkQueue"/>.</param>
     /// <param name="changes">The keyspace's change count when the snapshot began.</param>
     /// <param name="finished">Called inside the keyspace actor when the background save ends, with an error text or null.</param>
     public BackgroundSave(

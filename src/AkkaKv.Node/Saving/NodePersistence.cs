@@ -313,7 +313,7 @@ internal sealed class NodePersistence
         }
 
         _isScheduled = false;
-        Running = new BackgroundSave(_context.Machine, Dump(snapshot), _backgroundFile, _context.Keyspace, Engine.Propagation.Changes, OnFinished);
+        Running = new BackgroundSave(_context.Machine, Dump(snapshot), _backgroundFile, _context.Reserved, Engine.Propagation.Changes, OnFinished);
         _log.Info("Background saving started");
         Running.Start();
         return true;

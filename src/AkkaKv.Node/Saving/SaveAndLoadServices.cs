@@ -12,6 +12,9 @@ internal sealed record SaveAndLoadServices(ISaveAndLoadHost Host, MachineService
     /// <summary>The background saves that are running.</summary>
     public RunningSaves Running { get; } = new();
 
+    /// <summary>The mailbox for the slices of snapshots; see <see cref="DataNode.ReservedWorkQueue"/>.</summary>
+    public IMailbox Reserved { get; init; } = Keyspace;
+
     /// <inheritdoc cref="ISaveAndLoadHost.Engine"/>
     public CommandEngine Engine => Host.Engine;
 

@@ -12,9 +12,6 @@ namespace AkkaKv.Persistence.Files;
 /// </summary>
 public sealed class ChunkedRdbSnapshotWriter(StoreSnapshot snapshot, RdbPreamble preamble, RdbFormat format, IClock clock, IBackgroundWorkRunner workers)
 {
-    /// <summary>How long producing one chunk of the RDB may block the keyspace; a single very large value may take longer.</summary>
-    private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(0.5);
-
     /// <summary>The size in bytes at which a chunk of the RDB is ended, even if its time slice is not used up.</summary>
     private const int PieceBytesMax = 1024 * 1024;
 
@@ -46,13 +43,14 @@ public sealed class ChunkedRdbSnapshotWriter(StoreSnapshot snapshot, RdbPreamble
     public long KeysTotal { get; } = snapshot.KeysTotal;
 
     /// <summary>
-    /// Produces the next chunk of the RDB. It stops at the maximum chunk size or, unless the caller may block the keyspace, after half a millisecond.
+    /// Produces the next chunk of the RDB. It stops at the maximum chunk size or, unless the caller may block the keyspace, when its slice ends.
     /// </summary>
-    public OutputBuffer WritePiece(bool isUrgent = false)
+    public OutputBuffer WritePiece(bool isUrgent = false, long earnedNanoseconds = 0)
     {
         _dump ??= new StoreRdbWriter(snapshot, _output, preamble, format);
-        var start = clock.Nanoseconds;
-        while (!_dump.Continue(BytesPerClockCheck) && _output.Length < PieceBytesMax && (isUrgent || clock.Since(start) < SliceTime))
+        var until = clock.Nanoseconds + Math.Max(earnedNanoseconds, BackgroundShare.SliceNanoseconds);
+        var bytesMax = BackgroundShare.BytesFor(earnedNanoseconds, PieceBytesMax);
+        while (!_dump.Continue(BytesPerClockCheck) && _output.Length < bytesMax && (isUrgent || clock.Nanoseconds < until))
         {
             // The loop body is empty, because the call in the loop condition writes the RDB.
         }
@@ -66,17 +64,17 @@ public sealed class ChunkedRdbSnapshotWriter(StoreSnapshot snapshot, RdbPreamble
     public void Abandon() => snapshot.Abandon();
 
     /// <summary>Runs one slice of the cleanup of an abandoned or completed snapshot. Returns true when it is done and its memory is being freed.</summary>
-    public bool Clear() => Clear(snapshot, clock, workers);
+    public bool Clear(long earnedNanoseconds = 0) => Clear(snapshot, clock, workers, earnedNanoseconds);
 
-    /// <inheritdoc cref="Clear()"/>
-    internal static bool Clear(StoreSnapshot snapshot, IClock clock, IBackgroundWorkRunner workers)
+    /// <inheritdoc cref="Clear(long)"/>
+    internal static bool Clear(StoreSnapshot snapshot, IClock clock, IBackgroundWorkRunner workers, long earnedNanoseconds)
     {
-        var start = clock.Nanoseconds;
+        var until = clock.Nanoseconds + Math.Max(earnedNanoseconds, BackgroundShare.SliceNanoseconds);
         var nothing = 0;
         while (!snapshot.Continue(
             StepsPerClockCheck, ref nothing, static (ref int _, int _, KeyValueEntry _) => { }, static (ref int _, int _, in LargeValueSnapshotPart _) => { }))
         {
-            if (clock.Since(start) >= SliceTime)
+            if (clock.Nanoseconds >= until)
             {
                 return false;
             }

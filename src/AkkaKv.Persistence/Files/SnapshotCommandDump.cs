@@ -19,7 +19,7 @@ namespace AkkaKv.Persistence.Files;
 public sealed class SnapshotCommandDump(
     StoreSnapshot snapshot, Func<ReadOnlySpan<byte>, bool> isWanted, long nowMs, IClock clock, IBackgroundWorkRunner workers)
 {
-    private static readonly TimeSpan SliceTime = TimeSpan.FromMilliseconds(1);
+    private const long SliceNanoseconds = 1_000_000;
 
     private const int PieceBytesMax = 256 * 1024;
     private const int StepsPerClockCheck = 64;
@@ -43,13 +43,14 @@ public sealed class SnapshotCommandDump(
     /// <summary>The number of commands written so far.</summary>
     public long CommandCount => _commands?.Count ?? 0;
 
-    /// <summary>Writes keys for about a millisecond and returns that chunk of commands, which may be empty.</summary>
-    public OutputBuffer WritePiece()
+    /// <summary>Writes keys for about a millisecond, or for the time earned, and returns that chunk of commands, which may be empty.</summary>
+    public OutputBuffer WritePiece(long earnedNanoseconds = 0)
     {
         _commands ??= new KeyCommandWriter(_output);
-        var start = clock.Nanoseconds;
+        var until = clock.Nanoseconds + Math.Max(earnedNanoseconds, SliceNanoseconds);
+        var bytesMax = BackgroundShare.BytesFor(earnedNanoseconds, PieceBytesMax);
         var dump = this;
-        while (!IsComplete && _output.Length < PieceBytesMax && clock.Since(start) < SliceTime)
+        while (!IsComplete && _output.Length < bytesMax && clock.Nanoseconds < until)
         {
             IsComplete = snapshot.Continue(
                 StepsPerClockCheck,
@@ -71,7 +72,7 @@ public sealed class SnapshotCommandDump(
     public void Abandon() => snapshot.Abandon();
 
     /// <summary>Runs one slice of the cleanup of an abandoned or completed snapshot. Returns true when it is done and its memory is being freed.</summary>
-    public bool Clear() => ChunkedRdbSnapshotWriter.Clear(snapshot, clock, workers);
+    public bool Clear(long earnedNanoseconds = 0) => ChunkedRdbSnapshotWriter.Clear(snapshot, clock, workers, earnedNanoseconds);
 
     private void Write(int database, KeyValueEntry entry)
     {

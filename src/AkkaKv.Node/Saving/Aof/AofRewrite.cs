@@ -78,7 +78,7 @@ internal sealed class AofRewrite(
         var settings = context.Engine.Settings;
         var format = new RdbFormat(settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum), context.Engine.KeyUseAt(context.UnixMs));
         var dump = new ChunkedRdbSnapshotWriter(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
-        var save = new BackgroundSave(context.Machine, dump, directory.NextBase(kind), context.Keyspace, context.Engine.Propagation.Changes, OnFinished);
+        var save = new BackgroundSave(context.Machine, dump, directory.NextBase(kind), context.Reserved, context.Engine.Propagation.Changes, OnFinished);
         Running = save;
         context.Log.Info("Background append only file rewriting started");
         if (kind != AofRewriteKind.Continued)
