@@ -42,4 +42,11 @@ public sealed record ProcessIdentity(int Id, string Executable, string Operating
 /// <param name="ManagedBytes">The size of the managed heap in bytes.</param>
 /// <param name="UserTime">Processor time in user mode.</param>
 /// <param name="SystemTime">Processor time in the kernel.</param>
-public readonly record struct ProcessUsage(long ResidentBytes, long ManagedBytes, TimeSpan UserTime, TimeSpan SystemTime);
+public readonly record struct ProcessUsage(long ResidentBytes, long ManagedBytes, TimeSpan UserTime, TimeSpan SystemTime)
+{
+    /// <summary>The memory that the managed heap holds, including its free space.</summary>
+    public long ManagedHeldBytes { get; init; }
+
+    /// <summary>Freed native blocks that have not been returned to the operating system yet.</summary>
+    public long RetainedBytes { get; init; }
+}

@@ -35,7 +35,11 @@ public sealed partial class SystemProcess : IProcess
     public ProcessUsage MeasureUsage()
     {
         var processor = Environment.CpuUsage;
-        return new(ProcessMemory.ResidentBytes, GC.GetTotalMemory(forceFullCollection: false), processor.UserTime, processor.PrivilegedTime);
+        return new(ProcessMemory.ResidentBytes, GC.GetTotalMemory(forceFullCollection: false), processor.UserTime, processor.PrivilegedTime)
+        {
+            ManagedHeldBytes = ManagedHeapTrimmer.HeldBytes,
+            RetainedBytes = MallocTrimmer.RetainedBytes,
+        };
     }
 
     /// <inheritdoc/>

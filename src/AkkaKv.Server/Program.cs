@@ -1,8 +1,10 @@
 using System.CommandLine;
+using AkkaKv.Platform;
 using AkkaKv.Server;
 using AkkaKv.Server.CommandLine;
 using AkkaKv.Server.Health;
 
+TransparentHugePages.Refuse();
 SocketTuning.LimitThreads();
 
 if (RedisProgramCommand.ArgumentsOf(args) is { } ofRedis)

@@ -44,6 +44,7 @@ internal sealed class ServerProcessEnvironment(Func<LoadedConfiguration?> load, 
     {
         StartupGarbageCollection.Collect();
         GCSettings.LatencyMode = GCLatencyMode.SustainedLowLatency;
+        ManagedHeapTrimmer.Start();
         SystemdNotifier.Notify(SystemdNotifier.Ready);
     }
 

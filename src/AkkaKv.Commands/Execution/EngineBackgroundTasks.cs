@@ -1,5 +1,7 @@
+using AkkaKv.Commands.Execution.Eviction;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Execution;
 
@@ -8,6 +10,9 @@ namespace AkkaKv.Commands.Execution;
 /// </summary>
 public sealed class EngineBackgroundTasks(CommandEngine engine)
 {
+    private const long ManagedSurplusBytesMin = 1024 * 1024;
+
+    private long _managedBytesMax;
     private bool _turnRequested;
 
     /// <summary>
@@ -75,15 +80,29 @@ public sealed class EngineBackgroundTasks(CommandEngine engine)
         }
     }
 
+    /// <summary>Asks for a garbage collection when the state of clients and scripts has shrunk by half.</summary>
+    private void ReportManagedSurplus()
+    {
+        long bytes = engine.Sessions.Bytes + MaxMemoryAccounting.SharedOverhead(engine);
+        _managedBytesMax = Math.Max(_managedBytesMax, bytes);
+        if (_managedBytesMax > (2 * bytes) + ManagedSurplusBytesMin)
+        {
+            _managedBytesMax = bytes;
+            ManagedHeapTrimmer.NoteSurplus();
+        }
+    }
+
     private void DoBackgroundWork(long nowMs)
     {
         engine.BackgroundWork.Cron(nowMs);
         engine.MemoryLimit.Continue(nowMs);
         engine.ClientEviction.Cron();
+        engine.Scripts.Cron(nowMs);
         engine.Defragmentation.Cron();
         engine.ServeAwaitedKeys(nowMs);
         engine.Statistics.RecordMemory(engine.MemoryLimit.CountedBytes + engine.Store.SnapshotMemory, nowMs / 1000);
         engine.Store.ReleaseSomeIdleMemory();
+        ReportManagedSurplus();
         engine.Statistics.Commands.Sample(engine.Statistics.CommandsProcessed, nowMs);
         engine.Statistics.Turns.Sample(engine.Statistics.TurnCount, nowMs);
         engine.Statistics.TurnMicroseconds.Sample((long)engine.Statistics.TurnTime.TotalMicroseconds, nowMs);

@@ -264,7 +264,14 @@ public sealed record ServerProcessInfo
 /// <param name="Writes">The number of socket writes.</param>
 public readonly record struct ProcessCounters(
     long InputBytes, long OutputBytes, long ResidentBytes, long ManagedBytes, double UserCpuSeconds, double SystemCpuSeconds,
-    long Collections = 0, TimeSpan CollectionPauses = default, long Reads = 0, long Writes = 0);
+    long Collections = 0, TimeSpan CollectionPauses = default, long Reads = 0, long Writes = 0)
+{
+    /// <summary>The memory that the managed heap holds, including its free space.</summary>
+    public long ManagedHeldBytes { get; init; }
+
+    /// <summary>Freed native blocks that have not been returned to the operating system yet.</summary>
+    public long RetainedBytes { get; init; }
+}
 
 /// <summary>The state of loading a data set.</summary>
 /// <param name="StartedAtMs">When loading began, in Unix milliseconds.</param>

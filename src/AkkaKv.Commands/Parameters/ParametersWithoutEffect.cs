@@ -74,7 +74,7 @@ internal static class ParametersWithoutEffect
         Row("cluster-config-file", AnyText, "nodes.conf", Fixed | EmptyIsValue),
         Row("cluster-port", PortNumber, 0, Fixed),
         Row("daemonize", YesNo, false, Fixed),
-        Row("disable-thp", YesNo, false, Fixed),
+        Row("disable-thp", YesNo, true, Fixed),
         Row("enable-module-command", Word("no", "yes", "local"), "no", Fixed),
         Row("io-threads", Integer(1, 128), 1, Fixed),
         Row("io-threads-do-reads", YesNo, false, Fixed),

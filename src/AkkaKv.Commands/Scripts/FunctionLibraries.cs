@@ -140,6 +140,9 @@ internal sealed class FunctionLibraries(RunningScript host, ServerSettings setti
         return true;
     }
 
+    /// <inheritdoc cref="LuaRuntime.ReleaseWorkingMemory"/>
+    public long ReleaseWorkingMemory() => _lua?.ReleaseWorkingMemory() ?? 0;
+
     /// <summary>Removes all libraries. Returns the Lua state for the caller to dispose; null if there was none.</summary>
     public IDisposable? Clear()
     {

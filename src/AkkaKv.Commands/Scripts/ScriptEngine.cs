@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Table;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Scripting.Runtime;
 
@@ -9,15 +10,18 @@ namespace AkkaKv.Commands.Scripts;
 /// <summary>Holds the scripts and functions, checks whether one may run, and runs it.</summary>
 internal sealed class ScriptEngine : IDisposable
 {
+    private const long ReleaseIntervalMs = 1_000;
+
     private readonly CommandEngine _engine;
     private readonly CommandRunner _runner;
+    private long _releasedAtMs;
 
     public ScriptEngine(CommandEngine engine, CommandRunner runner)
     {
         _engine = engine;
         _runner = runner;
         Running = new RunningScript(engine, runner);
-        Cache = new ScriptCache(Running, engine.Settings);
+        Cache = new ScriptCache(Running, engine);
         Functions = new FunctionLibraries(Running, engine.Settings);
         Shared = new ReplicatedScripts(engine);
     }
@@ -33,6 +37,22 @@ internal sealed class ScriptEngine : IDisposable
 
     /// <summary>The function libraries loaded with FUNCTION LOAD.</summary>
     public FunctionLibraries Functions { get; }
+
+    /// <summary>Frees the memory that scripts no longer need. Called several times a second, while none runs.</summary>
+    public void Cron(long nowMs)
+    {
+        Cache.EvictSurplus();
+        if (Math.Abs(nowMs - _releasedAtMs) < ReleaseIntervalMs)
+        {
+            return;
+        }
+
+        _releasedAtMs = nowMs;
+        if (Cache.ReleaseWorkingMemory() + Functions.ReleaseWorkingMemory() is > 0 and long freedBytes)
+        {
+            MallocTrimmer.NoteSurplus(freedBytes);
+        }
+    }
 
     /// <inheritdoc/>
     public void Dispose()

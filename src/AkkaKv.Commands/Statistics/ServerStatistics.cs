@@ -47,6 +47,9 @@ public sealed class ServerStatistics
     /// <summary>The number of keys evicted to stay within <c>maxmemory</c>.</summary>
     public long EvictedKeys { get; internal set; }
 
+    /// <summary>The number of scripts of EVAL that were evicted from the script cache.</summary>
+    public long EvictedScripts { get; internal set; }
+
     /// <summary>Clients disconnected because all clients together took too much memory.</summary>
     public long EvictedClients { get; internal set; }
 
@@ -198,6 +201,7 @@ public sealed class ServerStatistics
         ExpiryCyclesCutShort = 0;
         ExpiryCycleNanoseconds = 0;
         EvictedKeys = 0;
+        EvictedScripts = 0;
         EvictedClients = 0;
         Volatile.Write(ref _queryLimitDisconnections, 0);
         OutputLimitDisconnections = 0;

@@ -1,4 +1,5 @@
 using System.Numerics;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Keyspace.Memory;
 
@@ -62,6 +63,7 @@ internal sealed unsafe class LargeBlockCache(NativeMemorySource source)
             }
 
             _bytes -= size;
+            MallocTrimmer.NoteCached(-(long)size);
             _lowWaterBytes = Math.Min(_lowWaterBytes, _bytes);
             return (byte*)block;
         }
@@ -92,27 +94,18 @@ internal sealed unsafe class LargeBlockCache(NativeMemorySource source)
 
             stack.Push((nint)block);
             _bytes += size;
+            MallocTrimmer.NoteCached((long)size);
             return true;
         }
     }
 
     /// <summary>
-    /// Frees a large memory block without caching it. Its pages are first returned to the operating system, because malloc would keep them resident as long as
-    /// a block at a higher address is in use.
+    /// Frees a large memory block without caching it. <see cref="MallocTrimmer"/> later returns its pages, unless malloc reuses them.
     /// </summary>
     public void Discard(byte* block, nuint size)
     {
-        if (size is >= SizeMin and < LargeBlockHeader.MmapThreshold)
-        {
-            var mask = (nuint)Environment.SystemPageSize - 1;
-            var (first, end) = (((nuint)block + mask) & ~mask, ((nuint)block + size) & ~mask);
-            if (first < end)
-            {
-                source.Release((byte*)first, end - first);
-            }
-        }
-
         source.Free(block);
+        MallocTrimmer.NoteSurplus((long)size);
     }
 
     /// <summary>
@@ -152,6 +145,7 @@ internal sealed unsafe class LargeBlockCache(NativeMemorySource source)
                 (released ??= []).Add((block, size));
                 _bytes -= size;
                 bytes -= Math.Min(bytes, size);
+                MallocTrimmer.NoteCached(-(long)size);
             }
         }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Keyspace.Memory;
 
@@ -60,6 +61,7 @@ internal unsafe struct LargeBlockHeader
         if (isFresh)
         {
             block = (LargeBlockHeader*)source.Allocate(size);
+            MallocTrimmer.NoteReuse((long)size);
         }
 
         *block = new LargeBlockHeader { Capacity = capacity };
@@ -102,6 +104,8 @@ internal unsafe struct LargeBlockHeader
         if (size != SizeOf(block->Capacity, source))
         {
             block = (LargeBlockHeader*)source.Resize((byte*)block, size);
+            MallocTrimmer.NoteSurplus((long)SizeOf(block->Capacity, source));
+            MallocTrimmer.NoteReuse((long)size);
         }
 
         block->Capacity = capacity;

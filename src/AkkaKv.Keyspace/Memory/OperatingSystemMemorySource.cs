@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Keyspace.Memory;
 
@@ -122,19 +123,7 @@ internal sealed unsafe partial class OperatingSystemMemorySource : NativeMemoryS
     public override void Trim()
     {
         BlockCache.ReleaseAll();
-        if (!OperatingSystem.IsLinux())
-        {
-            return;
-        }
-
-        try
-        {
-            _ = TrimHeap(0);
-        }
-        catch (EntryPointNotFoundException)
-        {
-            // The C library is not glibc, so its heap cannot be trimmed. musl needs no trim, because it returns freed memory by itself.
-        }
+        MallocTrimmer.Trim();
     }
 
     private static byte* MapOrThrow(nuint size)
@@ -164,9 +153,6 @@ internal sealed unsafe partial class OperatingSystemMemorySource : NativeMemoryS
 
     [LibraryImport("libc", EntryPoint = "mallopt")]
     private static partial int SetMallocOption(int option, int value);
-
-    [LibraryImport("libc", EntryPoint = "malloc_trim")]
-    private static partial int TrimHeap(nuint pad);
 
     [LibraryImport("libc", EntryPoint = "madvise", SetLastError = true)]
     private static partial int AdviseMemory(void* address, nuint length, int advice);

@@ -50,7 +50,11 @@ internal sealed class ProcessStatistics(NodeSettings settings, MachineServices m
         var (collections, pauses) = machine.Process.Collections;
         return new ProcessCounters(
             traffic.Received, traffic.Sent, _usage.ResidentBytes, _usage.ManagedBytes, _usage.UserTime.TotalSeconds, _usage.SystemTime.TotalSeconds,
-            collections, pauses, traffic.Receives, traffic.Sends);
+            collections, pauses, traffic.Receives, traffic.Sends)
+        {
+            ManagedHeldBytes = _usage.ManagedHeldBytes,
+            RetainedBytes = _usage.RetainedBytes,
+        };
     }
 
     /// <summary>Describes the TLS certificates in use, for INFO.</summary>

@@ -174,6 +174,11 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
                 _scripts.Remove(script);
             }
         });
+        if (script.Use is null)
+        {
+            // An older master refuses this, but evicts no script.
+            Ask(RouterRequestBuilder.Routed("KEEPSCRIPT", script.Digest).View, static _ => { });
+        }
     }
 
     protected override void SendSetup()

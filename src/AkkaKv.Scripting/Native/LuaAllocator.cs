@@ -36,6 +36,13 @@ internal sealed unsafe class LuaAllocator : IDisposable
     /// <summary>The bytes currently allocated by the Lua state.</summary>
     public long UsedBytes => _heap->UsedBytes;
 
+    /// <summary>The highest <see cref="UsedBytes"/> since this property was set.</summary>
+    public long PeakBytes
+    {
+        get => _heap->PeakBytes;
+        set => _heap->PeakBytes = value;
+    }
+
     /// <summary>The Lua state's memory limit in bytes while a script runs.</summary>
     public long LimitBytes
     {
@@ -90,6 +97,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
         if (moved is not null)
         {
             heap->UsedBytes = used;
+            heap->PeakBytes = Math.Max(heap->PeakBytes, used);
         }
 
         return moved;
@@ -99,6 +107,7 @@ internal sealed unsafe class LuaAllocator : IDisposable
     internal struct LuaHeapState
     {
         public long UsedBytes;
+        public long PeakBytes;
         public long LimitBytes;
         public bool IsLimited;
         public byte* Arena;

@@ -13,6 +13,7 @@ namespace AkkaKv.Scripting.Runtime;
 public sealed class LuaRuntime : IDisposable
 {
     private const int StatusMemoryError = 4;
+    private const long WorkingBytesKeptMax = 4 * 1024 * 1024;
 
     /// <summary>The number of instructions between two checks on a running script, as in Redis.</summary>
     private const int InstructionsPerTick = 100_000;
@@ -25,6 +26,7 @@ public sealed class LuaRuntime : IDisposable
     private readonly LuaAllocator _allocator = new();
     private readonly IScriptHost _host;
     private readonly Dictionary<string, int> _parts = [];
+    private long _liveBytes;
     private int _handler;
     private int _globals;
     private int _keys;
@@ -107,8 +109,48 @@ public sealed class LuaRuntime : IDisposable
         return error is null ? Reference(_state, RegistryIndex) : 0;
     }
 
-    /// <summary>Forgets a compiled script or a function.</summary>
-    public void Release(int reference) => Unreference(_state, RegistryIndex, reference);
+    /// <summary>Forgets a compiled script or a function, which takes about the given memory.</summary>
+    public void Release(int reference, long estimatedBytes = 0)
+    {
+        Unreference(_state, RegistryIndex, reference);
+        _liveBytes -= estimatedBytes;
+    }
+
+    /// <summary>
+    /// Frees what finished scripts have left, if that may be much. Lua's collector runs only while scripts allocate, so it would keep the last one's garbage.
+    /// Returns by how many bytes the state is below its peak since the last release.
+    /// </summary>
+    public long ReleaseWorkingMemory()
+    {
+        Request.Clear();
+        Scratch.Clear();
+        long peakBytes = _allocator.PeakBytes;
+        if (peakBytes - _liveBytes < WorkingBytesKeptMax + (_liveBytes / 4))
+        {
+            return 0;
+        }
+
+        if (_keys != 0)
+        {
+            RawGetIndex(_state, RegistryIndex, _globals);
+            foreach (int name in (ReadOnlySpan<int>)[_keys, _argv])
+            {
+                RawGetIndex(_state, RegistryIndex, name);
+                PushBoolean(_state, 0);
+                RawSet(_state, -3);
+            }
+
+            Pop(_state, 1);
+        }
+
+        long before = UsedMemory;
+        CollectGarbage();
+        _allocator.PeakBytes = UsedMemory;
+
+        // A collection only halves the table of strings, so one that has freed much is followed by another.
+        _liveBytes = UsedMemory < before * 3 / 4 ? 0 : UsedMemory;
+        return peakBytes - UsedMemory;
+    }
 
     /// <summary>Runs a compiled script with KEYS and ARGV as globals. Its result stays on the stack for <see cref="WriteValue"/>.</summary>
     /// <param name="reference">The reference to the compiled script, as returned by <see cref="Compile"/>.</param>

@@ -111,6 +111,8 @@ internal sealed class MaxMemoryEnforcer
 
     private EvictionState Evict(long nowMs, long replyBytes)
     {
+        // A client can send an evicted script again, whereas an evicted key is gone.
+        _engine.Scripts.Cache.EvictSurplus();
         long toFree = Excess(replyBytes);
         long started = _engine.Server.TimestampNanoseconds;
         long limit = TimeLimit();

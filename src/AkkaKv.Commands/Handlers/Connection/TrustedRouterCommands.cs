@@ -50,6 +50,10 @@ internal static class TrustedRouterCommands
         {
             LoadScript(context);
         }
+        else if (count == 1 && context.IsWord(2, "KEEPSCRIPT"u8))
+        {
+            KeepScript(context);
+        }
         else if (count == 1 && context.IsWord(2, "LASTID"u8))
         {
             ReplyWithLastId(context);
@@ -184,10 +188,22 @@ internal static class TrustedRouterCommands
 
         ScriptCache cache = context.Engine.Scripts.Cache;
         ScriptDigest digest = ScriptDigest.Of(context.Args[FirstArgument]);
-        if (cache.Find(digest) is null && cache.Add(digest, context.Args[FirstArgument], out string? error) is null)
+        if (cache.Find(digest) is null && cache.Add(digest, context.Args[FirstArgument], isEvictable: true, out string? error) is null)
         {
             context.Reply.Error(error!);
             return;
+        }
+
+        context.Reply.Ok();
+    }
+
+    /// <summary>CLIENT ROUTED KEEPSCRIPT sha1: exempts a script from eviction, because a client has loaded it with SCRIPT LOAD.</summary>
+    private static void KeepScript(CommandContext context)
+    {
+        ScriptCache cache = context.Engine.Scripts.Cache;
+        if (cache.Find(context.Args[FirstArgument]) is { } script)
+        {
+            cache.Keep(script);
         }
 
         context.Reply.Ok();

@@ -30,6 +30,7 @@ internal static class MemoryInfoSection
         text.Field("allocator_resident", store.Resident);
         text.Memory("total_system_memory", engine.Server.Facts.SystemMemory);
         text.Field("used_memory_managed", counters.ManagedBytes);
+        text.Field("used_memory_managed_held", counters.ManagedHeldBytes);
         text.Field("used_memory_snapshots", memory.Snapshots);
         WriteScripts(engine.Scripts, text);
         text.Memory("maxmemory", engine.Settings.MaxMemory);

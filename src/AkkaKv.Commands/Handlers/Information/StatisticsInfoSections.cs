@@ -39,7 +39,7 @@ internal static class StatisticsInfoSections
         text.Field("expire_cycle_cpu_milliseconds", statistics.ExpiryCycleNanoseconds / 1_000_000);
         text.Field("evicted_keys", statistics.EvictedKeys);
         text.Field("evicted_clients", statistics.EvictedClients);
-        text.Field("evicted_scripts", 0);
+        text.Field("evicted_scripts", context.Engine.Statistics.EvictedScripts);
         text.Field("total_eviction_exceeded_time", engine.MemoryLimit.ExceededMs);
         text.Field("current_eviction_exceeded_time", engine.MemoryLimit.CurrentlyExceededMs);
         text.Field("keyspace_hits", statistics.KeyspaceHits);

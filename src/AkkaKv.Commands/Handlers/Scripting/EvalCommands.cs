@@ -20,7 +20,7 @@ internal static class EvalCommands
         CachedScript? script = scripts.Cache.FindBySource(context.Args[1]);
         if (script is null)
         {
-            script = scripts.Cache.Add(ScriptDigest.Of(context.Args[1]), context.Args[1], out string? error);
+            script = scripts.Cache.Add(ScriptDigest.Of(context.Args[1]), context.Args[1], isEvictable: true, out string? error);
             if (script is null)
             {
                 context.Reply.Error(error!);
@@ -30,6 +30,7 @@ internal static class EvalCommands
             scripts.Shared.Evaluated(context.Session, script);
         }
 
+        scripts.Cache.NoteUse(script);
         scripts.Run(context, scripts.Cache.Lua, script.Reference, script.Name, script.Flags, keyCount, isEval: true, script.MayTakeLong);
     }
 
@@ -54,6 +55,7 @@ internal static class EvalCommands
         }
 
         scripts.Shared.Used(context.Session, script);
+        scripts.Cache.NoteUse(script);
         scripts.Run(context, scripts.Cache.Lua, script.Reference, script.Name, script.Flags, keyCount, isEval: true, script.MayTakeLong);
     }
 

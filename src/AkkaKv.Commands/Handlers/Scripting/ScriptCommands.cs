@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Scripts;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Handlers.Scripting;
 
@@ -14,7 +15,7 @@ internal static class ScriptCommands
         CachedScript? script = cache.Find(digest);
         if (script is null)
         {
-            script = cache.Add(digest, context.Args[2], out string? error);
+            script = cache.Add(digest, context.Args[2], isEvictable: false, out string? error);
             if (script is null)
             {
                 context.Reply.Error(error!);
@@ -22,6 +23,7 @@ internal static class ScriptCommands
             }
         }
 
+        cache.Keep(script);
         context.Engine.Scripts.Shared.Used(context.Session, script);
         context.Reply.Bulk(script.Name);
     }
@@ -57,6 +59,7 @@ internal static class ScriptCommands
         }
 
         int count = context.Engine.Scripts.Cache.Count;
+        MallocTrimmer.NoteSurplus(context.Engine.Scripts.Cache.LuaMemory);
         Free(context, context.Engine.Scripts.Cache.Clear(), count, inBackground);
         context.Engine.Scripts.Shared.Flushed(context.Session);
         context.Reply.Ok();

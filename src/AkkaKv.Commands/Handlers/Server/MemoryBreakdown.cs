@@ -103,9 +103,11 @@ internal sealed record MemoryBreakdown
             expiryIndexes += engine.Store[i].ExpiryMemory;
         }
 
+        StoreMemoryUsage store = engine.Store.DescribeMemory();
+        ProcessCounters process = engine.Server.GetCounters();
         var figures = new MemoryBreakdown
         {
-            Store = engine.Store.DescribeMemory(),
+            Store = store with { Resident = store.Resident + process.RetainedBytes },
             Startup = engine.StartupMemory,
             Snapshots = engine.Store.SnapshotMemory,
             PendingFree = engine.LazyFree.PendingBytes,
@@ -118,7 +120,7 @@ internal sealed record MemoryBreakdown
             Tables = tables,
             ExpiryIndexes = expiryIndexes,
             Keys = keys,
-            Resident = engine.Server.GetCounters().ResidentBytes,
+            Resident = process.ResidentBytes,
         };
         engine.Statistics.RecordMemory(figures.Used, engine.Server.UnixTimeMicroseconds / 1_000_000);
         return figures;

@@ -122,7 +122,7 @@ internal static class ReplicationCommands
 
     public static void Configure(CommandContext context)
     {
-        if (!context.Engine.MoveMarks.TryTake(context.Session, context.Args))
+        if (!context.Engine.MoveMarks.TryTake(context.Session, context.Args) && !context.Engine.Scripts.Shared.TryTakeMark(context.Session, context.Args))
         {
             context.Engine.Replication.ReplicaConfiguration(context.Session, context.Args);
         }
