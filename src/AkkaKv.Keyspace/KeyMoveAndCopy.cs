@@ -108,6 +108,8 @@ public static class KeyMoveAndCopy
             return true;
         }
 
+        // The other database would change the value without telling this one's snapshots.
+        contents.Heap.FlatValues.BeforeChange(source);
         var entry = source.CreateReplacement(contents.Heap, target.Contents.Heap, key, expireAtMs != Database.NoExpiry);
         contents.TakeOut(hash, slot);
         source.FreeHead(contents.Heap);

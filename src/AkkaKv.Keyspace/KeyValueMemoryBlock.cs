@@ -260,6 +260,15 @@ internal readonly unsafe struct KeyValueMemoryBlock
         return next;
     }
 
+    /// <summary>Allocates a copy of this entry that holds a reference to its out-of-line value; see <see cref="LargeBlockHeader.Share"/>.</summary>
+    public KeyValueMemoryBlock CreateSharing(NativeHeap heap)
+    {
+        var copy = CreateReplacement(heap, heap, Key, expirySpace: true);
+        copy.ExpireAtMs = ExpireAtMs;
+        LargeBlockHeader.Share(LargeBlockHeader.Of(ValueAddress));
+        return copy;
+    }
+
     /// <summary>Sets the type and layout of a non-string value. A new entry starts as a string.</summary>
     public void SetTypeAndLayout(DataType type, ValueLayout layout) => *_block = (byte)((byte)type | ((byte)layout << 4));
 

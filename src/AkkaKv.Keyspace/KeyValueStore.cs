@@ -90,7 +90,7 @@ public sealed class KeyValueStore : IDisposable
             var bytes = 0L;
             foreach (var database in _databases)
             {
-                bytes += database.Contents.Reclaimer.WaitingBytes;
+                bytes += database.Contents.Reclaimer.WaitingBytes + database.Contents.Heap.FlatValues.KeptBytes;
             }
 
             return bytes;
@@ -264,8 +264,7 @@ public sealed class KeyValueStore : IDisposable
     /// snapshots are already running.
     /// </summary>
     /// <param name="inParts">
-    /// Whether the snapshot visits hashes, sets and sorted sets with more than a few hundred elements incrementally. If so, neither visiting nor changing such
-    /// a value causes a long pause.
+    /// Whether the snapshot visits large values incrementally, so that none of them causes a long pause.
     /// </param>
     public StoreSnapshot? TryBeginSnapshot(bool inParts = false)
     {

@@ -29,6 +29,9 @@ internal unsafe struct LargeBlockHeader
     /// <summary>The number of readers (<see cref="CopyOnWriteStringReference"/>) that hold a reference to the block, not counting its owner.</summary>
     private int _readerCount;
 
+    /// <summary>Whether a heap owns and counts the block.</summary>
+    public bool IsInHeap;
+
     /// <summary>Returns the header of the large memory block whose content starts at <paramref name="content"/>.</summary>
     public static LargeBlockHeader* Of(byte* content) => (LargeBlockHeader*)(content - HeaderSize);
 

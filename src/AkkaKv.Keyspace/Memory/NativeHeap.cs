@@ -73,6 +73,9 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>The snapshots that are iterating over large values in this heap.</summary>
     public Snapshots.LargeValueSnapshotRegistry Walks { get; } = new();
 
+    /// <summary>The large flat values in this heap that snapshots are reading.</summary>
+    public Snapshots.FlatValueSnapshotRegistry FlatValues { get; } = new();
+
     /// <summary>Bytes taken from the operating system, in use or not.</summary>
     public long ReservedBytes => _pages.ReservedBytes + _largeBytes;
 
@@ -412,6 +415,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         var cost = LargeBlockHeader.CostOf(block->Capacity);
         Count(cost);
         _largeBytes += cost;
+        block->IsInHeap = true;
         block->Previous = null;
         block->Next = _largeBlocks;
         if (_largeBlocks != null)
@@ -427,6 +431,7 @@ internal sealed unsafe class NativeHeap : IDisposable
         var cost = LargeBlockHeader.CostOf(block->Capacity);
         Count(-cost);
         _largeBytes -= cost;
+        block->IsInHeap = false;
         if (block->Previous != null)
         {
             block->Previous->Next = block->Next;

@@ -40,14 +40,7 @@ internal sealed unsafe class CopyOnWriteEntries(NativeHeap heap)
 
         try
         {
-            var copy = CopyOf(entry, entry.ValueLength, heap);
-            entry.Value.CopyTo(copy.Value);
-            if (entry.IsStructured)
-            {
-                ValueTypeRegistry.StructureOf(entry).Copy(entry, copy, heap, hasher);
-            }
-
-            _block[_used] = (nint)copy.Address;
+            _block[_used] = (nint)CopyDeep(entry, heap, hasher).Address;
         }
         catch (OutOfMemoryException)
         {
@@ -61,6 +54,26 @@ internal sealed unsafe class CopyOnWriteEntries(NativeHeap heap)
 
         _used++;
         Count++;
+    }
+
+    /// <summary>A copy of an entry that shares the further blocks of its value, if there are any.</summary>
+    public static KeyValueMemoryBlock CopyShallow(KeyValueMemoryBlock entry, NativeHeap heap)
+    {
+        var copy = CopyOf(entry, entry.ValueLength, heap);
+        entry.Value.CopyTo(copy.Value);
+        return copy;
+    }
+
+    /// <summary>A copy of an entry that shares nothing with it.</summary>
+    public static KeyValueMemoryBlock CopyDeep(KeyValueMemoryBlock entry, NativeHeap heap, KeyHasher hasher)
+    {
+        var copy = CopyShallow(entry, heap);
+        if (entry.IsStructured)
+        {
+            ValueTypeRegistry.StructureOf(entry).Copy(entry, copy, heap, hasher);
+        }
+
+        return copy;
     }
 
     /// <summary>A copy of an entry without its value: key, type, expiry. It is the caller's to free.</summary>

@@ -17,12 +17,16 @@ namespace AkkaKv.Keyspace.Snapshots;
 /// </remarks>
 internal sealed class DatabaseSnapshot : IDisposable
 {
+    private const int ElementsFreedPerStep = 256;
+
     private readonly byte _bit;
     private readonly bool _inParts;
     private readonly NativeHeap _heap;
     private readonly CopyOnWriteEntries _copies;
     private readonly Queue<LargeValueSnapshotIterator> _walks = new();
+    private readonly Queue<FlatValueSnapshot> _flatValues = new();
     private LargeValueSnapshotIterator? _walk;
+    private FlatValueStage _flatStage;
     private ulong _cursor;
     private bool _isTableWalked;
     private bool _isAbandoned;
@@ -47,6 +51,14 @@ internal sealed class DatabaseSnapshot : IDisposable
         _bit = contents.Marks.Add(this);
     }
 
+    /// <summary>The progress of the first of the queued flat values.</summary>
+    private enum FlatValueStage
+    {
+        Waiting,
+        Saving,
+        Freeing,
+    }
+
     /// <summary>The database's number at the start of the snapshot.</summary>
     public int Index { get; }
 
@@ -60,18 +72,20 @@ internal sealed class DatabaseSnapshot : IDisposable
     public long ExpiringCount { get; }
 
     /// <summary>Whether the snapshot is in the middle of a large value, which it must finish before it visits any other key.</summary>
-    public bool IsInsideValue => _walk != null;
+    public bool IsInsideValue => _walk != null || IsInsideFlatValue;
+
+    public bool IsInsideFlatValue => _flatStage != FlatValueStage.Waiting;
 
     /// <summary>
     /// Whether the snapshot has queued work: copies of keys that were saved before the keys changed, or large values that it has not finished iterating.
     /// </summary>
-    public bool HasQueuedWork => _copies.Count > 0 || _walks.Count > 0 || _walk != null;
+    public bool HasQueuedWork => _copies.Count > 0 || _walks.Count > 0 || _walk != null || _flatValues.Count > 0;
 
     /// <summary>Whether the snapshot has visited all keys, so that keys no longer need to be copied for it before they change.</summary>
     public bool IsDone { get; private set; }
 
     /// <summary>The bytes of native memory used by the copies of changed keys that were saved for the snapshot.</summary>
-    public long CopyOnWriteBytes => _heap.UsedBytes;
+    public long CopyOnWriteBytes => _heap.UsedBytes + _flatValues.Sum(static value => value.OrphanedBytes);
 
     /// <summary>Saves a key's current value for the snapshot before the key is changed. The caller must mark the key as visited by the snapshot.</summary>
     public void PreserveEntry(KeyValueMemoryBlock entry, KeyHasher hasher)
@@ -82,7 +96,7 @@ internal sealed class DatabaseSnapshot : IDisposable
             return;
         }
 
-        if (!_isAbandoned)
+        if (!_isAbandoned && !TryQueueFlatValue(entry))
         {
             _copies.Push(entry, hasher);
         }
@@ -104,8 +118,15 @@ internal sealed class DatabaseSnapshot : IDisposable
     /// Passes the snapshot's visitor one copy of a key that was saved before the key changed, or else the next part of a large value.
     /// <see cref="HasQueuedWork"/> must be true.
     /// </summary>
-    public void VisitQueued<TState>(ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart)
+    public void VisitQueued<TState>(
+        ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart, SnapshotSliceVisitor<TState>? visitSlice)
     {
+        if (_walk == null && _flatValues.Count > 0)
+        {
+            StepFlatValue(ref state, visit, visitSlice);
+            return;
+        }
+
         if (_walk == null && _copies.Count > 0)
         {
             visit(ref state, Index, new KeyValueEntry(_copies.Last));
@@ -146,8 +167,48 @@ internal sealed class DatabaseSnapshot : IDisposable
     public void Dispose()
     {
         IsDone = true;
+        while (_flatValues.TryDequeue(out var value))
+        {
+            value.Free();
+        }
+
         _heap.Dispose();
         Contents.Dispose();
+    }
+
+    private bool TryQueueFlatValue(KeyValueMemoryBlock entry)
+    {
+        if (!_inParts || !FlatValueSnapshot.Suits(entry))
+        {
+            return false;
+        }
+
+        _flatValues.Enqueue(new FlatValueSnapshot(Contents, entry, _heap));
+        return true;
+    }
+
+    private void StepFlatValue<TState>(ref TState state, SnapshotVisitor<TState> visit, SnapshotSliceVisitor<TState>? visitSlice)
+    {
+        var value = _flatValues.Peek();
+        if (_flatStage != FlatValueStage.Freeing && !_isAbandoned)
+        {
+            _flatStage = FlatValueStage.Saving;
+            if (visitSlice is null)
+            {
+                visit(ref state, Index, value.Entry);
+            }
+            else if (!visitSlice(ref state, Index, value))
+            {
+                return;
+            }
+        }
+
+        _flatStage = FlatValueStage.Freeing;
+        if (value.Free(ElementsFreedPerStep))
+        {
+            _flatValues.Dequeue();
+            _flatStage = FlatValueStage.Waiting;
+        }
     }
 
     private bool IsWalkedInParts(KeyValueMemoryBlock entry) =>
@@ -220,7 +281,7 @@ internal sealed class DatabaseSnapshot : IDisposable
                 return;
             }
 
-            if (!Part._isAbandoned)
+            if (!Part._isAbandoned && !Part.TryQueueFlatValue(block))
             {
                 Visit(ref State, Part.Index, entry);
             }

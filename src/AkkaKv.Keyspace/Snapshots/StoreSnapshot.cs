@@ -48,6 +48,9 @@ public sealed class StoreSnapshot : IDisposable
     /// <summary>Whether the snapshot has visited every key.</summary>
     public bool IsFinished { get; private set; }
 
+    /// <summary>Whether <see cref="Continue"/> has stopped after a slice of a flat value, which takes as long as hundreds of other steps.</summary>
+    public bool IsInsideFlatValue { get; private set; }
+
     /// <summary>The number of keys in all databases at the start of the snapshot.</summary>
     public long KeysTotal => _parts.Sum(part => part.KeyCount);
 
@@ -82,18 +85,22 @@ public sealed class StoreSnapshot : IDisposable
     /// <param name="visitPart">
     /// The callback for each chunk of a large value; required if the snapshot visits large values in chunks (<see cref="IsInParts"/>).
     /// </param>
-    public bool Continue<TState>(int steps, ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart = null)
+    /// <param name="visitSlice">The callback for large flat values. Without it, they go to <paramref name="visit"/> in one piece.</param>
+    public bool Continue<TState>(
+        int steps, ref TState state, SnapshotVisitor<TState> visit, SnapshotPartVisitor<TState>? visitPart = null,
+        SnapshotSliceVisitor<TState>? visitSlice = null)
     {
         if (IsInParts && visitPart is null)
         {
             throw new ArgumentNullException(nameof(visitPart), "The snapshot visits large values in parts.");
         }
 
-        for (; steps > 0 && !FinishIfDone(); steps--)
+        for (IsInsideFlatValue = false; steps > 0 && !IsInsideFlatValue && !FinishIfDone(); steps--)
         {
             if (NextWithQueuedWork() is { } part)
             {
-                part.VisitQueued(ref state, visit, visitPart);
+                part.VisitQueued(ref state, visit, visitPart, visitSlice);
+                IsInsideFlatValue = part.IsInsideFlatValue;
             }
             else
             {
@@ -133,7 +140,7 @@ public sealed class StoreSnapshot : IDisposable
             while (!Continue(
                 int.MaxValue, ref nothing, static (ref int _, int _, KeyValueEntry _) => { }, static (ref int _, int _, in LargeValueSnapshotPart _) => { }))
             {
-                // The loop body is empty: one call of Continue is enough to finish an abandoned snapshot.
+                // The loop body is empty: the call in its condition does the work.
             }
         }
 

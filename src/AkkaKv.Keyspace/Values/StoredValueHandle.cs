@@ -56,7 +56,12 @@ internal readonly unsafe struct StoredValueHandle(DatabaseContents contents, Has
     /// <summary>
     /// Call before each change: saves the current value for snapshots that have not visited it. Only afterwards is the value's memory safe to write.
     /// </summary>
-    public void BeginChange() => contents.Marks.BeforeChange(Block);
+    public void BeginChange()
+    {
+        var entry = Block;
+        contents.Marks.BeforeChange(entry);
+        Heap.FlatValues.BeforeChange(entry);
+    }
 
     /// <summary>
     /// Resizes the value to <paramref name="length"/> bytes and returns it. Existing bytes are kept up to that length; added bytes are undefined. A growing

@@ -27,7 +27,7 @@ internal sealed unsafe class ValueReclaimer(NativeHeap heap)
     {
         if (entry.IsStructured)
         {
-            if (heap.Walks.Keep(entry))
+            if (heap.Walks.Keep(entry) || heap.FlatValues.Keep(entry))
             {
                 return;
             }

@@ -26,6 +26,7 @@ public sealed class SnapshotCommandDump(
 
     private readonly OutputBuffer _output = new();
     private KeyCommandWriter? _commands;
+    private IEnumerator<bool>? _slices;
     private bool _includesCurrentKey;
 
     /// <summary>Whether keys with short string values are written in batches, as MSET commands.</summary>
@@ -56,7 +57,8 @@ public sealed class SnapshotCommandDump(
                 StepsPerClockCheck,
                 ref dump,
                 static (ref SnapshotCommandDump it, int database, KeyValueEntry entry) => it.Write(database, entry),
-                static (ref SnapshotCommandDump it, int database, in LargeValueSnapshotPart part) => it.Write(database, part));
+                static (ref SnapshotCommandDump it, int database, in LargeValueSnapshotPart part) => it.Write(database, part),
+                static (ref SnapshotCommandDump it, int database, FlatValueSnapshot value) => it.WriteSlice(database, value));
         }
 
         _commands.FlushStrings();
@@ -93,6 +95,30 @@ public sealed class SnapshotCommandDump(
         }
 
         _commands.Attributes.AddKey(entry, ValueTypeRegistry.Of(entry.Type).IsExpanded(entry), UsesLfu);
+    }
+
+    private bool WriteSlice(int database, FlatValueSnapshot value)
+    {
+        if (_slices is null)
+        {
+            if (!isWanted(value.Entry.Key) || value.Entry.IsExpired(nowMs))
+            {
+                return true;
+            }
+
+            KeyCount++;
+            _commands!.Select(database);
+            _slices = _commands.WriteInSlices(value);
+        }
+
+        if (_slices.MoveNext())
+        {
+            return false;
+        }
+
+        _slices = null;
+        _commands!.Attributes.AddKey(value.Entry, isExpanded: false, UsesLfu);
+        return true;
     }
 
     private void Write(int database, in LargeValueSnapshotPart part)

@@ -163,6 +163,47 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IRecreateValueComman
         }
     }
 
+    /// <summary>Writes a large flat value as the same commands as <see cref="Write(KeyValueEntry)"/>, one slice for each step of the result.</summary>
+    internal IEnumerator<bool> WriteInSlices(FlatValueSnapshot value)
+    {
+        var position = 0L;
+        while (ValueTypeRegistry.Of(value.Entry.Type).RewriteSlice(value.Entry, ref position, _commands) is { } isDone)
+        {
+            if (isDone)
+            {
+                yield break;
+            }
+
+            yield return true;
+        }
+
+        // The long argument is collected first, so that the output always ends with a whole command.
+        var argument = new OutputBuffer();
+        if (value.Entry.Type == DataType.String)
+        {
+            for (var text = SlicedString.Of(() => value.Entry.StringValue); argument.Length < text.Length; argument.Write(text.Next()))
+            {
+                yield return true;
+            }
+
+            Set(value.Entry, argument);
+            yield break;
+        }
+
+        var payload = new RdbOutput(argument, checksum: true, compress: false);
+        var type = RdbValueWriter.TypeOf(value.Entry);
+        payload.Byte(type);
+        for (var writer = new FlatValueWriter(value, payload); !writer.Continue();)
+        {
+            yield return true;
+        }
+
+        DumpPayload.Finish(payload, argument, DumpPayload.VersionOf(type));
+        BeginRestore(value.Entry.Key, value.Entry.ExpireAtMs);
+        MoveArgument(argument);
+        EndRestore();
+    }
+
     void IRecreateValueCommandSink.Restore(KeyValueEntry entry)
     {
         BeginPayload();
@@ -209,13 +250,44 @@ public sealed class KeyCommandWriter(OutputBuffer output) : IRecreateValueComman
     {
         _rdb!.Flush();
         DumpPayload.Finish(_rdb, _payload, DumpPayload.VersionOf(_payload.WrittenSpan[0]));
+        BeginRestore(key, expireAtMs);
+        _commands.Argument(_payload.WrittenSpan);
+        EndRestore();
+    }
+
+    private void BeginRestore(ReadOnlySpan<byte> key, long expireAtMs)
+    {
         Begin(6);
         RequestWriter.WriteArgument(output, "RESTORE"u8);
         RequestWriter.WriteArgument(output, key);
         RequestWriter.WriteArgument(output, expireAtMs == Database.NoExpiry ? 0 : expireAtMs);
-        RequestWriter.WriteArgument(output, _payload.WrittenSpan);
+    }
+
+    private void EndRestore()
+    {
         RequestWriter.WriteArgument(output, "REPLACE"u8);
         RequestWriter.WriteArgument(output, "ABSTTL"u8);
+    }
+
+    private void Set(KeyValueEntry entry, OutputBuffer value)
+    {
+        var expires = entry.ExpireAtMs != Database.NoExpiry;
+        Begin(expires ? 5 : 3);
+        _commands.Argument("SET"u8);
+        _commands.Argument(entry.Key);
+        MoveArgument(value);
+        if (expires)
+        {
+            _commands.Argument("PXAT"u8);
+            _commands.Argument(entry.ExpireAtMs);
+        }
+    }
+
+    private void MoveArgument(OutputBuffer argument)
+    {
+        RequestWriter.WriteLength(output, checked((int)argument.Length));
+        argument.MoveTo(output);
+        output.Write("\r\n"u8);
     }
 
     private void EndElement(ReadOnlySpan<byte> lastArgument)

@@ -31,6 +31,8 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
     /// <summary>Bytes written so far, including those still buffered.</summary>
     public long Written { get; private set; }
 
+    public bool Compresses => _compressor is not null;
+
     /// <summary>Resets the buffer, the checksum and the byte count.</summary>
     public void Restart() => (_count, _crc, Written) = (0, 0, 0);
 
@@ -131,6 +133,19 @@ internal sealed class RdbOutput(IBufferWriter<byte> output, bool checksum, bool 
         Span<byte> text = stackalloc byte[20];
         Utf8Formatter.TryFormat(value, text, out var length);
         String(text[..length]);
+    }
+
+    /// <summary>Compresses part of a string, even if that makes it longer. The result depends only on the slice, and is valid until the next call.</summary>
+    public ReadOnlySpan<byte> CompressSlice(ReadOnlySpan<byte> slice)
+    {
+        // At worst, LZF adds one byte to every 32.
+        var room = slice.Length + (slice.Length / 16) + LongestLength;
+        if (_compressed.Length < room)
+        {
+            _compressed = new byte[room];
+        }
+
+        return _compressed.AsSpan(0, _compressor!.Compress(slice, _compressed));
     }
 
     private void WriteToOutput(ReadOnlySpan<byte> bytes)

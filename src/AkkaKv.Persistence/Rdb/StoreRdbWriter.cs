@@ -21,6 +21,7 @@ public sealed class StoreRdbWriter
     private readonly List<IncompatibleKey> _newerKeys = [];
     private readonly bool _isForValkey;
 
+    private FlatValueWriter? _flatValue;
     private int _database = -1;
     private bool _isInValkeyHash;
 
@@ -78,10 +79,15 @@ public sealed class StoreRdbWriter
                 1,
                 ref dump,
                 static (ref StoreRdbWriter it, int database, KeyValueEntry entry) => it.Write(database, entry),
-                static (ref StoreRdbWriter it, int database, in LargeValueSnapshotPart part) => it.WritePart(database, part)))
+                static (ref StoreRdbWriter it, int database, in LargeValueSnapshotPart part) => it.WritePart(database, part),
+                static (ref StoreRdbWriter it, int database, FlatValueSnapshot value) => it.WriteSlice(database, value)))
             {
                 _writer.End();
                 IsFinished = true;
+            }
+            else if (_snapshot.IsInsideFlatValue)
+            {
+                break;
             }
         }
 
@@ -133,6 +139,18 @@ public sealed class StoreRdbWriter
             _values.Write(part);
             NoteBoundary(part.Key);
         }
+    }
+
+    private bool WriteSlice(int database, FlatValueSnapshot value)
+    {
+        if (_flatValue is null)
+        {
+            BeginKey(database, RdbValueWriter.TypeOf(value.Entry), value.Entry);
+            _flatValue = new FlatValueWriter(value, _writer.Output);
+        }
+
+        _flatValue = _flatValue.Continue() ? null : _flatValue;
+        return _flatValue is null;
     }
 
     private void NoteBoundary(KeyValueEntry key)

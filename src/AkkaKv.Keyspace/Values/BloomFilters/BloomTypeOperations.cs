@@ -55,25 +55,34 @@ internal sealed class BloomTypeOperations() : FilterTypeOperations<BloomLayerBit
         }
     }
 
-    protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
+    protected override bool SaveUpToLayer(KeyValueEntry entry, int index, ModuleFieldWriter fields)
     {
         var filter = entry.ReadBloom();
-        fields.Number((ulong)filter.Items);
-        fields.Number((ulong)filter.LayerCount);
-        fields.Number((ulong)filter.Options);
-        fields.Number((ulong)filter.Expansion);
-        for (var index = 0; index < filter.LayerCount; index++)
+        if (index == 0)
         {
-            var layer = filter.LayerAt(index);
-            fields.Number(layer.Capacity);
-            fields.Double(layer.ErrorRate);
-            fields.Number(layer.Hashes);
-            fields.Double(layer.BitsPerItem);
-            fields.Number(layer.Bits);
-            fields.Number(layer.Log2Bits);
-            fields.String(filter.DataOf(index));
-            fields.Number(layer.Items);
+            fields.Number((ulong)filter.Items);
+            fields.Number((ulong)filter.LayerCount);
+            fields.Number((ulong)filter.Options);
+            fields.Number((ulong)filter.Expansion);
         }
+        else
+        {
+            fields.Number(filter.LayerAt(index - 1).Items);
+        }
+
+        if (index == filter.LayerCount)
+        {
+            return false;
+        }
+
+        var layer = filter.LayerAt(index);
+        fields.Number(layer.Capacity);
+        fields.Double(layer.ErrorRate);
+        fields.Number(layer.Hashes);
+        fields.Double(layer.BitsPerItem);
+        fields.Number(layer.Bits);
+        fields.Number(layer.Log2Bits);
+        return true;
     }
 
     protected override byte[] HeaderOf(KeyValueEntry entry)

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.CountMinSketches;
@@ -33,10 +34,23 @@ internal sealed class CountMinTypeOperations() : ModuleTypeOperations("CMSk-TYPE
 
     protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
     {
+        SaveHeader(entry, fields);
+        fields.String(CountersOf(entry));
+    }
+
+    protected override IEnumerable<SlicedString?> SaveFieldsInSlices(FlatValueSnapshot value, ModuleFieldWriter fields)
+    {
+        SaveHeader(value.Entry, fields);
+        yield return SlicedString.Of(() => CountersOf(value.Entry));
+    }
+
+    private static ReadOnlySpan<byte> CountersOf(KeyValueEntry entry) => MemoryMarshal.AsBytes(new CountMinView(entry).Counters);
+
+    private static void SaveHeader(KeyValueEntry entry, ModuleFieldWriter fields)
+    {
         var sketch = new CountMinView(entry);
         fields.Number((ulong)sketch.Width);
         fields.Number((ulong)sketch.Depth);
         fields.Number((ulong)sketch.Total);
-        fields.String(MemoryMarshal.AsBytes(sketch.Counters));
     }
 }

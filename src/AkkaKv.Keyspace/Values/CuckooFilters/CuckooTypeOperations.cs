@@ -57,22 +57,26 @@ internal sealed class CuckooTypeOperations() : FilterTypeOperations<CuckooBucket
         }
     }
 
-    protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
+    protected override bool SaveUpToLayer(KeyValueEntry entry, int index, ModuleFieldWriter fields)
     {
         var filter = entry.ReadCuckoo();
         var header = filter.Header;
-        foreach (var number in (ReadOnlySpan<ulong>)[header.LayerCount, header.Buckets, header.Items, header.Deletions, header.BucketSize, header.IterationsMax,
-            header.Expansion])
+        if (index == 0)
         {
-            fields.Number(number);
+            foreach (var number in (ReadOnlySpan<ulong>)[header.LayerCount, header.Buckets, header.Items, header.Deletions, header.BucketSize,
+                header.IterationsMax, header.Expansion])
+            {
+                fields.Number(number);
+            }
         }
 
-        for (var index = 0; index < filter.LayerCount; index++)
+        if (index == filter.LayerCount)
         {
-            var data = filter.DataOf(index);
-            fields.Number((ulong)(data.Length / header.BucketSize));
-            fields.String(data);
+            return false;
         }
+
+        fields.Number((ulong)(filter.DataOf(index).Length / header.BucketSize));
+        return true;
     }
 
     protected override byte[] HeaderOf(KeyValueEntry entry) => MemoryMarshal.AsBytes([entry.ReadCuckoo().Header]).ToArray();

@@ -1,4 +1,5 @@
 using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values.Types;
 
@@ -9,7 +10,7 @@ namespace AkkaKv.Keyspace.Values.Filters;
 /// loaded in chunks.
 /// </summary>
 internal abstract unsafe class FilterTypeOperations<TShape>(string moduleName, int version)
-    : ModuleTypeOperations(moduleName, version), IMultiBlockValueOperations
+    : ModuleTypeOperations(moduleName, version), IFlatStructureOperations
     where TShape : unmanaged
 {
     // A larger Bloom or cuckoo filter is migrated to another server in chunks of this size. RESTORE cannot carry the largest filters, and needs memory for
@@ -45,6 +46,8 @@ internal abstract unsafe class FilterTypeOperations<TShape>(string moduleName, i
         }
     }
 
+    public nint RootBlockOf(KeyValueMemoryBlock entry) => (nint)ChainOf(entry)->Layers;
+
     public long CostOf(KeyValueMemoryBlock entry) => ChainOf(entry)->Cost;
 
     public HashTableHeader* TableOf(KeyValueMemoryBlock entry) => null;
@@ -61,46 +64,72 @@ internal abstract unsafe class FilterTypeOperations<TShape>(string moduleName, i
         }
     }
 
-    internal sealed override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output)
+    internal sealed override bool? RewriteSlice(KeyValueEntry entry, ref long position, ICommandWriter commands)
     {
         var chain = ChainOf(entry.Block);
         if (chain->DataBytes <= MovedChunkBytes)
         {
-            output.Restore(entry);
-            return;
+            return null;
         }
 
-        var commands = output.Commands;
-        Begin(commands, 2, "DEL"u8, entry);
-        WriteChunk(commands, entry, 1, HeaderOf(entry));
-        for (long offset = 0; offset < chain->DataBytes;)
+        if (position == 0)
         {
-            var rest = chain->From(offset);
-            var chunk = rest[..Math.Min(rest.Length, MovedChunkBytes)];
-            offset += chunk.Length;
-            if (chunk.ContainsAnyExcept((byte)0))
-            {
-                WriteChunk(commands, entry, offset + 1, chunk);
-            }
+            Begin(commands, 2, "DEL"u8, entry);
+            WriteChunk(commands, entry, 1, HeaderOf(entry));
         }
 
-        if (entry.ExpireAtMs == Database.NoExpiry)
+        var rest = chain->From(position);
+        var chunk = rest[..Math.Min(rest.Length, MovedChunkBytes)];
+        position += chunk.Length;
+        if (chunk.ContainsAnyExcept((byte)0))
         {
-            return;
+            WriteChunk(commands, entry, position + 1, chunk);
         }
 
-        Begin(commands, 3, "PEXPIREAT"u8, entry);
-        commands.Argument(entry.ExpireAtMs);
+        if (position < chain->DataBytes)
+        {
+            return false;
+        }
+
+        if (entry.ExpireAtMs != Database.NoExpiry)
+        {
+            Begin(commands, 3, "PEXPIREAT"u8, entry);
+            commands.Argument(entry.ExpireAtMs);
+        }
+
+        return true;
     }
 
     /// <summary>Reads the next field of a saved Bloom or cuckoo filter, which must be a number of at most <paramref name="max"/>.</summary>
     protected static ulong TakeAtMost(RdbModuleFieldBuffer fields, ulong max) =>
         fields.TakeNumber() is var number && number <= max ? number : throw new InvalidDataException($"it has the number {number} where the limit is {max}");
 
+    protected sealed override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
+    {
+        for (var index = 0; SaveUpToLayer(entry, index, fields); index++)
+        {
+            fields.String(DataOf(entry, index));
+        }
+    }
+
+    protected sealed override IEnumerable<SlicedString?> SaveFieldsInSlices(FlatValueSnapshot value, ModuleFieldWriter fields)
+    {
+        for (var index = 0; SaveUpToLayer(value.Entry, index, fields); index++)
+        {
+            var layer = index;
+            yield return SlicedString.Of(() => DataOf(value.Entry, layer));
+        }
+    }
+
+    /// <summary>Saves the fields between the data of the previous layer and of this one. Returns false if the filter has no such layer.</summary>
+    protected abstract bool SaveUpToLayer(KeyValueEntry entry, int index, ModuleFieldWriter fields);
+
     /// <summary>The header of a Bloom or cuckoo filter, as returned by the first SCANDUMP call.</summary>
     protected abstract byte[] HeaderOf(KeyValueEntry entry);
 
     private static FilterLayerChain<TShape>* ChainOf(KeyValueMemoryBlock entry) => (FilterLayerChain<TShape>*)entry.ValueAddress;
+
+    private static ReadOnlySpan<byte> DataOf(KeyValueEntry entry, int layer) => ChainOf(entry.Block)->Layers[layer].Bytes;
 
     private static void Begin(ICommandWriter commands, int argumentCount, ReadOnlySpan<byte> name, KeyValueEntry entry)
     {

@@ -1,4 +1,5 @@
 using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values.Types;
 
@@ -8,7 +9,7 @@ namespace AkkaKv.Keyspace.Values.Json;
 /// The type-specific operations for JSON documents, such as loading and saving. Documents are saved as text (encoding version 3), which every Redis 8 and
 /// Valkey can load, although Redis 8.8 itself saves CBOR (version 4).
 /// </summary>
-internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON-RL", TextVersion), IMultiBlockValueOperations
+internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON-RL", TextVersion), IFlatStructureOperations
 {
     private const int TextAndIndexVersion = 2;
     private const int TextVersion = 3;
@@ -67,6 +68,9 @@ internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON
         new JsonBlockAllocator(heap, LargeJsonHeader.Of(copy)).Copy(copy.ValueAddress, entry.ValueAddress);
     }
 
+    public nint RootBlockOf(KeyValueMemoryBlock entry) =>
+        *entry.ValueAddress == JsonBinaryFormat.Box || JsonBinaryFormat.IsTable(entry.ValueAddress) ? (nint)JsonBinaryFormat.BlockOf(entry.ValueAddress) : 0;
+
     public long CostOf(KeyValueMemoryBlock entry) => LargeJsonHeader.Of(entry)->Bytes;
 
     public HashTableHeader* TableOf(KeyValueMemoryBlock entry) => null;
@@ -99,6 +103,9 @@ internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON
         fields.String(writer.Written);
         writer.Reset();
     }
+
+    protected override IEnumerable<SlicedString?> SaveFieldsInSlices(FlatValueSnapshot value, ModuleFieldWriter fields) =>
+        [new SlicedJsonText(value, static () => _writer ??= new JsonWriter())];
 
     private static void WriteCanonical(JsonWriter writer, JsonValue value)
     {

@@ -215,6 +215,13 @@ public sealed unsafe class JsonWriter
     private void WriteString(ReadOnlySpan<byte> text)
     {
         Append((byte)'"');
+        AppendEscaped(text);
+        Append((byte)'"');
+    }
+
+    /// <summary>Appends the content of a string, or any part of it.</summary>
+    internal void AppendEscaped(ReadOnlySpan<byte> text)
+    {
         for (int at; (at = text.IndexOfAny(JsonEscapes.BytesToEscape)) >= 0; text = text[(at + 1)..])
         {
             Append(text[..at]);
@@ -231,6 +238,5 @@ public sealed unsafe class JsonWriter
         }
 
         Append(text);
-        Append((byte)'"');
     }
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Strings;
@@ -38,6 +39,9 @@ internal sealed class StringTypeOperations : ValueTypeOperations
     internal override byte RdbTypeOf(KeyValueEntry entry) => RdbValueType.String;
 
     internal override void Save(KeyValueEntry entry, IRdbValueOutput output) => output.String(entry.StringValue);
+
+    internal override IEnumerable<SlicedString?> SaveInSlices(FlatValueSnapshot value, IRdbValueOutput output) =>
+        [SlicedString.Of(() => value.Entry.StringValue)];
 
     internal override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output)
     {

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.TDigests;
@@ -9,6 +10,8 @@ namespace AkkaKv.Keyspace.Values.TDigests;
 /// </summary>
 internal sealed class TDigestTypeOperations() : ModuleTypeOperations("TDIS-TYPE", version: 0)
 {
+    private const int NumbersPerSlice = FlatValueSnapshot.SliceBytes / sizeof(double);
+
     public override DataType Type => DataType.TDigest;
 
     public override void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields)
@@ -58,7 +61,20 @@ internal sealed class TDigestTypeOperations() : ModuleTypeOperations("TDIS-TYPE"
         digest.Mix(MemoryMarshal.AsBytes<double>([value.Compression, value.Observations, value.Min, value.Max]));
     }
 
-    protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
+    protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields) => SaveCentroids(entry, 0, 2 * SaveHeader(entry, fields), fields);
+
+    protected override IEnumerable<SlicedString?> SaveFieldsInSlices(FlatValueSnapshot value, ModuleFieldWriter fields)
+    {
+        var count = 2 * SaveHeader(value.Entry, fields);
+        for (var first = 0; first < count; first += NumbersPerSlice)
+        {
+            SaveCentroids(value.Entry, first, Math.Min(first + NumbersPerSlice, count), fields);
+            yield return null;
+        }
+    }
+
+    /// <summary>Saves the fields before the centroids, and returns the number of centroids.</summary>
+    private static int SaveHeader(KeyValueEntry entry, ModuleFieldWriter fields)
     {
         var digest = new TDigestView(entry);
         fields.Double(digest.Compression);
@@ -70,14 +86,16 @@ internal sealed class TDigestTypeOperations() : ModuleTypeOperations("TDIS-TYPE"
         fields.Number((ulong)digest.Compressions);
         fields.Double(digest.Observations);
         fields.Double(0);
-        foreach (var centroid in digest.Centroids)
-        {
-            fields.Double(centroid.Mean);
-        }
+        return digest.Centroids.Length;
+    }
 
-        foreach (var centroid in digest.Centroids)
+    /// <summary>Saves a range of the sequence that consists of all means and then all weights.</summary>
+    private static void SaveCentroids(KeyValueEntry entry, int first, int end, ModuleFieldWriter fields)
+    {
+        var centroids = new TDigestView(entry).Centroids;
+        for (var index = first; index < end; index++)
         {
-            fields.Double(centroid.Weight);
+            fields.Double(index < centroids.Length ? centroids[index].Mean : centroids[index - centroids.Length].Weight);
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Values.Sketches;
 using AkkaKv.Keyspace.Values.Types;
 
@@ -10,6 +11,8 @@ namespace AkkaKv.Keyspace.Values.TopK;
 /// </summary>
 internal sealed class TopKTypeOperations() : ModuleTypeOperations("TopK-TYPE", version: 0)
 {
+    private const int ItemsPerSlice = 1024;
+
     public override DataType Type => DataType.TopK;
 
     public override void Load(Database database, ReadOnlySpan<byte> key, RdbModuleFieldBuffer fields)
@@ -67,33 +70,78 @@ internal sealed class TopKTypeOperations() : ModuleTypeOperations("TopK-TYPE", v
 
     protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
     {
+        var count = SaveHeader(entry, fields);
+        fields.String(BucketsOf(entry));
+        using var image = new PooledBuffer<RdbTopKHeapItem>(count);
+        DescribeItems(entry, 0, image.Span);
+        fields.String(MemoryMarshal.AsBytes(image.Span));
+        for (var position = 0; position < count;)
+        {
+            position = SaveItems(entry, position, fields);
+        }
+    }
+
+    protected override IEnumerable<SlicedString?> SaveFieldsInSlices(FlatValueSnapshot value, ModuleFieldWriter fields)
+    {
+        var count = SaveHeader(value.Entry, fields);
+        yield return SlicedString.Of(() => BucketsOf(value.Entry));
+        var image = GC.AllocateUninitializedArray<RdbTopKHeapItem>(count);
+        for (var position = 0; position < count; position += ItemsPerSlice)
+        {
+            DescribeItems(value.Entry, position, image.AsSpan(position, Math.Min(ItemsPerSlice, count - position)));
+            yield return null;
+        }
+
+        yield return SlicedString.Of(() => MemoryMarshal.AsBytes(image.AsSpan()));
+        for (var position = 0; position < count; position = SaveItems(value.Entry, position, fields))
+        {
+            yield return null;
+        }
+    }
+
+    private static ReadOnlySpan<byte> BucketsOf(KeyValueEntry entry) => MemoryMarshal.AsBytes(new TopKView(entry).Buckets);
+
+    /// <summary>Saves the list's parameters, and returns its k.</summary>
+    private static int SaveHeader(KeyValueEntry entry, ModuleFieldWriter fields)
+    {
         var list = new TopKView(entry);
         fields.Number((ulong)list.K);
         fields.Number((ulong)list.Width);
         fields.Number((ulong)list.Depth);
         fields.Double(list.Decay);
-        fields.String(MemoryMarshal.AsBytes(list.Buckets));
+        return list.K;
+    }
 
-        using var image = new PooledBuffer<RdbTopKHeapItem>(list.K);
-        var longest = 0;
-        for (var position = 0; position < list.K; position++)
+    private static void DescribeItems(KeyValueEntry entry, int first, Span<RdbTopKHeapItem> image)
+    {
+        var list = new TopKView(entry);
+        for (var index = 0; index < image.Length; index++)
         {
-            var leader = list.HeapItems[position];
-            image.Span[position] = new RdbTopKHeapItem(leader.Fingerprint, (uint)leader.Length, Pointer: 0, leader.Count, Padding: 0);
-            longest = Math.Max(longest, leader.Length);
+            var leader = list.HeapItems[first + index];
+            image[index] = new RdbTopKHeapItem(leader.Fingerprint, (uint)leader.Length, Pointer: 0, leader.Count, Padding: 0);
         }
 
-        image.Span[0].Padding = list.Head.Additions;
-        fields.String(MemoryMarshal.AsBytes(image.Span));
+        if (first == 0)
+        {
+            image[0].Padding = list.Head.Additions;
+        }
+    }
 
-        using var terminated = new PooledBuffer<byte>(longest + 1);
-        for (var position = 0; position < list.K; position++)
+    /// <summary>Saves one slice of the items' texts, and returns the next position.</summary>
+    private static int SaveItems(KeyValueEntry entry, int position, ModuleFieldWriter fields)
+    {
+        var list = new TopKView(entry);
+        for (var bytes = 0; position < list.K && bytes < FlatValueSnapshot.SliceBytes; position++)
         {
             var item = list.ItemAt(position);
+            using var terminated = new PooledBuffer<byte>(item.Length + 1);
             item.CopyTo(terminated.Span);
             terminated.Span[item.Length] = 0;
-            fields.String(terminated.Span[..(item.Length + 1)]);
+            fields.String(terminated.Span);
+            bytes += item.Length + RdbTopKHeapItem.Size;
         }
+
+        return position;
     }
 
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Keyspace.Snapshots;
 
 namespace AkkaKv.Keyspace.Values.Types;
 
@@ -51,7 +52,20 @@ internal abstract class ModuleTypeOperations(string moduleName, int version) : V
     {
     }
 
-    internal override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output) => output.Restore(entry);
+    internal sealed override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output)
+    {
+        var position = 0L;
+        var isDone = RewriteSlice(entry, ref position, output.Commands);
+        while (isDone == false)
+        {
+            isDone = RewriteSlice(entry, ref position, output.Commands);
+        }
+
+        if (isDone is null)
+        {
+            output.Restore(entry);
+        }
+    }
 
     internal sealed override byte RdbTypeOf(KeyValueEntry entry) => RdbValueType.Module;
 
@@ -61,6 +75,25 @@ internal abstract class ModuleTypeOperations(string moduleName, int version) : V
         SaveFields(entry, new ModuleFieldWriter(output));
         output.Number((ulong)ModuleFieldKind.End);
     }
+
+    internal sealed override IEnumerable<SlicedString?> SaveInSlices(FlatValueSnapshot value, IRdbValueOutput output)
+    {
+        output.Number(_id);
+        foreach (var text in SaveFieldsInSlices(value, new ModuleFieldWriter(output)))
+        {
+            if (text is not null)
+            {
+                output.Number((ulong)ModuleFieldKind.String);
+            }
+
+            yield return text;
+        }
+
+        output.Number((ulong)ModuleFieldKind.End);
+    }
+
+    /// <summary>Writes the same fields as <see cref="SaveFields"/>; see <see cref="ValueTypeOperations.SaveInSlices"/>.</summary>
+    protected abstract IEnumerable<SlicedString?> SaveFieldsInSlices(FlatValueSnapshot value, ModuleFieldWriter fields);
 
     /// <summary>Writes a value as the module fields of an RDB file.</summary>
     protected abstract void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields);

@@ -1,3 +1,5 @@
+using AkkaKv.Keyspace.Snapshots;
+
 namespace AkkaKv.Keyspace.Values.Types;
 
 /// <summary>
@@ -59,6 +61,19 @@ public abstract class ValueTypeOperations
 
     /// <summary>Serialises the value in the format of RDB files and DUMP. The entry may come from the database or from a snapshot.</summary>
     internal abstract void Save(KeyValueEntry entry, IRdbValueOutput output);
+
+    /// <summary>
+    /// Like <see cref="Save"/>, for a large value of a type without <see cref="IIncrementalSaveOperations"/>. Each item ends a slice. It is null, or a string
+    /// that the caller must write before it continues.
+    /// </summary>
+    internal virtual IEnumerable<SlicedString?> SaveInSlices(FlatValueSnapshot value, IRdbValueOutput output) =>
+        throw new NotSupportedException($"A value of the type {Type} is not flat.");
+
+    /// <summary>
+    /// Like <see cref="Rewrite"/>, for a flat value that is too large for one command. Writes the commands for the position, which starts at 0, and advances
+    /// it. Returns whether these were the last, or null if the value needs only one command, which is then not written.
+    /// </summary>
+    internal virtual bool? RewriteSlice(KeyValueEntry entry, ref long position, ICommandWriter commands) => null;
 
     /// <summary>Writes the commands that recreate the key, with its expiry, on another server. The key may already exist there with another value.</summary>
     internal abstract void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output);

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Values.Sketches;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Keyspace.Vectors;
@@ -32,7 +33,30 @@ internal static unsafe class VectorSetSaver
 
     public const int NodeVersion = 1;
 
-    public static void Save(VectorSetHeader* set, ModuleFieldWriter fields)
+    /// <summary>Saves one slice of a set from the given node id, which starts at 0, and advances the id. Returns whether more remains.</summary>
+    public static bool SaveSlice(KeyValueEntry entry, ref int id, ModuleFieldWriter fields)
+    {
+        var set = VectorSetHeader.Of(entry.Block);
+        var graph = &set->Graph;
+        if (id == 0)
+        {
+            SaveStart(set, fields);
+        }
+
+        for (var bytes = 0; id < graph->Count && bytes < FlatValueSnapshot.SliceBytes; id++)
+        {
+            var node = graph->Nodes[id];
+            if (node != graph->Entry)
+            {
+                SaveElement(set, node, fields);
+                bytes += node->Bytes + VectorSetElementData.Of(node)->AttributesLength;
+            }
+        }
+
+        return id < graph->Count;
+    }
+
+    private static void SaveStart(VectorSetHeader* set, ModuleFieldWriter fields)
     {
         var shape = set->Shape;
         var graph = &set->Graph;
@@ -53,14 +77,6 @@ internal static unsafe class VectorSetSaver
         if (graph->Entry != null)
         {
             SaveElement(set, graph->Entry, fields);
-        }
-
-        for (var id = 0; id < graph->Count; id++)
-        {
-            if (graph->Nodes[id] != graph->Entry)
-            {
-                SaveElement(set, graph->Nodes[id], fields);
-            }
         }
     }
 

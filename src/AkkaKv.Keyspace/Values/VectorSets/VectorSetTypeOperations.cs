@@ -1,13 +1,15 @@
 using System.Runtime.InteropServices;
 using AkkaKv.Keyspace.Memory;
+using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
+using AkkaKv.Keyspace.Values.Sketches;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Keyspace.Vectors;
 
 namespace AkkaKv.Keyspace.Values.VectorSets;
 
 /// <summary>Implements the per-type operations, such as saving and loading, for vector sets.</summary>
-internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("vectorset", 0), IMultiBlockValueOperations
+internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("vectorset", 0), IFlatStructureOperations
 {
     // A vector set of more than this many bytes is migrated one element at a time. RESTORE cannot carry the largest sets, and blocks the target server while it
     // loads one.
@@ -33,6 +35,8 @@ internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("v
         new VectorSetAllocator(VectorSetHeader.Of(copy), heap).CopyFrom(VectorSetHeader.Of(entry));
         VectorSetHeader.Of(copy)->Bytes = heap.UsedBytes - before;
     }
+
+    public nint RootBlockOf(KeyValueMemoryBlock entry) => (nint)VectorSetHeader.Of(entry)->Graph.Nodes;
 
     public long CostOf(KeyValueMemoryBlock entry) => VectorSetHeader.Of(entry)->Bytes;
 
@@ -61,37 +65,55 @@ internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("v
         }
     }
 
-    internal override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output)
+    internal override bool? RewriteSlice(KeyValueEntry entry, ref long position, ICommandWriter commands)
     {
+        // Only the first slice checks the size, because a snapshot's copy may take a little less memory than the original.
         var root = VectorSetHeader.Of(entry.Block);
-        if (root->Bytes <= RestoredBytesMax)
+        if (position == 0)
         {
-            output.Restore(entry);
-            return;
+            if (root->Bytes <= RestoredBytesMax)
+            {
+                return null;
+            }
+
+            Begin(commands, 2, "DEL"u8, entry);
         }
 
-        var commands = output.Commands;
-        Begin(commands, 2, "DEL"u8, entry);
-        var record = new byte[VectorSetElementRecord.BytesMax(root->Graph.Format)];
-        for (var id = 0; id < root->Graph.Count; id++)
+        using var record = new PooledBuffer<byte>(VectorSetElementRecord.BytesMax(root->Graph.Format));
+        var element = new VectorElement(&root->Graph, root->Graph.Nodes[position]);
+        Begin(commands, 5, "VLOAD"u8, entry);
+        commands.Argument(element.Name);
+        commands.Argument(element.Attributes);
+        commands.Argument(record.Span[..VectorSetElementRecord.Write(root, element.Node, record.Span)]);
+        if (++position < root->Graph.Count)
         {
-            var element = new VectorElement(&root->Graph, root->Graph.Nodes[id]);
-            Begin(commands, 5, "VLOAD"u8, entry);
-            commands.Argument(element.Name);
-            commands.Argument(element.Attributes);
-            commands.Argument(record.AsSpan(0, VectorSetElementRecord.Write(root, element.Node, record)));
+            return false;
         }
 
-        if (entry.ExpireAtMs == Database.NoExpiry)
+        if (entry.ExpireAtMs != Database.NoExpiry)
         {
-            return;
+            Begin(commands, 3, "PEXPIREAT"u8, entry);
+            commands.Argument(entry.ExpireAtMs);
         }
 
-        Begin(commands, 3, "PEXPIREAT"u8, entry);
-        commands.Argument(entry.ExpireAtMs);
+        return true;
     }
 
-    protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields) => VectorSetSaver.Save(VectorSetHeader.Of(entry.Block), fields);
+    protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
+    {
+        for (var id = 0; VectorSetSaver.SaveSlice(entry, ref id, fields);)
+        {
+            // The call in the loop's condition does the work.
+        }
+    }
+
+    protected override IEnumerable<SlicedString?> SaveFieldsInSlices(FlatValueSnapshot value, ModuleFieldWriter fields)
+    {
+        for (var id = 0; VectorSetSaver.SaveSlice(value.Entry, ref id, fields);)
+        {
+            yield return null;
+        }
+    }
 
     private static void Begin(ICommandWriter commands, int argumentCount, ReadOnlySpan<byte> name, KeyValueEntry entry)
     {
