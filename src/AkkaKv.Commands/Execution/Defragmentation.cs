@@ -1,10 +1,12 @@
 using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Search;
 using AkkaKv.Keyspace;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>
-/// Compacts key memory when removals have fragmented it (<c>activedefrag</c>). Runs in slices of half a millisecond between commands. The number of slices
+/// Compacts keys and indexes after scattered removals (<c>activedefrag</c>). Runs in slices of half a millisecond between commands. The number of slices
 /// grows with the waste, and is zero while the waste is small.
 /// </summary>
 /// <remarks>
@@ -13,11 +15,19 @@ namespace AkkaKv.Commands.Execution;
 /// </remarks>
 internal sealed class Defragmentation(CommandEngine engine)
 {
-    private const long NanosecondsPerSlice = 500_000;
     private const long NanosecondsPerSecond = 1_000_000_000;
     private const int BlocksPerStep = 64;
 
-    private int _slices;
+    // Beside a small maxmemory, less waste than this is mostly the last page of each block size.
+    private const long UrgentWasteMin = 4 * 1024 * 1024;
+    private const int RestAfterFruitlessPassSeconds = 60;
+
+    private readonly Queue<SearchIndexCatalogEntry> _indexes = new();
+    private long _nanosecondsLeft;
+    private long _sliceEndedAt;
+    private long _cronAt;
+    private long _wasteBeforePass;
+    private (long Waste, long Until) _rest;
     private int _database;
     private long _startedAt;
     private long _nanosecondsBefore;
@@ -37,7 +47,7 @@ internal sealed class Defragmentation(CommandEngine engine)
     /// <summary>The number of memory blocks that defragmentation has examined but not moved.</summary>
     public long Misses => Sum(database => database.CompactionMisses);
 
-    /// <summary>Measures fragmentation, decides how many time slices of defragmentation to run before the next periodic call, and runs the first.</summary>
+    /// <summary>Measures fragmentation, decides how long defragmentation may run before the next periodic call, and runs one slice.</summary>
     public void Cron()
     {
         int effort = Effort();
@@ -49,40 +59,81 @@ internal sealed class Defragmentation(CommandEngine engine)
         }
 
         RunningPercent = effort;
-        _slices = (int)((effort * NanosecondsPerSecond / engine.Settings.Hz / 100 / NanosecondsPerSlice) + (effort > 0 ? 1 : 0));
+        if (effort == 0)
+        {
+            _nanosecondsLeft = 0;
+            return;
+        }
+
+        // On a saturated server the periodic calls come late.
+        _sliceEndedAt = engine.Server.TimestampNanoseconds;
+        long interval = Math.Clamp(_sliceEndedAt - Math.Max(_cronAt, _startedAt), NanosecondsPerSecond / engine.Settings.Hz, NanosecondsPerSecond);
+        (_nanosecondsLeft, _cronAt) = (interval * effort / 100, _sliceEndedAt);
         Continue();
     }
 
     /// <summary>Runs one slice of defragmentation, if any is due.</summary>
     public void Continue()
     {
-        if (_slices == 0)
+        if (_nanosecondsLeft <= 0)
         {
             return;
         }
 
-        _slices--;
         long started = engine.Server.TimestampNanoseconds;
+        long slice = Math.Max(Math.Min(BackgroundShare.EarnedBy(started - _sliceEndedAt), _nanosecondsLeft), BackgroundShare.SliceNanoseconds);
         do
         {
-            int budget = BlocksPerStep;
-            if (engine.Store[_database].Compact(ref budget))
+            if (Step())
             {
-                _database = (_database + 1) % engine.Store.DatabaseCount;
-                if (_database == 0)
-                {
-                    // All databases have been defragmented once. The next periodic check decides whether another pass is needed.
-                    _slices = 0;
-                    return;
-                }
+                EndPass();
+                return;
             }
-        }
-        while (engine.Server.TimestampNanoseconds - started < NanosecondsPerSlice);
 
-        if (_slices > 0)
+            _sliceEndedAt = engine.Server.TimestampNanoseconds;
+        }
+        while (_sliceEndedAt - started < slice);
+
+        _nanosecondsLeft -= _sliceEndedAt - started;
+        if (_nanosecondsLeft > 0)
         {
             engine.Housekeeping.RequestTurn();
         }
+    }
+
+    /// <summary>Compacts a few blocks. Returns true when all databases and then all indexes have been passed.</summary>
+    private bool Step()
+    {
+        int budget = BlocksPerStep;
+        if (_indexes.TryPeek(out SearchIndexCatalogEntry? entry))
+        {
+            if (entry.IsDropped || entry.Index.CompactSome())
+            {
+                _indexes.Dequeue();
+            }
+        }
+        else if (engine.Store[_database].Compact(ref budget) && ++_database == engine.Store.DatabaseCount)
+        {
+            foreach (SearchIndexCatalogEntry index in engine.Indexes.All)
+            {
+                _indexes.Enqueue(index);
+            }
+        }
+
+        return _database == engine.Store.DatabaseCount && _indexes.Count == 0;
+    }
+
+    /// <summary>Leaves it to the next periodic call to begin another pass. Waste that cannot be removed must not keep the node busy.</summary>
+    private void EndPass()
+    {
+        StoreMemoryUsage memory = engine.Store.DescribeMemory();
+        long waste = memory.Active - memory.Used;
+        if (Math.Abs(waste - _wasteBeforePass) <= waste / 256)
+        {
+            _rest = (waste, _sliceEndedAt + (RestAfterFruitlessPassSeconds * NanosecondsPerSecond));
+        }
+
+        (_database, _nanosecondsLeft, _wasteBeforePass) = (0, 0, waste);
     }
 
     /// <summary>
@@ -98,6 +149,17 @@ internal sealed class Defragmentation(CommandEngine engine)
 
         StoreMemoryUsage memory = engine.Store.DescribeMemory();
         long waste = memory.Active - memory.Used;
+        if (Math.Abs(waste - _rest.Waste) < waste / 16 && engine.Server.TimestampNanoseconds < _rest.Until)
+        {
+            return 0;
+        }
+
+        // A container's limit is derived from maxmemory, so the thresholds do not apply to waste that takes the process beyond it.
+        if (settings.MaxMemory > 0 && Math.Min(waste, memory.Active - settings.MaxMemory) > Math.Max(settings.MaxMemory / 10, UrgentWasteMin))
+        {
+            return settings.ActiveDefragCycleMax;
+        }
+
         double percent = memory.Used == 0 ? 0 : 100.0 * waste / memory.Used;
         if (waste < settings.ActiveDefragIgnoreBytes || percent < settings.ActiveDefragThresholdLower)
         {

@@ -74,6 +74,9 @@ internal sealed unsafe class ExpiringHashes : IDisposable
     /// <summary>Removes a hash from the index of expiring hashes, after its last expiring field or its key is gone.</summary>
     public void Remove(ReadOnlySpan<byte> key) => _hashes.Remove(_hashes.Find(key));
 
+    /// <inheritdoc cref="LargeSortedSet.CompactSome"/>
+    public bool CompactSome(CompactionCursor cursor) => _hashes.CompactSome(cursor);
+
     /// <summary>
     /// Frees the header of the index of expiring hashes. The index's other memory belongs to the database's heap and is freed with that heap.
     /// </summary>

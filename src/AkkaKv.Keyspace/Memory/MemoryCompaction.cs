@@ -1,30 +1,22 @@
 using AkkaKv.Keyspace.Table;
-using AkkaKv.Keyspace.Values.Hashes;
-using AkkaKv.Keyspace.Values.SortedSets;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Memory;
 
 /// <summary>
 /// Incrementally moves a database's data out of sparsely used memory pages. After many scattered deletions, every page still holds a few keys and cannot be
-/// returned to the system. Compaction iterates like SCAN, and relocates keys, hash fields and set members where that helps to empty a page. Snapshots, their
+/// returned to the system. Compaction iterates like SCAN, and relocates keys and the blocks of their values where that helps to empty a page. Snapshots, their
 /// iterators and the expiry indexes are updated with the new addresses.
 /// </summary>
-/// <remarks>
-/// Memory compaction does not move allocations that other allocations point to: list nodes, sorted set members, stream entries and overflow buckets.
-/// </remarks>
 internal sealed unsafe class MemoryCompaction(Database database)
 {
-    // Memory compaction handles a collection with fewer elements than this in one go, together with its key. A larger collection is compacted incrementally.
-    private const long IncrementalElementsMin = 256;
+    // A smaller value is compacted in one go, together with its key.
+    private const long IncrementalBytesMin = 16 * 1024;
 
     private readonly Queue<byte[]> _largeValues = new();
+    private readonly CompactionCursor _keys = new();
+    private readonly CompactionCursor _value = new();
     private DatabaseContents? _contents;
-    private ulong _cursor;
-    private ulong _elementCursor;
-
-    // The expiry tree of the hash being compacted, which points to its expiring fields.
-    private OrderStatisticTreeHeader* _expiries;
 
     /// <summary>The number of blocks that compaction has moved.</summary>
     public long Moved { get; private set; }
@@ -38,142 +30,85 @@ internal sealed unsafe class MemoryCompaction(Database database)
     /// </summary>
     public bool Continue(ref int budget)
     {
-        if (database.Contents != _contents || (_cursor == 0 && _largeValues.Count == 0))
+        if (database.Contents != _contents)
         {
             Begin();
         }
 
-        while (budget > 0)
+        var heap = database.Contents.Heap;
+        while (budget > 0 && _contents is not null)
         {
-            if (_largeValues.TryPeek(out var key))
-            {
-                ContinueElements(key, ref budget);
-            }
-            else
-            {
-                var before = Moved + Kept;
-                var pass = new CompactionScanState { Compaction = this };
-                _cursor = TableIteration.Scan(
-                    _contents!.Table, _cursor, ref pass, static (ref CompactionScanState it, KeyValueEntry entry) => it.Compaction.Consider(entry));
-                budget -= (int)Math.Max(Moved + Kept - before, 1);
-            }
-
-            if (_cursor == 0 && _largeValues.Count == 0)
-            {
-                return true;
-            }
+            var (examined, moved) = (heap.ExaminedBlocks, heap.MovedBlocks);
+            Step(_contents);
+            (examined, moved) = (heap.ExaminedBlocks - examined, heap.MovedBlocks - moved);
+            Moved += moved;
+            Kept += examined - moved;
+            budget -= (int)Math.Max(examined, 1);
         }
 
-        return false;
+        return _contents is null;
     }
 
     private void Begin()
     {
         _contents = database.Contents;
-        _cursor = _elementCursor = 0;
+        _keys.Reset();
+        _value.Reset();
         _largeValues.Clear();
         _contents.Heap.BeginMoving();
+    }
+
+    private void Step(DatabaseContents contents)
+    {
+        if (_largeValues.TryPeek(out var key))
+        {
+            if (CompactSome(database.Find(key).Block))
+            {
+                _largeValues.Dequeue();
+            }
+        }
+        else if (_keys.Part == 0)
+        {
+            var self = this;
+            _keys.Advance(TableCompaction.Scan(
+                contents.Table, contents.Heap, _keys.Position, ref self, static (ref MemoryCompaction it, KeyValueEntry entry) => it.Consider(entry)));
+        }
+        else if (contents.ExpiringHashes.CompactSome(_value))
+        {
+            _contents = null;
+        }
     }
 
     private void Consider(KeyValueEntry entry)
     {
         var location = database.LocationOf(entry);
-        var block = location.Block;
-        if (location.Heap.ShouldMove(block.Address, block.SizeClass))
+        if (location.Heap.ShouldMove(entry.Block.Address, entry.Block.SizeClass))
         {
             location.Relocate();
-            block = location.Block;
-            Moved++;
-        }
-        else
-        {
-            Kept++;
         }
 
-        var table = MovableElements(block);
-        if (table == null)
-        {
-            return;
-        }
-
-        if (table->Count >= IncrementalElementsMin)
+        var block = location.Block;
+        if (block.IsStructured && ValueTypeRegistry.StructureOf(block).CostOf(block) >= IncrementalBytesMin)
         {
             _largeValues.Enqueue(block.Key.ToArray());
             return;
         }
 
-        _expiries = ExpiriesOf(block);
-        var cursor = 0ul;
-        do
+        while (!CompactSome(block))
         {
-            cursor = ConsiderElements(table, cursor);
+            // The call in the loop's condition does the work.
         }
-        while (cursor != 0);
     }
 
-    private void ContinueElements(byte[] key, ref int budget)
+    private bool CompactSome(KeyValueMemoryBlock entry)
     {
-        var entry = database.Find(key);
-        var table = entry.Exists ? MovableElements(entry.Block) : null;
-        if (table != null)
+        var isDone = entry.IsNull || !entry.IsStructured || _contents!.Heap.FlatValues.Has(entry)
+            || ValueTypeRegistry.StructureOf(entry).CompactSome(entry, _contents.Heap, _contents.Hasher, _value);
+        if (isDone)
         {
-            var before = Moved + Kept;
-            _expiries = ExpiriesOf(entry.Block);
-            _elementCursor = ConsiderElements(table, _elementCursor);
-            budget -= (int)Math.Max(Moved + Kept - before, 1);
+            _value.Reset();
         }
 
-        if (table != null && _elementCursor != 0)
-        {
-            return;
-        }
-
-        _elementCursor = 0;
-        _largeValues.Dequeue();
-    }
-
-    private ulong ConsiderElements(HashTableHeader* root, ulong cursor)
-    {
-        var pass = new CompactionScanState { Compaction = this };
-        var table = new HashTable(root, _contents!.Heap, _contents.Hasher);
-        return TableIteration.Scan(
-            table, cursor, ref pass, static (ref CompactionScanState it, KeyValueEntry element) => it.Compaction.ConsiderElement(element.Slot));
-    }
-
-    private void ConsiderElement(HashTablePosition slot)
-    {
-        var heap = _contents!.Heap;
-        var element = slot.Entry;
-        if (!heap.ShouldMove(element.Address, element.SizeClass))
-        {
-            Kept++;
-            return;
-        }
-
-        var expiry = _expiries == null ? Database.NoExpiry : element.ExpireAtMs;
-        if (expiry != Database.NoExpiry)
-        {
-            new OrderStatisticTree(_expiries, heap).Remove(expiry, element);
-        }
-
-        slot.Bucket->SetAddress(slot.Index, heap.Move(element.Address, element.SizeClass));
-        if (expiry != Database.NoExpiry)
-        {
-            new OrderStatisticTree(_expiries, heap).Insert(expiry, slot.Entry);
-        }
-
-        Moved++;
-    }
-
-    private static OrderStatisticTreeHeader* ExpiriesOf(KeyValueMemoryBlock entry) =>
-        entry.HasExpiringFields && entry.IsStructured ? &((ExpiringHashHeader*)entry.ValueAddress)->Expiries : null;
-
-    /// <summary>The hash table that holds a collection's elements, if memory compaction is allowed to move them; otherwise null.</summary>
-    private static HashTableHeader* MovableElements(KeyValueMemoryBlock entry) =>
-        entry.IsStructured ? ValueTypeRegistry.StructureOf(entry).MovableElementsOf(entry) : null;
-
-    private ref struct CompactionScanState
-    {
-        public MemoryCompaction Compaction;
+        return isDone;
     }
 }

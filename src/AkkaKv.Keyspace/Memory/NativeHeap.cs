@@ -91,6 +91,12 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Bytes of free pages that are kept for reuse.</summary>
     public long IdleBytes => _pages.IdlePages * PagePool.PageSize;
 
+    /// <summary>The number of blocks that compaction has examined, moved or not.</summary>
+    public long ExaminedBlocks { get; private set; }
+
+    /// <summary>The number of blocks that compaction has moved.</summary>
+    public long MovedBlocks { get; private set; }
+
     /// <summary>Adjusts the count of deleted values that wait to be freed by the <see cref="Values.ValueReclaimer"/>.</summary>
     public void CountReclaims(long change)
     {
@@ -125,6 +131,7 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Whether a slab block should move: its page is sparse, another page has room, and compacting the size class would free a page.</summary>
     public bool ShouldMove(byte* block, byte sizeClass)
     {
+        ExaminedBlocks++;
         if (sizeClass == SizeClasses.Large)
         {
             return false;
@@ -148,11 +155,15 @@ internal sealed unsafe class NativeHeap : IDisposable
     public byte* Move(byte* block, byte sizeClass)
     {
         var moved = AllocateSlab(sizeClass);
+        MovedBlocks++;
         var size = SizeClasses.SizeOf(sizeClass);
         Buffer.MemoryCopy(block, moved, size, size);
         FreeSlab(block, sizeClass);
         return moved;
     }
+
+    /// <summary>Moves a block if that helps to empty its page, and returns its address. The block may be null.</summary>
+    public void* Compact(void* block, byte sizeClass) => block != null && ShouldMove((byte*)block, sizeClass) ? Move((byte*)block, sizeClass) : block;
 
     /// <summary>
     /// Returns some free memory pages to the system: an eighth of those beyond a reserve kept for the next allocations, at most <paramref name="pagesMax"/>. If

@@ -139,6 +139,20 @@ internal unsafe struct BucketArray
     /// </summary>
     public readonly void ReleaseSegmentStartingAt(ulong index, NativeHeap heap) => ReleaseSegmentEndingAt(index + BucketsPerSegment - 1, heap);
 
+    /// <summary>Moves a small array out of a sparse page.</summary>
+    public void Compact(NativeHeap heap)
+    {
+        if (IsNull || !IsSmall || BlockSize > SizeClasses.MaxSize)
+        {
+            return;
+        }
+
+        // The new block may need another padding to align the buckets.
+        var padding = (byte*)FirstBucket - _block;
+        _block = (byte*)heap.Compact(_block, SizeClasses.ClassOf((int)BlockSize));
+        NativeMemory.Copy(_block + padding, FirstBucket, (nuint)(BucketCount * HashTableBucket.Size));
+    }
+
     /// <summary>Frees the bucket array, but not its overflow buckets.</summary>
     public void Free(NativeHeap heap)
     {

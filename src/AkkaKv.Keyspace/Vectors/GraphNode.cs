@@ -5,7 +5,7 @@ namespace AkkaKv.Keyspace.Vectors;
 
 /// <summary>
 /// The header of an HNSW graph node in native memory. The stored vector follows, then a <see cref="GraphNeighborList"/> for each layer from 0 to
-/// <see cref="Level"/>. The node never moves in memory.
+/// <see cref="Level"/>. Only compaction moves the node in memory.
 /// </summary>
 [StructLayout(LayoutKind.Sequential)]
 internal unsafe struct GraphNode

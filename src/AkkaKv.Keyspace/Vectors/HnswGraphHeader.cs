@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using AkkaKv.Keyspace.Memory;
 
 namespace AkkaKv.Keyspace.Vectors;
 
@@ -48,6 +49,14 @@ internal unsafe struct HnswGraphHeader
         CosineDistances.Between(Format, left->Vector, left->Scale.Range, right->Vector, right->Scale.Range);
 
     public readonly Span<byte> VectorOf(GraphNode* node) => new(node->Vector, Format.Bytes);
+
+    /// <summary>Moves a node of the graph out of a sparse page. The caller updates the pointer that the node's owner has.</summary>
+    public GraphNode* Compact(GraphNode* node, NativeHeap heap)
+    {
+        var moved = (GraphNode*)heap.Compact(node, node->SizeClass);
+        Entry = Entry == node ? moved : Entry;
+        return Nodes[moved->Id] = moved;
+    }
 
     /// <summary>
     /// Restores a link between two nodes of an HNSW graph that is loaded from a file. The link is dropped if either node has no room, which happens only if the

@@ -76,6 +76,9 @@ internal readonly unsafe struct DocumentForwardIndex
         return new DocumentForwardIndex(head);
     }
 
+    /// <summary>Moves the record out of a sparse page.</summary>
+    public DocumentForwardIndex Compact(NativeHeap heap) => Exists ? new((DocumentRecordHeader*)heap.Compact(_head, _head->SizeClass)) : this;
+
     public void Free(NativeHeap heap)
     {
         if (Exists)

@@ -40,6 +40,8 @@ public sealed unsafe class DocumentTable
     /// <summary>The sum of the documents' <see cref="DocumentTermStatistics.Length"/>.</summary>
     internal long TotalLength { get; private set; }
 
+    internal bool HasReaders => _readers.Count > 0;
+
     /// <summary>One more than the highest document id in use.</summary>
     internal int IdEnd => _rows.Ids.End;
 
@@ -190,6 +192,15 @@ public sealed unsafe class DocumentTable
 
         return true;
     }
+
+    /// <summary>Moves a document's row and record out of sparse pages.</summary>
+    internal void Compact(int document, NativeHeap heap)
+    {
+        _rows.Compact((nint)_rows.Ids[document]);
+        _rows[document].Record = _rows[document].Record.Compact(heap);
+    }
+
+    internal ulong CompactBuckets(ulong cursor) => _rows.CompactBuckets(cursor);
 
     internal bool ResizeSome() => _rows.ResizeSome();
 

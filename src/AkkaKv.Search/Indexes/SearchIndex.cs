@@ -27,6 +27,7 @@ public sealed class SearchIndex : IDisposable
     private readonly TermCollector _collector;
     private readonly VectorIndex[] _vectors;
     private readonly IndexingFailures?[] _failures;
+    private readonly CompactionCursor _compaction = new();
     private IndexingFailures? _lastFailure;
     private long _invertedBytes;
     private long _vectorBytes;
@@ -179,6 +180,35 @@ public sealed class SearchIndex : IDisposable
         return hasWorked;
     }
 
+    /// <summary>Moves a few of the index's blocks out of sparse pages. Returns true when a pass is complete, or must wait for running queries.</summary>
+    public bool CompactSome()
+    {
+        const int firstFieldPart = 5;
+        if (Documents.HasReaders)
+        {
+            return true;
+        }
+
+        ulong position = _compaction.Position;
+        _compaction.Advance(_compaction.Part switch
+        {
+            0 => CompactDocument((int)position),
+            1 => Documents.CompactBuckets(position),
+            2 => Inverted.Terms.CompactBuckets(position),
+            3 => Inverted.Terms.CompactTerms(position),
+            4 => Inverted.Terms.Postings.CompactLeaf(position),
+            int part => Inverted.NumbersOf(Definition.Fields[part - firstFieldPart])?.CompactLeaf(position) ?? 0,
+        });
+        if (_compaction.Part < firstFieldPart + Definition.Fields.Count)
+        {
+            return false;
+        }
+
+        _compaction.Reset();
+        Heap.BeginMoving();
+        return true;
+    }
+
     /// <summary>Frees the index, on another thread if the store has one for that.</summary>
     public void Dispose() => _store.FreeDerivedHeap(Heap);
 
@@ -193,6 +223,23 @@ public sealed class SearchIndex : IDisposable
         KeyValueEntry entry = Database.Find(Documents.KeyOf(document));
         return NextFieldExpiryOf(entry) is not Database.NoExpiry and long expireAtMs && nowMs > expireAtMs
             && (Database.ReadHash(entry, nowMs).Count == 0 || _filter?.Accepts(Database, entry, nowMs) == false);
+    }
+
+    private ulong CompactDocument(int from)
+    {
+        int document = Documents.Next(from);
+        if (document < 0)
+        {
+            return 0;
+        }
+
+        Documents.Compact(document, Heap);
+        foreach (VectorIndex vectors in _vectors)
+        {
+            vectors.Compact(document);
+        }
+
+        return (ulong)document + 1;
     }
 
     private long NextFieldExpiryOf(KeyValueEntry entry) =>

@@ -111,6 +111,11 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
         return count;
     }
 
+    /// <summary>Compacts some terms; see <see cref="OrderedTree{TEntry}.CompactLeaf"/>.</summary>
+    public ulong CompactTerms(ulong rank) => _order.CompactLeaf(rank, _names.Compact);
+
+    public ulong CompactBuckets(ulong cursor) => _names.CompactBuckets(cursor);
+
     public bool MaintainSome() => _names.ResizeSome();
 
     private readonly ref struct TermBinarySearchKey(ReadOnlySpan<byte> name) : IComparable<nint>

@@ -155,6 +155,25 @@ internal sealed unsafe class VectorIndex
         Retire(node);
     }
 
+    /// <summary>Moves a document's vector out of a sparse page, unless it is a duplicate or the graph is being changed.</summary>
+    public void Compact(int document)
+    {
+        var node = _byDocument[document];
+        if (node == null || _maintenance is { IsBusy: true })
+        {
+            return;
+        }
+
+        if (node->Id < 0)
+        {
+            _byDocument.Put(document, (GraphNode*)_heap.Compact(node, node->SizeClass));
+        }
+        else if (node->Id < Graph->Count && Graph->Nodes[node->Id] == node)
+        {
+            _byDocument.Put(document, Graph->Compact(node, _heap));
+        }
+    }
+
     /// <summary>
     /// Spends about 100 microseconds on adding new vectors to the HNSW graph and removing deleted ones. Returns false if no such work was pending.
     /// </summary>

@@ -48,6 +48,16 @@ internal unsafe struct FilterLayerChain<TShape>
         Count--;
     }
 
+    /// <summary>Moves the filter's small blocks out of sparse pages.</summary>
+    public void Compact(NativeHeap heap)
+    {
+        Layers = (ProbabilisticFilterLayer<TShape>*)heap.Compact(Layers, _sizeClass);
+        for (var index = 0; index < Count; index++)
+        {
+            Layers[index].Data = (byte*)heap.Compact(Layers[index].Data, Layers[index].SizeClass);
+        }
+    }
+
     public void Free(NativeHeap heap)
     {
         while (Count > 0)

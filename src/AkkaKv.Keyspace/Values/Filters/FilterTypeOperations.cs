@@ -52,7 +52,11 @@ internal abstract unsafe class FilterTypeOperations<TShape>(string moduleName, i
 
     public HashTableHeader* TableOf(KeyValueMemoryBlock entry) => null;
 
-    public HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
+    public bool CompactSome(KeyValueMemoryBlock entry, NativeHeap heap, KeyHasher hasher, CompactionCursor cursor)
+    {
+        ChainOf(entry)->Compact(heap);
+        return true;
+    }
 
     internal sealed override void Digest(KeyValueEntry entry, ref ValueDigest digest)
     {

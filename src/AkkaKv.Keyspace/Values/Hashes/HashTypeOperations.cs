@@ -2,6 +2,7 @@ using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
 using AkkaKv.Keyspace.Values.Packed;
+using AkkaKv.Keyspace.Values.SortedSets;
 using AkkaKv.Keyspace.Values.Types;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
@@ -44,7 +45,15 @@ internal sealed unsafe class HashTypeOperations : HashTableValueOperations, ICol
 
     public override HashTableHeader* TableOf(KeyValueMemoryBlock entry) => &RootOf(entry)->Fields;
 
-    public override HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => TableOf(entry);
+    public override bool CompactSome(KeyValueMemoryBlock entry, NativeHeap heap, KeyHasher hasher, CompactionCursor cursor)
+    {
+        var table = new HashTable(TableOf(entry), heap, hasher);
+        cursor.Advance(
+            cursor.Part == 0 ? TableCompaction.CompactEntries(table, heap, cursor.Position)
+            : !entry.HasExpiringFields ? 0
+            : TreeCompaction.CompactLeaf(&((ExpiringHashHeader*)entry.ValueAddress)->Expiries, heap, cursor.Position, table, TableCompaction.Compact));
+        return cursor.Part > 1;
+    }
 
     public override byte RdbTypeOfParts(in LargeValueSnapshotPart start) =>
         start.NextFieldExpiryMs == Database.NoExpiry ? RdbValueType.Hash : RdbValueType.HashMetadata;

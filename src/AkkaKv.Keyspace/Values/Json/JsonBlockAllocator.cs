@@ -201,6 +201,44 @@ internal readonly unsafe struct JsonBlockAllocator(NativeHeap heap, LargeJsonHea
         }
     }
 
+    /// <summary>Moves a value's blocks out of sparse pages, from the given path on. Returns false if the budget runs out, with the path to resume at.</summary>
+    public bool CompactSome(byte* cell, List<int> path, int depth, ref int budget)
+    {
+        CompactBlock(cell);
+        if (JsonBinaryFormat.IsTable(cell))
+        {
+            if (depth == path.Count)
+            {
+                path.Add(0);
+            }
+
+            for (var table = JsonContainerTableHeader.Of(cell); path[depth] < table->Rows; path[depth]++, budget--)
+            {
+                if (budget <= 0 || !CompactSome(JsonContainerTableHeader.ValueCell(table, path[depth]), path, depth + 1, ref budget))
+                {
+                    return false;
+                }
+
+                if (table->HasNames)
+                {
+                    CompactBlock(JsonContainerTableHeader.Row(table, path[depth]));
+                }
+            }
+        }
+
+        path.RemoveRange(depth, path.Count - depth);
+        return true;
+    }
+
+    private void CompactBlock(byte* cell)
+    {
+        if (*cell == JsonBinaryFormat.Box || JsonBinaryFormat.IsTable(cell))
+        {
+            var sizeClass = JsonBinaryFormat.SizeClassOf(cell);
+            JsonBinaryFormat.WriteReference(cell, *cell, (byte*)heap.Compact(JsonBinaryFormat.BlockOf(cell), sizeClass), sizeClass);
+        }
+    }
+
     private JsonContainerTableHeader* Rebuild(byte* cell, int rows)
     {
         var old = JsonContainerTableHeader.Of(cell);

@@ -75,7 +75,11 @@ internal sealed unsafe class JsonTypeOperations() : ModuleTypeOperations("ReJSON
 
     public HashTableHeader* TableOf(KeyValueMemoryBlock entry) => null;
 
-    public HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
+    public bool CompactSome(KeyValueMemoryBlock entry, NativeHeap heap, KeyHasher hasher, CompactionCursor cursor)
+    {
+        var budget = CompactionCursor.BlocksPerStep;
+        return new JsonBlockAllocator(heap, LargeJsonHeader.Of(entry)).CompactSome(entry.ValueAddress, cursor.Path, depth: 0, ref budget);
+    }
 
     internal override void Digest(KeyValueEntry entry, ref ValueDigest digest)
     {

@@ -154,6 +154,34 @@ internal unsafe struct LargeListHeader
         NodeCount--;
     }
 
+    /// <inheritdoc cref="Types.IMultiBlockValueOperations.CompactSome"/>
+    public bool CompactSome(NativeHeap heap, CompactionCursor cursor)
+    {
+        // A snapshot remembers the addresses of the nodes.
+        if (SnapshotLink != 0 || cursor.Position >= (ulong)NodeCount)
+        {
+            return true;
+        }
+
+        var index = (long)cursor.Position;
+        var distance = Math.Min(index, NodeCount - 1 - index);
+        var node = distance == index ? First : Last;
+        for (var left = distance; left > 0; left--)
+        {
+            node = distance == index ? node.Next : node.Previous;
+        }
+
+        // The further the position is from both ends, the longer the step, so that finding it does not make the whole pass quadratic.
+        for (var end = index + CompactionCursor.BlocksPerStep + (distance / 16); index < end && !node.IsNull; index++, node = node.Next)
+        {
+            node = node.Compact(heap);
+            LinkAround(node);
+        }
+
+        cursor.Advance((ulong)index);
+        return node.IsNull;
+    }
+
     private void LinkAround(ListNode node)
     {
         var (previous, next) = (node.Previous, node.Next);

@@ -92,6 +92,9 @@ internal readonly unsafe struct ListNode
 
     public static ListNode At(byte* block) => new(block);
 
+    /// <summary>Moves the node out of a sparse page. The caller updates the links to it.</summary>
+    public ListNode Compact(NativeHeap heap) => new((byte*)heap.Compact(_head, _head->SizeClass));
+
     public void Free(NativeHeap heap) => heap.Free((byte*)_head, _head->SizeClass);
 
     /// <summary>Moves the list node's elements within its memory so that <paramref name="roomBefore"/> bytes are free in front of them.</summary>

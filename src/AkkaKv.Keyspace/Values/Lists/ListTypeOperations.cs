@@ -48,7 +48,8 @@ internal sealed unsafe class ListTypeOperations : ValueTypeOperations, IIncremen
 
     public HashTableHeader* TableOf(KeyValueMemoryBlock entry) => null;
 
-    public HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
+    public bool CompactSome(KeyValueMemoryBlock entry, NativeHeap heap, KeyHasher hasher, CompactionCursor cursor) =>
+        ((LargeListHeader*)entry.ValueAddress)->CompactSome(heap, cursor);
 
     public bool ShouldSaveIncrementally(KeyValueMemoryBlock entry) =>
         RootOf(entry)->NodeCount >= IncrementalSaveNodesMin || CostOf(entry) >= IIncrementalSaveOperations.AlwaysIncrementalBytesMin;

@@ -37,7 +37,11 @@ internal sealed unsafe class SetTypeOperations : HashTableValueOperations, IColl
 
     public override HashTableHeader* TableOf(KeyValueMemoryBlock entry) => &RootOf(entry)->Members;
 
-    public override HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => TableOf(entry);
+    public override bool CompactSome(KeyValueMemoryBlock entry, NativeHeap heap, KeyHasher hasher, CompactionCursor cursor)
+    {
+        cursor.Advance(TableCompaction.CompactEntries(new HashTable(TableOf(entry), heap, hasher), heap, cursor.Position));
+        return cursor.Part > 0;
+    }
 
     public override byte RdbTypeOfParts(in LargeValueSnapshotPart start) => RdbValueType.Set;
 

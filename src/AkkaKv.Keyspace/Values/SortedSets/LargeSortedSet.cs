@@ -104,6 +104,15 @@ internal readonly unsafe struct LargeSortedSet(LargeSortedSetHeader* root, Nativ
         root->Bytes += heap.UsedBytes - before;
     }
 
+    /// <inheritdoc cref="Types.IMultiBlockValueOperations.CompactSome"/>
+    public bool CompactSome(CompactionCursor cursor)
+    {
+        cursor.Advance(cursor.Part == 0
+            ? TableCompaction.CompactBuckets(Table, heap!, cursor.Position)
+            : TreeCompaction.CompactLeaf(&root->Tree, heap!, cursor.Position, Table, TableCompaction.Compact));
+        return cursor.Part > 1;
+    }
+
     private void RemoveFromTable(KeyValueMemoryBlock element)
     {
         var table = Table;

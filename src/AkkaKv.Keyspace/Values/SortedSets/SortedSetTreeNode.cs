@@ -40,6 +40,8 @@ internal unsafe struct SortedSetTreeNode
     /// <summary>The maximum number of entries in this B+ tree node.</summary>
     public readonly int Capacity => _capacity;
 
+    public readonly byte SizeClass => _sizeClass;
+
     public readonly bool IsFull => _count == _capacity;
 
     public readonly bool IsLeaf => _slotSize == SortedSetLeafEntry.Size;

@@ -41,7 +41,8 @@ internal sealed unsafe class SortedSetTypeOperations : HashTableValueOperations,
     public override HashTableHeader* TableOf(KeyValueMemoryBlock entry) => &RootOf(entry)->Table;
 
     /// <summary>Memory compaction cannot move a sorted set's members, because the B+ tree points to them as well as the hash table.</summary>
-    public override HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
+    public override bool CompactSome(KeyValueMemoryBlock entry, NativeHeap heap, KeyHasher hasher, CompactionCursor cursor) =>
+        new LargeSortedSet((LargeSortedSetHeader*)entry.ValueAddress, heap, hasher).CompactSome(cursor);
 
     public override byte RdbTypeOfParts(in LargeValueSnapshotPart start) => RdbValueType.SortedSet2;
 

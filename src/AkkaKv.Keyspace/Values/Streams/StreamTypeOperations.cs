@@ -39,7 +39,8 @@ internal sealed unsafe class StreamTypeOperations : ValueTypeOperations, IIncrem
 
     public HashTableHeader* TableOf(KeyValueMemoryBlock entry) => null;
 
-    public HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
+    public bool CompactSome(KeyValueMemoryBlock entry, NativeHeap heap, KeyHasher hasher, CompactionCursor cursor) =>
+        StreamCompaction.CompactSome((StreamValueHeader*)entry.ValueAddress, heap, cursor);
 
     public bool ShouldSaveIncrementally(KeyValueMemoryBlock entry) =>
         RootOf(entry)->Nodes.Count >= IncrementalSaveNodesMin || CostOf(entry) >= IncrementalSaveBytesMin;

@@ -24,7 +24,7 @@ internal abstract unsafe class HashTableValueOperations : ValueTypeOperations, I
 
     public abstract HashTableHeader* TableOf(KeyValueMemoryBlock entry);
 
-    public abstract HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry);
+    public abstract bool CompactSome(KeyValueMemoryBlock entry, NativeHeap heap, KeyHasher hasher, CompactionCursor cursor);
 
     public abstract byte RdbTypeOfParts(in LargeValueSnapshotPart start);
 

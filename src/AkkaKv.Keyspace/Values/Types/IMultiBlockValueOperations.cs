@@ -28,7 +28,7 @@ internal unsafe interface IMultiBlockValueOperations
     HashTableHeader* TableOf(KeyValueMemoryBlock entry);
 
     /// <summary>
-    /// The hash table of a large collection's elements, if <see cref="MemoryCompaction"/> may move them to defragment memory; null if they must not be moved.
+    /// Does one step of <see cref="MemoryCompaction"/> on the value's blocks, and advances the cursor. Returns true after the last step.
     /// </summary>
-    HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry);
+    bool CompactSome(KeyValueMemoryBlock entry, NativeHeap heap, KeyHasher hasher, CompactionCursor cursor);
 }

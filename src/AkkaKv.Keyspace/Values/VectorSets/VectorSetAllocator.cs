@@ -115,6 +115,24 @@ internal readonly unsafe struct VectorSetAllocator(VectorSetHeader* root, Native
         }
     }
 
+    /// <inheritdoc cref="Types.IMultiBlockValueOperations.CompactSome"/>
+    public bool CompactSome(CompactionCursor cursor)
+    {
+        root->Graph.Nodes = (GraphNode**)heap.Compact(root->Graph.Nodes, root->Graph.NodesSizeClass);
+        cursor.Advance(TreeCompaction.CompactLeaf(&root->Names, heap, cursor.Position, this, static (set, _, element) => set.CompactElement(element)));
+        return cursor.Part > 0;
+    }
+
+    private KeyValueMemoryBlock CompactElement(KeyValueMemoryBlock element)
+    {
+        var moved = new KeyValueMemoryBlock((byte*)heap.Compact(element.Address, element.SizeClass));
+        var parts = VectorSetElementData.Of(moved);
+        parts->AttributesStart = (byte*)heap.Compact(parts->AttributesStart, parts->AttributesSizeClass);
+        parts->Node = root->Graph.Compact(parts->Node, heap);
+        parts->Node->Owner = moved.Address;
+        return moved;
+    }
+
     private void AddElement(GraphNode* node, ReadOnlySpan<byte> name, ReadOnlySpan<byte> attributes, bool isLast)
     {
         var element = KeyValueMemoryBlock.Create(heap, name, sizeof(VectorSetElementData), sizeof(VectorSetElementData), expirySpace: false);

@@ -42,7 +42,8 @@ internal sealed unsafe class VectorSetTypeOperations() : ModuleTypeOperations("v
 
     public HashTableHeader* TableOf(KeyValueMemoryBlock entry) => null;
 
-    public HashTableHeader* MovableElementsOf(KeyValueMemoryBlock entry) => null;
+    public bool CompactSome(KeyValueMemoryBlock entry, NativeHeap heap, KeyHasher hasher, CompactionCursor cursor) =>
+        new VectorSetAllocator(VectorSetHeader.Of(entry), heap).CompactSome(cursor);
 
     /// <summary>
     /// A vector set's digest omits the HNSW graph, because Redis assigns graph levels at random, so two sets with the same elements can have different graphs.

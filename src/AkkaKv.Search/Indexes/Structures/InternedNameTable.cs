@@ -7,7 +7,7 @@ namespace AkkaKv.Search.Indexes.Structures;
 
 /// <summary>
 /// A table of names (byte strings), each with a small id and a value, and searchable by name or id. An entry's memory block holds the id and then the value,
-/// and never moves.
+/// and only compaction moves it.
 /// </summary>
 internal sealed unsafe class InternedNameTable<TValue>
     where TValue : unmanaged
@@ -74,6 +74,17 @@ internal sealed unsafe class InternedNameTable<TValue>
         Ids.Remove(id);
         block.FreeBlocks(_heap);
     }
+
+    /// <summary>Moves an entry out of a sparse page, and returns its address.</summary>
+    public nint Compact(nint entry)
+    {
+        KeyValueMemoryBlock moved = TableCompaction.Compact(_table, _heap, new KeyValueMemoryBlock((byte*)entry));
+        Ids.Replace(IdOf(moved), moved.Address);
+        return (nint)moved.Address;
+    }
+
+    /// <inheritdoc cref="TableCompaction.CompactBuckets"/>
+    public ulong CompactBuckets(ulong cursor) => TableCompaction.CompactBuckets(_table, _heap, cursor);
 
     /// <summary>
     /// Continues an incremental resize of the hash table, which otherwise advances only when the table is changed. Returns false if no resize is in progress.

@@ -85,6 +85,12 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
     public int Read<TProbe>(scoped TProbe probe, Span<TEntry> buffer)
         where TProbe : IComparable<TEntry>, allows ref struct => _root == null ? 0 : ReadFrom(_root, probe, buffer);
 
+    /// <summary>Moves the leaf at a rank and its ancestors out of sparse pages. Returns the first rank of the next leaf, or 0 after the last.</summary>
+    /// <param name="rank">The rank of one of the leaf's entries.</param>
+    /// <param name="move">Compacts what an entry points to, and returns the new entry.</param>
+    public ulong CompactLeaf(ulong rank, Func<TEntry, TEntry>? move = null) =>
+        rank >= (ulong)Count ? 0 : (rank + (ulong)Compact(ref _root, (long)rank, move)) % (ulong)Count;
+
     private static Span<TEntry> Entries(OrderedTreeNode* leaf) => OrderedTreeNode.Items<TEntry>(leaf);
 
     private static Span<OrderedTreeBranch> Branches(OrderedTreeNode* node) => OrderedTreeNode.Items<OrderedTreeBranch>(node);
@@ -183,6 +189,31 @@ internal sealed unsafe class OrderedTree<TEntry>(NativeHeap heap)
         branch.Count++;
         branch.First = FirstOf(branch.Node, 0);
         return true;
+    }
+
+    private long Compact(ref OrderedTreeNode* node, long rank, Func<TEntry, TEntry>? move)
+    {
+        node = OrderedTreeNode.Compact(node, heap);
+        if (node->IsLeaf)
+        {
+            for (int i = 0; move is not null && i < node->Count; i++)
+            {
+                Entries(node)[i] = move(Entries(node)[i]);
+            }
+
+            return node->Count - rank;
+        }
+
+        int index = 0;
+        while (rank >= Branches(node)[index].Count)
+        {
+            rank -= Branches(node)[index++].Count;
+        }
+
+        ref OrderedTreeBranch branch = ref Branches(node)[index];
+        long passed = Compact(ref branch.Node, rank, move);
+        branch.First = FirstOf(branch.Node, 0);
+        return passed;
     }
 
     private void Split(OrderedTreeNode* parent, int index, int kept)

@@ -30,6 +30,8 @@ internal unsafe struct OrderedTreeNode
         return node;
     }
 
+    public static OrderedTreeNode* Compact(OrderedTreeNode* node, NativeHeap heap) => (OrderedTreeNode*)heap.Compact(node, node->_sizeClass);
+
     public static void Free(OrderedTreeNode* node, NativeHeap heap) => heap.Free((byte*)node, node->_sizeClass);
 
     public static Span<TItem> Items<TItem>(OrderedTreeNode* node)

@@ -89,6 +89,9 @@ internal sealed unsafe class PagedIdAllocator(NativeHeap heap)
         return (page << PageShift) + index;
     }
 
+    /// <summary>Changes the address of an allocated id.</summary>
+    public void Replace(int id, byte* address) => Page(id >> PageShift)[id & (PageLength - 1)] = (nint)address;
+
     public void Remove(int id)
     {
         int page = id >> PageShift;
