@@ -91,7 +91,7 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
 
         if (_isAbandoned || _dump.IsComplete)
         {
-            _isCleared = _dump.Clear();
+            _isCleared = _dump.Clear(turn.EarnedNanoseconds);
             if (!_isCleared)
             {
                 Continue();
@@ -100,7 +100,7 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
             return;
         }
 
-        var piece = _dump.WritePiece();
+        var piece = _dump.WritePiece(earnedNanoseconds: turn.EarnedNanoseconds);
         if (_writer.Add(piece, _dump.IsComplete, _dump.NeedsNewestVersion) || _dump.IsComplete)
         {
             Continue();

@@ -120,6 +120,31 @@ public sealed class MemoryTests
     }
 
     [Fact]
+    public async Task What_values_scripts_and_transactions_leave_goes_back_to_the_system_unasked()
+    {
+        using DataNode node = await DataNode.StartAsync("akkakv.persistence.save=");
+        using RespConnection client = await node.ConnectAsync();
+        long before = await FieldAsync(client, "used_memory_rss");
+
+        await client.CallAsync("MULTI");
+        for (int i = 0; i < 3_000; i++)
+        {
+            await client.CallAsync("SET", $"key:{i}", Value[..20_000]);
+        }
+
+        await client.CallAsync("EXEC");
+        await client.CallAsync("EVAL", "local all = {} for i = 0, 2999 do all[i] = redis.call('GET', 'key:' .. i) end", "0");
+        await Eventually.TrueAsync("the load's memory", async () => await FieldAsync(client, "used_memory_rss") > before + 60_000_000);
+        await client.CallAsync(["DEL", .. Enumerable.Range(0, 3_000).Where(i => i % 100 != 99).Select(i => $"key:{i}")]);
+
+        await Eventually.TrueAsync("the freed memory", async () => await FieldAsync(client, "used_memory_rss") < before + 40_000_000);
+        if (OperatingSystem.IsLinux())
+        {
+            Assert.DoesNotContain("THP_enabled:\t1", await File.ReadAllLinesAsync($"/proc/{await FieldAsync(client, "process_id")}/status"));
+        }
+    }
+
+    [Fact]
     public async Task Clients_can_connect_with_a_long_tcp_keepalive()
     {
         using DataNode node = await DataNode.StartAsync("akkakv.persistence.save=");

@@ -8,6 +8,8 @@ public sealed class SharedScriptsTests : IDisposable
 {
     private const string Digest = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
 
+    private const string Mark = "REPLCONF capa eval-script 7f923f79fe76194c868d7e1d0820de36700eb649";
+
     private readonly TestNode _node = new();
     private readonly TestClient _routed;
 
@@ -24,14 +26,14 @@ public sealed class SharedScriptsTests : IDisposable
     {
         _routed.DoMany("SCRIPT", "LOAD", "return 1");
         _routed.DoMany("EVAL", "return 2", "0");
-        Assert.Equal(["SCRIPT LOAD return 1", "SCRIPT LOAD return 2"], _node.Replication.TakePropagated());
+        Assert.Equal(["SCRIPT LOAD return 1", "SCRIPT LOAD return 2", Mark], _node.Replication.TakePropagated());
 
         _routed.DoMany("SCRIPT", "LOAD", "return 1");
         Assert.Equal("(integer) 1", _node.Line($"EVALSHA {Digest} 0"));
         Assert.Empty(_node.Replication.TakePropagated());
 
         _node.Engine.Events.ReplicaAttached();
-        Assert.Equal(["SCRIPT LOAD return 1", "SCRIPT LOAD return 2"], _node.Replication.TakePropagated());
+        Assert.Equal(["SCRIPT LOAD return 1", "SCRIPT LOAD return 2", Mark], _node.Replication.TakePropagated());
         _routed.Line("SCRIPT FLUSH");
         Assert.Equal(["SCRIPT FLUSH"], _node.Replication.TakePropagated());
     }
@@ -70,7 +72,7 @@ public sealed class SharedScriptsTests : IDisposable
             _routed.DoMany("EVAL", $"return {i}", "0");
         }
 
-        Assert.Equal(1_000, _node.Replication.TakePropagated().Count());
+        Assert.Equal(1_000, _node.Replication.TakePropagated().Count(command => command.StartsWith("SCRIPT", StringComparison.Ordinal)));
 
         // Only 1,000 scripts from EVAL are replicated. A script over that limit is still replicated when a client loads it with SCRIPT LOAD.
         _routed.DoMany("SCRIPT", "LOAD", "return 1499");

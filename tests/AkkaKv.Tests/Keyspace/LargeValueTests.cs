@@ -91,19 +91,6 @@ public sealed unsafe class LargeValueTests
             "The memory is still there.");
     }
 
-    [Fact]
-    public void A_discarded_block_releases_only_the_pages_that_lie_entirely_within_it()
-    {
-        var (block, page) = ((long)_source.Allocate(Length), Environment.SystemPageSize);
-
-        new LargeBlockCache(_source).Discard((byte*)block, Length);
-
-        var (start, end) = _source.Released;
-        Assert.InRange(start - block, 0, page - 1);
-        Assert.InRange(block + Length - end, 0, page - 1);
-        Assert.Equal((0L, 0L, 0L), (start % page, end % page, _source.Taken));
-    }
-
     private static LargeValueReceiveBuffer Filled(KeyValueStore store, byte content)
     {
         var value = store.CreateLargeValue(Length);

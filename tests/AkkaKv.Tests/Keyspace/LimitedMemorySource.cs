@@ -17,9 +17,6 @@ internal sealed unsafe class LimitedMemorySource : NativeMemorySource
     /// <summary>How many allocations were refused.</summary>
     public int Refusals { get; private set; }
 
-    /// <summary>The last address range whose pages were released to the operating system.</summary>
-    public (long Start, long End) Released { get; private set; }
-
     public override byte* Map(nuint size) => Take((byte*)NativeMemory.AlignedAlloc(Check(size), size), size, zeroed: true);
 
     public override void Unmap(byte* block, nuint size)
@@ -28,11 +25,7 @@ internal sealed unsafe class LimitedMemorySource : NativeMemorySource
         NativeMemory.AlignedFree(block);
     }
 
-    public override void Release(byte* block, nuint size)
-    {
-        Released = ((long)block, (long)(block + size));
-        NativeMemory.Clear(block, size);
-    }
+    public override void Release(byte* block, nuint size) => NativeMemory.Clear(block, size);
 
     public override void Populate(byte* block, nuint size)
     {

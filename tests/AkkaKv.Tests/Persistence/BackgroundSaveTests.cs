@@ -3,9 +3,11 @@ using AkkaKv.Actors.Composition;
 using AkkaKv.Node;
 using AkkaKv.Node.DataNode;
 using AkkaKv.Node.Saving;
+using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
+using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Persistence;
 
@@ -37,6 +39,7 @@ public sealed class BackgroundSaveTests
     private sealed class SavingActor : ReceiveActor
     {
         private readonly AkkaKv.Keyspace.KeyValueStore _store = RandomStoreGenerator.Create(seed: 1, keysOfEachType: 30);
+        private readonly TestNode _node = new();
         private readonly List<string?> _errors = [];
 
         public SavingActor(TaskCompletionSource<List<string?>> ended)
@@ -69,12 +72,13 @@ public sealed class BackgroundSaveTests
                 }
             }
 
+            var turn = new KeyspaceWorkContext(_node.Engine, new ReplyDurabilityGate(SystemClock.Instance, quorum: null), fence: null, MachineServices.Real);
             Receive<string>(_ => Begin());
             Receive<IKeyspaceWorkItem>(work =>
             {
                 try
                 {
-                    work.Execute(null!);
+                    work.Execute(turn);
                 }
                 catch (Exception e)
                 {
@@ -83,6 +87,10 @@ public sealed class BackgroundSaveTests
             });
         }
 
-        protected override void PostStop() => _store.Dispose();
+        protected override void PostStop()
+        {
+            _store.Dispose();
+            _node.Dispose();
+        }
     }
 }

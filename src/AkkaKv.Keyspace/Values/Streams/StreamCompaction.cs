@@ -31,7 +31,7 @@ internal static unsafe class StreamCompaction
         }
 
         var next = position.Exists ? position.Id : default;
-        cursor.Advance(next.Milliseconds, next.Sequence);
+        cursor.Advance(next.Ms, next.Sequence);
         return false;
     }
 

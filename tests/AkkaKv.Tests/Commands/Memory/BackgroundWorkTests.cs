@@ -76,6 +76,26 @@ public sealed class BackgroundWorkTests : IDisposable
     }
 
     [Fact]
+    public void An_index_build_gets_a_third_of_the_time_behind_slow_commands()
+    {
+        for (int i = 0; i < 5_000; i++)
+        {
+            _node.Line($"HSET doc:{i} n {i}");
+        }
+
+        _node.Server.NanosecondsPerLook = NanosecondsPerLook;
+        _node.Line("FT.CREATE index SCHEMA n NUMERIC");
+        long started = _node.Server.TimestampNanoseconds;
+        while (!_node.Engine.Indexes.Find("index")!.IsBuilt)
+        {
+            _node.Server.TimestampNanoseconds += 20_000_000;
+            _node.Engine.Housekeeping.EndTurn(_node.NowMs);
+        }
+
+        Assert.InRange((_node.Server.TimestampNanoseconds - started) / (5_000.0 * NanosecondsPerLook), 2, 4);
+    }
+
+    [Fact]
     public void Large_values_that_were_removed_are_freed_as_fast_as_they_come()
     {
         _node.Server.NanosecondsPerLook = 1000;

@@ -67,6 +67,14 @@ public sealed class DefragmentationTests : IDisposable
     }
 
     [Fact]
+    public void Waste_beyond_maxmemory_is_removed_at_full_effort_below_the_thresholds()
+    {
+        _node.Line("CONFIG SET maxmemory 2mb");
+        _node.Advance(100);
+        Assert.Equal(25, InfoField("active_defrag_running"));
+    }
+
+    [Fact]
     public void Defragmentation_does_not_run_below_its_thresholds_or_when_it_is_disabled()
     {
         _node.Advance(100);
