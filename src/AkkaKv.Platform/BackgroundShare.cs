@@ -4,7 +4,7 @@ namespace AkkaKv.Platform;
 /// The time that background work is guaranteed on the keyspace's thread. Slices of a fixed length would starve behind slow commands, so work earns half as much
 /// time as it has waited: a third of a saturated server.
 /// </summary>
-/// <remarks>Two schedulers apply this rule, and each waits for the other. If they earned their whole wait, their slices would grow without end.</remarks>
+/// <remarks>Each scheduler also waits for the others. Their shares must add up to less than the whole, or their slices would keep growing.</remarks>
 public static class BackgroundShare
 {
     /// <summary>The length of a slice that has earned no more.</summary>

@@ -291,6 +291,7 @@ public sealed class PubSubHub
         if (listeners.Count == 0)
         {
             lookup.Remove(name);
+            table.ShrinkIfSparse();
         }
 
         return true;

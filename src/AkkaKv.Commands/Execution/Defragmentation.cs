@@ -81,7 +81,9 @@ internal sealed class Defragmentation(CommandEngine engine)
         }
 
         long started = engine.Server.TimestampNanoseconds;
-        long slice = Math.Max(Math.Min(BackgroundShare.EarnedBy(started - _sliceEndedAt), _nanosecondsLeft), BackgroundShare.SliceNanoseconds);
+
+        // Only half of the wait counts, which leaves time for clients while snapshots and other background work take their shares.
+        long slice = Math.Max(Math.Min(BackgroundShare.EarnedBy((started - _sliceEndedAt) / 2), _nanosecondsLeft), BackgroundShare.SliceNanoseconds);
         do
         {
             if (Step())

@@ -11,9 +11,14 @@ internal sealed class KeyNameBuffer
     /// <summary>Copies a key's name into the buffer. The copy is valid until the next call.</summary>
     public ReadOnlySpan<byte> Hold(ReadOnlySpan<byte> key)
     {
-        if (_bytes.Length < key.Length || _bytes.Length > LargestKept)
+        if (key.Length > LargestKept)
         {
-            _bytes = new byte[Math.Max(key.Length, UsualSize)];
+            return key.ToArray();
+        }
+
+        if (_bytes.Length < key.Length)
+        {
+            _bytes = new byte[key.Length];
         }
 
         key.CopyTo(_bytes);

@@ -132,6 +132,7 @@ public sealed class TrackingTable
             return;
         }
 
+        _readers.ShrinkIfSparse();
         ItemCount -= readers.Count;
         _nameBytes -= name.Length;
         foreach (long id in readers)
@@ -147,6 +148,7 @@ public sealed class TrackingTable
     internal void InvalidateAll()
     {
         _readers.Clear();
+        _readers.ShrinkIfSparse();
         ItemCount = 0;
         _nameBytes = 0;
         if (ClientCount == 0)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb;
 
@@ -94,7 +95,7 @@ public sealed class ModuleTypeTests : IDisposable
 
         internal override void Digest(KeyValueEntry entry, ref ValueDigest digest) => throw new NotSupportedException();
 
-        internal override void Rewrite(KeyValueEntry entry, IRecreateValueCommandSink output) => throw new NotSupportedException();
+        protected override IEnumerable<SlicedString?> SaveFieldsInSlices(FlatValueSnapshot value, ModuleFieldWriter fields) => throw new NotSupportedException();
 
         protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
         {

@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Execution.Eviction;
 
@@ -21,6 +22,7 @@ internal sealed class MaxMemoryEnforcer
     private bool _isExceeded;
     private long _exceededNanoseconds;
     private bool _isContinuing;
+    private long? _interruptedAt;
 
     public MaxMemoryEnforcer(CommandEngine engine)
     {
@@ -116,6 +118,12 @@ internal sealed class MaxMemoryEnforcer
         long toFree = Excess(replyBytes);
         long started = _engine.Server.TimestampNanoseconds;
         long limit = TimeLimit();
+        if (_interruptedAt is { } since && _engine.Settings.MaxMemoryEvictionTenacity >= LinearTenacity)
+        {
+            // Otherwise slow commands could add data faster than short runs evict them.
+            limit = Math.Max(limit, BackgroundShare.EarnedBy(_engine.CommandEndedAtNanoseconds - since));
+        }
+
         long freed = 0;
         bool isLate = false;
 
@@ -199,6 +207,7 @@ internal sealed class MaxMemoryEnforcer
     private void Finish(EvictionState state)
     {
         IsOutOfMemory = state == EvictionState.Exhausted;
+        _interruptedAt = state == EvictionState.Continuing ? _engine.Server.TimestampNanoseconds : null;
         bool exceeded = state != EvictionState.Kept;
         if (exceeded == _isExceeded)
         {

@@ -3,6 +3,7 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Lists;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Handlers.Lists;
 
@@ -72,7 +73,7 @@ internal static class ListMoveCommands
         ListEndOperations.CompletePop(context, source, left, from, 1);
         if (rented is not null)
         {
-            ArrayPool<byte>.Shared.Return(rented);
+            ScratchArrays.Return(rented);
         }
 
         return true;

@@ -2,6 +2,7 @@ using System.Buffers;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.SortedSets;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;
 
@@ -73,7 +74,7 @@ internal static class SortedSetAddCommands
 
         if (rented is not null)
         {
-            ArrayPool<ZAddElement>.Shared.Return(rented);
+            ScratchArrays.Return(rented);
         }
     }
 

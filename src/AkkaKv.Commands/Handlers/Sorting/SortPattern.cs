@@ -3,6 +3,7 @@ using AkkaKv.Commands.Handlers.Hashes;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Handlers.Sorting;
 
@@ -67,7 +68,7 @@ internal static class SortPattern
 
         if (rented is not null)
         {
-            ArrayPool<byte>.Shared.Return(rented);
+            ScratchArrays.Return(rented);
         }
 
         return found;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using AkkaKv.Keyspace.Values.Packed;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Keyspace.Values.Hashes;
 
@@ -186,6 +187,6 @@ internal readonly ref struct ExpiringListpack(StoredValueHandle location)
         }
 
         location.Convert(layout, buffer.AsSpan(0, rewritten.Finish()));
-        ArrayPool<byte>.Shared.Return(buffer);
+        ScratchArrays.Return(buffer);
     }
 }

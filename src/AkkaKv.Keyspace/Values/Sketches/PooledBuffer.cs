@@ -1,4 +1,5 @@
 using System.Buffers;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Keyspace.Values.Sketches;
 
@@ -12,5 +13,5 @@ public readonly ref struct PooledBuffer<T>(int length)
     public Span<T> Span => _array.AsSpan(0, length);
 
     /// <summary>Returns the buffer to the shared pool.</summary>
-    public void Dispose() => ArrayPool<T>.Shared.Return(_array);
+    public void Dispose() => ScratchArrays.Return(_array);
 }
