@@ -157,7 +157,7 @@ internal sealed class Defragmentation(CommandEngine engine)
         }
 
         // A container's limit is derived from maxmemory, so the thresholds do not apply to waste that takes the process beyond it.
-        if (settings.MaxMemory > 0 && Math.Min(waste, memory.Active - settings.MaxMemory) > Math.Max(settings.MaxMemory / 10, UrgentWasteMin))
+        if (settings.MaxMemory > 0 && Math.Min(waste, memory.Active - settings.MaxMemory) > Math.Max(settings.MaxMemory / 16, UrgentWasteMin))
         {
             return settings.ActiveDefragCycleMax;
         }

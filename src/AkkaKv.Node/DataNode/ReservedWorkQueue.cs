@@ -12,6 +12,7 @@ internal sealed class ReservedWorkQueue(IMailbox keyspace, IClock clock) : IMail
     private readonly Queue<(object Work, long SinceNanoseconds)> _items = new();
     private volatile int _count;
     private bool _isPosted;
+    private long _unspentNanoseconds;
     private long _ranUntilNanoseconds = long.MinValue;
 
     public bool HasWork => _count > 0;
@@ -63,15 +64,17 @@ internal sealed class ReservedWorkQueue(IMailbox keyspace, IClock clock) : IMail
             return;
         }
 
+        // An import runs out of input now and then, and makes up for that later.
+        var until = started + earned + Math.Min(_unspentNanoseconds, earned);
         _ranUntilNanoseconds = started;
-        for (; HasWork && (count > 0 || _ranUntilNanoseconds < started + earned); count--)
+        for (; HasWork && (count > 0 || _ranUntilNanoseconds < until); count--)
         {
             turn.EarnedNanoseconds = Math.Max(started + earned - _ranUntilNanoseconds, 0) / Math.Max(count, 1);
             run(Take());
             _ranUntilNanoseconds = clock.Nanoseconds;
         }
 
-        turn.EarnedNanoseconds = 0;
+        (turn.EarnedNanoseconds, _unspentNanoseconds) = (0, Math.Max(until - _ranUntilNanoseconds, 0));
     }
 
     private object Take()

@@ -95,7 +95,8 @@ public sealed class ModuleTypeTests : IDisposable
 
         internal override void Digest(KeyValueEntry entry, ref ValueDigest digest) => throw new NotSupportedException();
 
-        protected override IEnumerable<SlicedString?> SaveFieldsInSlices(FlatValueSnapshot value, ModuleFieldWriter fields) => throw new NotSupportedException();
+        protected override IEnumerable<SlicedString?> SaveFieldsInSlices(FlatValueSnapshot value, ModuleFieldWriter fields) =>
+            throw new NotSupportedException();
 
         protected override void SaveFields(KeyValueEntry entry, ModuleFieldWriter fields)
         {

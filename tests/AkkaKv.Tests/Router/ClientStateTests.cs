@@ -75,6 +75,21 @@ public sealed class ClientStateTests() : RouterTestBase(shards: 3)
     }
 
     [Fact]
+    public void A_loaded_script_that_the_router_has_restored_is_not_evicted()
+    {
+        var digest = Client.Ask("SCRIPT LOAD 'return 7'");
+        World.Fail();
+        Assert.Equal("OK|7", Client.Ask($"CONFIG SET script-memory-limit 2mb|EVALSHA {digest} 1 b"));
+
+        for (var i = 0; i < 40; i++)
+        {
+            Assert.Equal($"{i}", Client.Ask($"EVAL 'return {i} --{new string('x', 20_000)}' 1 b"));
+        }
+
+        Assert.Equal("7", Client.Ask($"EVALSHA {digest} 1 b"));
+    }
+
+    [Fact]
     public void A_RESET_that_a_replaced_master_answers_also_applies_at_its_successor()
     {
         World = new RouterSimulation();

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands;
 using AkkaKv.Commands.Scripts;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
@@ -13,11 +14,11 @@ public sealed class ScriptMemoryTests : IDisposable
     public void Dispose() => _node.Dispose();
 
     [Theory]
-    [InlineData("8.8", 501, 101)]
-    [InlineData("7.0", 602, 0)]
-    public void Without_memory_pressure_only_Redis_8_evicts_the_least_recently_used_scripts_of_EVAL(string version, int cached, int evicted)
+    [InlineData(RedisVersion.Redis88, 501, 101)]
+    [InlineData(default(RedisVersion), 602, 0)]
+    public void Without_memory_pressure_only_Redis_8_evicts_the_least_recently_used_scripts_of_EVAL(RedisVersion version, int cached, int evicted)
     {
-        Assert.Equal("OK", _node.Line($"CONFIG SET redis-version {version} maxmemory 100mb"));
+        (_node.Settings.RedisVersion, _node.Settings.MaxMemory) = (version, 100 << 20);
         _node.Do("EVAL", "return 'loaded'", "0");
         _node.Do("SCRIPT", "LOAD", "return 'loaded'");
         _node.Do("EVAL", "return 'used'", "0");
@@ -66,7 +67,7 @@ public sealed class ScriptMemoryTests : IDisposable
     public void A_replica_evicts_the_scripts_that_its_master_may_evict()
     {
         using var replica = new TestNode();
-        replica.Line("CONFIG SET redis-version 8.8");
+        replica.Settings.RedisVersion = RedisVersion.Redis88;
         TestClient master = replica.Follow();
         _node.Line("CLIENT ROUTED 1099511627776");
         _node.Do("EVAL", "return 'loaded'", "0");
