@@ -58,7 +58,7 @@ data:
     # Empty: the default StorageClass.
     storageClass: ""
   resources:
-    requests: {cpu: 100m, memory: 1Gi}
+    requests: {cpu: 100m, memory: 1280Mi}
     limits: {memory: 2Gi}
   config: ""
   # Overrides of the top-level "pod".
