@@ -79,7 +79,7 @@ public sealed class ClientStateTests() : RouterTestBase(shards: 3)
     {
         var digest = Client.Ask("SCRIPT LOAD 'return 7'");
         World.Fail();
-        Assert.Equal("OK|7", Client.Ask($"CONFIG SET script-memory-limit 2mb|EVALSHA {digest} 1 b"));
+        Assert.Equal("OK|7", Client.Ask($"CONFIG SET maxmemory 1mb|EVALSHA {digest} 1 b"));
 
         for (var i = 0; i < 40; i++)
         {
