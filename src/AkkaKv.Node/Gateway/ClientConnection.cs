@@ -149,8 +149,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     }
 
     /// <summary>
-    /// Sends the replies to a request batch, then resumes receiving from the client unless the socket's thread is going to do that. Receiving is postponed while
-    /// too many replies wait for durability.
+    /// Sends the replies to a request batch, then resumes receiving from the client unless the socket's thread is going to do that. Receiving is postponed
+    /// while too many replies wait for durability.
     /// </summary>
     private void EndBatch(bool isAfterWrite, bool isAboutData)
     {
