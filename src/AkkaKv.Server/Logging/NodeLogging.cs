@@ -12,6 +12,9 @@ internal static class NodeLogging
     /// <summary>The category of the process's own log lines.</summary>
     public const string ProcessCategory = NodeProcess.LogCategory;
 
+    /// <summary>Lines are dropped while so many wait for a stalled disk or pipe.</summary>
+    public const int QueuedLinesMax = 20_000;
+
     /// <summary>Creates the loggers of a node. Disposing the factory flushes the queued lines.</summary>
     public static ILoggerFactory Create(LogSettings settings)
     {
@@ -61,7 +64,10 @@ internal static class NodeLogging
     }
 
     private static ConsoleLoggerProvider ForConsole(ConsoleFormatter formatter) =>
-        new(new ConstantLoggerOptions(new ConsoleLoggerOptions { FormatterName = formatter.Name }), [formatter]);
+        new(
+            new ConstantLoggerOptions(
+                new() { FormatterName = formatter.Name, MaxQueueLength = QueuedLinesMax, QueueFullMode = ConsoleLoggerQueueFullMode.DropWrite }),
+            [formatter]);
 
     /// <summary>Console logger options that never change.</summary>
     private sealed class ConstantLoggerOptions(ConsoleLoggerOptions value) : IOptionsMonitor<ConsoleLoggerOptions>
