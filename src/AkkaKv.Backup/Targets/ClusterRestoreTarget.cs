@@ -87,6 +87,7 @@ internal sealed class ClusterRestoreTarget : IReplayTarget, IDisposable
 
         stop.ThrowIfCancellationRequested();
         (_filling, _sent, _nextCheckMs) = (_sent, _filling, long.MinValue);
+        _filling.Scale = _claim.BatchScale;
         _sending = _sender.ApplyAsync(_sent, _disposed.Token);
     }
 

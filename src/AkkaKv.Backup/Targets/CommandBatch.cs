@@ -34,7 +34,10 @@ internal sealed class CommandBatch
 
     public int Count => _entries.Count;
 
-    public bool IsFull => _bytes.WrittenCount >= FullBytes || Count >= FullCount;
+    /// <summary>The factor by which the batch may exceed its usual size; see <see cref="RestoreTargetLock.BatchScale"/>.</summary>
+    public int Scale { get; set; } = 1;
+
+    public bool IsFull => _bytes.WrittenCount >= Scale * FullBytes || Count >= Scale * FullCount;
 
     /// <summary>Whether any command in the batch uses keys of more than one hash slot, and so may move data between slots.</summary>
     public bool HasCrossSlotCommand => _slots.Count > Count;
@@ -115,7 +118,7 @@ internal sealed class CommandBatch
         _entries.Clear();
         _slots.Clear();
         _part.Clear();
-        if (_bytes.Capacity > 8 * FullBytes)
+        if (_bytes.Capacity > 8 * Scale * FullBytes)
         {
             _bytes = new();
         }

@@ -29,6 +29,13 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
     private long _knownSinceMs;
     private long _sequence;
 
+    /// <summary>
+    /// How many times the usual size a batch should have. A transaction must wait for the WATCH after the previous one, so a distant target gets larger
+    /// ones instead of several at once: a megabyte for each millisecond of the round trip, as far as its memory allows.
+    /// </summary>
+    public int BatchScale => _known is not { Count: > 0 } shards ? 1 : (int)Math.Clamp(
+        shards.Max(shard => 2 * (shard.RoundTripMs ?? 0)), 1, shards.Min(shard => shard.MasterInfo.BatchBytesMax) / CommandBatch.FullBytes);
+
     /// <summary>Whether the job has begun and is not finishing yet.</summary>
     public bool IsWriting { get; set; }
 
@@ -83,11 +90,13 @@ internal sealed class RestoreTargetLock(JobEventLoop loop, TargetMasters masters
         },
         stop);
 
-    public Task RunAsync(TargetShard shard, ShardTransaction transaction, CancellationToken stop)
+    public async Task RunAsync(TargetShard shard, ShardTransaction transaction, CancellationToken stop)
     {
         var (mark, value) = (_markOf[shard], NextValue());
         mark.Pending = (value, transaction.OnApplied);
-        return transaction.RunAsync(shard, mark, value, KeepsImportMode, stop);
+        var begun = loop.Machine.Clock.Nanoseconds;
+        await transaction.RunAsync(shard, mark, value, KeepsImportMode, stop);
+        shard.RoundTripMs = Math.Min(shard.RoundTripMs ?? long.MaxValue, (loop.Machine.Clock.Nanoseconds - begun) / 1_000_000);
     }
 
     /// <summary>Runs a transaction on every master of the target. Starts over if a master or the slot assignment changes before all have run it.</summary>

@@ -48,7 +48,7 @@ internal sealed class TargetCapacityCheck(RestoreFootprint footprint, SlotSet sl
             : master.EvictsExpiringKeys ? (share.PersistentKeys, share.PersistentBytes)
             : (share.Keys, share.Bytes);
         var needed = bytes + (SlackBytesPerKey * keys) + Math.Min(share.RequestBytes, master.UnusedBacklogBytes)
-            + (TransactionCopies * Math.Min(share.RequestBytes, CommandBatch.FullBytes + share.RequestBytesMax));
+            + (TransactionCopies * Math.Min(share.RequestBytes, master.BatchBytesMax + share.RequestBytesMax));
         if (master.EvictsAnyKey || (glob is null && shard.Slots.Except(slots).IsEmpty))
         {
             return needed + master.MemoryWithoutKeys - master.MaxMemory;
@@ -59,7 +59,7 @@ internal sealed class TargetCapacityCheck(RestoreFootprint footprint, SlotSet sl
         {
             for (string? cursor = null; cursor != "0" && lacking > 0;)
             {
-                var page = await shard.ScanAsync(database, cursor ?? "0", glob: null, stop);
+                var page = await shard.ScanAsync(database, cursor ?? "0", glob: null, scale: 1, stop);
                 lacking -= await MeasureRemovableAsync(shard, database, page[1].Items, stop);
                 cursor = page[0].Text;
             }

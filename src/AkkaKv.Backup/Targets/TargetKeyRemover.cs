@@ -48,7 +48,8 @@ internal sealed class TargetKeyRemover(TargetMasters masters, RestoreTargetLock 
         do
         {
             RespValue? page = null;
-            await claim.RetryAsync(async () => page = masters.Shards.Contains(shard) ? await shard.ScanAsync(database, cursor, glob, stop) : null, stop);
+            await claim.RetryAsync(
+                async () => page = masters.Shards.Contains(shard) ? await shard.ScanAsync(database, cursor, glob, claim.BatchScale, stop) : null, stop);
             if (page is null)
             {
                 return;

@@ -57,6 +57,10 @@ internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, 
 
     public long RequestBytesMax { get; } = (long)ParsedInfoReply.NumberOf(settings["client-query-buffer-limit"]);
 
+    /// <summary>The size to which a batch may grow. A queued transaction counts towards the limits of the client and of the server.</summary>
+    public long BatchBytesMax => settings.GetValueOrDefault("maxmemory-clients", "0") != "0" ? CommandBatch.FullBytes : Math.Clamp(
+        Math.Min(RequestBytesMax / 16, MaxMemory > 0 ? MaxMemory / 256 : long.MaxValue), CommandBatch.FullBytes, 16 * CommandBatch.FullBytes);
+
     public string MasterUser => settings["masteruser"];
 
     public bool HasRedisAclCategories => settings.GetValueOrDefault("acl-categories") == "redis";
@@ -71,7 +75,7 @@ internal sealed class TargetMasterInfo(ParsedInfoReply info, Dictionary<string, 
         var info = await connection.RequireAsync(["INFO", "server", "memory", "persistence", "stats", "replication", "keyspace"], stop);
         var settings = await connection.RequireAsync(
             ["CONFIG", "GET", "import-mode", "databases", "masteruser", "proto-max-bulk-len", "client-query-buffer-limit", "acl-categories",
-                .. EncodingSettings.Select(setting => setting.Name)], stop);
+                "maxmemory-clients", .. EncodingSettings.Select(setting => setting.Name)], stop);
         return new TargetMasterInfo(new ParsedInfoReply(info.Text), settings.Items.Chunk(2).ToDictionary(pair => pair[0].Text, pair => pair[1].Text));
     }
 

@@ -24,6 +24,9 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
 
     public TargetMasterInfo MasterInfo { get; private set; } = facts;
 
+    /// <summary>The shortest time that a transaction has taken, including the master's wait for its quorum; null before the first.</summary>
+    public long? RoundTripMs { get; set; }
+
     public static async Task<ServerConnection> ConnectAsync(JobEventLoop loop, ServerConnectionOptions access, HostPort address, CancellationToken stop)
     {
         var connection = await ServerConnection.OpenAsync(loop, access, address, stop);
@@ -132,10 +135,10 @@ internal sealed class TargetShard(string name, ServerConnection connection, Slot
         await ReadWatchAsync(expected, needsImportMode, stop);
     }
 
-    public async Task<RespValue> ScanAsync(int database, string cursor, byte[]? glob, CancellationToken stop)
+    public async Task<RespValue> ScanAsync(int database, string cursor, byte[]? glob, int scale, CancellationToken stop)
     {
         var requests = new OutputBuffer();
-        string[] words = ["SCAN", cursor, "COUNT", "2000", "MATCH"];
+        string[] words = ["SCAN", cursor, "COUNT", (2000 * scale).ToString(CultureInfo.InvariantCulture), "MATCH"];
         RequestWriter.Write(requests, "SELECT", database.ToString(CultureInfo.InvariantCulture));
         RequestWriter.Write(requests, new OwnedRequestArguments([.. words.Select(Encoding.ASCII.GetBytes), glob ?? "*"u8.ToArray()]).View);
         RequestWriter.Write(requests, "SELECT", "0");

@@ -29,6 +29,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     private const long StreamBytesFloor = 64L * 1024 * 1024;
     private const long StreamBytesCeiling = 2L * 1024 * 1024 * 1024;
 
+    private readonly MoveLinkDelay _delay = new();
     private string? _probeKey;
     private long _answered;
     private SnapshotCommandDump? _dump;
@@ -75,7 +76,8 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     public bool HasRoom => link.UnsentBytes < UnsentBytesMax && Unanswered < UnansweredMax;
 
     /// <summary>Whether the slot move's target has nearly caught up, so that the remaining writes take only a moment.</summary>
-    public bool IsNearlyCaughtUp => _answered >= _sentWithCopy && Unanswered <= UnansweredMaxAtEnd && !HasWrites && link.UnsentBytes < UnsentBytesMax;
+    public bool IsNearlyCaughtUp =>
+        _answered >= _sentWithCopy && (Unanswered <= UnansweredMaxAtEnd || _delay.IsOnlyDistance) && !HasWrites && link.UnsentBytes < UnsentBytesMax;
 
     /// <summary>The limit on writes buffered while the slots' keys are copied. This memory does not count towards <c>maxmemory</c>.</summary>
     /// <param name="maxMemory">The <c>maxmemory</c> setting; 0 means no limit.</param>
@@ -94,6 +96,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
     public string? TakeReplies()
     {
         (_answered, var error) = link.Replies.Take();
+        _delay.Answered(_answered, host.Now);
         return error;
     }
 
@@ -180,6 +183,7 @@ internal sealed class SlotMoveSender(SlotMoveServices host, SlotMove move, MoveL
         _sentCommands += stream.CommandCount - _streamed;
         _streamed = stream.CommandCount;
         _streamedBytes += stream.Output.Length;
+        _delay.Sent(_sentCommands, host.Now);
         link.Send(stream.Output);
         return true;
     }
