@@ -143,6 +143,9 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Which commands are paused by CLIENT PAUSE, a failover or a missing lease.</summary>
     public CommandPauseState Pause { get; } = new();
 
+    /// <summary>The limit on writes that the disk or the replicas have yet to take.</summary>
+    public WriteThrottle Throttle { get; } = new();
+
     /// <summary>Whether the shard's quorum currently lets clients read and write. Applies only if this node is the master of a shard with a quorum.</summary>
     public QuorumAccessState Shard { get; } = new();
 
@@ -438,7 +441,8 @@ public sealed class CommandEngine : IDisposable
     /// Whether commands that change no data may be sent to replicas. False on a replica, which only relays; during a planned failover, when the replication
     /// offset must not advance; and without a lease, when another node may be the master.
     /// </summary>
-    internal bool MaySendToReplicas => !Replication.IsReplica && !Replication.IsFailingOver && !Replication.IsFenced && !Pause.IsForFailover;
+    internal bool MaySendToReplicas => !Replication.IsReplica && !Replication.IsFailingOver && !Replication.IsFenced && !Pause.IsForFailover
+        && !Pause.IsForShutdown;
 
     /// <summary>
     /// Whether this server removes expired keys itself. Masters do, unless they are fenced, paused or loading. A node counts as loading until it knows its

@@ -18,7 +18,7 @@ internal static partial class NodeLog
     public static partial void Failed(ILogger log, string name, Exception error);
 
     /// <summary>A stop was refused, because it would lose data.</summary>
-    [LoggerMessage(6, LogLevel.Error, "{Name} does not stop, because {Reason}. It keeps serving. A second signal stops it and loses the unsaved data",
+    [LoggerMessage(6, LogLevel.Error, "{Name} does not stop, because {Reason}. It keeps serving. A second signal stops it even if data are unsaved",
         EventName = "GoesOn")]
     public static partial void StopRefused(ILogger log, string name, string reason);
 

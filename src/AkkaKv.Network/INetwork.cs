@@ -62,6 +62,16 @@ public interface INetwork
     bool TryAtEndOfRound(Action action);
 
     /// <summary>
+    /// Makes a call that is usually quick but may block, such as a write to a file, and then calls <paramref name="done"/>. If it does block, another
+    /// thread takes over the sockets. Only an action of <see cref="TryAtEndOfRound"/> may use this, outside any actor.
+    /// </summary>
+    void RunBlocking(Action work, Action done)
+    {
+        work();
+        done();
+    }
+
+    /// <summary>
     /// Resolves host names in the background, so that <see cref="Connect"/> can reach those hosts even if DNS later stops responding. Does nothing on a network
     /// without DNS.
     /// </summary>

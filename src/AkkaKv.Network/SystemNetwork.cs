@@ -49,6 +49,13 @@ public sealed class SystemNetwork : INetwork
     public bool TryAtEndOfRound(Action action) => Io.EpollLoop.TryAtEndOfRound(action);
 
     /// <inheritdoc/>
+    public void RunBlocking(Action work, Action done)
+    {
+        EpollLoop.RunBlocking(work);
+        done();
+    }
+
+    /// <inheritdoc/>
     public bool CanResolve(string host)
     {
         try

@@ -61,6 +61,12 @@ public sealed class ReplicationBuffer
     /// <summary>The offset of the last byte of the stream (master_repl_offset).</summary>
     public long EndOffset { get; private set; }
 
+    /// <summary>
+    /// The offset that a quorum's majority has. A reader that has reached it may be needed for the next confirmation, so it is not cut off, even by one write
+    /// that exceeds its limit.
+    /// </summary>
+    public long ConfirmedOffset { get; set; } = long.MaxValue;
+
     /// <summary>The offset of the oldest byte in the backlog (repl_backlog_first_byte_offset); 0 while there is no backlog.</summary>
     public long FirstOffset => _head is null ? 0 : _head.Start + 1;
 
@@ -235,7 +241,7 @@ public sealed class ReplicationBuffer
             }
 
             var lagMax = cursor.LagMax == 0 ? long.MaxValue : Math.Max(cursor.LagMax, _sizeMax);
-            if (EndOffset - cursor.Offset <= lagMax)
+            if (EndOffset - cursor.Offset <= lagMax || cursor.Offset >= ConfirmedOffset)
             {
                 return false;
             }

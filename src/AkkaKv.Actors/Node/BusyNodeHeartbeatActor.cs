@@ -68,7 +68,7 @@ internal sealed class BusyNodeHeartbeatActor : LightweightReceiveActor
         // Check an idle node for stalls less often. That is safe, because a new stall need not be reported until it has lasted for the whole reporting
         // threshold.
         ScheduleCheck(forMs == 0 && _probe.IsIdle ? Math.Max(_intervalMs, ReportThresholdMs) : _intervalMs);
-        if (forMs >= ReportThresholdMs)
+        if (forMs >= ReportThresholdMs && !_probe.HangsOnDisk)
         {
             _self.Tell(new BusyNodeHeartbeat(_gateway.ReachableHost, _gateway.ReachablePort, _probe.RunId, forMs), ActorRefs.NoSender);
         }

@@ -15,6 +15,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     private readonly LinkedList<ClientSession> _waiting = [];
     private readonly SortedSet<(long DeadlineMs, long SessionId)> _deadlines = [];
     private readonly Queue<ClientSession> _ready = new();
+    private readonly Queue<ClientSession> _throttled = new();
     private int _heldBack;
     private bool _migrationEnded;
     private bool _slotsDecided;
@@ -29,6 +30,8 @@ internal sealed class BlockedSessions(CommandEngine engine)
 
     public int TimedCount => _deadlines.Count;
 
+    private bool MayRunThrottled => engine.Throttle is not { IsOn: true, Refusal: null };
+
     /// <summary>The earliest timeout in Unix milliseconds, or <see cref="long.MaxValue"/>.</summary>
     public long NextDeadlineMs { get; private set; } = long.MaxValue;
 
@@ -37,7 +40,12 @@ internal sealed class BlockedSessions(CommandEngine engine)
     {
         BlockedState blocked = session.Blocked!;
         blocked.ListNode = _waiting.AddLast(session);
-        _heldBack += blocked is HeldBackRequest ? 1 : 0;
+        if (blocked is BlockedByPause { IsThrottled: true })
+        {
+            _throttled.Enqueue(session);
+        }
+
+        _heldBack += blocked is HeldBackRequest and not BlockedByPause { IsThrottled: true } ? 1 : 0;
         _forFsync += blocked is BlockedForFsync ? 1 : 0;
         if (blocked.DeadlineMs != long.MaxValue)
         {
@@ -57,7 +65,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         session.Blocked = null;
         blocked.ListNode = null;
         _waiting.Remove(node);
-        _heldBack -= blocked is HeldBackRequest ? 1 : 0;
+        _heldBack -= blocked is HeldBackRequest and not BlockedByPause { IsThrottled: true } ? 1 : 0;
         _forFsync -= blocked is BlockedForFsync ? 1 : 0;
         if (blocked.DeadlineMs != long.MaxValue)
         {
@@ -179,6 +187,16 @@ internal sealed class BlockedSessions(CommandEngine engine)
         Finish(session);
     }
 
+    /// <summary>Answers the clients whose SHUTDOWN was aborted.</summary>
+    public void FailShutdowns()
+    {
+        foreach (ClientSession session in _waiting.Where(session => session.Blocked is BlockedByShutdown).ToList())
+        {
+            session.Reply.Error("ERR Errors trying to SHUTDOWN. Check logs."u8);
+            Finish(session);
+        }
+    }
+
     /// <summary>Marks the requests that wait for a decision on slot ownership as ready to be retried.</summary>
     public void SlotsDecided() => _slotsDecided = true;
 
@@ -272,7 +290,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     /// </summary>
     public void ResumeReady(long nowMs)
     {
-        if (_resuming || (_ready.Count == 0 && _heldBack == 0))
+        if (_resuming || (_ready.Count == 0 && _heldBack == 0 && _throttled.Count == 0))
         {
             return;
         }
@@ -283,6 +301,11 @@ internal sealed class BlockedSessions(CommandEngine engine)
             if (_heldBack > 0 && (!engine.Pause.IsActive(nowMs) || _migrationEnded || _slotsDecided))
             {
                 RunHeldBack(nowMs);
+            }
+
+            if (_throttled.Count > 0 && MayRunThrottled)
+            {
+                Run(TakeThrottled(), nowMs);
             }
 
             while (_ready.TryDequeue(out ClientSession? session))
@@ -307,10 +330,24 @@ internal sealed class BlockedSessions(CommandEngine engine)
         (_migrationEnded, _slotsDecided) = (false, false);
         List<ClientSession> heldBack =
         [
-            .. _waiting.Where(session => (session.Blocked is BlockedByPause && !isPaused)
+            .. _waiting.Where(session => (session.Blocked is BlockedByPause { IsThrottled: false } && !isPaused)
                 || (session.Blocked is BlockedByMigration && migrationEnded)
                 || (session.Blocked is BlockedBySlotMove && slotsDecided)),
         ];
+        Run(heldBack, nowMs);
+    }
+
+    /// <summary>Yields the throttled sessions in their order of arrival, until their writes have used up the room.</summary>
+    private IEnumerable<ClientSession> TakeThrottled()
+    {
+        for (int left = _throttled.Count; left > 0 && MayRunThrottled; left--)
+        {
+            yield return _throttled.Dequeue();
+        }
+    }
+
+    private void Run(IEnumerable<ClientSession> heldBack, long nowMs)
+    {
         long begunAt = engine.Server.TimestampNanoseconds;
         foreach (ClientSession session in heldBack)
         {
@@ -322,8 +359,14 @@ internal sealed class BlockedSessions(CommandEngine engine)
 
             Remove(session);
             long elapsedMs = (engine.Server.TimestampNanoseconds - begunAt) / 1_000_000;
+            bool mayBeRefused = request is BlockedByPause { IsThrottled: true } && session.Output.Length == 0;
+            session.HasTouchedData &= !mayBeRefused;
             switch (ExecuteHeldBack(session, request, nowMs + elapsedMs))
             {
+                case ExecutionResult.Continue when mayBeRefused && !session.HasTouchedData && !session.IsClosing:
+                    // The refusal leaves with the rest of its batch. Announced output would wait for the majority, and end as an unknown outcome.
+                    session.RaiseUnblocked();
+                    break;
                 case ExecutionResult.Continue:
                     _ready.Enqueue(session);
                     break;

@@ -15,8 +15,11 @@ public sealed class CommandPauseState
     /// <summary>Whether writes are paused while the master waits for its lease.</summary>
     public bool AwaitsLease { get; set; }
 
+    /// <summary>Whether writes are paused because the data were saved for a shutdown.</summary>
+    public bool IsForShutdown { get; set; }
+
     /// <summary>Whether any commands are paused at <paramref name="nowMs"/>.</summary>
-    public bool IsActive(long nowMs) => IsForFailover || AwaitsLease || IsByClient(nowMs);
+    public bool IsActive(long nowMs) => IsForFailover || AwaitsLease || IsForShutdown || IsByClient(nowMs);
 
     /// <summary>Whether all commands are held back, not only those that write.</summary>
     public bool HoldsAllCommands(long nowMs) => _allCommands && IsByClient(nowMs);

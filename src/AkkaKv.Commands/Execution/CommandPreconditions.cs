@@ -118,6 +118,11 @@ internal sealed class CommandPreconditions
             return Encoding.UTF8.GetBytes(aofError);
         }
 
+        if (row == _engine.PingRow && _engine.Throttle.FailsSentinelPings && IsSentinel(session))
+        {
+            return "MISCONF The disk of the AOF file does not respond"u8;
+        }
+
         if (session.IsRouted && replication.IsReplica && IsForMaster(row))
         {
             return CommonErrorReplies.ReadOnly;
@@ -262,6 +267,11 @@ internal sealed class CommandPreconditions
             || (_engine.Shard.ReadsWait && (FlagsWithTransaction(session, row, request) & DataAccessFlags) != 0);
     }
 
+    /// <summary>Whether the <see cref="WriteThrottle"/> applies. A sentinel's hello passes, because its PINGs would wait behind it.</summary>
+    public bool IsThrottled(ClientSession session, CommandRow row, in RequestArguments request) =>
+        session.Kind == SessionKind.Normal && (session.Transaction is null || row == _engine.ExecRow) && MayChange(session, row, request)
+        && !(row.Name == "publish" && IsSentinel(session));
+
     /// <summary>Whether the command may change a key that MIGRATE is sending to another server.</summary>
     public bool IsHeldBackByMigration(ClientSession session, CommandRow row, in RequestArguments request) =>
         session.Kind == SessionKind.Normal && MayChange(session, row, request) && _engine.MigratingKeys.BlocksWrite(session, row, request);
@@ -284,6 +294,8 @@ internal sealed class CommandPreconditions
     /// Whether a command is replicated to all nodes of the shard when it is sent through a router. While writes are paused, such a command waits too.
     /// </summary>
     private bool IsForShard(CommandRow row) => _engine.ShardSettings.Has(row) || _engine.Scripts.Shared.Has(row);
+
+    private static bool IsSentinel(ClientSession session) => session.Name.StartsWith("sentinel-", StringComparison.Ordinal);
 
     private bool MayChange(ClientSession session, CommandRow row, in RequestArguments request)
     {

@@ -67,6 +67,13 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
             return HoldBack(session, new BlockedByPause(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue });
         }
 
+        if (_engine.Throttle.IsOn && _gates.IsThrottled(session, row, request))
+        {
+            return _engine.Throttle.Refusal is { } refusal
+                ? _rejections.Reject(session, row, refusal)
+                : HoldBack(session, new BlockedByPause(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue, IsThrottled = true });
+        }
+
         if (_engine.MigratingKeys.Any && _gates.IsHeldBackByMigration(session, row, request))
         {
             return HoldBack(session, new BlockedByMigration(new OwnedRequestArguments(request)) { DeadlineMs = long.MaxValue });

@@ -361,4 +361,8 @@ public readonly record struct DebugReloadOptions(bool Saves, bool Flushes, bool 
 /// <param name="Now">Whether to shut down without waiting for lagging replicas.</param>
 /// <param name="Force">Shut down even if saving fails.</param>
 /// <param name="Abort">Cancel a pending shutdown.</param>
-public sealed record ShutdownOptions(bool? Save, bool Now, bool Force, bool Abort);
+public sealed record ShutdownOptions(bool? Save, bool Now, bool Force, bool Abort)
+{
+    /// <summary>Whether the shutdown kills a running script, whose partial writes no client may see.</summary>
+    public bool KillsScript { get; init; }
+}

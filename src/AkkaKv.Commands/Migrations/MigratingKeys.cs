@@ -92,7 +92,7 @@ internal sealed class MigratingKeys
         }
 
         // MIGRATE must not remove the sent keys if this server has become a replica meanwhile, or is about to become one in a failover.
-        bool failsOver = !migration.KeepsKeys && (_engine.Replication.IsReplica || _engine.Pause.IsForFailover);
+        bool failsOver = !migration.KeepsKeys && (_engine.Replication.IsReplica || _engine.Pause.IsForFailover || _engine.Pause.IsForShutdown);
         bool changed = !migration.KeepsKeys && !failsOver && RemoveAcceptedKeys(migration, result);
         _engine.Waiting.EndMigration(migration, reply => Answer(reply, migration, result, changed, failsOver));
     }

@@ -25,7 +25,18 @@ public abstract record HeldBackRequest(OwnedRequestArguments Request) : BlockedS
 }
 
 /// <summary>A request that is held back by CLIENT PAUSE.</summary>
-public sealed record BlockedByPause(OwnedRequestArguments Request) : HeldBackRequest(Request);
+public sealed record BlockedByPause(OwnedRequestArguments Request) : HeldBackRequest(Request)
+{
+    /// <summary>Whether the request waits for the <see cref="Execution.WriteThrottle"/> instead.</summary>
+    public bool IsThrottled { get; init; }
+}
+
+/// <summary>The state of a session whose SHUTDOWN waits for the replicas.</summary>
+public sealed record BlockedByShutdown : BlockedState
+{
+    /// <inheritdoc/>
+    public override bool CanBeUnblocked => false;
+}
 
 /// <summary>A request that is held back because it would change a key that MIGRATE is sending.</summary>
 public sealed record BlockedByMigration(OwnedRequestArguments Request) : HeldBackRequest(Request);

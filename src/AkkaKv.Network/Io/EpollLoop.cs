@@ -27,6 +27,7 @@ public sealed unsafe class EpollLoop
 
     private readonly Lock _gate = new();
     private readonly int _epoll;
+    private BlockingCallWatchdog? _watchdog;
     private EpollIo?[] _owners = new EpollIo?[256];
 
     /// <summary>When the loop's thread last woke up; 0 while it waits for events.</summary>
@@ -85,15 +86,23 @@ public sealed unsafe class EpollLoop
     /// </summary>
     public static void HandOffLoop()
     {
-        if (_round is not { IsHandedOff: false } round)
+        if (_round is { IsHandedOff: false } round)
         {
-            return;
+            round.HandOff();
         }
+    }
 
-        round.IsHandedOff = true;
-        var successor = new EpollEventBatch(round.Loop);
-        successor.TakeOver(round);
-        Start(successor);
+    /// <summary>Runs work that may block. If it does, and the calling thread runs an epoll loop, a new thread takes over that loop.</summary>
+    internal static void RunBlocking(Action work)
+    {
+        if (_round is { IsHandedOff: false } round)
+        {
+            (round.Loop._watchdog ??= new BlockingCallWatchdog(SystemBackgroundWorkRunner.Instance)).Run(work, round.HandOff);
+        }
+        else
+        {
+            work();
+        }
     }
 
     /// <summary>
@@ -167,14 +176,22 @@ public sealed unsafe class EpollLoop
         /// <summary>Whether another thread has taken over the epoll event loop.</summary>
         public bool IsHandedOff { get; set; }
 
+        /// <summary>Starts the thread that takes over the loop. Another thread may call it only while this batch's thread is in a blocking call.</summary>
+        public Action HandOff => field ??= () =>
+        {
+            IsHandedOff = true;
+            var successor = new EpollEventBatch(Loop);
+            successor.TakeOver(this);
+            Start(successor);
+        };
+
         public bool HasUndelivered => _next < _count;
 
         /// <summary>The actions to run after all events have been delivered.</summary>
         public Queue<Action> AtEnd { get; } = new();
 
         /// <summary>
-        /// Takes over the epoll events that <paramref name="other"/> has fetched but not yet delivered. Called on the thread that fetched them, before the
-        /// thread that replaces it starts delivering events.
+        /// Takes over the epoll events that <paramref name="other"/> has fetched but not yet delivered.
         /// </summary>
         public void TakeOver(EpollEventBatch other)
         {

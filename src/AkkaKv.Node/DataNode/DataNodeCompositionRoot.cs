@@ -48,6 +48,8 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
         }
 
         Turn = new KeyspaceWorkContext(Engine, Aof.Commits, setup.Fence, machine) { Reserved = context.Reserved };
+        Streams.Throttle = Engine.Throttle;
+        Backpressure = new WriteBackpressure(context, Engine, Replication, Aof);
         Checkpoints = new CheckpointCommand(context, Engine, Replication, Aof.Commits);
         Startup = new StartupDataLoader(saving, Persistence, Aof, settings, Replication, OnLoaded);
         Role = new RoleChangeHandler(context, Replication, Startup, server);
@@ -73,6 +75,8 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
 
     /// <summary>Exchanges the state that bootstraps a manually created cluster; null in a node without shards.</summary>
     public ClusterBootstrapStateExchange? Bootstrap { get; }
+
+    public WriteBackpressure Backpressure { get; }
 
     public KeyspaceWorkContext Turn { get; }
 

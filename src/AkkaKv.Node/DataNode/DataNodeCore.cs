@@ -3,6 +3,7 @@ using AkkaKv.Node.Cluster;
 using AkkaKv.Node.Durability;
 using AkkaKv.Node.Gateway;
 using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.Saving;
 using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Platform;
 using AkkaKv.Slots;
@@ -28,6 +29,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     /// <summary>Creates a node with an empty keyspace.</summary>
     public DataNodeCore(DataNodeContext context, DataNodeSharedServices setup)
     {
+        context = context with { Machine = context.Machine with { Disk = new KeyspaceDisk(context.Machine.Disk, context.Machine.Clock) } };
         (_context, _fence) = (context, setup.Fence);
         _parts = new DataNodeCompositionRoot(context, setup);
         (_engine, _turn, _replication, _aof) = (_parts.Engine, _parts.Turn, _parts.Replication, _parts.Aof);
@@ -108,6 +110,12 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
 
         try
         {
+            if (message is AofProgress or GroupCommit)
+            {
+                // This node's own file may complete a majority.
+                _replication.SetDurable(_aof.Durable);
+            }
+
             _replication.EndTurn(_turn.NowMs);
             if (_replication.Quorum.IsOn)
             {
@@ -117,6 +125,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             _aof.EndTurn(_replication.Offset);
             _replication.SetDurable(_aof.Durable);
             _replication.SetFsynced(_aof.IsEnabled ? _aof.FsyncedReplicationOffset : null);
+            _parts.Backpressure.EndTurn();
             _turn.End();
         }
         catch (Exception e)
@@ -134,7 +143,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
     {
         switch (message)
         {
-            case ClientConnection { IsReplica: false } when _parts.Stop.IsStopped:
+            case ClientConnection { IsReplica: false } when _parts.Stop is { IsStopped: true, ServesReads: false }:
                 // Ignore requests from clients once the node has stopped, because their writes would not reach the disk. Replica connections are still served,
                 // so that they can confirm offsets.
                 break;
@@ -197,6 +206,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             _parts.Mover?.Cron();
             _parts.Bootstrap?.Cron(_turn.NowMs);
             _aof.Cron(_turn.NowMs);
+            _parts.Backpressure.Cron();
             _parts.Persistence.Cron();
         }
 

@@ -18,9 +18,17 @@ internal sealed class DataNodeShutdownSequence(
 
     private long? _handoverDeadline;
     private long? _replicasDeadline;
+    private bool _isIrrevocable;
+    private int _aborts;
 
     /// <summary>Whether the data were saved for the last time, so that they must not change any more.</summary>
-    public bool IsStopped { get; private set; }
+    public bool IsStopped => engine.Pause.IsForShutdown;
+
+    /// <summary>
+    /// Whether the stopped node still answers everything but writes, while it waits for its replicas. A master with a lease does not: it has returned
+    /// the lease, so that the sentinels can replace it at once.
+    /// </summary>
+    public bool ServesReads { get; private set; }
 
     private bool IsMasterOfSlots => !engine.Replication.IsReplica && engine.Cluster is { } cluster && cluster.View.HasOrAwaitsSlots(cluster.ShardName);
 
@@ -29,13 +37,17 @@ internal sealed class DataNodeShutdownSequence(
     {
         if (options.Abort)
         {
-            return "ERR No shutdown in progress.";
+            return TryAbort() ? null : "ERR No shutdown in progress.";
         }
 
         replication.EndStream();
         if ((aof.FlushAtEnd() is not null && !options.Force) || (persistence.SaveAtEnd(options.Save) is not null && !options.Force))
         {
-            replication.ResumeStream();
+            if (!IsStopped)
+            {
+                replication.ResumeStream();
+            }
+
             return "ERR Errors trying to SHUTDOWN. Check logs.";
         }
 
@@ -44,8 +56,16 @@ internal sealed class DataNodeShutdownSequence(
             _replicasDeadline = 0;
         }
 
-        IsStopped = true;
-        context.Shell.EndNode();
+        StopWrites(mayServeReads: !options.KillsScript && !options.Now);
+        if (ServesReads)
+        {
+            AwaitReplicas(context.Shell.EndNode, aborted: null);
+        }
+        else
+        {
+            context.Shell.EndNode();
+        }
+
         return null;
     }
 
@@ -58,8 +78,30 @@ internal sealed class DataNodeShutdownSequence(
         }
         else
         {
-            AnswerAfterReplicas(new PrepareStopResult(Stop(request)), asker);
+            _isIrrevocable |= request.IsForced;
+            var answer = new PrepareStopResult(Stop(request));
+            AwaitReplicas(() => asker.Post(answer), () => asker.Post(new PrepareStopResult("a client has sent SHUTDOWN ABORT")));
         }
+    }
+
+    private void StopWrites(bool mayServeReads)
+    {
+        engine.Pause.IsForShutdown = true;
+        ServesReads |= mayServeReads && replication is { NeedsLease: false, HasLaggingReplica: true };
+    }
+
+    private bool TryAbort()
+    {
+        if (!ServesReads || _isIrrevocable)
+        {
+            return false;
+        }
+
+        _aborts++;
+        (ServesReads, engine.Pause.IsForShutdown, _replicasDeadline, _handoverDeadline) = (false, false, null, null);
+        replication.ResumeStream();
+        context.Log.Warning("The shutdown is aborted, and writes are accepted again");
+        return true;
     }
 
     private bool MustWait(PrepareStop request)
@@ -118,7 +160,7 @@ internal sealed class DataNodeShutdownSequence(
 
         if (unsaved is null || isForGood)
         {
-            IsStopped = true;
+            StopWrites(mayServeReads: !IsStopped);
             replication.GiveLeaseBack();
         }
         else
@@ -149,20 +191,32 @@ internal sealed class DataNodeShutdownSequence(
     /// <summary>
     /// As in Redis (<c>shutdown-timeout</c>), a master waits for its replicas: one of them is the next master, and should have every acknowledged write.
     /// </summary>
-    private void AnswerAfterReplicas(PrepareStopResult answer, IMailbox asker)
+    private void AwaitReplicas(Action done, Action? aborted)
     {
         if (IsStopped && replication.HasLaggingReplica)
         {
             _replicasDeadline ??= context.MonotonicMs + (long)engine.Settings.Get(Setting.ShutdownTimeout).TotalMilliseconds;
             if (context.MonotonicMs < _replicasDeadline)
             {
-                context.Later(PollMs, () => AnswerAfterReplicas(answer, asker));
+                var aborts = _aborts;
+                context.Later(PollMs, () =>
+                {
+                    if (aborts == _aborts)
+                    {
+                        AwaitReplicas(done, aborted);
+                    }
+                    else
+                    {
+                        aborted?.Invoke();
+                    }
+                });
                 return;
             }
 
             context.Log.Warning("The node stops before all its replicas have caught up");
         }
 
-        asker.Post(answer);
+        _isIrrevocable |= IsStopped;
+        done();
     }
 }

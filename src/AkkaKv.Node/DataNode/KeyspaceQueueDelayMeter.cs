@@ -14,6 +14,8 @@ internal sealed class KeyspaceQueueDelayMeter(IMailbox keyspace, IBackgroundWork
     /// </summary>
     private const int QuietChecksMax = 2;
 
+    private const long DiskWaitMaxMs = 500;
+
     private KeyspaceWorkContext? _turn;
     private long _turnCount;
     private long _progressAt;
@@ -26,6 +28,9 @@ internal sealed class KeyspaceQueueDelayMeter(IMailbox keyspace, IBackgroundWork
 
     /// <summary>Whether the keyspace actor was idle at the last latency check, and had handled at least one message since the previous check.</summary>
     public bool IsIdle { get; private set; }
+
+    /// <summary>Whether the keyspace is not busy, but hangs in a call to the disk. The sentinels should then treat the node as frozen.</summary>
+    public bool HangsOnDisk => _turn?.Disk?.WaitedMs >= DiskWaitMaxMs;
 
     /// <summary>
     /// Returns how long the pending probe message has waited for the keyspace, in milliseconds. If none is pending, returns 0 and sends a new probe if needed.

@@ -1,6 +1,7 @@
 using AkkaKv.Commands;
 using AkkaKv.Node.Durability;
 using AkkaKv.Node.Gateway;
+using AkkaKv.Node.Saving;
 using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Platform;
 
@@ -46,10 +47,14 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
     /// <summary>Whether the keyspace is handling a message. Safe from any thread.</summary>
     public bool IsUnderWay { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
+    /// <summary>Measures the keyspace's waits for the disk; null if they are not measured.</summary>
+    public KeyspaceDisk? Disk { get; } = machine.Disk as KeyspaceDisk;
+
     /// <summary>Called before the keyspace handles a message.</summary>
     public void Begin()
     {
         IsUnderWay = true;
+        Disk?.KeyspaceThread = Environment.CurrentManagedThreadId;
         ReadTime(_duration.Begin());
         _changesAtBegin = Engine.Propagation.Changes;
         _positionAtBegin = Commits.WriteOffset;
@@ -123,6 +128,7 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
 
         SendOutputs();
         _duration.End();
+        Disk?.KeyspaceThread = 0;
         IsUnderWay = false;
     }
 

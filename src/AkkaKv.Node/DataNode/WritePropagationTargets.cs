@@ -1,3 +1,4 @@
+using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Node.Moves;
 using AkkaKv.Node.ReplicaLinks;
@@ -17,6 +18,9 @@ internal sealed class WritePropagationTargets(ReplicationController replication,
     /// <summary>The running slot move, which receives the writes to its slots; null if there is none.</summary>
     public SlotTransferAttempt? Moving { get; set; }
 
+    /// <summary>Is charged for each write at once, so that the limit also holds within one keyspace message.</summary>
+    public WriteThrottle? Throttle { get; set; }
+
     /// <inheritdoc/>
     public bool HasConsumers(bool isReplica) => aof.Stream is not null || Moving is not null || (!isReplica && replication.IsStreamKept);
 
@@ -26,6 +30,7 @@ internal sealed class WritePropagationTargets(ReplicationController replication,
         if (!replication.IsReplica)
         {
             replication.Append(bytes);
+            Throttle?.RoomBytes -= bytes.Length;
         }
 
         aof.Stream?.Append(bytes, NowMs);
@@ -38,6 +43,7 @@ internal sealed class WritePropagationTargets(ReplicationController replication,
         if (!replication.IsReplica)
         {
             replication.Append(bytes);
+            Throttle?.RoomBytes -= bytes.Length;
         }
     }
 

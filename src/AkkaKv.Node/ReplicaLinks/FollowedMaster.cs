@@ -23,6 +23,10 @@ internal sealed class FollowedMaster
     private MasterLinkStatus? _view;
     private int _generation;
     private int _viewGeneration;
+    private bool _isReadingPaused;
+
+    /// <summary>The batch whose execution the link has not been told of. The link reads nothing until it is told.</summary>
+    private MasterCommandBatch? _applied;
 
     /// <summary>True until <see cref="Release"/> is called. It keeps the replica from connecting to its master before it has loaded its own data.</summary>
     private bool _isHeld = true;
@@ -303,10 +307,22 @@ internal sealed class FollowedMaster
     {
         if (commands.Generation == _generation && Session.Apply(commands, nowMs))
         {
-            _upstream.Post(new UpstreamMessage.MasterCommandsApplied(commands));
+            _applied = commands;
+            PauseReading(_isReadingPaused);
         }
 
         LostWrites.SaveAdditions();
+    }
+
+    /// <summary>Stops or resumes reading the master's stream. Confirmations are still sent.</summary>
+    public void PauseReading(bool isPaused)
+    {
+        _isReadingPaused = isPaused;
+        if (!isPaused && _applied is { } commands)
+        {
+            _applied = null;
+            _upstream.Post(new UpstreamMessage.MasterCommandsApplied(commands));
+        }
     }
 
     /// <summary>Adds this node's hash seed fingerprint and shard name, which the handshake sends to the master.</summary>

@@ -129,6 +129,12 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     /// <inheritdoc cref="FollowedMaster.MayDiffer"/>
     public bool MayDiffer => _master.MayDiffer;
 
+    /// <inheritdoc cref="AttachedReplicas.Settings"/>
+    public ReplicaSettings LinkSettings => _replicas.Settings;
+
+    /// <summary>Whether this node needs a lease to serve as a master.</summary>
+    public bool NeedsLease => _fence is not null;
+
     /// <inheritdoc cref="FollowedMaster.Settings"/>
     public UpstreamSettings? Upstream => _master.Settings;
 
@@ -238,6 +244,12 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         Quorum.Advance();
         _replicas.WakeAll();
     }
+
+    /// <summary>Sets <see cref="ReplicationBuffer.ConfirmedOffset"/>.</summary>
+    public void KeepStreamAfter(long offset) => _history.Buffer.ConfirmedOffset = offset;
+
+    /// <inheritdoc cref="FollowedMaster.PauseReading"/>
+    public void PauseMasterStream(bool isPaused) => _master.PauseReading(isPaused);
 
     /// <inheritdoc cref="AttachedReplicas.WakeObservers"/>
     public void WakeObservers() => _replicas.WakeObservers();

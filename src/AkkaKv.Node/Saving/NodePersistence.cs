@@ -137,7 +137,7 @@ internal sealed class NodePersistence
     {
         var result = Running is not null ? SaveResult.Done : _isScheduled ? SaveResult.Scheduled : SaveResult.NothingToCancel;
         _isScheduled = false;
-        Running?.Cancel();
+        CancelRunning();
         return result;
     }
 
@@ -179,7 +179,7 @@ internal sealed class NodePersistence
             return null;
         }
 
-        Running?.Cancel();
+        CancelRunning();
         if (!(save ?? _savePoints.Count > 0))
         {
             return null;
@@ -234,7 +234,7 @@ internal sealed class NodePersistence
     /// </summary>
     public void DataSetFlushed()
     {
-        Running?.Cancel();
+        CancelRunning();
         if (IsReady && _savePoints.Count > 0)
         {
             SaveNow(isInCommand: true);
@@ -279,6 +279,13 @@ internal sealed class NodePersistence
         effects.On(Setting.StopWritesOnSaveError, isOn => _stopWritesOnError = isOn);
         effects.On(Setting.DbFileName, name => SetFilePath(_directory, name));
         effects.OnOrRefuse(Setting.Dir, ChangeDirectory);
+    }
+
+    /// <summary>Cancels the background save. That waits for a save that is already replacing the old file.</summary>
+    private void CancelRunning()
+    {
+        using var wait = KeyspaceDisk.BeginWait(_context.Machine.Disk);
+        Running?.Cancel();
     }
 
     private string? ChangeDirectory(string path)

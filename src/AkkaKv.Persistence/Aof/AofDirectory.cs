@@ -72,6 +72,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
             }
 
             SyncFiles();
+            SizeWithoutLast = MeasureWithoutLast();
         }
     }
 
@@ -188,8 +189,10 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
         }
     }
 
-    /// <summary>The total size in bytes of the base and increment files, excluding the last increment.</summary>
-    public long SizeWithoutLast()
+    /// <summary>The total size in bytes of the base and increment files, excluding the last increment. Reading it does not use the disk.</summary>
+    public long SizeWithoutLast { get; private set; }
+
+    private long MeasureWithoutLast()
     {
         var manifest = Manifest;
         var last = manifest.Increments.Count > 0 ? manifest.Increments[^1] : null;
@@ -275,6 +278,7 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
 
         DurableFiles.Replace(disk, temporary, ManifestPath);
         _manifest = next;
+        SizeWithoutLast = MeasureWithoutLast();
     }
 
     /// <summary>

@@ -8,6 +8,25 @@ public sealed class FailingDiskTests
     private static readonly string[] AppendOnly = ["akkakv.persistence.appendonly=on", "akkakv.persistence.save="];
 
     [FailingDiskFact]
+    public async Task Reads_are_answered_while_a_write_to_the_append_only_file_hangs()
+    {
+        using var disk = await FailingDisk.CreateAsync();
+        var environment = new Dictionary<string, string>(disk.Environment) { ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = "1" };
+        using var node = await DataNode.StartAsync(environment, [.. AppendOnly, "akkakv.persistence.appendfsync=no"]);
+        using var writer = await node.ConnectAsync();
+        Assert.Equal("OK", (await writer.CallAsync("SET", "key", "value")).Text);
+        disk.Fail("stall", "*.incr.aof");
+
+        var write = writer.CallAsync("SET", "other", "value");
+        await InfoAsync(node, "aof_delayed_fsync", "1");
+
+        Assert.Equal("value", (await node.CallAsync("GET", "key")).Text);
+        Assert.False(write.IsCompleted);
+        disk.Repair();
+        Assert.Equal("OK", (await write).Text);
+    }
+
+    [FailingDiskFact]
     public async Task A_save_that_fails_is_reported_and_leaves_the_old_RDB_file()
     {
         using var disk = await FailingDisk.CreateAsync();

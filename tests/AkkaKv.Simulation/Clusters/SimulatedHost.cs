@@ -34,6 +34,7 @@ internal sealed class SimulatedHost
         Hardware.Kernel = Hardware.UptimeMs % Kernels;
         Disk = new SimulatedDisk(random.Fork(), () => MachineClocksAndSpeed.Origin.AddMilliseconds(world.Queue.NowMs + Hardware.DateErrorMs));
         Disk.Syncing += () => Process?.OnSyncing();
+        Disk.Changed += () => Process?.OnDiskChanged();
     }
 
     public ClusterSimulation World => _world;

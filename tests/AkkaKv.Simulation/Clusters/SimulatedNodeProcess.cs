@@ -24,6 +24,7 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
     private readonly ProcessNetwork _network;
     private readonly SimulatedActorThreads _threads;
     private readonly SimulatedActorSystemFactory _systems;
+    private bool _hangsOnDisk;
 
     public SimulatedNodeProcess(ClusterSimulation world, SimulatedHost host)
     {
@@ -68,6 +69,33 @@ internal sealed class SimulatedNodeProcess : INodeProcessEnvironment
         WasSignalled = true;
         _world.OnSignalled(_host);
         Node.Signal(isInterrupt: false);
+    }
+
+    /// <summary>A simulated thread cannot block, so an actor that uses a stalled disk finishes its message, and then its process stops with the disk.</summary>
+    public void OnDiskChanged()
+    {
+        if (_hangsOnDisk || !_host.Hardware.IsDiskStalled || !_threads.IsInMailbox)
+        {
+            return;
+        }
+
+        _world.Trace.Note(_host.Name, "hangs on its disk");
+        _hangsOnDisk = true;
+        Life.Pause();
+        Poll();
+
+        void Poll()
+        {
+            _hangsOnDisk = _host.Hardware.IsDiskStalled;
+            if (_hangsOnDisk)
+            {
+                _world.Queue.AfterMs(10, Poll);
+            }
+            else
+            {
+                Life.Resume(_world.Random);
+            }
+        }
     }
 
     public void OnSyncing()

@@ -21,6 +21,9 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     /// <summary>Raised when a process calls fsync on a file.</summary>
     public event Action? Syncing;
 
+    /// <summary>Raised when a process has changed or fsynced a file or a directory.</summary>
+    public event Action? Changed;
+
     /// <summary>The machine's boot id, which changes with each <see cref="PowerCut"/>.</summary>
     public string BootId { get; private set; } = NewBootId(random);
 
@@ -195,6 +198,7 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
 
     internal void CountOperation(CrashPoint point = CrashPoint.AfterCall)
     {
+        Changed?.Invoke();
         if (!MayCrashAt(point))
         {
             return;

@@ -23,9 +23,19 @@ internal static class DiskFaults
 
     private const long ArmedMinMs = 5_000;
 
+    /// <summary>Makes a disk slow, or stalls a data node's disk altogether.</summary>
     private static bool SlowDown(FaultContext scene, SimulatedHost host)
     {
-        host.Hardware.BackgroundDelayMaxUs = scene.Random.Pick(100_000, 2_000_000);
+        var delayUs = scene.Random.Pick(100_000, 2_000_000, 0, 0);
+        if (delayUs == 0 && host.HasData)
+        {
+            scene.World.Count("stalled disks");
+            host.Hardware.IsDiskStalled = true;
+            scene.RepairAfter(scene.DrawDurationMs(), () => host.Hardware.IsDiskStalled = false);
+            return true;
+        }
+
+        host.Hardware.BackgroundDelayMaxUs = delayUs == 0 ? 500_000 : delayUs;
         scene.RepairAfter(scene.DrawDurationMs(), () => host.Hardware.BackgroundDelayMaxUs = scene.World.Options.BackgroundDelayMaxUs);
         return true;
     }

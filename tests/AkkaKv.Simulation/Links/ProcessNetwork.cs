@@ -78,6 +78,8 @@ internal sealed class ProcessNetwork(NetworkFabric fabric, string host, ProcessL
         return life.IsInSocketEvent;
     }
 
+    public void RunBlocking(Action work, Action done) => ((SimulatedBackgroundWorkRunner)workers).RunOnDisk(work + done);
+
     public bool CanResolve(string other) => IPAddress.TryParse(other, out _);
 
     /// <summary>Simulates the end of a process: its connections are closed, or after a power cut they vanish without the peers being told.</summary>

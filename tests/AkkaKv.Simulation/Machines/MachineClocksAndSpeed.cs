@@ -38,4 +38,7 @@ internal sealed class MachineClocksAndSpeed
 
     /// <summary>How long a simulated fsync blocks the process when an actor calls it. An fsync in background work blocks nothing.</summary>
     public long BlockingSyncMs { get; set; }
+
+    /// <summary>Whether the disk answers nothing. Background work for it waits, and so does the whole process once an actor changes a file.</summary>
+    public bool IsDiskStalled { get; set; }
 }

@@ -8,6 +8,7 @@ internal sealed class SimulatedBackgroundWorkRunner(ProcessLifetime life, Machin
     : IBackgroundWorkRunner
 {
     private const long PoolDelayMaxUs = 100;
+    private const long StallPollUs = 10_000;
     private const int StepsPerWaitMax = 100_000;
 
     private readonly LinkedList<Action> _pending = [];
@@ -16,7 +17,20 @@ internal sealed class SimulatedBackgroundWorkRunner(ProcessLifetime life, Machin
 
     public void Run(Action work) => Plan((hardware.PoolWorkMs * 1_000) + random.Between(0, PoolDelayMaxUs), work);
 
-    public void RunLong(string name, Action work) => Plan(random.Between(0, hardware.BackgroundDelayMaxUs), work);
+    public void RunLong(string name, Action work) => Plan(random.Between(0, hardware.BackgroundDelayMaxUs), work, needsDisk: true);
+
+    /// <summary>Runs work at once, unless the disk is stalled.</summary>
+    public void RunOnDisk(Action work)
+    {
+        if (hardware.IsDiskStalled)
+        {
+            RunLong("", work);
+        }
+        else
+        {
+            work();
+        }
+    }
 
     public IBackgroundJobThread StartWorker(string name, Func<WorkerNextStep> step) => new SimulatedWorker(this, step);
 
@@ -67,19 +81,27 @@ internal sealed class SimulatedBackgroundWorkRunner(ProcessLifetime life, Machin
         return true;
     }
 
-    private void Plan(long delayUs, Action work)
+    private void Plan(long delayUs, Action work, bool needsDisk = false)
     {
         var entry = _pending.AddLast(work);
-        life.After(delayUs, () =>
+        life.After(delayUs, Attempt);
+
+        void Attempt()
         {
             if (entry.List is null)
             {
                 return;
             }
 
+            if (needsDisk && hardware.IsDiskStalled)
+            {
+                life.After(StallPollUs, Attempt);
+                return;
+            }
+
             _pending.Remove(entry);
             work();
-        });
+        }
     }
 
     private sealed class SimulatedWorker(SimulatedBackgroundWorkRunner workers, Func<WorkerNextStep> step) : IBackgroundJobThread

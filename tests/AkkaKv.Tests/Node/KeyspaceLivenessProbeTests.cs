@@ -1,8 +1,10 @@
 using AkkaKv.Node;
 using AkkaKv.Node.DataNode;
+using AkkaKv.Node.Saving;
 using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.LifeCycle;
+using AkkaKv.Tests.Persistence.Aof;
 
 namespace AkkaKv.Tests.Node;
 
@@ -30,6 +32,28 @@ public sealed class KeyspaceLivenessProbeTests : IMailbox, IDisposable
     void IMailbox.Post(object message)
     {
         // Discard the posted liveness probe, so that the keyspace never processes it.
+    }
+
+    [Fact]
+    public void Only_the_keyspaces_own_wait_for_the_disk_counts_as_hanging()
+    {
+        var clock = new ManualClockAndWorkers();
+        var disk = new KeyspaceDisk(clock.Machine.Disk, clock);
+        var turn = new KeyspaceWorkContext(_node.Engine, _turn.Commits, fence: null, clock.Machine with { Disk = disk });
+        ((IKeyspaceWorkItem)_probe).Execute(turn);
+        Assert.False(HangsAfter(1_000));
+
+        turn.Begin();
+        Assert.False(HangsAfter(100));
+        Assert.True(HangsAfter(1_000));
+        Assert.False(_probe.HangsOnDisk);
+
+        bool HangsAfter(long waitMs)
+        {
+            using var wait = KeyspaceDisk.BeginWait(disk);
+            clock.MonotonicMs += waitMs;
+            return _probe.HangsOnDisk;
+        }
     }
 
     [Fact]

@@ -96,7 +96,8 @@ internal static class ServerInfoSections
     private static void WritePause(CommandPauseState pause, long nowMs, InfoText text)
     {
         long remainingMs = pause.RemainingMs(nowMs);
-        text.Field("paused_reason", remainingMs > 0 ? "client_pause" : pause.IsActive(nowMs) ? "failover_in_progress" : "none");
+        string ownReason = pause.IsForShutdown ? "shutdown_in_progress" : "failover_in_progress";
+        text.Field("paused_reason", remainingMs > 0 ? "client_pause" : pause.IsActive(nowMs) ? ownReason : "none");
         text.Field("paused_actions", pause.HoldsAllCommands(nowMs) ? "all" : pause.IsActive(nowMs) ? "write" : "none");
         text.Field("paused_timeout_milliseconds", remainingMs);
     }

@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;
@@ -67,14 +68,20 @@ internal static class ServerProcessCommands
             return;
         }
 
-        string? error = context.Engine.Server.Shutdown(new ShutdownOptions(save, now, force, abort));
+        bool killsScript = context.Engine.Scripts.Running.IsBusy;
+        string? error = context.Engine.Server.Shutdown(new ShutdownOptions(save, now, force, abort) { KillsScript = killsScript });
         if (error is not null)
         {
             context.Reply.Error(error);
         }
         else if (abort)
         {
+            context.Engine.Waiting.FailShutdowns();
             context.Reply.Ok();
+        }
+        else if (context.Engine.Pause.IsForShutdown && !killsScript)
+        {
+            context.Engine.Block(context.Session, new BlockedByShutdown { DeadlineMs = long.MaxValue });
         }
     }
 

@@ -18,9 +18,9 @@ internal sealed class AofCommitCoordinator
     private readonly Action _needsRewrite;
     private readonly AofMonitor _monitor;
     private readonly AofProgress _progress;
-    private readonly GroupCommitFsync _atRoundEnd;
     private readonly FsyncedOffsets _fsyncedOffsets = new();
     private readonly FsyncedOffsets _durableOffsets = new();
+    private GroupCommit? _atRoundEnd;
     private FsyncPolicy _policy;
     private bool _hasTimestamps;
     private bool _isFsyncAlways;
@@ -39,7 +39,6 @@ internal sealed class AofCommitCoordinator
         (_policy, _hasTimestamps) = (policy, hasTimestamps);
         _monitor = new AofMonitor(context.Log);
         _progress = new AofProgress(context.Keyspace, OnProgress);
-        _atRoundEnd = new GroupCommitFsync(context.Machine.Network, context.Keyspace, Fsync);
     }
 
     /// <summary>The open stream to the append-only file, or null.</summary>
@@ -91,8 +90,8 @@ internal sealed class AofCommitCoordinator
     {
         Close();
         _progress.Reset();
-        _atRoundEnd.Reset();
         Stream = new AofStream(_context.Machine, file, _policy, _progress.Notify) { HasTimestamps = _hasTimestamps };
+        _atRoundEnd = new GroupCommit(_context.Machine.Network, _context.Keyspace, Stream.Writer, OnProgress);
         _host.Engine.Propagation.ForgetSelectedDatabase();
         _monitor.Reset();
     }
@@ -129,6 +128,7 @@ internal sealed class AofCommitCoordinator
         }
 
         stream.Writer.IsFsyncSuspended = isFsyncSuspended;
+        stream.WatchProgress();
         AofMonitor.ObserveLatency(stream, _host.Engine, nowMs);
         OnProgress();
     }
@@ -146,7 +146,6 @@ internal sealed class AofCommitCoordinator
         if (_host.GetAofPosition() is { } position)
         {
             stream.AppendPosition(position);
-            stream.Writer.TryWriteInline();
 
             // When appendfsync changes to "always", reset the offset that counts as durable, because earlier writes may not be fsynced yet.
             if (stream.IsAlways && !_isFsyncAlways)
@@ -159,6 +158,9 @@ internal sealed class AofCommitCoordinator
             if (_durableOffsets.Reached < replicationOffset)
             {
                 stream.Writer.Await();
+
+                // The writer did not report the progress that it made just before that call.
+                _durableOffsets.Advance(stream.AnswerableOffset);
             }
         }
 
@@ -173,8 +175,14 @@ internal sealed class AofCommitCoordinator
             _fsyncedOffsets.Note(stream.EndOffset, replicationOffset, stream.DurableOffset);
         }
 
-        // A replica leaves the fsync to the writer, so that it can keep applying the stream meanwhile.
-        if (_host.Engine.Replication.IsReplica || !_atRoundEnd.TrySchedule(stream))
+        if (stream.Room <= 0)
+        {
+            stream.Writer.Await();
+        }
+
+        // The worker gathers bytes for which nobody waits. A replica also leaves the fsync to it, so that it can keep applying the stream meanwhile.
+        var isUrgent = stream.IsAlways ? !_host.Engine.Replication.IsReplica : stream.Writer.IsAwaited;
+        if (!isUrgent || !_atRoundEnd!.TrySchedule())
         {
             stream.EndTurn();
         }
@@ -205,30 +213,10 @@ internal sealed class AofCommitCoordinator
         }
 
         AppendPosition();
+        using var wait = KeyspaceDisk.BeginWait(_context.Machine.Disk);
         var error = stream.Writer.Flush(stream.EndOffset, FlushTimeMax);
         _commits.ReleaseReady();
         return error;
-    }
-
-    /// <summary>
-    /// With <c>appendfsync always</c>, fsyncs the append-only file and then sends the replies that were waiting for it. Runs as a separate message to the
-    /// keyspace actor.
-    /// </summary>
-    private void Fsync()
-    {
-        if (Stream is not { } stream)
-        {
-            return;
-        }
-
-        if (stream.Writer.TryFsyncInline())
-        {
-            OnProgress();
-        }
-        else
-        {
-            _atRoundEnd.Exclude(stream);
-        }
     }
 
     private void OnProgress()
@@ -236,6 +224,11 @@ internal sealed class AofCommitCoordinator
         if (Stream is not { } stream)
         {
             return;
+        }
+
+        if (stream.IsAlways == _isFsyncAlways)
+        {
+            _durableOffsets.Advance(stream.AnswerableOffset);
         }
 
         if (_monitor.Observe(stream) && stream.HasUnrepairedFsyncFailure)

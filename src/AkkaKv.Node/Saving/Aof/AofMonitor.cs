@@ -46,7 +46,7 @@ internal sealed class AofMonitor(ILog log)
             _shownError = error;
         }
 
-        var isStalled = stream.IsStalled && stream.Writer.Policy != FsyncPolicy.Always;
+        var isStalled = stream.IsStalled && error is null && stream.Writer.Policy != FsyncPolicy.Always;
         if (isStalled && !_isStalled)
         {
             Delays++;

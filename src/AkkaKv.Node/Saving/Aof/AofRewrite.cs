@@ -101,6 +101,7 @@ internal sealed class AofRewrite(
         }
 
         Running = null;
+        using var wait = KeyspaceDisk.BeginWait(context.Machine.Disk);
         running.Cancel();
         context.Log.Info("The rewriting of the append-only file was cancelled");
     }

@@ -11,13 +11,22 @@ namespace AkkaKv.Node.Saving.Aof;
 /// </summary>
 internal sealed class AofStream
 {
-    /// <summary>If one disk operation takes longer than this while replies wait for it, a warning is logged.</summary>
+    /// <summary>When so many bytes wait for the disk, a master holds its writers back, and a replica stops reading from its master.</summary>
+    public const long QueueBytesMax = 64 << 20;
+
     private const long StallMs = 1000;
+
+    /// <summary>A stall of this length counts as a disk error, so that no client waits for ever.</summary>
+    private const long OverdueMs = 30_000;
+
+    /// <summary>The most that one check adds to a stall. After a long command or a pause of the process, the disk may not have been asked yet.</summary>
+    private const long StallStepMaxMs = 400;
 
     private readonly ReplicationBuffer _queue = new() { SizeMax = 1 };
     private readonly AofWriter _writer;
     private readonly IClock _clock;
     private long _wokenAt;
+    private (long Offset, long FileLength, long AtMs)? _watched;
     private long _annotatedSecond;
     private bool _isInsideCommand;
     private AofPosition? _position;
@@ -68,9 +77,23 @@ internal sealed class AofStream
     /// <summary>Whether writes must be fsynced before any reply is sent.</summary>
     public bool IsAlways => _writer is { Policy: FsyncPolicy.Always, IsFsyncSuspended: false };
 
-    /// <summary>Whether writes are waiting for the append-only file while one disk operation has been running for more than a second.</summary>
-    public bool IsStalled =>
-        EndOffset > _writer.Written && _writer.BusySinceMs is var since and not 0 && _clock.MonotonicMs - since > StallMs;
+    /// <summary>How many more bytes the queue takes before its producer has to wait.</summary>
+    public long Room => QueueBytesMax - (_writer.Released - AnswerableOffset);
+
+    /// <summary>How long writes have waited without any progress of the disk, as of the last <see cref="WatchProgress"/>.</summary>
+    public long StalledMs { get; private set; }
+
+    /// <summary>Whether <see cref="StalledMs"/> is more than a second.</summary>
+    public bool IsStalled => StalledMs > StallMs;
+
+    /// <summary>Checks whether the disk makes progress; call several times a second.</summary>
+    public void WatchProgress()
+    {
+        var (offset, length, nowMs) = (AnswerableOffset, _writer.FileLength, _clock.MonotonicMs);
+        StalledMs = _watched is { } last && last.Offset == offset && last.FileLength == length ? StalledMs + Math.Min(nowMs - last.AtMs, StallStepMaxMs) : 0;
+        _watched = _writer.Released > offset ? (offset, length, nowMs) : null;
+        _writer.IsOverdue = StalledMs >= OverdueMs;
+    }
 
     /// <summary>
     /// Whether a reply must wait for the append-only file. A client that wrote is answered once the operating system has the write, so that a crash of the

@@ -10,25 +10,19 @@ namespace AkkaKv.Node.Saving.Aof;
 /// <see cref="Error"/> has the reason, and the unwritten bytes wait in memory.
 /// </summary>
 /// <remarks>
-/// The append-only file's writer has a worker of its own, so the keyspace never waits long for the disk. Each step of the worker is one write, one fsync or one
-/// queued action. Writing a few bytes takes no longer than waking the worker, so the keyspace's thread does that itself while the worker sleeps
-/// (<see cref="TryWriteInline"/>). The thread that uses <see cref="_output"/> holds <see cref="_work"/>.
+/// The keyspace never uses the file. Each step of the writer's own worker is one write, one fsync or one queued action. Writing a few bytes takes no longer
+/// than waking the worker, so a socket thread does that while the worker sleeps (<see cref="GroupCommit"/>). The thread that uses <see cref="_output"/>
+/// holds <see cref="_work"/>.
 /// </remarks>
 internal sealed class AofWriter
 {
-    /// <summary>The most bytes that the keyspace's thread writes to the append-only file itself, because all clients wait during that write.</summary>
-    private const int InlineBytesMax = 64 * 1024;
+    /// <summary>The most bytes that a socket thread writes itself, because its clients wait meanwhile.</summary>
+    private const int InlineBytesMax = 512 * 1024;
 
-    /// <summary>
-    /// If a write to the append-only file takes this long, the keyspace's thread leaves all disk I/O to the background worker for the next
-    /// <see cref="InlineBackOffMs"/> milliseconds.
-    /// </summary>
+    /// <summary>After a write of this many milliseconds, socket threads leave the file to the worker for <see cref="InlineBackOffMs"/>.</summary>
     private const long SlowWriteMs = 10;
 
-    /// <summary>
-    /// If an fsync of the append-only file takes this long, the keyspace's thread leaves all disk I/O to the background worker for a while, as with
-    /// <see cref="SlowWriteMs"/>.
-    /// </summary>
+    /// <summary>The same as <see cref="SlowWriteMs"/>, for a write with an fsync.</summary>
     private const long SlowFsyncMs = 25;
 
     private const long InlineBackOffMs = 1000;
@@ -45,6 +39,7 @@ internal sealed class AofWriter
     private readonly BackgroundFsync _background;
     private readonly AofWriteSchedule _pacing = new();
     private readonly AofWriterActionQueue _actions = new();
+    private readonly AofBlockBoundaries _boundaries = new();
     private readonly Action _changed;
     private long _released;
     private long _urgentUntil;
@@ -56,6 +51,7 @@ internal sealed class AofWriter
     private string? _error;
     private int _policy;
     private bool _isFsyncSuspended;
+    private bool _isInline;
 
     /// <summary>
     /// Whether the background worker is using the append-only file. That is the case from when it starts working until it goes to sleep, and permanently once
@@ -91,7 +87,21 @@ internal sealed class AofWriter
     public long FileLength => _output.File.Length;
 
     /// <summary>The current disk error, or null.</summary>
-    public string? Error => Volatile.Read(ref _error);
+    public string? Error => Volatile.Read(ref _error) ?? (IsOverdue ? "the disk does not respond" : null);
+
+    /// <summary>Whether the disk has been stalled for so long that this counts as an error. Set by the keyspace.</summary>
+    public bool IsOverdue { get; set; }
+
+    /// <summary>The offset up to which the stream may be written.</summary>
+    public long Released => Volatile.Read(ref _released);
+
+    /// <summary>Whether someone waits for the file; see <see cref="Await"/>.</summary>
+    public bool IsAwaited => Volatile.Read(ref _isAwaited) == 1;
+
+    /// <summary>Whether a few bytes are pending, the worker sleeps and the disk has been fast, so that <see cref="TryWriteInline"/> is worthwhile.</summary>
+    public bool SuitsInline =>
+        CountReleased() is > 0 and <= InlineBytesMax && Volatile.Read(ref _state) != Busy && !_background.IsRunning && Error is null
+        && _clock.MonotonicMs >= Volatile.Read(ref _noInlineUntilMs);
 
     /// <summary>The start time (<see cref="IClock.MonotonicMs"/>) of the running write, or of a running fsync that blocks writes; 0 if there is none.</summary>
     public long BusySinceMs => Volatile.Read(ref _busySinceMs);
@@ -132,7 +142,11 @@ internal sealed class AofWriter
     /// Allows the command stream to be written to the append-only file up to the given offset. The offset must lie between two commands and outside a
     /// transaction.
     /// </summary>
-    public void Release(long offset) => Volatile.Write(ref _released, offset);
+    public void Release(long offset)
+    {
+        _boundaries.Add(offset);
+        Volatile.Write(ref _released, offset);
+    }
 
     /// <summary>Wakes the append-only file's worker after new commands were appended. The call is cheap if the worker is already awake.</summary>
     public void Wake()
@@ -145,104 +159,54 @@ internal sealed class AofWriter
     }
 
     /// <summary>
-    /// Writes the pending bytes on the appending thread. Leaves them to the worker if they need an fsync at once or the write could take long.
+    /// Writes the pending bytes on the calling thread, which may block, and fsyncs them with <c>appendfsync always</c>. The caller must report the progress.
+    /// Returns false if the bytes are left to the worker.
     /// </summary>
-    public void TryWriteInline()
+    public bool TryWriteInline()
     {
-        if (Policy == FsyncPolicy.Always && !IsFsyncSuspended)
-        {
-            return;
-        }
-
-        var now = _clock.MonotonicMs;
-        if (now < _noInlineUntilMs || _background.IsRunning || Error is not null || !_work.TryEnter())
-        {
-            return;
-        }
-
-        var isFirst = false;
-        try
-        {
-            var waiting = CountReleased();
-            if (waiting is 0 or > InlineBytesMax || !IsFileFree)
-            {
-                return;
-            }
-
-            isFirst = !_output.HasUnsynced;
-            Try(AofWriterStep.Write, waiting);
-            if (_clock.MonotonicMs - now >= SlowWriteMs)
-            {
-                _noInlineUntilMs = now + InlineBackOffMs;
-            }
-        }
-        finally
-        {
-            _work.Exit();
-        }
-
-        // Wake the append-only file's worker if these are the first bytes that need an fsync, because it sleeps while there are none.
-        if (isFirst)
-        {
-            _worker.Wake();
-        }
-    }
-
-    /// <summary>
-    /// With <c>appendfsync always</c> and a fast disk, writes and fsyncs the append-only file's pending bytes on the calling thread. Returns false if it leaves
-    /// them to the background worker.
-    /// </summary>
-    /// <remarks>
-    /// No client is answered before the fsync, so fsyncing on the appending thread makes no client wait longer, and it saves two thread switches.
-    /// </remarks>
-    public bool TryFsyncInline()
-    {
-        var now = _clock.MonotonicMs;
-        if (Policy != FsyncPolicy.Always || IsFsyncSuspended || now < _noInlineUntilMs || Error is not null || !_work.TryEnter())
+        if (!_work.TryEnter())
         {
             return false;
         }
 
+        bool wakesWorker;
         try
         {
+            // As in Step, count the bytes before reading the queue of actions.
             var waiting = CountReleased();
-            if (waiting > InlineBytesMax || !IsFileFree)
+            if (waiting is 0 or > InlineBytesMax || !IsFileFree || Error is not null)
             {
                 return false;
             }
 
-            (_pacing.Policy, _pacing.IsFsyncSuspended) = (FsyncPolicy.Always, false);
-
-            // Turn off the callback that reports write progress, because the caller checks the progress itself. It is turned on again only if the write or
-            // fsync fails.
-            var isAwaited = Interlocked.Exchange(ref _isAwaited, 0);
-            if (waiting > 0)
-            {
-                Try(AofWriterStep.Write, waiting);
-            }
-
-            if (Error is null && _output.HasUnsynced)
+            var (begunMs, hadUnsynced) = (_clock.MonotonicMs, _output.HasUnsynced);
+            (_pacing.Policy, _pacing.IsFsyncSuspended, _isInline) = (Policy, IsFsyncSuspended, true);
+            Try(AofWriterStep.Write, _boundaries.Limit(Written, waiting, isWhole: true));
+            if (FsyncsAtOnce && Volatile.Read(ref _error) is null)
             {
                 Try(AofWriterStep.Fsync, 0);
             }
 
-            if (_clock.MonotonicMs - now >= SlowFsyncMs)
+            if (_clock.MonotonicMs is var now && now - begunMs >= (FsyncsAtOnce ? SlowFsyncMs : SlowWriteMs))
             {
-                _noInlineUntilMs = now + InlineBackOffMs;
+                Volatile.Write(ref _noInlineUntilMs, now + InlineBackOffMs);
             }
 
-            if (Error is null)
-            {
-                return true;
-            }
-
-            Volatile.Write(ref _isAwaited, isAwaited);
-            return false;
+            // The worker has no timer while there is nothing to fsync or to retry.
+            wakesWorker = (_output.HasUnsynced && !hadUnsynced) || Error is not null;
         }
         finally
         {
+            _isInline = false;
             _work.Exit();
         }
+
+        if (wakesWorker)
+        {
+            _worker.Wake();
+        }
+
+        return true;
     }
 
     /// <summary>
@@ -309,13 +273,20 @@ internal sealed class AofWriter
             var waiting = order is null ? released : order.Offset - Written;
             var isUrgent = order is not null || _output.IsFsyncFailing || Interlocked.Read(ref _urgentUntil) > Fsynced;
             var step = _pacing.Next(now, waiting, _output.HasUnsynced, isUrgent, out var waitMs);
+
+            // A queue that is never empty must not put off the fsync of everysec.
+            if (step == AofWriterStep.Write && !isUrgent && _pacing.Next(now, 0, _output.HasUnsynced, isUrgent, out _) == AofWriterStep.Fsync)
+            {
+                step = AofWriterStep.Fsync;
+            }
+
             switch (step)
             {
                 case AofWriterStep.Fsync when !isUrgent && !FsyncsAtOnce:
                     _background.Begin(_output.File, Written, _clock.Nanoseconds);
                     return WorkerNextStep.Now;
                 case AofWriterStep.Write or AofWriterStep.Fsync:
-                    Try(step, waiting);
+                    Try(step, _boundaries.Limit(Written, waiting, isWhole: FsyncsAtOnce));
                     return WorkerNextStep.Now;
                 default:
                     return order is null || waiting > 0 || _output.HasUnsynced ? Sleep(waiting, awaitsBytes: order is null, waitMs) : Perform(order);
@@ -415,7 +386,7 @@ internal sealed class AofWriter
     private void Notify(bool isNews, bool isProgress)
     {
         Interlocked.MemoryBarrier();
-        if (isNews || (isProgress && Volatile.Read(ref _isAwaited) == 1))
+        if (!_isInline && (isNews || (isProgress && IsAwaited)))
         {
             _changed();
         }

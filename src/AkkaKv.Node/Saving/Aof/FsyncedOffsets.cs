@@ -22,6 +22,21 @@ internal sealed class FsyncedOffsets
     /// <param name="fsynced">The offset up to which the append-only file has been fsynced.</param>
     public void Note(long file, long replication, long fsynced)
     {
+        Advance(fsynced);
+        _last = (file, replication);
+        if (file <= fsynced)
+        {
+            Reached = replication;
+        }
+        else if (_pairs.Count < PairsMax)
+        {
+            _pairs.Enqueue(_last);
+        }
+    }
+
+    /// <summary>Updates <see cref="Reached"/> after the file has reached an offset.</summary>
+    public void Advance(long fsynced)
+    {
         while (_pairs.TryPeek(out var first) && first.File <= fsynced)
         {
             Reached = first.Replication;
@@ -31,16 +46,6 @@ internal sealed class FsyncedOffsets
         if (_last.File <= fsynced && _pairs.Count == 0)
         {
             Reached = Math.Max(Reached, _last.Replication);
-        }
-
-        _last = (file, replication);
-        if (file <= fsynced)
-        {
-            Reached = replication;
-        }
-        else if (_pairs.Count < PairsMax)
-        {
-            _pairs.Enqueue(_last);
         }
     }
 

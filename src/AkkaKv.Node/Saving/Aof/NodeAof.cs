@@ -29,7 +29,7 @@ internal sealed class NodeAof
         (_context, _log, Commits, _suspendsFsync) = (context, context.Log, commits, settings.Get(Setting.NoFsyncOnRewrite));
         _directory = new AofDirectory(context.Machine.Disk, directory, settings.Get(Setting.AppendDirName), settings.Get(Setting.AppendFileName));
         _schedule = new RewriteSchedule { Percentage = settings.Get(Setting.AofRewritePercentage), MinSize = settings.Get(Setting.AofRewriteMinSize) };
-        _rewrite = new AofRewrite(context, _directory, _schedule, switched: () => _otherFilesSize = _directory.SizeWithoutLast(), OnRewriteFinished);
+        _rewrite = new AofRewrite(context, _directory, _schedule, switched: () => _otherFilesSize = _directory.SizeWithoutLast, OnRewriteFinished);
         _feed = new AofCommitCoordinator(context, settings.Get(Setting.AppendFsync), settings.Get(Setting.AofTimestamps), commits, ScheduleRepair);
     }
 
@@ -73,7 +73,7 @@ internal sealed class NodeAof
     public void Continue(IAofFile increment)
     {
         _state = AofState.On;
-        _otherFilesSize = _directory.SizeWithoutLast();
+        _otherFilesSize = _directory.SizeWithoutLast;
         _baseSize = _otherFilesSize + increment.Length;
         Open(increment);
     }
@@ -353,7 +353,7 @@ internal sealed class NodeAof
             _schedule.IsScheduled = _state == AofState.AwaitsBase;
         }
 
-        _otherFilesSize = _state == AofState.Off ? 0 : _directory.SizeWithoutLast();
+        _otherFilesSize = _state == AofState.Off ? 0 : _directory.SizeWithoutLast;
         if (succeeded)
         {
             _baseSize = CurrentSize;

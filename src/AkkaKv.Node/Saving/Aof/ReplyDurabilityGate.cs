@@ -216,12 +216,6 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
             return false;
         }
 
-        stream.Writer.TryWriteInline();
-        if (!stream.HoldsReplies(isAfterWrite))
-        {
-            return false;
-        }
-
         // The append-only file's writer reports progress only after Await has been called, so check again in case it advanced just before the call.
         stream.Writer.Await();
         return stream.HoldsReplies(isAfterWrite);

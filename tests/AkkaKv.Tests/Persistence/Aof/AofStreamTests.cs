@@ -28,7 +28,7 @@ public sealed class AofStreamTests
     [Theory]
     [InlineData(FsyncPolicy.EverySecond)]
     [InlineData(FsyncPolicy.No)]
-    public void Without_always_a_reply_leaves_after_the_write_which_the_appending_thread_can_do_itself(FsyncPolicy policy)
+    public void Without_always_a_reply_leaves_after_the_write_which_a_socket_thread_can_do_itself(FsyncPolicy policy)
     {
         var stream = Open(policy);
         stream.Append("one"u8, 0);
@@ -42,6 +42,23 @@ public sealed class AofStreamTests
         Assert.Equal("one", Commands(_file.Written));
         stream.EndTurn();
         stream.End();
+    }
+
+    [Fact]
+    public void A_long_queue_is_written_in_steps_and_does_not_put_off_the_fsync()
+    {
+        var machine = new ManualClockAndWorkers();
+        var stream = new AofStream(machine.Machine, _file, FsyncPolicy.EverySecond, () => { });
+        for (var command = 0; command < 3; command++)
+        {
+            Write(stream, new string('v', 1 << 20));
+        }
+
+        machine.Step("aof-writer");
+        machine.Step("aof-writer");
+
+        Assert.Equal(1 << 20, stream.Writer.Written);
+        Assert.True(stream.Writer.IsIoInProgress);
     }
 
     [Fact]

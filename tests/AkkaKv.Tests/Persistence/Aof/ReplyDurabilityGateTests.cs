@@ -46,6 +46,7 @@ public sealed class ReplyDurabilityGateTests
     {
         var stream = Open(FsyncPolicy.EverySecond);
         Append(stream);
+        Assert.True(stream.Writer.TryWriteInline());
         Assert.False(Holds("a"));
         Assert.NotEmpty(_file.Written);
         _machine.Drain(Writer);
