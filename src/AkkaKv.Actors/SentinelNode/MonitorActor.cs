@@ -50,7 +50,7 @@ internal sealed class MonitorActor : LightweightReceiveActor, IWithTimers
     /// <param name="create">Creates the monitor of the master.</param>
     /// <param name="tls">The TLS certificates for connections to the monitored data nodes; null if TLS is not used.</param>
     /// <param name="traffic">Counts the bytes on the connections to the monitored instances.</param>
-    /// <param name="slotMap">Returns the version of the latest slot map that the sentinel has accepted.</param>
+    /// <param name="slotMap">Returns the version of the slot map for lease grants.</param>
     public static Props Props(Func<MasterMonitor> create, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap) =>
         Akka.Actor.Props.Create(() => new MonitorActor(create, tls, traffic, slotMap));
 

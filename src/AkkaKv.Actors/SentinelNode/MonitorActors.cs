@@ -13,8 +13,8 @@ namespace AkkaKv.Actors.SentinelNode;
 /// <param name="context">The context of the sentinel's actor, which is the parent of the monitor actors.</param>
 /// <param name="tls">The TLS certificates for connections to the monitored data nodes; null if TLS is not used.</param>
 /// <param name="traffic">Counts the bytes on the connections to the monitored instances.</param>
-/// <param name="slotMap">The version of the slot map that the sentinel has accepted last. Called on the monitors' threads.</param>
-internal sealed class MonitorActors(IActorContext context, TlsContext? tls, TrafficCounters traffic, Func<long> slotMap) : IMasterMonitorHost
+/// <param name="slotMap">The version of the slot map for a shard's lease grants. Called on the monitors' threads.</param>
+internal sealed class MonitorActors(IActorContext context, TlsContext? tls, TrafficCounters traffic, Func<string, long> slotMap) : IMasterMonitorHost
 {
     /// <summary>Wraps a monitor actor as a mailbox. The result compares equal to the mailbox that <see cref="Start"/> returned for the same actor.</summary>
     public static IMailbox MailboxOf(IActorRef monitor) => new MonitorActorMailbox(monitor);
@@ -24,7 +24,9 @@ internal sealed class MonitorActors(IActorContext context, TlsContext? tls, Traf
 
     /// <inheritdoc/>
     public IMailbox Start(string masterName, Func<MasterMonitor> create) => new MonitorActorMailbox(context.Watch(
-        context.ActorOf(MonitorActor.Props(create, tls, traffic, slotMap).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher), ChildName(masterName))));
+        context.ActorOf(
+            MonitorActor.Props(create, tls, traffic, () => slotMap(masterName)).WithDispatcher(ActorSystemConfiguration.MonitorDispatcher),
+            ChildName(masterName))));
 
     /// <inheritdoc/>
     public void Stop(IMailbox monitor) => context.Stop(ActorOf(monitor));

@@ -187,7 +187,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         Receive<MonitorCommandReply>(_clients.OnAnswer);
     }
 
-    private long SlotMapVersion() => _shards?.Slots.AcceptedVersion ?? 0;
+    private long SlotMapVersion(string shard) => _shards?.Slots.Fence.VersionFor(shard) ?? 0;
 
     private void OnListen()
     {

@@ -17,11 +17,6 @@ internal sealed class WriteFence(IClock clock)
     private long _heldUntil = long.MinValue;
     private long _refusesFrom = long.MaxValue;
     private long _slotMapNeeded;
-
-    // The expiry time of the last lease that was granted under an older slot map. The master may keep using that lease, because a slot's new owner waits for it
-    // to expire.
-    private long _formerHeldUntil = long.MinValue;
-    private long _formerSlotMapNeeded;
     private long _slotMapKnown;
     private string _clusterId = "";
 
@@ -100,7 +95,6 @@ internal sealed class WriteFence(IClock clock)
             _term = new MasterTerm(runId, _term.Term + 1, isMaster, epoch);
             Volatile.Write(ref _quorum, null);
             Volatile.Write(ref _heldUntil, long.MinValue);
-            Volatile.Write(ref _formerHeldUntil, long.MinValue);
             Volatile.Write(ref _refusesFrom, long.MaxValue);
         }
 
@@ -115,12 +109,6 @@ internal sealed class WriteFence(IClock clock)
             if (_term.Term != term)
             {
                 return;
-            }
-
-            if (slotMap > _slotMapNeeded && SlotMapKnown >= _slotMapNeeded && _heldUntil > long.MinValue)
-            {
-                Volatile.Write(ref _formerSlotMapNeeded, _slotMapNeeded);
-                Volatile.Write(ref _formerHeldUntil, _heldUntil);
             }
 
             // Store the lease's quorum state before its expiry time, so that a thread that sees the new expiry time also sees the new epoch, which is part of
@@ -141,8 +129,7 @@ internal sealed class WriteFence(IClock clock)
     public bool Holds()
     {
         var now = clock.LeaseMs;
-        return (now < Volatile.Read(ref _heldUntil) && SlotMapKnown >= Volatile.Read(ref _slotMapNeeded))
-            || (now < Volatile.Read(ref _formerHeldUntil) && SlotMapKnown >= Volatile.Read(ref _formerSlotMapNeeded));
+        return now < Volatile.Read(ref _heldUntil) && SlotMapKnown >= Volatile.Read(ref _slotMapNeeded);
     }
 
     /// <summary>Whether writes are executed, delayed or refused at this moment.</summary>

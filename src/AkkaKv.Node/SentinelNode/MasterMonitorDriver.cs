@@ -12,7 +12,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <param name="monitor">The state machine that monitors one master.</param>
 /// <param name="links">The monitor's connections to data nodes.</param>
 /// <param name="sentinel">The sentinel's mailbox, which saves the monitor's state and carries messages to peers, nodes and clients.</param>
-/// <param name="slotMap">Returns the version of the last slot map that the sentinel accepted.</param>
+/// <param name="slotMap">Returns the version of the slot map for lease grants.</param>
 /// <param name="turns">The actor's timers.</param>
 /// <param name="clock">The sentinel's clock.</param>
 internal sealed class MasterMonitorDriver(

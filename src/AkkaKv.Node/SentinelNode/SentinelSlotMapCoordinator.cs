@@ -29,15 +29,13 @@ internal sealed class SentinelSlotMapCoordinator(
     private readonly Dictionary<(string Host, int Port), string> _hostnames = [];
     private bool _isWriting;
     private long _explainAt = clock.SentinelMs() + ExplainAfterMs;
-    private long _acceptedVersion = agreement.AcceptedVersion;
+    private volatile SlotMapFence _fence = new(agreement.Accepted, null);
 
     /// <summary>The view of the cluster, with each shard's slots and nodes, that this sentinel sends to the nodes.</summary>
     public ClusterView View { get; private set; } = ClusterView.Unknown;
 
-    /// <summary>
-    /// The version of the last slot map that this sentinel accepted; see <see cref="SlotMapConsensus.AcceptedVersion"/>. Safe from any thread.
-    /// </summary>
-    public long AcceptedVersion => Volatile.Read(ref _acceptedVersion);
+    /// <summary>The slot map versions for lease grants. Safe from any thread.</summary>
+    public SlotMapFence Fence => _fence;
 
     /// <summary>The latest time at which <see cref="Step"/> must be called again to drive the slot map consensus.</summary>
     public long NextDeadline => agreement.NextDeadline;
@@ -47,7 +45,7 @@ internal sealed class SentinelSlotMapCoordinator(
     {
         agreement.Step(clock.SentinelMs(), message, _outbox);
         // Make the accepted slot map version visible to other threads before sending any message that reports the acceptance.
-        Volatile.Write(ref _acceptedVersion, agreement.AcceptedVersion);
+        _fence = new SlotMapFence(agreement.Accepted, View.Map);
         foreach (var effect in _outbox)
         {
             _todo.Enqueue(effect);
@@ -207,6 +205,7 @@ internal sealed class SentinelSlotMapCoordinator(
                     break;
                 case SlotMapLearned learned:
                     Learn(View.With(learned.Map), new ShardLayoutUpdate(learned.Map, []));
+                    _fence = _fence with { Published = View.Map };
                     log.Info("The slot map has {0}", learned.Map);
                     WarmUp(learned.Map);
                     break;

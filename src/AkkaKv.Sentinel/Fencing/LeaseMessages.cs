@@ -75,8 +75,8 @@ public sealed record LeaseGrant(string MasterName, string RunId, int Term, long 
     public bool IsEstablished { get; init; }
 
     /// <summary>
-    /// The version of the slot map that the granting sentinel has accepted; 0 if the cluster has no shards. A master that knows only an older version may have
-    /// lost slots, and must not serve.
+    /// The version of the slot map that a new master of this shard must know (see <see cref="SlotMapFence"/>); 0 if the cluster has no shards. With an older
+    /// version it may have lost slots, and must not serve.
     /// </summary>
     public long SlotMap { get; init; }
 }

@@ -51,10 +51,13 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
     public long Epoch { get; private set; } = epoch;
 
     /// <summary>
-    /// The minimum slot map version that the master must know before it may serve, as reported in the sentinels' lease grants. Once a majority of the sentinels
-    /// has accepted a map, every later majority of grants reports its version. The minimum can drop again if only a minority accepted a map that was then
-    /// abandoned.
+    /// The minimum slot map version that the master must know before it may serve, as reported in the grants with which its lease began. The minimum can drop
+    /// again if only a minority accepted a map that was then abandoned.
     /// </summary>
+    /// <remarks>
+    /// Renewals never raise it. Slots leave a shard only by a move of its serving master, so the holder of an unbroken lease knows every such move: its
+    /// predecessors' moves are in the map with which it began, and the later ones are its own.
+    /// </remarks>
     public long SlotMap { get; private set; }
 
     /// <summary>
@@ -131,9 +134,9 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
         }
 
         _grants[grant.SentinelId] = (until, grant.Needed, grant.IsEstablished, grant.SlotMap, grant.AskedAt);
-        SlotMap = _grants.Values.Where(promise => promise.Until > now).Select(promise => promise.SlotMap).DefaultIfEmpty(0).Max();
+        var slotMap = _grants.Values.Where(promise => promise.Until > now).Select(promise => promise.SlotMap).DefaultIfEmpty(0).Max();
         var end = MajorityExpiry(now);
-        if (SlotMap > 0 && now >= HeldUntil && end > now)
+        if (slotMap > 0 && now >= HeldUntil && end > now)
         {
             // A majority has just granted the lease, but another master may have held it until now and changed the slot map, so some grants may report an
             // outdated map version. Ask again, and use the lease only after a majority has granted it a second time.
@@ -151,6 +154,7 @@ public sealed class WriteLease(string masterName, string runId, int term, HostPo
             return;
         }
 
+        SlotMap = now < HeldUntil ? Math.Min(SlotMap, slotMap) : slotMap;
         (HeldUntil, _confirmedFrom) = (end, null);
         RefusesFrom = long.MaxValue;
         _askAt = Math.Max(_askAt, Math.Min(PeriodicWorkAligner.After(grant.AskedAt, Math.Max(1, grant.LengthMs / 4)), HeldUntil));

@@ -254,7 +254,7 @@ public sealed class SlotMapConsensus
         PersistState(new SlotConsensusState(proposed.Ballot.Following(), proposed.Ballot, proposed.Map));
 
         // Schedule a Paxos ballot in case the proposing sentinel never completes its own. This sentinel needs the consensus on the accepted slot map to finish,
-        // because it now grants write leases only to masters that have that version.
+        // because new masters of the shards that it changes cannot serve until they have that version.
         if (proposed.Map.Version > (Chosen?.Version ?? 0))
         {
             _tryAt = Math.Min(_tryAt, _now + (2 * _timeout.Ms) + _backOff.DrawShort());
