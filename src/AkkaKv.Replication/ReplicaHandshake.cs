@@ -1,6 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Replication;
 
@@ -23,6 +24,9 @@ public sealed class ReplicaHandshake
 
     /// <summary>The prefix of the capability that carries an AkkaKv replica's cluster id.</summary>
     internal const string Cluster = "cluster:";
+
+    /// <summary>The prefix of the capability that carries the feature level that a replica in a cluster supports.</summary>
+    internal const string Level = "feature-level:";
 
     /// <summary>The capability of an AkkaKv replica that understands XIDMPRECORD, XCFGSET and XNACK, and keeps their state.</summary>
     internal const string StreamState = "stream-state";
@@ -88,6 +92,9 @@ public sealed class ReplicaHandshake
     /// <summary>The replica's cluster id ("capa cluster:…", AkkaKv's own); empty if not sent.</summary>
     public string ClusterId { get; private set; } = "";
 
+    /// <summary>The highest feature level that the replica supports ("capa feature-level:…", AkkaKv's own).</summary>
+    public int SupportedLevel { get; private set; } = FeatureLevels.Initial;
+
     /// <summary>The replica's state as a quorum member ("capa quorum-member:…", AkkaKv's own); null if it sent none.</summary>
     public QuorumMemberHello? Member { get; private set; }
 
@@ -124,6 +131,11 @@ public sealed class ReplicaHandshake
     public string? ShardRefusal(string? masterShard) => masterShard is null || ShardName.Length == 0 || ShardName == masterShard
         ? null
         : $"ERR This node belongs to {(masterShard.Length > 0 ? masterShard : "no shard")}, and the replica to {ShardName}";
+
+    /// <summary>Returns the error for a data node of the cluster that lacks its feature level, or null. Servers outside of the cluster need none.</summary>
+    public string? LevelRefusal(int clusterLevel) => ClusterId.Length == 0 || IsObserver || SupportedLevel >= clusterLevel
+        ? null
+        : $"ERR The replica's program lacks the cluster's feature level {clusterLevel}. Upgrade it";
 
     /// <summary>
     /// Decides between a partial and a full resynchronisation. Returns <paramref name="byHistory"/>, the decision based on the replica's offset, unless the
@@ -177,6 +189,11 @@ public sealed class ReplicaHandshake
             if (value.StartsWith("cluster:"u8))
             {
                 ClusterId = Encoding.ASCII.GetString(value[Cluster.Length..]);
+            }
+
+            if (value.StartsWith("feature-level:"u8) && TryInteger(value[Level.Length..], FeatureLevels.Initial, int.MaxValue, out var level))
+            {
+                SupportedLevel = level;
             }
 
             Member = IsObserver ? null : QuorumMemberHello.TryRead(value) ?? Member;

@@ -54,9 +54,10 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         string[] hashes = settings.HashSeedMark.Length > 0 ? ["capa", ReplicaHandshake.HashSeed + settings.HashSeedMark] : [];
         string[] shard = settings.ShardName.Length > 0 ? ["capa", ReplicaHandshake.Shard + settings.ShardName] : [];
         string[] cluster = settings.ClusterId.Length > 0 ? ["capa", ReplicaHandshake.Cluster + settings.ClusterId] : [];
+        string[] level = settings.ClusterId.Length > 0 ? ["capa", $"{ReplicaHandshake.Level}{FeatureLevels.Supported}"] : [];
         string[] quorum = member is not null ? ["capa", member.Encode()] : [];
         string[] values = ["capa", ReplicaHandshake.StreamState, "capa", ReplicaHandshake.ModuleTypes, "capa", ReplicaHandshake.SearchIndexes];
-        Add(output, ["REPLCONF", "capa", "eof", "capa", "psync2", .. values, .. handover, .. hashes, .. shard, .. cluster, .. quorum]);
+        Add(output, ["REPLCONF", "capa", "eof", "capa", "psync2", .. values, .. handover, .. hashes, .. shard, .. cluster, .. level, .. quorum]);
         return output.WrittenMemory;
     }
 

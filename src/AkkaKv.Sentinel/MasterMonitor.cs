@@ -471,6 +471,7 @@ public sealed class MasterMonitor
             NodeAddress = CurrentAddress,
             ReplicaAddresses = AddressesWhere(_lastSummary?.ReplicaAddresses, replica => true),
             DownReplicas = AddressesWhere(_lastSummary?.DownReplicas, replica => replica.IsDown),
+            OlderNode = State.Identity.AwaitsFeatureLevel ? FindOlderNode() : null,
         };
         if (summary == _lastSummary)
         {
@@ -479,6 +480,18 @@ public sealed class MasterMonitor
 
         _lastSummary = summary;
         State.Outbox.Add(new MasterSummaryChanged(summary));
+    }
+
+    /// <summary>Finds <see cref="MasterSummary.OlderNode"/>. A member of the quorum counts even if this sentinel has never seen it.</summary>
+    private HostPort? FindOlderNode()
+    {
+        if (Array.Find(State.Instances, instance => instance.SupportedLevel < FeatureLevels.Supported) is { } older)
+        {
+            return older.Address;
+        }
+
+        var unseen = State.Master.Quorum?.Members.FirstOrDefault(name => !Array.Exists(State.Instances, instance => instance.Quorum?.Name == name));
+        return unseen is not null && HostPort.TryParse(unseen, out var address) ? address : null;
     }
 
     /// <summary>

@@ -19,6 +19,9 @@ public sealed record SentinelIdentity(string Id, HostPort Address)
     /// <summary>The sentinel's cluster id; see <see cref="ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";
 
+    /// <summary>Whether the sentinel's cluster has yet to reach the feature level that this program supports.</summary>
+    public bool AwaitsFeatureLevel { get; init; }
+
     /// <summary>
     /// The name of the connection on which the sentinel sends commands to a data node. The sentinel uses this name to pass on its cluster id, because CLIENT
     /// SETNAME is allowed by every server and by every ACL meant for sentinels.

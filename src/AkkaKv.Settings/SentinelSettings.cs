@@ -87,6 +87,9 @@ public sealed record SentinelSettings
     /// <summary>Whether the sentinel records, at its very first start, that the cluster is waiting to be restored from a backup.</summary>
     public bool AwaitsRestore { get; init; }
 
+    /// <summary>Whether the sentinel keeps the cluster's feature level from rising, so that an upgrade can be rolled back.</summary>
+    public bool HoldsFeatureLevel { get; init; }
+
     /// <summary>The masters to watch from the start.</summary>
     public required IReadOnlyList<WatchedMasterSettings> Masters { get; init; }
 
@@ -118,6 +121,7 @@ public sealed record SentinelSettings
             Voters = reader.List($"{At}.voters"),
             Id = ReadId(reader, $"{At}.id"),
             AwaitsRestore = reader.Switch($"{At}.awaits-restore"),
+            HoldsFeatureLevel = reader.Switch($"{At}.hold-feature-level"),
             CurrentEpoch = reader.Whole($"{At}.current-epoch", 0, int.MaxValue),
             MasterDefaults = WatchedMasterSettings.Read(reader, "", $"{At}.master-defaults", null),
             Masters = [.. reader.Names($"{At}.masters")

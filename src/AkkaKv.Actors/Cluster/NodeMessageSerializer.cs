@@ -4,6 +4,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Serialization;
 using AkkaKv.Node.Cluster;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Slots;
 
@@ -271,6 +272,9 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
                     : null,
                 AsksForSettings = HasMore(reader) && reader.ReadBoolean(),
                 Zone = HasMore(reader) ? reader.ReadString() : "",
+                SupportedLevel = HasMore(reader) ? reader.ReadInt32() : FeatureLevels.Initial,
+                FeatureLevel = HasMore(reader) ? reader.ReadInt32() : FeatureLevels.Initial,
+                ReadyLevel = HasMore(reader) ? reader.ReadInt32() : FeatureLevels.Initial,
             },
             SettingsManifest => new ClusterSettingsReply(ReadRequests(reader)),
             SlotMapRequestManifest => new SlotMapRequest(),
@@ -323,7 +327,7 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
 
     private static void WriteMemory(BinaryWriter writer, NodeAnnouncement announcement)
     {
-        if (announcement is { ClusterId.Length: 0, Witness: null, Zone.Length: 0 })
+        if (announcement is { ClusterId.Length: 0, Witness: null, Zone.Length: 0, SupportedLevel: FeatureLevels.Initial })
         {
             return;
         }
@@ -338,15 +342,11 @@ public sealed class NodeMessageSerializer(ExtendedActorSystem system) : Serializ
             writer.Write(witness.MapVersion);
         }
 
-        if (announcement is not { Witness: null, Zone.Length: 0 })
-        {
-            writer.Write(announcement.AsksForSettings);
-        }
-
-        if (announcement.Zone.Length > 0)
-        {
-            writer.Write(announcement.Zone);
-        }
+        writer.Write(announcement.AsksForSettings);
+        writer.Write(announcement.Zone);
+        writer.Write(announcement.SupportedLevel);
+        writer.Write(announcement.FeatureLevel);
+        writer.Write(announcement.ReadyLevel);
     }
 
     private static void WriteRequests(BinaryWriter writer, IReadOnlyList<byte[][]> requests)

@@ -3,6 +3,7 @@ using Akka;
 using Akka.Actor;
 using AkkaKv.Actors.Fencing;
 using AkkaKv.Actors.Node;
+using AkkaKv.Actors.Remoting;
 using AkkaKv.Actors.SentinelNode;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
@@ -135,6 +136,7 @@ internal sealed class ClusterActors : IClusterActorSystem
     private ActorSystem CreateSystem()
     {
         var system = _context.Systems.CreateCluster(Settings, _tls, _memory);
+        RequiredFeatureLevel.Of(system).Follow(_memory);
         system.RunOn(_context.Machine, _context.Control);
         _context.Status.Register(system);
         system.EventStream.SetLogLevel(_local.EventStream.LogLevel);

@@ -10,6 +10,7 @@ using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
 using AkkaKv.Node.Peers;
 using AkkaKv.Node.Placement;
+using AkkaKv.Node.SentinelNode;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
@@ -75,6 +76,7 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         Receive<MessagePublished>(OnPublished);
         Receive<ClusterMember>(OnMember);
         Receive<NodeAnnouncement>(OnAnnouncement);
+        Receive<FeatureLevelVote>(_announcer.OnVote);
         Receive<SlotMapRequest>(_ => OnMapAsked());
         Receive<ClusterSettingsReply>(told => _settings?.OnUpdate(told));
         Receive<ActorIdentity>(OnProbeAnswered);

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using AkkaKv.Platform;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Actors.Remoting;
 
@@ -9,7 +10,13 @@ namespace AkkaKv.Actors.Remoting;
 /// HMAC-SHA256 over both addresses and both sides' nonces. So the secret is never sent, and a proof cannot be replayed or relayed to a third node. The caller
 /// proves first, so an unauthenticated caller gets nothing to test guessed secrets against.
 /// </summary>
-/// <remarks>Without TLS the connection is unprotected after the handshake: an attacker who can modify packets can modify messages.</remarks>
+/// <remarks>
+/// Without TLS the connection is unprotected after the handshake: an attacker who can modify packets can modify messages.
+/// <para>
+/// The Challenge and the Proof end with the feature level that their sender supports. Programs without levels accept a longer Challenge but no longer Proof,
+/// so the Proof has a level only if the Challenge had one.
+/// </para>
+/// </remarks>
 /// <param name="secret">The secret that this node uses for outgoing connections.</param>
 /// <param name="self">This node's address, as other nodes know it.</param>
 /// <param name="previousSecret">A second secret that is accepted from callers, and then used in the answer; empty: none.</param>
@@ -20,6 +27,7 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
 
     private const byte Version = 2;
     private const int NonceLength = 32;
+    private const int ProofLength = 1 + HMACSHA256.HashSizeInBytes;
     private const int AddressLengthMax = 512;
 
     private readonly CurrentAndPreviousSecret _secret = new(secret, previousSecret);
@@ -33,6 +41,9 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         Welcome = 4,
         Refusal = 5,
     }
+
+    /// <summary>The feature level that the other node must support.</summary>
+    public int RequiredLevel { get; init; } = FeatureLevels.Initial;
 
     private static ReadOnlySpan<byte> Magic => "AKKA"u8;
 
@@ -48,7 +59,15 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         var hello = EncodeHello(self, called, RandomNumberGenerator.GetBytes(NonceLength));
         await LengthPrefixedFrames.WriteAsync(stream, hello, cancellation).ConfigureAwait(false);
         var challenge = await ReadAsync(stream, HandshakeFrameKind.Challenge, cancellation).ConfigureAwait(false);
-        await LengthPrefixedFrames.WriteAsync(stream, Prove(_secret.Current, HandshakeFrameKind.Proof, hello, challenge), cancellation).ConfigureAwait(false);
+        if (CheckLevel(challenge, 1 + NonceLength) is { } objection)
+        {
+            await LengthPrefixedFrames.WriteAsync(stream, [(byte)HandshakeFrameKind.Refusal, (byte)objection.Reason], cancellation).ConfigureAwait(false);
+            throw objection;
+        }
+
+        var proof = Prove(_secret.Current, HandshakeFrameKind.Proof, hello, challenge);
+        proof = challenge.Length > 1 + NonceLength ? [.. proof, FeatureLevels.Supported] : proof;
+        await LengthPrefixedFrames.WriteAsync(stream, proof, cancellation).ConfigureAwait(false);
         var welcome = await ReadAsync(stream, HandshakeFrameKind.Welcome, cancellation).ConfigureAwait(false);
         if (!CryptographicOperations.FixedTimeEquals(welcome, Prove(_secret.Current, HandshakeFrameKind.Welcome, hello, challenge)))
         {
@@ -79,16 +98,18 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
         }
         if (objection is null)
         {
-            byte[] challenge = [(byte)HandshakeFrameKind.Challenge, .. RandomNumberGenerator.GetBytes(NonceLength)];
+            byte[] challenge = [(byte)HandshakeFrameKind.Challenge, .. RandomNumberGenerator.GetBytes(NonceLength), FeatureLevels.Supported];
             await LengthPrefixedFrames.WriteAsync(stream, challenge, cancellation).ConfigureAwait(false);
             var proof = await ReadAsync(stream, HandshakeFrameKind.Proof, cancellation).ConfigureAwait(false);
-            if (_secret.Accepted.FirstOrDefault(known =>
+            objection = CheckLevel(proof, ProofLength);
+            proof = proof[..Math.Min(proof.Length, ProofLength)];
+            if (objection is null && _secret.Accepted.FirstOrDefault(known =>
                 CryptographicOperations.FixedTimeEquals(proof, Prove(known, HandshakeFrameKind.Proof, hello, challenge))) is { } shared)
             {
                 await LengthPrefixedFrames.WriteAsync(stream, Prove(shared, HandshakeFrameKind.Welcome, hello, challenge), cancellation).ConfigureAwait(false);
                 return caller;
             }
-            objection = new NodeRefusedException(ConnectionRefusalReason.OtherSecret, byThisSide: true);
+            objection ??= new NodeRefusedException(ConnectionRefusalReason.OtherSecret, byThisSide: true);
         }
         await LengthPrefixedFrames.WriteAsync(stream, [(byte)HandshakeFrameKind.Refusal, (byte)objection.Reason], cancellation).ConfigureAwait(false);
         throw objection;
@@ -118,6 +139,10 @@ internal sealed class NodeHandshake(string secret, string self, string previousS
 
     internal static byte[] EncodeHello(string caller, string called, ReadOnlySpan<byte> nonce) =>
         [(byte)HandshakeFrameKind.Hello, .. Magic, Version, .. LengthPrefixed(caller), .. LengthPrefixed(called), .. nonce];
+
+    private NodeRefusedException? CheckLevel(byte[] frame, int position) => (frame.Length > position ? frame[position] : FeatureLevels.Initial) >= RequiredLevel
+        ? null
+        : new(ConnectionRefusalReason.OtherVersion, byThisSide: true, $"the other program lacks the cluster's feature level {RequiredLevel}; upgrade it");
 
     private static byte[] LengthPrefixed(string text)
     {

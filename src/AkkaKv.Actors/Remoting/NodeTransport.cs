@@ -178,7 +178,7 @@ public sealed class NodeTransport : Transport
                 stream = await NodeTls.ConnectAsync(stream, _tls, cancellation).ConfigureAwait(false);
             }
 
-            await new NodeHandshake(secret, _local.ToString()).InitiateAsync(stream, remote.ToString(), cancellation).ConfigureAwait(false);
+            await CreateHandshake(secret, "").InitiateAsync(stream, remote.ToString(), cancellation).ConfigureAwait(false);
             return stream;
         }
         catch
@@ -257,7 +257,7 @@ public sealed class NodeTransport : Transport
             }
             var (current, previous) = _secret.Value;
             var remote = Address.Parse(
-                await new NodeHandshake(current, _local.ToString(), previous).RespondAsync(stream, objection, deadline.Token).ConfigureAwait(false));
+                await CreateHandshake(current, previous).RespondAsync(stream, objection, deadline.Token).ConfigureAwait(false));
             var listener = await _listener.Task.WaitAsync(deadline.Token).ConfigureAwait(false);
             listener.Notify(new InboundAssociation(Open(remote, stream, isOutbound: false)));
         }
@@ -274,4 +274,7 @@ public sealed class NodeTransport : Transport
             _pending.Remove(node);
         }
     }
+
+    private NodeHandshake CreateHandshake(string secret, string previousSecret) =>
+        new(secret, _local.ToString(), previousSecret) { RequiredLevel = RequiredFeatureLevel.Of(System).Value };
 }

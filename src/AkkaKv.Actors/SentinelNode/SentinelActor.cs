@@ -35,6 +35,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
     private readonly SentinelPeers _peers;
     private readonly WatchedMasters _masters;
     private readonly SentinelShardCoordinator? _shards;
+    private readonly SentinelFeatureLevel _level;
     private readonly SentinelEvents _events;
     private readonly SentinelClients _clients;
     private readonly SentinelPort _port;
@@ -63,9 +64,10 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
                 settings, _profile, _masters, slots, new ActorClusterLinks(Context, ActorRefs.NoSender), turns, machine.Clock, _log);
         }
 
+        _level = new SentinelFeatureLevel(settings, _profile, _masters, _shards, _journal, _writer, ownNode, machine.Clock);
         _events = new SentinelEvents(machine.Clock, _log);
         var scripts = new SentinelScriptRunner(Self, turns, OnEvent, machine.Clock);
-        var directory = new SentinelGlobalState(_profile, _masters, _journal, scripts, _shards, machine);
+        var directory = new SentinelGlobalState(_profile, _masters, _journal, scripts, _shards, _level, machine);
         var statistics = new SentinelStatistics(_profile, directory, scripts, _events, traffic, machine);
         var users = new LocalCommandAccessControl(SentinelPortCommandTable.Value, settings.Sentinel.Password.Current, settings.Sentinel.UserLines,
             machine.Random)
@@ -73,7 +75,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         _passwordFiles = new SentinelPasswordFiles(_profile, _masters, _journal, turns, _log);
         _passwordFiles.Start(settings, users);
         _clients = new SentinelClients(_masters, directory, statistics, shutdown, users, machine.Clock) { Status = StatusCollector.Of(Context) };
-        _description = new SentinelViewBuilder(settings, _profile, _shards);
+        _description = new SentinelViewBuilder(settings, _profile, _shards, _level);
         _port = new SentinelPort(settings.Sentinel, _clients, Self.AsMailbox(), tls, traffic, machine.Network);
         var reports = new NodeReportRouter(_masters, _peers, _shards, ownNode);
 
@@ -146,6 +148,7 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
         {
             _description.OnAnnouncement(announcement);
             reports.OnAnnouncement(announcement, Sender.GetNode(), ReplyTo);
+            _level.OnAnnouncement(announcement, Sender.GetNode());
         });
         Receive<DataNodeStatus>(reports.OnStatus);
         Receive<ShardLayoutUpdate>(reports.OnNewerShardLayout);
@@ -216,13 +219,13 @@ public sealed class SentinelActor : LightweightReceiveActor, IWithTimers
     private void OnCluster(ClusterRecordUpdate cluster)
     {
         _foreign = cluster.Foreign;
-        if (_profile.ClusterId == cluster.ClusterId)
+        if ((_profile.ClusterId, _profile.FeatureLevel) != (cluster.ClusterId, cluster.FeatureLevel))
         {
-            return;
+            (_profile.ClusterId, _profile.FeatureLevel) = (cluster.ClusterId, cluster.FeatureLevel);
+            _masters.TellAll(new SentinelIdentityChanged(_profile.Identity));
         }
 
-        _profile.ClusterId = cluster.ClusterId;
-        _masters.TellAll(new SentinelIdentityChanged(_profile.Identity));
+        _level.Vote();
     }
 
     private void OnPeerMessage(PeerMessage message)

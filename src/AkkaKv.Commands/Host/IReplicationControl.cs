@@ -210,6 +210,9 @@ public sealed record ReplicationStatusInfo
     /// <summary>The node's cluster id; see <see cref="Slots.ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";
 
+    /// <summary>The feature level of the node's cluster.</summary>
+    public int FeatureLevel { get; init; }
+
     /// <summary>How many backup and copy tools are reading the replication stream. They are not counted as replicas.</summary>
     public int Observers { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Slots;
 
@@ -47,6 +48,15 @@ public sealed record NodeAnnouncement(ImmutableArray<string> Roles, string Host,
 
     /// <summary>The node's <c>akkakv.zone</c>, for the status; empty from earlier versions.</summary>
     public string Zone { get; init; } = "";
+
+    /// <summary>The highest feature level that the node's program supports.</summary>
+    public int SupportedLevel { get; init; } = FeatureLevels.Initial;
+
+    /// <summary>The cluster's feature level, as far as the node knows.</summary>
+    public int FeatureLevel { get; init; } = FeatureLevels.Initial;
+
+    /// <summary>From a sentinel: the feature level to which it is ready to raise the cluster.</summary>
+    public int ReadyLevel { get; init; } = FeatureLevels.Initial;
 
     /// <summary>
     /// What the announcing node reports about its saved slot map (<see cref="Witness"/>). A data node of an earlier AkkaKv version reports nothing, and is

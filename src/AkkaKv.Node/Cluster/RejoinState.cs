@@ -17,4 +17,7 @@ public sealed class RejoinState
 
     /// <summary>The addresses of other nodes through which this node can rejoin the cluster if no seed node can be reached.</summary>
     public IReadOnlyList<HostPort> Contacts { get; set; } = [];
+
+    /// <summary>The cluster's feature level, as far as this node knows. The transport reads it on its own threads.</summary>
+    public int FeatureLevel { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = FeatureLevels.Initial;
 }

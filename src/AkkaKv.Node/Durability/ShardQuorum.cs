@@ -74,6 +74,9 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <summary>Whether the shard has a quorum. Safe from any thread.</summary>
     public bool IsOn => _settings.IsOn;
 
+    /// <summary>The cluster's feature level, as this node has stored it.</summary>
+    public int FeatureLevel { get; set; } = FeatureLevels.Initial;
+
     /// <summary>Whether this replica may confirm the stream to its master. Safe from any thread.</summary>
     public bool MayConfirm => _journal is not { MayConfirm: false };
 

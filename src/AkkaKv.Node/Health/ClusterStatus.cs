@@ -50,6 +50,12 @@ public sealed record ClusterStatus(
     SpareNodeStatus[] Spares,
     SentinelStatus[] Sentinels, MoveStatus[] Moves, FailoverStatus[] Failovers, PublishedSentinelEvent[] Events, ProcessStatus? Process)
 {
+    /// <summary>The cluster's feature level; null if no sentinel reports one.</summary>
+    public int? FeatureLevel { get; init; }
+
+    /// <summary>Why the feature level does not rise; null if nothing keeps it back.</summary>
+    public string? FeatureLevelObstacle { get; init; }
+
     /// <summary>
     /// Returns a copy of the status for a client whose login cannot be checked: the health and its reasons, without addresses, names or figures.
     /// </summary>

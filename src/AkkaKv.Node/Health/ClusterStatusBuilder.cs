@@ -18,6 +18,7 @@ internal static class ClusterStatusBuilder
 
         var (problems, byShard) = (HealthFinding.Group(findings), findings.ToLookup(finding => finding.Shard));
         ShardStatus[] shards = [.. cluster.Shards.Select(shard => shard.Describe(HealthOf(byShard[shard.Name]), zones))];
+        var level = cluster.Views.Where(view => view.FeatureLevel > 0).MaxBy(view => (view.FeatureLevel, view.FeatureLevelObstacle is not null));
         return new ClusterStatus(
             HealthOf(findings), Summarize(problems, shards, zones.Zones.Length), facts.Name, ProcessStatistics.ProductVersion, facts.NowUnixMs, problems,
             cluster.Newest is null && facts.ExpectsSentinels
@@ -31,7 +32,11 @@ internal static class ClusterStatusBuilder
             [.. (cluster.Newest?.Moves ?? []).Select(move => new MoveStatus(move.From, move.To, ObservedShard.ParseSlots(move.Slots)))],
             FailoverHistory.Failovers(facts),
             FailoverHistory.Events(facts),
-            facts.Own.Data is { } data ? Describe(new ParsedInfoReply(data.Info)) : null);
+            facts.Own.Data is { } data ? Describe(new ParsedInfoReply(data.Info)) : null)
+        {
+            FeatureLevel = level?.FeatureLevel,
+            FeatureLevelObstacle = level?.FeatureLevelObstacle,
+        };
     }
 
     /// <summary>

@@ -42,6 +42,10 @@ internal sealed class ClusterRecordFile(IDisk disk, string directory)
             var id = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"akkakv cluster id\n{membership.Cluster.Secret}")))[..ClusterIds.Length];
             return record.ClusterId == id ? record : new ClusterRecord(id, null);
         }
+        catch (NotSupportedException problem)
+        {
+            throw new NodeStartException($"akkakv.data-dir: {FilePath} cannot be used: {problem.Message}. Start the newer release", problem);
+        }
         catch (Exception problem) when (problem is FormatException or IOException or UnauthorizedAccessException)
         {
             throw new NodeStartException(

@@ -6,7 +6,7 @@ using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Identity;
 
-/// <summary>The processes that know this cluster's secret and have another cluster's id. Their messages are dropped.</summary>
+/// <summary>The processes that know this cluster's secret and have another cluster's id, or lack its feature level. Their messages are dropped.</summary>
 /// <param name="Addresses">The addresses of the processes that have another cluster's id.</param>
 internal sealed record NodesOfOtherClusters(ImmutableHashSet<HostPort> Addresses)
 {
@@ -32,10 +32,14 @@ internal sealed record NodesOfOtherClusters(ImmutableHashSet<HostPort> Addresses
 /// <param name="Foreign">The nodes of other clusters, whose messages must be dropped.</param>
 internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, NodesOfOtherClusters Foreign) : IKeyspaceWorkItem
 {
+    /// <summary>The feature level on this node's disk.</summary>
+    public int FeatureLevel { get; init; } = FeatureLevels.Initial;
+
     /// <inheritdoc/>
     public void Execute(KeyspaceWorkContext turn)
     {
-        ((ReplicationController)turn.Engine.Replication).ClusterId = ClusterId;
+        var replication = (ReplicationController)turn.Engine.Replication;
+        (replication.ClusterId, replication.Quorum.FeatureLevel) = (ClusterId, FeatureLevel);
         if (turn.Engine.Cluster is { } cluster)
         {
             cluster.DurableMapVersion = DurableMapVersion;

@@ -10,8 +10,8 @@ using AkkaKv.Slots;
 namespace AkkaKv.Node.Identity;
 
 /// <summary>
-/// The cluster state that a data node or sentinel persists: the cluster id, which never changes once known, and on a data node the newest slot map. Owned by
-/// the node's actor. The file is written on another thread, so that no request or failover waits for the disk.
+/// The cluster state that a data node or sentinel persists: the cluster id, which never changes once known, the feature level, and on a data node the newest
+/// slot map. Owned by the node's actor. The file is written on another thread, so that no request or failover waits for the disk.
 /// </summary>
 internal sealed class PersistedClusterState
 {
@@ -59,7 +59,7 @@ internal sealed class PersistedClusterState
     /// <summary>
     /// The message that tells this process's keyspace and sentinel the cluster id, the slot map version on disk, and which nodes belong to other clusters.
     /// </summary>
-    public ClusterRecordUpdate Update => new(Record.ClusterId, _durable.Map?.Version ?? 0, Foreign);
+    public ClusterRecordUpdate Update => new(Record.ClusterId, _durable.Map?.Version ?? 0, Foreign) { FeatureLevel = _durable.FeatureLevel };
 
     /// <summary>The other processes that have announced another cluster's id.</summary>
     public NodesOfOtherClusters Foreign { get; private set; } = NodesOfOtherClusters.None;
@@ -92,19 +92,42 @@ internal sealed class PersistedClusterState
             LearnFrom(other, now);
         }
 
-        var isForeign = ClusterIds.Conflict(Record.ClusterId, other.ClusterId);
+        if (!IsPending && other.ClusterId == Record.ClusterId)
+        {
+            RaiseFeatureLevel(other.FeatureLevel);
+        }
+
+        var isTooOld = other.SupportedLevel < Record.FeatureLevel;
+        var isForeign = isTooOld || ClusterIds.Conflict(Record.ClusterId, other.ClusterId);
         if (isForeign == Foreign.Has(address))
         {
             return;
         }
 
         Foreign = Foreign.With(address, isForeign);
-        if (isForeign)
+        if (isTooOld)
+        {
+            _log.Error("Node {0} is ignored, because its program lacks the cluster's feature level {1}. Upgrade it", address, Record.FeatureLevel);
+        }
+        else if (isForeign)
         {
             _log.Error(
                 "Node {0} belongs to cluster {1} and this node to cluster {2}, so they ignore each other. {3}",
                 new HostPort(other.Host, other.Port), other.ClusterId, Record.ClusterId, ClusterIdConnectionFilter.HowToMove);
         }
+    }
+
+    /// <summary>Records a feature level that the sentinels have agreed on. It takes effect when it is on the disk.</summary>
+    public void RaiseFeatureLevel(int level)
+    {
+        if (level <= Record.FeatureLevel || level > FeatureLevels.Supported)
+        {
+            return;
+        }
+
+        Record = Record with { FeatureLevel = level };
+        _log.Info("The cluster has feature level {0}. Programs that lack it are refused from now on", level);
+        Save();
     }
 
     /// <summary>Forgets that the process at an address belongs to another cluster, because that process has left or was replaced.</summary>

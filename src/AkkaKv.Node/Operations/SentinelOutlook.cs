@@ -19,7 +19,7 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
     /// <summary>
     /// The version of the types in which a sentinel sends its view of the cluster. Increment it whenever a name, a field or the namespace in this file changes.
     /// </summary>
-    public const int Version = 2;
+    public const int Version = 3;
 
     private static readonly ProcessOutlook Nobody = new("", "", "", "");
 
@@ -57,6 +57,12 @@ public sealed record SentinelOutlook(MasterOutlook[] Masters, EventOutlook[] Eve
 
     /// <summary>Whether the sentinel is in TILT mode.</summary>
     public bool IsInTilt { get; init; }
+
+    /// <summary>The cluster's feature level; 0 from a sentinel without a cluster port, or of an earlier release.</summary>
+    public int FeatureLevel { get; init; }
+
+    /// <summary>Why the sentinel keeps the feature level from rising; null if it does not.</summary>
+    public string? FeatureLevelObstacle { get; init; }
 
     /// <summary>An example of a sentinel's cluster view that uses all the nested types, for warming up the serialiser.</summary>
     internal static SentinelOutlook Example => new(

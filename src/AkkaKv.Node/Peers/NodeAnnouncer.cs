@@ -1,5 +1,6 @@
 using AkkaKv.Node.Cluster;
 using AkkaKv.Node.Identity;
+using AkkaKv.Node.SentinelNode;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
@@ -24,6 +25,7 @@ internal sealed class NodeAnnouncer(
 
     private ClusterRecordUpdate? _remembered;
     private DataNodeStatus? _status;
+    private int _readyLevel = FeatureLevels.Initial;
 
     /// <summary>Whether this node has begun to leave the cluster.</summary>
     public bool IsLeaving { get; private set; }
@@ -37,6 +39,7 @@ internal sealed class NodeAnnouncer(
         get
         {
             var current = self.ViewDigest is null ? self : self with { ViewDigest = rejoin.Shards.Digest };
+            current = current with { SupportedLevel = FeatureLevels.Supported, FeatureLevel = rejoin.FeatureLevel, ReadyLevel = _readyLevel };
             return memory?.Describe(current) ?? current;
         }
     }
@@ -70,6 +73,17 @@ internal sealed class NodeAnnouncer(
         TellSeeds(status);
     }
 
+    /// <summary>Stores the feature level that this node's sentinel has found agreed, and passes its readiness on to the other sentinels.</summary>
+    public void OnVote(FeatureLevelVote vote)
+    {
+        memory?.RaiseFeatureLevel(vote.Agreed);
+        if (vote.Ready != _readyLevel)
+        {
+            _readyLevel = vote.Ready;
+            messenger.TellRole(RoleNames.Sentinel, Announcement);
+        }
+    }
+
     /// <summary>Handles another node's announcement. Returns false if that node belongs to another cluster.</summary>
     public bool HandleAnnouncement(NodeAnnouncement announcement, HostPort node, IMailbox sender)
     {
@@ -78,10 +92,10 @@ internal sealed class NodeAnnouncer(
             memory.OnAnnouncement(announcement, node, clock.MonotonicMs);
             PublishRecord();
 
-            // The reply to an announcement tells a data node the cluster id, or shows that the node is in the wrong cluster. Sentinels need no reply, because
-            // they announce themselves to each other anyway.
+            // The reply to an announcement tells a node the cluster id and the feature level, or shows that it is in the wrong cluster. Sentinels need no
+            // reply, because they announce themselves to each other anyway.
             if (local.Sentinel is not null && !memory.IsPending && !announcement.Roles.Contains(RoleNames.Sentinel)
-                && !ClusterIds.Match(memory.Record.ClusterId, announcement.ClusterId))
+                && (!ClusterIds.Match(memory.Record.ClusterId, announcement.ClusterId) || announcement.FeatureLevel < rejoin.FeatureLevel))
             {
                 sender.Post(Announcement);
             }
@@ -90,6 +104,11 @@ internal sealed class NodeAnnouncer(
             {
                 return false;
             }
+        }
+        else if (announcement.FeatureLevel <= FeatureLevels.Supported)
+        {
+            // A router has no directory, and learns the level again after each start.
+            rejoin.FeatureLevel = Math.Max(rejoin.FeatureLevel, announcement.FeatureLevel);
         }
 
         if (announcement.ViewDigest is not null)
@@ -131,7 +150,7 @@ internal sealed class NodeAnnouncer(
 
     /// <summary>
     /// If the node's persistent cluster information (such as the cluster id) has changed, sends it to the node's keyspace and sentinel. A sentinel also
-    /// announces a new cluster id to the other nodes at once, because they refuse its commands until they know the id.
+    /// announces a new cluster id or feature level to the other nodes at once; they refuse its commands until they know the id.
     /// </summary>
     public void PublishRecord()
     {
@@ -142,9 +161,10 @@ internal sealed class NodeAnnouncer(
         }
 
         _remembered = now;
+        rejoin.FeatureLevel = now.FeatureLevel;
         local.Keyspace?.Post(now);
         local.Sentinel?.Post(now);
-        if (before is null || before.ClusterId == now.ClusterId || local.Sentinel is null)
+        if (before is null || (before.ClusterId == now.ClusterId && before.FeatureLevel == now.FeatureLevel) || local.Sentinel is null)
         {
             return;
         }

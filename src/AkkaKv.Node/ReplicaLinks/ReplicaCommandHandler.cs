@@ -37,6 +37,7 @@ internal sealed class ReplicaCommandHandler(
         }
 
         if ((guard.Refusal("replica", session.Address, replicas.Handshake(session).ClusterId, context.MonotonicMs)
+            ?? replicas.Handshake(session).LevelRefusal(quorum.FeatureLevel)
             ?? TakeOver(session, request)) is { } refusal)
         {
             session.Reply.Error(refusal);

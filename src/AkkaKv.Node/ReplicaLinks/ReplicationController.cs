@@ -374,7 +374,7 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public ReplicationStatusInfo GetFacts() =>
         ReplicationInfoBuilder.Create(_history, _replicas, _master.View(), MayDiffer, IsReplica ? null : _fence, _failover.State,
             _context.MonotonicMs) with
-        { Quorum = Quorum.Facts, ClusterId = ClusterId };
+        { Quorum = Quorum.Facts, ClusterId = ClusterId, FeatureLevel = Quorum.FeatureLevel };
 
     void IQuorumHost.LeadershipEnded() => _listener.LeadershipEnded();
 

@@ -7,7 +7,7 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>The sentinel-wide state that SENTINEL commands read and change, as opposed to the state of a single master.</summary>
 internal sealed class SentinelGlobalState(
     SentinelIdentityAndSettings profile, WatchedMasters masters, SentinelStateJournal journal, IScriptRunner scripts, SentinelShardCoordinator? shards,
-    MachineServices machine)
+    SentinelFeatureLevel level, MachineServices machine)
     : ISentinelCommandHost
 {
     /// <inheritdoc/>
@@ -39,6 +39,9 @@ internal sealed class SentinelGlobalState(
 
     /// <inheritdoc/>
     public void Unwatch(string masterName) => masters.Unwatch(masterName);
+
+    /// <inheritdoc/>
+    public bool ForgetProcess(string address) => level.Forget(address);
 
     /// <inheritdoc/>
     public void Reset(string masterName) => masters.Find(masterName)?.Post(new SentinelResetRequested());

@@ -55,6 +55,12 @@ internal sealed class SentinelIdentityAndSettings
     /// <summary>The cluster id that this sentinel reports as its own; see <see cref="ClusterIds"/>.</summary>
     public string ClusterId { get; set; }
 
+    /// <summary>The cluster's feature level, as this sentinel has stored it.</summary>
+    public int FeatureLevel { get; set; } = FeatureLevels.Initial;
+
+    /// <inheritdoc cref="SentinelIdentity.AwaitsFeatureLevel"/>
+    public bool AwaitsFeatureLevel => ClusterId.Length > 0 && FeatureLevel < FeatureLevels.Supported;
+
     /// <summary>The port that the sentinel listens on; null until it does.</summary>
     public int? ListeningPort { get; set; }
 
@@ -70,6 +76,7 @@ internal sealed class SentinelIdentityAndSettings
             return new SentinelIdentity(MyId, new HostPort(host, port))
             {
                 ClusterId = ClusterId,
+                AwaitsFeatureLevel = AwaitsFeatureLevel,
                 ReportsIpAddresses = Options is { ResolveHostnames: true, AnnounceHostnames: false },
                 Credentials = Logins.ForPeers(Options),
             };

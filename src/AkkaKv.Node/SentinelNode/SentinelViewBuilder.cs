@@ -8,7 +8,8 @@ namespace AkkaKv.Node.SentinelNode;
 /// <summary>
 /// Builds the part of a sentinel's status that is not about masters: its identity, the voters and the spare nodes. It is only shown to operators.
 /// </summary>
-internal sealed class SentinelViewBuilder(NodeSettings settings, SentinelIdentityAndSettings profile, SentinelShardCoordinator? shards)
+internal sealed class SentinelViewBuilder(
+    NodeSettings settings, SentinelIdentityAndSettings profile, SentinelShardCoordinator? shards, SentinelFeatureLevel level)
 {
     private readonly Dictionary<string, NodeAnnouncement> _voters = new(StringComparer.Ordinal);
 
@@ -29,6 +30,8 @@ internal sealed class SentinelViewBuilder(NodeSettings settings, SentinelIdentit
         HasShards = settings.HasShards,
         NodesPerShard = settings.AutoShards?.NodesPerShard ?? 0,
         IsBalancePaused = profile.Options.Balance == false,
+        FeatureLevel = settings.Cluster.Enabled ? profile.FeatureLevel : 0,
+        FeatureLevelObstacle = level.Obstacle,
     };
 
     /// <summary>

@@ -11,6 +11,9 @@ internal sealed class MonitoredNodeInfo
     /// <summary>An AkkaKv node's cluster id; see <see cref="Slots.ClusterIds"/>.</summary>
     public string ClusterId { get; private set; } = "";
 
+    /// <summary>The highest feature level that an AkkaKv node in a cluster supports.</summary>
+    public int SupportedLevel { get; private set; } = FeatureLevels.Initial;
+
     public InstanceRole? Role { get; private set; }
 
     public string? MasterHost { get; private set; }
@@ -87,6 +90,9 @@ internal sealed class MonitoredNodeInfo
                 break;
             case "cluster_id":
                 ClusterId = value.ToString();
+                break;
+            case "feature_level_supported":
+                SupportedLevel = (int)Number(value);
                 break;
             case "role":
                 Role = value switch { "master" => InstanceRole.Master, "slave" => InstanceRole.Replica, _ => null };

@@ -59,6 +59,9 @@ internal abstract class WatchedInstance
     /// <summary>When <see cref="InfoText"/> arrived.</summary>
     public long InfoAt { get; set; }
 
+    /// <summary>The feature level that the instance is known to support; null if its INFO shows a server outside of the cluster, such as Redis.</summary>
+    public int? SupportedLevel { get; set; } = FeatureLevels.Initial;
+
     public bool IsDown { get; private set; }
 
     public long DownSince { get; private set; }

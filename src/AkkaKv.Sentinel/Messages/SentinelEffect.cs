@@ -115,4 +115,7 @@ public sealed record MasterSummary(
 
     /// <summary>The addresses of the master's replicas that have announced themselves to the sentinel and are now down.</summary>
     public AddressSet DownReplicas { get; init; } = AddressSet.Empty;
+
+    /// <summary>A data node of this master, running or not, that is not known to support this program's feature level; null if there is none.</summary>
+    public HostPort? OlderNode { get; init; } = Address;
 }

@@ -35,6 +35,9 @@ public interface ISentinelCommandHost
     /// <summary>Stops watching a master, and records that in the sentinel's state.</summary>
     void Unwatch(string masterName);
 
+    /// <inheritdoc cref="FeatureLevelAgreement.Forget"/>
+    bool ForgetProcess(string address) => false;
+
     /// <summary>Resets the monitor of a master.</summary>
     void Reset(string masterName);
 

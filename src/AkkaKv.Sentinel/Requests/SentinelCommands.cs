@@ -98,6 +98,10 @@ public static class SentinelCommands
                 }
 
                 break;
+            case "forget-process" when !directory.ForgetProcess(request[2]):
+                reply.Error("ERR The feature level waits for no stopped process at that cluster address");
+                break;
+            case "forget-process":
             case "flushconfig":
                 AnswerWhenSaved(directory, reply);
                 break;

@@ -64,6 +64,8 @@ public sealed record SentinelSubcommand(
         },
         new("forget", 4, SentinelSubcommandHandlerKind.Master, "AkkaKv", "FORGET <master-name> <replica-ip:port>",
             "Forget one replica that is down, here and at the other Sentinels."),
+        new("forget-process", 3, SentinelSubcommandHandlerKind.Sentinel, "AkkaKv", "FORGET-PROCESS <cluster-ip:port>",
+            "Let the feature level rise without a stopped router or spare of an older release."),
         new("flushconfig", 2, SentinelSubcommandHandlerKind.Sentinel, "2.8.4", "FLUSHCONFIG",
             "Force Sentinel to rewrite its configuration on disk, including the current",
             "Sentinel state."),

@@ -28,6 +28,7 @@ internal sealed class InstanceReportHandler(MasterMonitorState monitor, Failover
 
         instance.InfoText = text;
         instance.InfoAt = monitor.Now;
+        instance.SupportedLevel = report.ClusterId.Length > 0 ? report.SupportedLevel : null;
         Apply(instance, report, instance.Link.InfoAnswerAskedAt ?? monitor.Now);
     }
 

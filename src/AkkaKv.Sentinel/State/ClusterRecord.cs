@@ -1,4 +1,5 @@
 using System.Text.Json;
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
@@ -8,30 +9,38 @@ namespace AkkaKv.Sentinel;
 /// <param name="Map">The newest slot map that a data node has seen; null: none.</param>
 public sealed record ClusterRecord(string ClusterId, SlotMap? Map)
 {
-    private const int Format = 1;
-
     /// <summary>
     /// The cluster state (id and slot map) assumed for a process that has none on disk: the process is new, has lost its disk, or ran a version that did not
     /// save this state.
     /// </summary>
     public static readonly ClusterRecord Blank = new(ClusterIds.Pending, null);
 
+    /// <summary>The cluster's feature level. It is stored as the file's format, so that a program that lacks the level refuses the directory.</summary>
+    public int FeatureLevel { get; init; } = FeatureLevels.Initial;
+
     /// <summary>Decodes a cluster record that <see cref="Encode"/> wrote.</summary>
     /// <exception cref="FormatException">The bytes are not a complete cluster record.</exception>
+    /// <exception cref="NotSupportedException">The record has a feature level that this program lacks.</exception>
     public static ClusterRecord Decode(ReadOnlyMemory<byte> bytes)
     {
         try
         {
             using var document = JsonDocument.Parse(bytes);
             var root = document.RootElement;
-            if (root.GetProperty("format").GetInt32() is var format and not Format)
+            var level = root.GetProperty("format").GetInt32();
+            if (level < FeatureLevels.Initial)
             {
-                throw new FormatException($"it has format {format}, and this version reads format {Format}");
+                throw new FormatException($"{level} is not a format");
+            }
+
+            if (level > FeatureLevels.Supported)
+            {
+                throw new NotSupportedException($"its cluster has feature level {level}, and this program supports only level {FeatureLevels.Supported}");
             }
 
             var id = root.GetProperty("cluster-id").GetString() ?? "";
             return id == ClusterIds.Pending || ClusterIds.IsId(id)
-                ? new ClusterRecord(id, root.TryGetProperty("slots", out var slots) ? SlotConsensusStateCodec.ReadMap(slots) : null)
+                ? new ClusterRecord(id, root.TryGetProperty("slots", out var slots) ? SlotConsensusStateCodec.ReadMap(slots) : null) { FeatureLevel = level }
                 : throw new FormatException($"'{id}' is not a cluster id");
         }
         catch (Exception problem) when (problem is JsonException or KeyNotFoundException or InvalidOperationException or OverflowException)
@@ -47,7 +56,7 @@ public sealed record ClusterRecord(string ClusterId, SlotMap? Map)
         using (var json = new Utf8JsonWriter(stream, new JsonWriterOptions { Indented = true }))
         {
             json.WriteStartObject();
-            json.WriteNumber("format", Format);
+            json.WriteNumber("format", FeatureLevel);
             json.WriteString("cluster-id", ClusterId);
             if (Map is { } map)
             {

@@ -21,6 +21,9 @@ public sealed record SentinelState(string MyId, IReadOnlyList<PersistedMasterSta
     /// </summary>
     public bool AwaitsRestore { get; init; }
 
+    /// <inheritdoc cref="FeatureLevelAgreement.OlderProcesses"/>
+    public IReadOnlyList<string> OlderProcesses { get; init; } = [];
+
     /// <summary>The state of a sentinel that starts for the first time.</summary>
     public static SentinelState New(string myId) => new(myId, [], []);
 

@@ -49,6 +49,11 @@ public static class SentinelStateCodec
                 json.WriteBoolean("awaits-restore", true);
             }
 
+            if (state.OlderProcesses.Count > 0)
+            {
+                json.WriteString("older-processes", string.Join(' ', state.OlderProcesses));
+            }
+
             if (state.Slots is { } slots)
             {
                 SlotConsensusStateCodec.Write(json, slots);
@@ -82,6 +87,7 @@ public static class SentinelStateCodec
                 Options = root.TryGetProperty("options", out var options) ? ReadOptions(options) : null,
                 PeerPasswordMark = root.TryGetProperty("configured-peer-password", out var mark) ? mark.GetString() : null,
                 AwaitsRestore = root.TryGetProperty("awaits-restore", out var awaits) && awaits.GetBoolean(),
+                OlderProcesses = root.TryGetProperty("older-processes", out _) ? Text(root, "older-processes").Split(' ') : [],
                 Slots = root.TryGetProperty(SlotConsensusStateCodec.Name, out var slots) ? SlotConsensusStateCodec.Read(slots) : null,
             };
         }

@@ -8,9 +8,12 @@ const severities = ['down', 'degraded', 'warning'];
 
 export const isVerdict = health => health in titles;
 
+const featureLevel = ({ feature_level: level, feature_level_obstacle: obstacle }) =>
+  level ? `, feature level ${level}${obstacle ? ` (${obstacle})` : ''}` : '';
+
 export const masthead = status => make('header', { id: 'masthead' },
   make('b', {}, 'AkkaKv'), quiet(status?.version),
-  make('p', { class: 'quiet' }, status && `Seen by ${status.node}`),
+  make('p', { class: 'quiet' }, status && `Seen by ${status.node}${featureLevel(status)}`),
   make('nav', {}, make('a', { href: 'status' }, 'JSON'), make('a', { href: 'metrics' }, 'Metrics')));
 
 export function verdict(status, view) {

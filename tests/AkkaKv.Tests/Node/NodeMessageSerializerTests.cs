@@ -68,6 +68,9 @@ public sealed class NodeMessageSerializerTests : IDisposable
             ClusterId = ClusterIds.Pending,
             Witness = new NodeBootstrapReport("shard1", 3, HasQuorum: true, 7),
             AsksForSettings = true,
+            SupportedLevel = 4,
+            ReadyLevel = 3,
+            FeatureLevel = 2,
             Zone = "a",
         };
 

@@ -31,7 +31,7 @@ public sealed class NodeHandshakeTests
         Assert.Equal("association refused by the other side: the secure cookies differ (akkakv.cluster.secret)", refused.Message);
         Assert.Equal("association refused by this side: the secure cookies differ (akkakv.cluster.secret)", (await answering.WaitAsync(Deadline))!.Message);
         // The node that accepted the connection has sent nothing but its authentication challenge and its refusal.
-        Assert.Equal((4 + 33) + (4 + 2), far.Written);
+        Assert.Equal((4 + 34) + (4 + 2), far.Written);
     }
 
     [Fact]

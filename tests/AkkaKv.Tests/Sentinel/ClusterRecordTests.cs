@@ -20,10 +20,19 @@ public sealed class ClusterRecordTests
 
     [Theory]
     [InlineData("")]
-    [InlineData("""{"format": 2, "cluster-id": "pending"}""")]
+    [InlineData("""{"format": 0, "cluster-id": "pending"}""")]
     [InlineData("""{"format": 1, "cluster-id": "abc"}""")]
     [InlineData("""{"format": 1, "cluster-id": "pending", "slots": {"version": 3}}""")]
     public void A_damaged_record_is_an_error(string text) => Assert.Throws<FormatException>(() => ClusterRecord.Decode(Encoding.UTF8.GetBytes(text)));
+
+    [Fact]
+    public void The_feature_level_is_the_format_and_a_higher_one_is_refused()
+    {
+        var record = ClusterRecord.Blank with { FeatureLevel = 2 };
+        Assert.Contains("\"format\": 2", Encoding.UTF8.GetString(record.Encode()));
+        Assert.Equal(record, ClusterRecord.Decode(record.Encode()));
+        Assert.Throws<NotSupportedException>(() => ClusterRecord.Decode((record with { FeatureLevel = 99 }).Encode()));
+    }
 
     [Fact]
     public void Every_later_map_follows_an_earlier_one()

@@ -103,6 +103,7 @@ public class SentinelCommandTests
             ["flushconfig"] = 2,
             // The SENTINEL subcommands that only AkkaKv has, and SENTINEL PLAN.
             ["forget"] = 4,
+            ["forget-process"] = 3,
             ["accept-data-loss"] = 3,
             ["timeline"] = 3,
             ["get-master-addr-by-name"] = 3,

@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Information;
 
@@ -55,6 +56,8 @@ internal static class ReplicationInfoSection
         if (facts.ClusterId.Length > 0)
         {
             text.Field("cluster_id", facts.ClusterId);
+            text.Field("feature_level", facts.FeatureLevel);
+            text.Field("feature_level_supported", FeatureLevels.Supported);
         }
 
         if (facts.Lease is { } lease)

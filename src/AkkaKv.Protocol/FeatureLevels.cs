@@ -1,0 +1,17 @@
+namespace AkkaKv.Protocol;
+
+/// <summary>
+/// The feature levels of a cluster. A process uses a protocol only when the cluster has reached its level, which requires every known process to support it.
+/// The level never falls.
+/// </summary>
+public static class FeatureLevels
+{
+    /// <summary>The level of a new cluster, and of programs that announce none.</summary>
+    public const int Initial = 1;
+
+    /// <summary>A master without a lease serves while the members of its quorum confirm it.</summary>
+    public const int ServingWithoutLease = 2;
+
+    /// <summary>The highest level that this program supports.</summary>
+    public const int Supported = ServingWithoutLease;
+}

@@ -1,0 +1,80 @@
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Sentinel;
+
+/// <summary>One sentinel's part in raising the cluster to the feature level that this program supports.</summary>
+/// <remarks>
+/// A sentinel is ready when every process that it knows supports the level. The level rises when all sentinels are ready, because any one of them may be
+/// held, or be the only one that knows an older process. The level never falls, so it needs no ballots: every node adopts the highest that it hears.
+/// Time is monotonic milliseconds.
+/// </remarks>
+/// <param name="otherVoters">The names of the other declared voters, by id, without Redis Sentinels.</param>
+/// <param name="remembered">The <see cref="OlderProcesses"/> from before this sentinel's start.</param>
+/// <param name="isHeld">Whether an operator holds the level at this sentinel.</param>
+/// <param name="startedAt">When this sentinel started.</param>
+public sealed class FeatureLevelAgreement(IReadOnlyDictionary<string, string> otherVoters, IEnumerable<string> remembered, bool isHeld, long startedAt)
+{
+    /// <summary>
+    /// How long an older process may be silent before it counts as removed. A replaced router usually has a new address, and nothing reports that the old one
+    /// is gone. Voters and the data nodes of watched masters are waited for without a limit.
+    /// </summary>
+    public const long ForgetAfterMs = 3_600_000;
+
+    /// <summary>The time within which every running process announces itself.</summary>
+    private const long AnnouncedWithinMs = 3_000;
+
+    private readonly Dictionary<string, long> _olderHeardAt = remembered.Distinct().ToDictionary(address => address, _ => startedAt);
+    private readonly Dictionary<string, (int ReadyLevel, long At)> _sentinels = new(StringComparer.Ordinal);
+
+    /// <summary>The cluster addresses of the processes whose last announcement came from an older program.</summary>
+    public IReadOnlyList<string> OlderProcesses => [.. _olderHeardAt.Keys.Order(StringComparer.Ordinal)];
+
+    /// <summary>Records the level that the process at a cluster address supports.</summary>
+    public void RecordProcess(string address, int supportedLevel, long now)
+    {
+        if (supportedLevel < FeatureLevels.Supported)
+        {
+            _olderHeardAt[address] = now;
+        }
+        else
+        {
+            _olderHeardAt.Remove(address);
+        }
+    }
+
+    /// <summary>Records the level for which another sentinel is ready.</summary>
+    public void RecordSentinel(string id, int readyLevel, long now) => _sentinels[id] = (readyLevel, now);
+
+    /// <summary>Forgets an older process. Returns false if there is none at the address, or it still runs.</summary>
+    public bool Forget(string address, long now) =>
+        _olderHeardAt.TryGetValue(address, out var heardAt) && now - heardAt >= AnnouncedWithinMs && _olderHeardAt.Remove(address);
+
+    /// <summary>Forgets the older processes that have been silent for <see cref="ForgetAfterMs"/>.</summary>
+    public void Expire(long now)
+    {
+        foreach (var (address, heardAt) in _olderHeardAt)
+        {
+            if (now - heardAt >= ForgetAfterMs)
+            {
+                _olderHeardAt.Remove(address);
+            }
+        }
+    }
+
+    /// <summary>Why this sentinel is not ready, worded for an operator; null if it is.</summary>
+    /// <param name="masters">The watched masters.</param>
+    /// <param name="knowsCluster">Whether the sentinel has the cluster's id, and watches all its shards.</param>
+    /// <param name="now">The current time.</param>
+    public string? FindObstacle(IEnumerable<MasterSummary> masters, bool knowsCluster, long now) =>
+        isHeld ? "held by sentinel.hold-feature-level"
+        : masters.FirstOrDefault(master => master.OlderNode is not null) is { } shard ? $"waits for the data node {shard.OlderNode} to run this release"
+        : OlderProcesses is [var older, ..] ? $"waits for the process with the cluster address {older} to run this release"
+        : otherVoters.FirstOrDefault(voter => !IsHeard(voter.Key, now)).Value is { } silent ? $"waits for the sentinel {silent}"
+        : !knowsCluster || now - startedAt < AnnouncedWithinMs ? "waits for the cluster to form"
+        : null;
+
+    /// <summary>Whether all other sentinels that run are ready. The level rises if this one is ready too.</summary>
+    public bool AreOthersReady(long now) => _sentinels.All(other => other.Value.ReadyLevel >= FeatureLevels.Supported || !IsHeard(other.Key, now));
+
+    private bool IsHeard(string id, long now) => _sentinels.TryGetValue(id, out var heard) && now - heard.At < AnnouncedWithinMs;
+}
