@@ -81,7 +81,7 @@ internal sealed class ClusterFinder(JobEventLoop loop, ServerConnectionOptions a
     /// disk, or may be using another cluster's data directory.
     /// </summary>
     private static bool IsServed(ClusterLayout layout, List<NodeClusterReport> views) =>
-        views.Exists(node => !node.LacksLease && layout.Masters.Any(master => master.Address == node.Address));
+        views.Exists(node => (!node.LacksLease || node.ServesWithoutLease) && layout.Masters.Any(master => master.Address == node.Address));
 
     private async Task AskAsync(DiscoveredClusterNode contact, ClusterLayoutLookup round, CancellationToken stop)
     {

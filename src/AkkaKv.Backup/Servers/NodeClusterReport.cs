@@ -44,6 +44,9 @@ internal sealed record NodeClusterReport(HostPort Address, ParsedInfoReply Info)
     /// <summary>Whether the server is still waiting for its write lease or has lost it; false for a server that needs no lease.</summary>
     public bool LacksLease => Info["write_lease"] is "awaited" or "lost";
 
+    /// <summary>Whether the server is a master whose members stand in for its lapsed lease.</summary>
+    public bool ServesWithoutLease => Info["quorum_replaces_lease"] == "1";
+
     /// <summary>The server's cluster id; empty if the server has none, or has not learned it yet.</summary>
     public string ClusterId => ClusterIds.IsId(Info["cluster_id"]) ? Info["cluster_id"] : "";
 

@@ -27,7 +27,8 @@ internal sealed class UnshardedMasterSelector(HostPort given)
     /// <param name="isFinal">Whether all status reports have arrived, so that no further server will answer.</param>
     public NodeClusterReport? Choose(IReadOnlyList<NodeClusterReport> views, bool isFinal)
     {
-        var masters = views.Where(node => node is { IsMaster: true, IsSharded: false } && node.Info["write_lease"] != "lost").ToList();
+        var masters = views.Where(node => node is { IsMaster: true, IsSharded: false } && (node.Info["write_lease"] != "lost" || node.ServesWithoutLease))
+            .ToList();
         if (masters.Find(node => node.HoldsLease && IsOurs(node, views)) is { } leased)
         {
             return leased;

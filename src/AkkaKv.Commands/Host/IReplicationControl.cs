@@ -185,6 +185,9 @@ public sealed record QuorumStatusInfo(string MemberState)
     /// <summary>On a master with a quorum: whether it serves clients.</summary>
     public bool? IsServing { get; init; }
 
+    /// <summary>On a master: whether it serves although its lease has lapsed, because its members confirm it.</summary>
+    public bool ServesWithoutLease { get; init; }
+
     /// <summary>On a master: the offset that a majority has confirmed.</summary>
     public long? CommittedOffset { get; init; }
 

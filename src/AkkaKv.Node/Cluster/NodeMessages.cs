@@ -155,7 +155,7 @@ public sealed record DataNodeStatus(
     /// <summary>Whether a disk error would make the node refuse writes as a master.</summary>
     public bool CannotWrite { get; init; }
 
-    /// <summary>Whether the node is a master that refuses writes because it has no lease.</summary>
+    /// <summary>Whether the node is a master that has waited in vain for a lease.</summary>
     public bool HasLostLease { get; init; }
 
     /// <summary>The node's quorum member state, formatted as the INFO field quorum_standing; empty if the shard has no quorum.</summary>

@@ -6,6 +6,9 @@ internal interface IQuorumHost
     /// <summary>Whether any database has a key.</summary>
     bool HasKeys { get; }
 
+    /// <summary>The keyspace actor's mailbox.</summary>
+    IMailbox Keyspace { get; }
+
     /// <summary>Called when the node's term as master ends: replies that wait for a majority's confirmation will never get it.</summary>
     void LeadershipEnded();
 }

@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Durability;
 
 /// <summary>
 /// Decides whether this master may serve clients, and passes the result to the engine. The master needs a lease from the sentinels and, with a quorum, proof
-/// that it has every acknowledged write. Used only inside the keyspace actor.
+/// that it has every acknowledged write; its members can then stand in for a lapsed lease. Used only inside the keyspace actor.
 /// </summary>
 /// <param name="fence">The master's write lease; null if the node needs none.</param>
 /// <param name="quorum">This node's membership in the write quorum of its shard.</param>

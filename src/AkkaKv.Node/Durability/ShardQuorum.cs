@@ -34,6 +34,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     private readonly IQuorumHost _host;
     private readonly ConfiguredQuorumMembers _declared;
     private readonly MasterReplacementMonitor _replacement;
+    private readonly MemberConfirmation _confirmation;
     private readonly QuorumMemberStateJournal? _journal;
 
     /// <summary>
@@ -59,6 +60,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
         _logMessages = new QuorumStateLogMessages(_shardName, _file.FilePath);
         _declared = new ConfiguredQuorumMembers(_settings);
         _replacement = new MasterReplacementMonitor(fence, log);
+        _confirmation = new MemberConfirmation(history, host, log);
         ReplyTimeout = _settings.ReplyTimeout;
         MemberState = new QuorumMemberState(new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort).ToString());
         if (IsOn)
@@ -88,9 +90,15 @@ internal sealed class ShardQuorum : IWriteQuorumState
 
     /// <summary>
     /// Whether the node is serving clients as the master of a quorum while the keyspace handles its current message. If so, replies may be sent only while the
-    /// master's lease is valid.
+    /// master's lease is valid, or its members confirm it.
     /// </summary>
     public bool ServesByLease { get; private set; }
+
+    /// <summary>Whether this master serves although its lease has lapsed; see <see cref="MemberConfirmation"/>.</summary>
+    public bool ServesWithoutLease => _confirmation.IsActive && _fence?.Quorum?.Epoch == _leadership?.Epoch;
+
+    /// <summary>Whether this master serves, and its lease is valid now.</summary>
+    public bool LeadsUnderLease => _leadership is { IsServing: true } leadership && HoldsLease(leadership);
 
     /// <summary>Whether the node holds any key.</summary>
     public bool HasKeys => _host.HasKeys;
@@ -108,7 +116,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// it has.
     /// </summary>
     public long AnswerableOffset =>
-        _leadership is not { } leadership ? long.MaxValue : leadership.IsServing && HoldsLease(leadership) ? leadership.CommittedOffset : -1;
+        _leadership is not { } leadership ? long.MaxValue : LeadsUnderLease || ServesWithoutLease ? leadership.CommittedOffset : -1;
 
     /// <summary>How long a reply waits for a majority.</summary>
     public TimeSpan ReplyTimeout { get; set; }
@@ -135,6 +143,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
         Members = report.Members.Count,
         Present = _leadership?.CountPresent(),
         IsServing = IsBlocked ? false : _leadership?.IsServing,
+        ServesWithoutLease = ServesWithoutLease,
         Problem = Problem,
         CommittedOffset = _leadership?.CommittedOffset,
     };
@@ -154,6 +163,9 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// in between, so replies to commands already executed may be sent.
     /// </summary>
     private bool HoldsLease(QuorumLeadership leadership) => _fence is { } fence && fence.Holds() && fence.Quorum?.Epoch == leadership.Epoch;
+
+    /// <inheritdoc/>
+    public long RequestLeadershipProof() => _leadership is not { } leadership || HoldsLease(leadership) ? 0 : _confirmation.RequestProof();
 
     /// <summary>Declares new quorum members, which the master adopts one at a time. Returns why the list is refused, or null.</summary>
     /// <param name="nodes">The members as <c>host:port</c>, separated by spaces.</param>
@@ -234,6 +246,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
             _host.LeadershipEnded();
         }
 
+        _confirmation.Reset();
         (_lease, _unmarkedSince, _incompleteSince, ServesByLease) = (null, null, null, false);
         _leadership = IsOn && isMaster
             ? new QuorumLeadership(MemberState,
@@ -254,9 +267,22 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// </param>
     public MasterWritePermission GetWritePermission(MasterWritePermission byLease, bool isReady, Action dropReplicas)
     {
-        var right = CheckLease(byLease, isReady, dropReplicas);
+        var right = IsConfirmedByMembers(byLease) ? MasterWritePermission.Granted : CheckLease(byLease, isReady, dropReplicas);
         ServesByLease = _leadership is not null && right == MasterWritePermission.Granted;
         return right;
+    }
+
+    private bool IsConfirmedByMembers(MasterWritePermission byLease)
+    {
+        // A master that has returned its lease has no epoch in its fence any more.
+        if (byLease != MasterWritePermission.Granted && FeatureLevel >= FeatureLevels.ServingWithoutLease && !IsBlocked
+            && _leadership is { IsServing: true } leadership && _fence is { } fence && fence.Quorum?.Epoch == leadership.Epoch)
+        {
+            return _confirmation.Check(leadership, fence.OverdueFrom, _machine.Clock.LeaseMs);
+        }
+
+        _confirmation.End();
+        return false;
     }
 
     private MasterWritePermission CheckLease(MasterWritePermission byLease, bool isReady, Action dropReplicas)
@@ -304,9 +330,10 @@ internal sealed class ShardQuorum : IWriteQuorumState
 
     /// <summary>
     /// Records the epoch of this master's lease in a replica's handshake, or 0 without a valid lease. Called before the replica's REPLCONF is answered.
+    /// Serving without a lease is not enough: a member that connects then may have reported to a successor.
     /// </summary>
     public void StampHandshake(ReplicaHandshake handshake) =>
-        handshake.LeaseEpochAtHandshake = _leadership is { } leadership && _fence is { } fence && fence.Holds() ? leadership.Epoch : 0;
+        handshake.LeaseEpochAtHandshake = _leadership is { } leadership && HoldsLease(leadership) ? leadership.Epoch : 0;
 
     /// <summary>
     /// Decides whether the quorum's rules allow a replica to start replicating from this node. Returns the error text if it is refused, or null.
@@ -354,7 +381,8 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// <summary>Records that a replica has confirmed the replication stream up to an offset.</summary>
     public void Acknowledged(long number, long offset)
     {
-        _leadership?.Acknowledge(number, offset);
+        _leadership?.Acknowledge(number, offset, _machine.Clock.LeaseMs);
+        _confirmation.OnAcknowledged();
         _diagnostics.Acknowledge(number, offset);
     }
 
@@ -414,7 +442,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
         // A master whose lease has expired must not write its first epoch announcement to the replication stream. A successor may already be bootstrapping the
         // shard, and the announcement would make this node look more up to date than the successor, however little data it has.
         var mayMark = leadership.IsMarked || _fence?.RemainingMs() is null or > 0;
-        while (mayMark && !IsBlocked && leadership.NextMark() is { } mark)
+        while (mayMark && !IsBlocked && leadership.NextMark(holdsLease: ServesByLease && !_confirmation.IsActive) is { } mark)
         {
             Append(leadership, mark);
         }
@@ -422,6 +450,12 @@ internal sealed class ShardQuorum : IWriteQuorumState
         if (IsBlocked)
         {
             return;
+        }
+
+        // A master that may have been replaced appends nothing, which would cost it a full resynchronisation.
+        if (ServesByLease && _fence?.Quorum is not null)
+        {
+            _confirmation.AppendMarker();
         }
 
         leadership.UpdateCommittedOffset(_durableOffset ?? _history.Offset);

@@ -16,6 +16,7 @@ internal sealed class WriteFence(IClock clock)
     private QuorumLease? _quorum;
     private long _heldUntil = long.MinValue;
     private long _refusesFrom = long.MaxValue;
+    private long _overdueFrom;
     private long _slotMapNeeded;
     private long _slotMapKnown;
     private string _clusterId = "";
@@ -67,6 +68,9 @@ internal sealed class WriteFence(IClock clock)
     /// </summary>
     public (int Term, WriteLease? Lease) KeptLease { get; set; }
 
+    /// <summary>With a quorum: the time on <see cref="IClock.LeaseMs"/> by which the lease should have been renewed.</summary>
+    public long OverdueFrom => Volatile.Read(ref _overdueFrom);
+
     /// <summary>How many sentinels currently grant the lease, for INFO.</summary>
     public int Grants { get; private set; }
 
@@ -116,6 +120,13 @@ internal sealed class WriteFence(IClock clock)
             if (quorum != _quorum)
             {
                 Volatile.Write(ref _quorum, quorum);
+            }
+
+            if (heldUntil > _heldUntil && quorum is not null)
+            {
+                // A lease is renewed after a quarter of its length, so the answers should have come after two fifths.
+                var renewedAt = clock.LeaseMs;
+                Volatile.Write(ref _overdueFrom, renewedAt + ((heldUntil - renewedAt) * 2 / 5));
             }
 
             Volatile.Write(ref _slotMapNeeded, slotMap);

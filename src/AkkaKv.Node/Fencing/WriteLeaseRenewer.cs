@@ -161,7 +161,9 @@ internal sealed class WriteLeaseRenewer(
         }
         else if (right == MasterWritePermission.Refused)
         {
-            log.Warning("This master gets no lease from a majority of the sentinels: writes are refused. Check the sentinels and the network to them");
+            log.Warning(
+                "This master gets no lease from a majority of the sentinels: writes are refused{0}. Check the sentinels and the network to them",
+                lease.Epoch > 0 ? " unless its data nodes confirm it" : "");
         }
         else if (_right == MasterWritePermission.Refused && right == MasterWritePermission.Granted)
         {

@@ -63,9 +63,9 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
                 "If sentinels watch the master, ask one of them. If not, add replicas and three sentinels.");
         }
 
-        var hasLease = facts.Own.Router is { IsReady: true, Survey.TakeWrites: true }
-            || cluster.Shards.Any(shard => shard.Master.Info["write_lease"] == "held");
-        return hasLease
+        var serves = facts.Own.Router is { IsReady: true, Survey.TakeWrites: true }
+            || cluster.Shards.Any(shard => shard.Master.Info["write_lease"] == "held" || shard.Master.ServesWithoutLease);
+        return serves
             ? new("no_sentinel", ProblemSeverity.Degraded, "No sentinel answers, so the state of the cluster is unknown", StartSentinels)
             : new("no_sentinel", ProblemSeverity.Down, "No sentinel answers, and without them masters refuse writes", StartSentinels);
     }
@@ -114,7 +114,7 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
             var advice = running < voters.Count ? "Bring the missing sentinels back." : "Run at least three sentinels, with a quorum below their number.";
             HealthFinding? finding = spare switch
             {
-                < 0 => new("no_sentinel_majority", shard.Master.Info["write_lease"] is "lost" or "awaited" ? ProblemSeverity.Down : ProblemSeverity.Degraded,
+                < 0 => new("no_sentinel_majority", shard.Master.IsFenced ? ProblemSeverity.Down : ProblemSeverity.Degraded,
                     "Too few sentinels run", advice),
                 0 => new("no_spare_sentinel", ProblemSeverity.Degraded, "The loss of one more sentinel would leave too few", advice),
                 _ => null,

@@ -67,6 +67,12 @@ internal sealed class ObservedNode
 
     public bool IsLoading => Info["loading"] == "1";
 
+    /// <summary>Whether the node is a master whose members stand in for its lapsed lease.</summary>
+    public bool ServesWithoutLease => Info["quorum_replaces_lease"] == "1";
+
+    /// <summary>Whether the node is a master that takes no writes for want of a lease.</summary>
+    public bool IsFenced => Info["write_lease"] is "lost" or "awaited" && !ServesWithoutLease;
+
     /// <summary>
     /// The node's <c>min-replicas-to-write</c>: how many replicas it needs to accept writes as a master. The INFO of Redis and of older AkkaKv releases shows
     /// only whether it is above 0, which is then taken as 1.

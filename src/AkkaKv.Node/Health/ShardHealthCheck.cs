@@ -42,7 +42,7 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
             return new("loading", ProblemSeverity.Down, "The master is loading its data, or waits to hear from the sentinels", "It serves when it is done.");
         }
 
-        if (Master.Info["write_lease"] is "lost" or "awaited")
+        if (Master.IsFenced)
         {
             return new("no_lease", ProblemSeverity.Down, "The master has no lease and refuses writes",
                 "It must reach the cluster port of a majority of the sentinels, with the same cluster.secret. "
@@ -111,6 +111,12 @@ internal sealed class ShardHealthCheck(ObservedShard shard, ObservedCluster clus
 
     private HealthFinding? FindLowRedundancy()
     {
+        if (Master.ServesWithoutLease)
+        {
+            return new("no_lease", ProblemSeverity.Degraded, "The master has no lease, and serves only while its replicas stay connected",
+                "Restart no data node. Start the sentinels, or check the network to their cluster port.");
+        }
+
         if (!shard.IsWatched || !shard.IsDetailed)
         {
             return null;

@@ -42,7 +42,10 @@ internal sealed class SlotMoveServices(DataNodeContext context, CommandEngine en
     public long? ServingTerm =>
         Engine.Replication.IsReplica || Engine.Replication.IsFenced || Engine.Pause.AwaitsLease || Engine.Server.Loading is not null ? null
         : !Quorum.IsOn ? 0
-        : Quorum.AnswerableOffset >= 0 ? Quorum.MemberState.Epoch : null;
+        : Quorum.LeadsUnderLease ? Quorum.MemberState.Epoch : null;
+
+    /// <inheritdoc cref="ReplicationController.HasLostLease"/>
+    public bool HasLostLease => replication.HasLostLease;
 
     /// <summary>The current monotonic time in milliseconds.</summary>
     public long Now => context.MonotonicMs;

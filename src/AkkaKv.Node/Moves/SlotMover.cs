@@ -52,7 +52,9 @@ internal sealed class SlotMover
     /// The error reply for a request to move slots while this master is fenced; null if it may move slots, or if the move can wait for a lease that is about to
     /// be granted.
     /// </summary>
-    public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {MoveSourceTermValidator.NotServing}" : null;
+    public string? Refusal => _host.Engine.Replication.IsFenced ? $"ERR No slots can move: {MoveSourceTermValidator.NotServing}"
+        : _host.HasLostLease ? "ERR No slots can move while this master has no lease; check the sentinels"
+        : null;
 
     /// <summary>Whether a slot is moving or queued to move.</summary>
     public bool IsMoving(int slot) =>

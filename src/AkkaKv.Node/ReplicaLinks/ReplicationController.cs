@@ -161,8 +161,10 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         !IsReplica && !_failover.IsUnderWay
         && _replicas.ListedReplicas.Views(_context.MonotonicMs).Any(replica => replica is { State: ReplicaState.Online, CannotWrite: false });
 
-    /// <summary>Whether this is a master that refuses writes because it has no lease.</summary>
+    /// <summary>Whether this is a master that has waited in vain for a lease.</summary>
     public bool HasLostLease => !IsReplica && _fence?.GetWritePermission() == MasterWritePermission.Refused;
+
+    IMailbox IQuorumHost.Keyspace => _context.Actors.Keyspace;
 
     bool IQuorumHost.HasKeys
     {
@@ -333,8 +335,9 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public void Diverged() => _stream.Diverged();
 
     /// <inheritdoc/>
-    public string? BeginFailover(string? host, long port, bool isForced, long? timeoutMs) =>
-        _failover.Begin(new FailoverRequest(host, port, isForced, timeoutMs), IsReplica);
+    public string? BeginFailover(string? host, long port, bool isForced, long? timeoutMs) => HasLostLease && Quorum.ServesWithoutLease && !isForced
+        ? "ERR FAILOVER needs the sentinels: this master serves without a lease, and a successor could not."
+        : _failover.Begin(new FailoverRequest(host, port, isForced, timeoutMs), IsReplica);
 
     /// <inheritdoc/>
     public string? AbortFailover() => _failover.Abort();

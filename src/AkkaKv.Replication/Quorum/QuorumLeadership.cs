@@ -109,12 +109,13 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public int Majority => (Members.Count / 2) + 1;
 
     /// <summary>The number of connected members whose acknowledgements count towards a majority, including this node.</summary>
-    public int CountPresent()
+    /// <param name="heardSince">Leaves out the members whose last acknowledgement came before this time.</param>
+    public int CountPresent(long heardSince = long.MinValue)
     {
         var count = IsMember(standing.Name) ? 1 : 0;
         foreach (var follower in _followers.Values)
         {
-            if (follower.CountsFrom <= follower.Acked && IsMember(follower.Name))
+            if (follower.CountsFrom <= follower.Acked && IsMember(follower.Name) && follower.AckedAt >= heardSince)
             {
                 count++;
             }
@@ -286,11 +287,12 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public void Detach(long number) => _followers.Remove(number);
 
     /// <summary>Records that a replica has acknowledged the replication stream up to an offset.</summary>
-    public void Acknowledge(long number, long offset)
+    public void Acknowledge(long number, long offset, long now = 0)
     {
         if (_followers.TryGetValue(number, out var follower))
         {
             (follower.Acked, follower.HasAckedSinceTick) = (Math.Max(follower.Acked, offset), true);
+            follower.AckedAt = now;
         }
     }
 
@@ -298,7 +300,8 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// Returns the epoch marker to append to the replication stream now, or null if none is due. The marker announces this master's epoch and the quorum's
     /// members. After appending it, the caller must call <see cref="Marked"/>.
     /// </summary>
-    public QuorumEpochMarker? NextMark()
+    /// <param name="holdsLease">Whether the lease is valid. Without it the members stay as they are, which is how the sentinels know them.</param>
+    public QuorumEpochMarker? NextMark(bool holdsLease = true)
     {
         if (Epoch == 0)
         {
@@ -315,7 +318,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
             return new QuorumEpochMarker(Epoch, Members, newcomer.Token);
         }
 
-        return IsServing && CommittedOffset >= _changedAt && NextMembers() is { } members ? new QuorumEpochMarker(Epoch, members) : null;
+        return holdsLease && IsServing && CommittedOffset >= _changedAt && NextMembers() is { } members ? new QuorumEpochMarker(Epoch, members) : null;
     }
 
     /// <summary>
@@ -501,6 +504,9 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
 
         /// <summary>The highest replication offset that this replica has confirmed; -1 if it has confirmed none yet.</summary>
         public long Acked { get; set; } = -1;
+
+        /// <summary>When the replica's last acknowledgement arrived.</summary>
+        public long AckedAt { get; set; }
 
         /// <summary>Whether this replica has confirmed a replication offset since the master's last periodic reachability check.</summary>
         public bool HasAckedSinceTick { get; set; }

@@ -54,6 +54,11 @@ internal static class AcceptDataLossPlan
         var founders = QuorumReplicaSelection.BootstrapMembers(monitor);
         var reachable = Reachable(monitor, founders).ToList();
         List<string> lines = [.. founders.Select(name => DescribeMember(monitor, name, reachable))];
+        if (monitor.Master.SupportedLevel is not null && !reachable.Contains(monitor.Master) && 2 * reachable.Count <= members.Count)
+        {
+            lines.Add("Make sure that the unreachable nodes are stopped: a master that is only cut off, together with a majority, goes on serving.");
+        }
+
         if (reachable.Count == 0)
         {
             lines.Add("Will lead: unknown, because no member of a quorum can be reached. The node with the most data leads when a majority is back.");

@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Sentinel;
@@ -7,6 +8,7 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
 {
     private string _askedProcess = "";
     private long? _masterGoneSince;
+    private (long Epoch, long At)? _detaching;
 
     /// <summary>How long the chosen replica may take to become the master.</summary>
     public long TimeoutMs => Math.Min(monitor.Timings.PromotionTimeoutMs, monitor.Settings.FailoverTimeoutMs);
@@ -71,6 +73,11 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
             if (best is WatchedMaster { ReportedRole: InstanceRole.Replica } master)
             {
                 RoleChangeCommands.BecomeMaster(master.Link);
+            }
+
+            if (best is WatchedReplica && WaitsForDetachment())
+            {
+                return;
             }
 
             chosen = best as WatchedReplica;
@@ -226,6 +233,29 @@ internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverState
             && monitor.Now - monitor.StartedAt < monitor.Timings.FirstContactMs
             && monitor.LiveVotingPeers + 1 >= monitor.Voters.Count;
         return isAboutToCome || (monitor.Identity.ClusterId.Length > 0 && !(monitor.Master.Link.SharesClusterId && chosen.Link.SharesClusterId));
+    }
+
+    /// <summary>
+    /// Disconnects the replicas from a master that may be serving without a lease, and returns whether to wait for their final offsets. Otherwise another
+    /// replica would overtake the chosen one, which then could not lead. The master readmits none of them without a lease.
+    /// </summary>
+    private bool WaitsForDetachment()
+    {
+        var attached = monitor.Replicas.FindAll(replica => replica.MasterAddress == monitor.Master.Address && replica.RefreshAskedAt >= failover.StartedAt
+            && replica is { ReportedRole: InstanceRole.Replica, MasterLinkUp: true, Link.IsUp: true, SupportedLevel: >= FeatureLevels.ServingWithoutLease });
+        if (failover.IsManual || attached.Count == 0)
+        {
+            return false;
+        }
+
+        if (_detaching?.Epoch != failover.Epoch)
+        {
+            _detaching = (failover.Epoch, monitor.Now);
+            attached.ForEach(replica => RoleChangeCommands.DisconnectMaster(replica.Link));
+        }
+
+        attached.ForEach(replica => PollInfo(replica.Link));
+        return monitor.Now - _detaching?.At < monitor.Timings.SelectionWaitMs;
     }
 
     private WatchedReplica Chosen() =>

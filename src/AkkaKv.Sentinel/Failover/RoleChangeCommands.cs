@@ -40,6 +40,9 @@ internal static class RoleChangeCommands
         link.Send(SentCommandPurpose.Discard, "CLIENT", "KILL", "TYPE", "pubsub");
     }
 
+    /// <summary>Makes a replica close its link to its master.</summary>
+    public static void DisconnectMaster(InstanceLink link) => link.Send(SentCommandPurpose.Discard, "CLIENT", "KILL", "TYPE", "master");
+
     // Sends the transaction that changes an instance's role. It uses SLAVEOF, because servers older than Redis 5 do not know REPLICAOF.
     private static void Send(InstanceLink link, string host, string port, bool disconnects)
     {

@@ -41,7 +41,7 @@ internal sealed class MonitoredNodeInfo
     /// <summary>An AkkaKv node's quorum member state; null if the shard has no quorum.</summary>
     public QuorumReport? Quorum { get; private set; }
 
-    /// <summary>An AkkaKv master refuses writes because it has no lease.</summary>
+    /// <summary>An AkkaKv master has waited in vain for a lease.</summary>
     public bool HasLostLease { get; private set; }
 
     /// <summary>A disk error would make an AkkaKv replica refuse writes as a master.</summary>

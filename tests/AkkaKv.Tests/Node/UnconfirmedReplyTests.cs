@@ -287,5 +287,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
         public long AnswerableOffset { get; set; }
 
         public TimeSpan ReplyTimeout => TimeSpan.FromSeconds(1);
+
+        public long RequestLeadershipProof() => 0;
     }
 }

@@ -90,6 +90,7 @@ internal static class ReplicationInfoSection
         {
             text.Field("quorum_nodes_present", string.Create(CultureInfo.InvariantCulture, $"{present}/{quorum.Members}"));
             text.Flag("quorum_serving", quorum.IsServing == true);
+            text.Flag("quorum_replaces_lease", quorum.ServesWithoutLease);
             text.Field("quorum_committed_offset", quorum.CommittedOffset ?? -1);
         }
 

@@ -25,4 +25,10 @@ internal interface IWriteQuorumState
 
     /// <summary>How long a reply waits for a majority.</summary>
     TimeSpan ReplyTimeout { get; }
+
+    /// <summary>
+    /// Call it after a batch about data has run. Returns 0 on a replica or under a valid lease. Otherwise returns an offset beyond <see cref="Offset"/> that
+    /// <see cref="AnswerableOffset"/> must reach before the batch's replies are sent, which proves that this node was still the master.
+    /// </summary>
+    long RequestLeadershipProof();
 }

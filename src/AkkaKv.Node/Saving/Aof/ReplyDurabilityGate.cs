@@ -77,7 +77,8 @@ internal sealed class ReplyDurabilityGate(IClock clock, IWriteQuorumState? quoru
     {
         // With a quorum, a reply need not wait separately for the master's append-only file, because that file is already part of the wait for a majority.
         var waitsForFile = Quorum is not { ServesByLease: true } && WaitsForFile(isAfterWrite);
-        var needed = Math.Min(revealedOffset, Quorum?.Offset ?? 0);
+        var proof = isAboutData ? Quorum?.RequestLeadershipProof() ?? 0 : 0;
+        var needed = Math.Max(proof, Math.Min(revealedOffset, Quorum?.Offset ?? 0));
         var waitsForOthers = isAboutData && Quorum is { HoldsReplies: true } && (needed == Quorum.Offset || needed > Quorum.AnswerableOffset);
         var checkpoint = isAboutData ? Checkpoints.Newest : 0;
         if (!waitsForFile && !waitsForOthers && checkpoint == 0)

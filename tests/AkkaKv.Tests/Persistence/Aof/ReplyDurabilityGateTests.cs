@@ -214,6 +214,8 @@ public sealed class ReplyDurabilityGateTests
         public long AnswerableOffset { get; set; }
 
         public TimeSpan ReplyTimeout => TimeSpan.FromSeconds(1);
+
+        public long RequestLeadershipProof() => 0;
     }
 
     private sealed class RecordingHeldConnection(string name, List<string> events) : IConnectionAwaitingCommit
