@@ -11,9 +11,11 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private static readonly string? ReleasedProgram = Environment.GetEnvironmentVariable("RELEASED_PROGRAM");
 
     private readonly List<TestProcess> _upgraded = [];
+    private readonly Dictionary<int, TestProcess> _running = [];
     private readonly CounterIncrementClients _clients = new();
     private LocalCluster _cluster = null!;
     private int _routerPort;
+    private bool _isRollingBack;
 
     public async Task InitializeAsync()
     {
@@ -41,6 +43,9 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         await MoveSlotsBothWaysAsync();
         await UpgradeShardAsync(1);
         await UpgradeRouterAsync();
+        await ForgetOldRouterAsync();
+        await AwaitStatusAsync("level 2");
+        await AssertOldReleaseIsRefusedAsync();
         await AssertUpgradedClusterSurvivesAsync();
     }
 
@@ -55,13 +60,72 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
         await AssertUpgradedClusterSurvivesAsync();
     }
 
-    private async Task UpgradeSentinelsAsync()
+    [RequiresPreviousReleaseFact]
+    public async Task An_upgrade_is_rolled_back_while_the_feature_level_is_held()
+    {
+        await UpgradeRouterAsync();
+        await UpgradeSentinelsAsync("--set", "akkakv.sentinel.hold-feature-level=on");
+        await UpgradeShardAsync(0);
+        await UpgradeShardAsync(1);
+        await MoveSlotsBothWaysAsync();
+        await AwaitStatusAsync("level 1; held");
+
+        _isRollingBack = true;
+        await UpgradeRouterAsync();
+        await UpgradeShardAsync(0);
+        await UpgradeShardAsync(1);
+        await UpgradeSentinelsAsync();
+        await AssertUpgradedClusterSurvivesAsync();
+    }
+
+    private async Task UpgradeSentinelsAsync(params string[] arguments)
     {
         foreach (var port in _cluster.SentinelPorts)
         {
-            await UpgradeAsync(port, "--set", "akkakv.sentinel.master-defaults.down-after=3s");
+            await UpgradeAsync(port, ["--set", "akkakv.sentinel.master-defaults.down-after=3s", .. arguments]);
         }
     }
+
+    /// <summary>The new router has another address, so the stopped one keeps the feature level back.</summary>
+    private async Task ForgetOldRouterAsync()
+    {
+        var address = $"127.0.0.1:{_cluster.RouterPort + Server.Local.LocalClusterOptions.RemotingOffset}";
+        await AwaitStatusAsync($"level 1; waits for the process with the cluster address {address}");
+        foreach (var port in _cluster.SentinelPorts)
+        {
+            await Eventually.TrueAsync($"{port} forgetting the router", async () =>
+                (await RespConnection.OnceAsync(port, "SENTINEL", "FORGET-PROCESS", address)).Text == "OK");
+        }
+    }
+
+    private async Task AssertOldReleaseIsRefusedAsync()
+    {
+        using (var router = TestProcess.Start(ReleasedProgram!, "node", _cluster.ConfigurationFile(_cluster.RouterPort)))
+        {
+            await router.LineAsync("versions of AkkaKv that cannot be in one cluster");
+        }
+
+        var master = await MasterOfAsync(0);
+        foreach (var port in (int[])[PortsOf(0).First(port => port != master), _cluster.SentinelPorts[2]])
+        {
+            await StopAsync(port);
+            var (code, output) = await TestProcess.RunAsync(ReleasedProgram!, "node", _cluster.ConfigurationFile(port));
+            Assert.True(code != 0 && output.Contains("it has format 2", StringComparison.Ordinal), output);
+            Launch(port, "node", _cluster.ConfigurationFile(port));
+            await WaitUntilReadyAsync(port + Server.Local.LocalClusterOptions.HttpOffset);
+        }
+
+        await WaitForWholeQuorumAsync(0);
+    }
+
+    private Task AwaitStatusAsync(string text) => Eventually.TrueAsync($"'{text}' in the status", async () =>
+    {
+        var (_, output) = await TestProcess.RunAsync(TestProcess.Program, "status", $"127.0.0.1:{_routerPort}");
+        return output.Contains(text, StringComparison.Ordinal) ? true : throw new IOException(output);
+    });
+
+    private void Launch(int port, params string[] arguments) =>
+        _upgraded.Add(_running[port] = _isRollingBack ? TestProcess.Start(ReleasedProgram!, arguments) : TestProcess.AkkaKv(arguments));
 
     /// <summary>Upgrades one replica, then the master, then the other replica, so that each release is the other's master for a while.</summary>
     private async Task UpgradeShardAsync(int shard)
@@ -96,9 +160,9 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private async Task UpgradeRouterAsync()
     {
         var port = FreePorts.Block(3);
-        _upgraded.Add(TestProcess.AkkaKv(
-            "node", _cluster.ConfigurationFile(_routerPort), "--set", $"akkakv.name=router-{port}", "--set", $"akkakv.router.port={port}",
-            "--set", $"akkakv.cluster.port={port + 1}", "--set", $"akkakv.http.port={port + 2}"));
+        Launch(
+            port, "node", _cluster.ConfigurationFile(_cluster.RouterPort), "--set", $"akkakv.name=router-{port}", "--set", $"akkakv.router.port={port}",
+            "--set", $"akkakv.cluster.port={port + 1}", "--set", $"akkakv.http.port={port + 2}");
         await WaitUntilReadyAsync(port + 2);
         await _clients.UseAsync(port);
         await StopAsync(_routerPort);
@@ -109,7 +173,7 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     private async Task UpgradeAsync(int port, params string[] arguments)
     {
         await StopAsync(port);
-        _upgraded.Add(TestProcess.AkkaKv(["node", _cluster.ConfigurationFile(port), .. arguments]));
+        Launch(port, ["node", _cluster.ConfigurationFile(port), .. arguments]);
         await WaitUntilReadyAsync(port + Server.Local.LocalClusterOptions.HttpOffset);
         await _clients.AssertProgressAsync($"the upgrade of {port}");
     }
@@ -151,8 +215,8 @@ public sealed class RollingUpgradeTests : IAsyncLifetime
     /// <summary>The process id is taken from the table that <c>akkakv local</c> prints, because a router answers INFO with that of a master.</summary>
     private async Task StopAsync(int port)
     {
-        var row = await _cluster.Process.LineAsync($"-{port}.log");
-        var id = int.Parse(row.Split(' ', StringSplitOptions.RemoveEmptyEntries)[3], null);
+        var id = _running.GetValueOrDefault(port)?.Id
+            ?? int.Parse((await _cluster.Process.LineAsync($"-{port}.log")).Split(' ', StringSplitOptions.RemoveEmptyEntries)[3], null);
         TestProcess.Signal(id, "TERM");
         await Eventually.TrueAsync($"the end of {port}", () => Task.FromResult(!Directory.Exists($"/proc/{id}")));
     }

@@ -25,6 +25,19 @@ public sealed class BackupJobTests(ITestOutputHelper output) : BackupTestBase(ou
     }
 
     [Fact]
+    public void A_backup_needs_no_sentinel()
+    {
+        Start(new());
+        AwaitFeatureLevel();
+        Kill([.. World.SentinelHosts]);
+        World.Run(3_000);
+
+        var report = Run((loop, stop) => BackupJob.CreateAsync(loop, AccessTo(World), new DirectoryArchiveStore(loop, ArchivePath), new(), _progress, stop));
+
+        Assert.True(report.IsOrdered);
+    }
+
+    [Fact]
     public void A_stopped_follower_stores_its_last_points()
     {
         Start(SingleServer);

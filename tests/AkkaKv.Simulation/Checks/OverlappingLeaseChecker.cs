@@ -1,3 +1,4 @@
+using AkkaKv.Protocol;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Operators;
 using AkkaKv.Simulation.Workloads;
@@ -6,7 +7,7 @@ namespace AkkaKv.Simulation.Checks;
 
 /// <summary>
 /// Checks that when a node begins to lead a quorum, no earlier master of its shard still considers its lease valid. Such a master could answer stale reads, but
-/// only for a moment, which a client seldom hits.
+/// only for a moment, which a client seldom hits. An earlier master that served without a lease may not know of its successor, but must answer no read.
 /// </summary>
 internal sealed class OverlappingLeaseChecker
 {
@@ -61,15 +62,39 @@ internal sealed class OverlappingLeaseChecker
 
         foreach (var other in _world.Monitoring.ShardOf(leader).Where(other => other != leader && _links.ContainsKey(other)))
         {
-            _links[other].Call(["INFO", "replication"], TimeoutMs, reply =>
-            {
-                if (reply is { IsError: false } && new DataNodeInfoReply(reply.Text, _world.Queue.NowMs) is { IsMaster: true, Quorum: { } quorum } info
-                    && info["write_lease"] == "held"
-                    && quorum.Epoch < epoch && quorum.Members.Contains(leader.Plan.DataAddress))
-                {
-                    _world.Fail("leases", $"{other.Name} holds a lease of epoch {quorum.Epoch} after {leader.Name} has begun to lead epoch {epoch}");
-                }
-            });
+            CheckFormerMaster(other, _links[other], leader, epoch);
         }
+    }
+
+    private void CheckFormerMaster(SimulatedHost other, SimulatedRespClient link, SimulatedHost leader, long epoch)
+    {
+        WhileSuperseded(info =>
+        {
+            if (info["write_lease"] == "held")
+            {
+                _world.Fail("leases", $"{other.Name} holds a lease of epoch {info.Quorum!.Epoch} after {leader.Name} has begun to lead epoch {epoch}");
+            }
+            else if (info.ServesWithoutLease)
+            {
+                link.Call(["DBSIZE"], TimeoutMs, OnRead);
+            }
+        });
+
+        void OnRead(RespValue? reply)
+        {
+            if (reply is { IsError: false })
+            {
+                WhileSuperseded(_ => _world.Fail("writers", $"{other.Name} has answered a read after {leader.Name} has begun to lead epoch {epoch}"));
+            }
+        }
+
+        void WhileSuperseded(Action<DataNodeInfoReply> check) => link.Call(["INFO", "replication"], TimeoutMs, reply =>
+        {
+            if (reply is { IsError: false } && new DataNodeInfoReply(reply.Text, _world.Queue.NowMs) is { IsMaster: true, Quorum: { } quorum } info
+                && quorum.Epoch < epoch && quorum.Members.Contains(leader.Plan.DataAddress))
+            {
+                check(info);
+            }
+        });
     }
 }

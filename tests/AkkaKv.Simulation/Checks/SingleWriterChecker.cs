@@ -37,14 +37,24 @@ internal sealed class SingleWriterChecker
 
     private void OnInfo(SimulatedHost host, DataNodeInfoReply info)
     {
-        if (!info.IsMaster || info["write_lease"] != "held" || !SentinelProtocolChecker.RemembersThePast(_world))
+        if (info.ServesWithoutLease)
+        {
+            _world.Count("polls of masters that serve without a lease");
+        }
+
+        var holdsLease = info["write_lease"] == "held";
+        if (!info.IsMaster || !(holdsLease || info.ServesWithoutLease) || !SentinelProtocolChecker.RemembersThePast(_world))
         {
             return;
         }
 
         // Without a quorum INFO names no shard, but then the shards are declared.
         var shard = _world.Options.HasQuorum ? info["quorum_shard"] : $"{host.Plan.Shard}";
-        CheckLease(host, shard, info);
+        if (holdsLease)
+        {
+            CheckLease(host, shard, info);
+        }
+
         if (info["quorum_serving"] == "1" && info.Quorum is { Epoch: var epoch } && !_masters.TryAdd((shard, epoch), host)
             && _masters[(shard, epoch)] is var first && first != host)
         {

@@ -44,6 +44,7 @@ internal sealed class ClusterSimulationRun
         SentinelFileChecker.Watch(world);
         QuorumMemberStateChecker.Watch(world, _faults.Budget);
         SingleWriterChecker.Watch(world);
+        MemberAdmissionChecker.Watch(world);
         PublishBacklogChecker.Watch(world);
         MoveMemoryChecker.Watch(world);
     }

@@ -81,7 +81,7 @@ internal sealed class SimulatedClusterTopology
     /// <summary>The arguments of <c>--set</c> with which a host's process starts.</summary>
     public IReadOnlyList<string> SettingsOf(SimulatedHost host) =>
         [.. Common(host.Plan).Concat(host.Zone.Length > 0 ? [$"zone={host.Zone}"] : []).Concat(_options.CommonSettings).Concat(OfRoles(host.Plan))
-            .Select(setting => "akkakv." + setting)];
+            .Concat(host.Tuning).Select(setting => "akkakv." + setting)];
 
     private static string List(IEnumerable<string> items) => $"[{string.Join(", ", items.Select(item => $"\"{item}\""))}]";
 

@@ -48,6 +48,9 @@ internal sealed class SimulatedHost
     /// <summary>The zone in the host's configuration; empty if it has none.</summary>
     public string Zone { get; set; }
 
+    /// <summary>Further settings for this host's next process, as <c>path=value</c> below <c>akkakv</c>.</summary>
+    public IReadOnlyList<string> Tuning { get; set; } = [];
+
     /// <summary>The directory in which the host's process keeps its files.</summary>
     public string Directory => $"/data/{Name}";
 

@@ -20,6 +20,8 @@ internal sealed class DataNodeInfoReply(string text, long askedAtMs)
     /// <summary>Whether the node is a master that may write, or a replica whose link is up.</summary>
     public bool IsAtWork => IsMaster ? this["write_lease"] == "held" && this["quorum_serving"] != "0" : this["master_link_status"] == "up";
 
+    public bool ServesWithoutLease => this["quorum_replaces_lease"] == "1";
+
     /// <summary>The value of an INFO field; empty if it is missing.</summary>
     public string this[string field]
     {

@@ -22,6 +22,9 @@ internal sealed class CountingClient
 
     public long PauseMs { get; init; } = 10;
 
+    /// <summary>The longest time that an answered request has taken.</summary>
+    public long LongestWaitMs { get; private set; }
+
     /// <summary>The current counter value. Fails the test if the client got an error, a wrong number or a disconnect.</summary>
     public long Count
     {
@@ -40,6 +43,7 @@ internal sealed class CountingClient
             return;
         }
 
+        var sentMs = _queue.NowMs;
         _link.Call(["INCR", _key], TimeoutMs, reply =>
         {
             if (reply?.Text != $"{_count + 1}")
@@ -48,6 +52,7 @@ internal sealed class CountingClient
                 return;
             }
             _count++;
+            LongestWaitMs = Math.Max(LongestWaitMs, _queue.NowMs - sentMs);
             _queue.AfterMs(PauseMs, Increment);
         });
     }

@@ -121,6 +121,10 @@ public abstract class ScriptedTestBase(ITestOutputHelper output) : IDisposable
     private protected void AwaitClusterId(ClusterSimulation? cluster = null) =>
         Await("the cluster id at all data nodes", () => (cluster ?? World).DataHosts.All(node => ClusterIds.IsId(Info(node, "replication", "cluster_id"))));
 
+    /// <summary>Waits until all data nodes have stored the newest feature level.</summary>
+    private protected void AwaitFeatureLevel() =>
+        Await("the feature level", () => World.DataHosts.All(node => Info(node, "replication", "feature_level") == $"{FeatureLevels.Supported}"));
+
     /// <summary>Sends SIGKILL to the hosts' processes. They stay down until <see cref="Restart"/>.</summary>
     private protected static void Kill(params SimulatedHost[] hosts)
     {

@@ -63,6 +63,25 @@ public sealed class SlowSentinelDiskTests(ITestOutputHelper output) : ScriptedTe
         AwaitReply("OK", Router, "SET", "b", "value");
     }
 
+    [Theory]
+    [InlineData(false, 700)]
+    [InlineData(true, 700)]
+    [InlineData(true, 4_000)]
+    public void A_move_delays_no_other_slot_and_costs_no_master_its_lease(bool hasQuorum, long saveMs)
+    {
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 3, HasQuorum = hasQuorum });
+        Assert.Equal("OK", Ask(Node(1), "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "866", "866", "NODE", Ask(Node(4), "CLUSTER", "MYID")));
+
+        // Slow down after the move's first change, so that the second one is accepted, and stays half agreed for a long time.
+        AwaitLog(Sentinel, "moving 866");
+        SlowDownSentinelDisks(saveMs);
+        World.Monitoring.Heard += (_, info) => Assert.True(info.IsAtWork, info.ToString());
+        CountingClient[] clients = [.. "abc".Select(key => new CountingClient(World.Queue, Connect(Router), $"{key}") { PauseMs = 50 })];
+        World.Run(WaitMaxMs);
+
+        Assert.All(clients, client => Assert.True(client is { Count: > 400, LongestWaitMs: < 50 }, $"{client.Count}, {client.LongestWaitMs} ms"));
+    }
+
     [Fact]
     public void A_repeated_planned_failover_succeeds()
     {

@@ -68,6 +68,22 @@ public class WriteLeaseTests
     }
 
     [Fact]
+    public void A_newer_slot_map_is_needed_only_after_the_lease_has_lapsed()
+    {
+        GrantMap(4, now: 0);
+        GrantMap(4, now: 10);
+        GrantMap(5, now: 500);
+        Assert.Equal((1_400, 4), (_lease.HeldUntil, _lease.SlotMap));
+
+        GrantMap(6, now: 2_000);
+        GrantMap(6, now: 2_010);
+        Assert.Equal((2_910, 6), (_lease.HeldUntil, _lease.SlotMap));
+
+        void GrantMap(long version, long now) =>
+            Array.ForEach(["s1", "s2"], sentinel => _lease.OnGrant(new LeaseGrant("mymaster", "run", 1, now, sentinel, 1_000, 2) { SlotMap = version }, now));
+    }
+
+    [Fact]
     public void The_lease_is_renewed_long_before_it_ends()
     {
         Assert.NotNull(_lease.Ask(0));

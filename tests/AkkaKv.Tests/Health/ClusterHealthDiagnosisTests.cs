@@ -42,6 +42,7 @@ public sealed class ClusterHealthDiagnosisTests
         ["the master has one of two needed replicas"] = ("Down too_few_replicas node_down",
             c => c.Kill(1).Info(0, "min_slaves_good_slaves:1|min_replicas_to_write:2")),
         ["an earlier release lacks replicas"] = ("Down too_few_replicas", c => c.Info(0, "min_slaves_good_slaves:0")),
+        ["the members stand in for the lease"] = ("Degraded no_lease", c => c.Info(0, "write_lease:lost|quorum_replaces_lease:1")),
         ["the lease is lost"] = ("Down no_lease", c => c.Info(0, "write_lease:lost")),
         ["a sentinel is dead"] = ("Degraded no_spare_sentinel sentinel_down", c => c.KillSentinels(0)),
         ["two sentinels are dead"] = ("Down no_sentinel_majority no_lease sentinel_down", c => c.KillSentinels(0, 1).Info(0, "write_lease:lost")),

@@ -46,6 +46,24 @@ public sealed class NodeHandshakeTests
         Assert.Contains("it was addressed as tcp://nodes@10.0.0.3:3, but is tcp://nodes@10.0.0.2:2", Assert.IsType<NodeRefusedException>(answer).Message);
     }
 
+    [Theory]
+    [InlineData(1, 99)]
+    [InlineData(99, 1)]
+    public async Task Either_side_refuses_a_program_that_lacks_its_feature_level(int callersLevel, int calledOnesLevel)
+    {
+        var (near, far) = Connect();
+        Task[] sides =
+        [
+            new NodeHandshake("a secret", Called) { RequiredLevel = calledOnesLevel }.RespondAsync(far, null, default),
+            new NodeHandshake("a secret", Caller) { RequiredLevel = callersLevel }.InitiateAsync(near, Called, default),
+        ];
+
+        foreach (var side in sides)
+        {
+            Assert.Equal(ConnectionRefusalReason.OtherVersion, (await Assert.ThrowsAsync<NodeRefusedException>(() => side.WaitAsync(Deadline))).Reason);
+        }
+    }
+
     [Fact]
     public async Task The_previous_release_is_refused_as_incompatible()
     {
