@@ -252,7 +252,7 @@ internal static class TrustedRouterCommands
             engine.Access.Users.Any(user => user.Selectors.Count > 0 || user.Root is { AllKeys: false, Keys.Count: > 0 }) ? 1 : 0,
             engine.Shard.Refusal is not null ? 1 : 0,
             engine.Shard is { Refusal: null, WriteRefusal: null }
-                && engine.Replication.GetFacts().Lease is null or { Right: MasterWritePermission.Granted } ? 1 : 0,
+                && engine.Replication.GetFacts() is { Lease: null or { Right: MasterWritePermission.Granted } } or { Quorum.ServesWithoutLease: true } ? 1 : 0,
             engine.Access.Find("default") is { IsOpen: true, HasAllPermissions: true } ? 1 : 0,
         ];
         context.Reply.Array(settings.Length);
