@@ -91,7 +91,10 @@ internal sealed class SpareNodeAssigner(
 
             // If no running node has a shard's data files, the shard is recreated from empty nodes only when an operator asks for it.
             var present = roster.PresentIn(shard.Name, now);
-            if (present.Count == 0 || (roster.IsMajority(shard, present) && spare.Id != shard.Master.Id && !incomplete.Exists(one => one.Name == shard.Name)))
+
+            // A node that was lost together with the spare counts as present for some seconds more.
+            var hasFiles = present.Any(node => roster.Nodes[node].HeardAt >= roster.Nodes[spare].Since);
+            if (!hasFiles || (roster.IsMajority(shard, present) && spare.Id != shard.Master.Id && !incomplete.Exists(one => one.Name == shard.Name)))
             {
                 continue;
             }
