@@ -100,7 +100,7 @@ public sealed class SharedDirectoryTests : IDisposable
     [Fact]
     public void A_cache_takes_no_memory_limit_that_may_be_its_neighbours()
     {
-        new ConfigRewriteFile(SystemDisk.Instance, _directory.FullName).Write([new(Setting.MaxMemory.Path, "2000000", ConfigRewriteFile.FingerprintOf("0"))]);
+        new ConfigRewriteFile(SystemDisk.Instance, _directory.FullName).Write([new(Setting.MaxMemory.Path!, "2000000", ConfigRewriteFile.FingerprintOf("0"))]);
         _directory.Write("b.rdb", "");
 
         Assert.Equal(0, Start(7001, "a.rdb", $"{Setting.MaxMemoryPolicy.Path}=allkeys-lru").Get(Setting.MaxMemory));
