@@ -40,6 +40,9 @@ public abstract class ConnectedSocket : IDisposable
     /// <summary>Whether the system holds output that the peer has not acknowledged; false if the system does not report that.</summary>
     internal virtual bool HasUndeliveredOutput => false;
 
+    /// <summary>Whether the system repeats packets that the peer's machine does not acknowledge; false if the system does not report that.</summary>
+    internal virtual bool IsRetransmitting => false;
+
     /// <summary>The workers on which a busy connection continues after it has yielded its thread.</summary>
     internal abstract IBackgroundWorkRunner Workers { get; }
 
@@ -66,6 +69,11 @@ public abstract class ConnectedSocket : IDisposable
     /// Holds back further output on the socket until it is closed, so that the peer receives the last bytes together with the end of the TCP stream.
     /// </summary>
     internal abstract void HoldOutputUntilClosed();
+
+    /// <summary>Makes the system drop the output that it still holds when the socket is closed.</summary>
+    internal virtual void DiscardOutputOnClose()
+    {
+    }
 
     /// <summary>Shuts down both directions of the socket; the peer still receives the data already sent.</summary>
     internal abstract void Shutdown();

@@ -58,27 +58,11 @@ public sealed class SystemSocket : ConnectedSocket
     }
 
     /// <inheritdoc/>
-    internal override bool HasUndeliveredOutput
-    {
-        get
-        {
-            if (!OperatingSystem.IsLinux() || IsUnix)
-            {
-                return false;
-            }
+    internal override bool HasUndeliveredOutput =>
+        ReadTcpInfo() is { State: not LinuxTcpInfo.Closed } and ({ UnacknowledgedSegments: > 0 } or { UnsentBytes: > 0 });
 
-            try
-            {
-                var info = default(LinuxTcpInfo);
-                _socket.GetRawSocketOption(LinuxTcpLevel, LinuxTcpInfo.Option, MemoryMarshal.AsBytes(new Span<LinuxTcpInfo>(ref info)));
-                return info.State != LinuxTcpInfo.Closed && (info.UnacknowledgedSegments > 0 || info.UnsentBytes > 0);
-            }
-            catch (Exception e) when (HasEnded(e))
-            {
-                return false;
-            }
-        }
-    }
+    /// <summary>A peer that merely does not read is sent window probes too, but its machine answers them.</summary>
+    internal override bool IsRetransmitting => ReadTcpInfo() is { Retransmissions: > 0 } or { UnansweredProbes: > 1 };
 
     /// <inheritdoc/>
     internal override IBackgroundWorkRunner Workers => SystemBackgroundWorkRunner.Instance;
@@ -148,6 +132,19 @@ public sealed class SystemSocket : ConnectedSocket
     }
 
     /// <inheritdoc/>
+    internal override void DiscardOutputOnClose()
+    {
+        try
+        {
+            _socket.LingerState = new LingerOption(enable: true, seconds: 0);
+        }
+        catch (Exception e) when (HasEnded(e))
+        {
+            // A socket that has failed holds no output.
+        }
+    }
+
+    /// <inheritdoc/>
     internal override void Shutdown()
     {
         try
@@ -168,6 +165,25 @@ public sealed class SystemSocket : ConnectedSocket
     }
 
     private static bool HasEnded(Exception e) => e is SocketException or ObjectDisposedException;
+
+    private LinuxTcpInfo ReadTcpInfo()
+    {
+        if (!OperatingSystem.IsLinux() || IsUnix)
+        {
+            return default;
+        }
+
+        try
+        {
+            var info = default(LinuxTcpInfo);
+            _socket.GetRawSocketOption(LinuxTcpLevel, LinuxTcpInfo.Option, MemoryMarshal.AsBytes(new Span<LinuxTcpInfo>(ref info)));
+            return info;
+        }
+        catch (Exception e) when (HasEnded(e))
+        {
+            return default;
+        }
+    }
 
     private IPEndPoint AddressOf(Func<Socket, EndPoint?> address)
     {
@@ -190,6 +206,12 @@ public sealed class SystemSocket : ConnectedSocket
 
         [FieldOffset(0)]
         public readonly byte State;
+
+        [FieldOffset(2)]
+        public readonly byte Retransmissions;
+
+        [FieldOffset(3)]
+        public readonly byte UnansweredProbes;
 
         [FieldOffset(24)]
         public readonly uint UnacknowledgedSegments;

@@ -111,6 +111,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
     /// <summary>Whether the peer has acknowledged all output, as far as the system reports. It costs a system call.</summary>
     public bool IsAllDelivered => UnsentBytes == 0 && !_socket.HasUndeliveredOutput;
 
+    /// <inheritdoc cref="ConnectedSocket.IsRetransmitting"/>
+    public bool IsRetransmitting => _socket.IsRetransmitting;
+
     /// <summary>The receive buffer; the unread input is in [<see cref="InputStart"/>, <see cref="InputEnd"/>).</summary>
     protected byte[] Buffer { get; private set; } = [];
 
@@ -275,6 +278,9 @@ public abstract class TcpConnection : IThreadPoolWorkItem, ISocketIoOwner
 
     /// <summary>Whether input has arrived that <see cref="OnInput"/> has not consumed. Call it only while no receive is running.</summary>
     protected bool HasUnreadInput => InputEnd > InputStart || _socket.HasInput;
+
+    /// <inheritdoc cref="ConnectedSocket.DiscardOutputOnClose"/>
+    public void DiscardOutputOnClose() => _socket.DiscardOutputOnClose();
 
     /// <summary>Closes the connection at once and drops queued output. Safe from any thread, any number of times.</summary>
     public void Close()

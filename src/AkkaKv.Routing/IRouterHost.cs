@@ -33,6 +33,9 @@ public interface IRouterSocket
     /// <summary>The number of output bytes that the operating system has not accepted yet.</summary>
     long UnsentBytes { get; }
 
+    /// <summary>Whether the peer's machine fails to acknowledge what was sent. It costs a system call.</summary>
+    bool IsRetransmitting { get; }
+
     /// <summary>Sends all of <paramref name="bytes"/>. If some must be buffered, <see cref="RouterEndpoint.OnDrained"/> is called once they are sent.</summary>
     void Send(OutputBuffer bytes);
 
@@ -41,6 +44,9 @@ public interface IRouterSocket
 
     /// <summary>Sends the connection's last bytes, then closes the connection.</summary>
     void SendAndClose(OutputBuffer bytes);
+
+    /// <summary>Makes <see cref="Close"/> also drop the output that the operating system has accepted.</summary>
+    void DiscardOutputOnClose();
 
     /// <summary>Closes the socket without sending pending output.</summary>
     void Close();

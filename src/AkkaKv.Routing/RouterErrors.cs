@@ -36,6 +36,8 @@ internal static class RouterErrors
 
     public static RouterError NoMaster { get; } = new(RouterErrorKind.NoMaster, "TRYAGAIN No master is reachable; the command was not executed");
 
+    public static RouterError ReadUnanswered { get; } = new(RouterErrorKind.NoMaster, "TRYAGAIN No master could answer this read; nothing was changed");
+
     public static RouterError SlotMoved { get; } = new(
         RouterErrorKind.SlotMoved, "TRYAGAIN The slots of these keys have just moved to another shard; nothing was executed");
 
@@ -94,8 +96,11 @@ internal static class RouterErrors
     /// durability with such errors.
     /// </summary>
     public static bool HidesReply(ReadOnlySpan<byte> error) =>
-        error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-MISCONF The command was executed"u8)
-        || error.StartsWith("-TRYAGAIN This master cannot confirm "u8);
+        IsUnconfirmed(error) || error.StartsWith("-MISCONF The command was executed"u8);
+
+    /// <summary>Whether a master has withdrawn a reply because its quorum did not confirm what the reply revealed.</summary>
+    public static bool IsUnconfirmed(ReadOnlySpan<byte> error) =>
+        error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-TRYAGAIN This master cannot confirm "u8);
 
     /// <summary>Whether an error is a MOVED redirection to another shard.</summary>
     public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);

@@ -24,4 +24,10 @@ public sealed record RouterLimits
     /// How long a master that has announced a planned handover may take to answer the requests in flight, and how long new requests wait for its successor.
     /// </summary>
     public long HandoverTimeoutMs { get; init; } = 1_500;
+
+    /// <summary>How long a master's machine may acknowledge nothing. The minimum lets TCP recover from a few lost packets.</summary>
+    internal long LinkTimeoutMs => Math.Max(ParkTimeoutMs, 2_000);
+
+    /// <summary>How long a master whose machine is reachable may answer nothing. By default the sentinels replace such a master in half this time.</summary>
+    internal long SilenceTimeoutMs => Math.Max(ParkTimeoutMs, 60_000);
 }

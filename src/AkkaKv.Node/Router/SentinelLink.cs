@@ -34,7 +34,7 @@ internal sealed class SentinelLink(HostPort sentinel, string masterName, TlsCont
     public void Connect() => network.Connect(new ConnectRequest(sentinel.Host, sentinel.Port, tls), OnConnectEnded);
 
     /// <summary>Asks the sentinel for the master's address again.</summary>
-    public void Poll() => _subscription?.Ask();
+    public void Poll() => _subscription?.Poll();
 
     /// <summary>Logs that a sentinel has become unreachable, without repeating the message for every failed reconnection attempt.</summary>
     public void OnLost(SentinelLost lost)

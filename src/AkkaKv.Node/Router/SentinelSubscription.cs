@@ -15,10 +15,12 @@ namespace AkkaKv.Node.Router;
 internal sealed class SentinelSubscription(ConnectedSocket socket, string masterName, IMailbox link) : TcpConnection(socket, new TrafficCounters())
 {
     private const int ReplyBytesMax = 16 * 1024;
+    private const int UnansweredPollsMax = 3;
 
     private readonly ReplyReader _reader = new();
     private string _closeReason = "it closed the connection";
     private RespValue _description = RespValue.Null;
+    private int _unansweredPolls;
 
     /// <summary>Subscribes and queries the master. With HELLO 3 events arrive as pushes, so the same connection can carry requests.</summary>
     public void Begin()
@@ -34,9 +36,23 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     /// </summary>
     public void Ask() => SendRequests(["SENTINEL", "MASTER", masterName], ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", masterName]);
 
+    /// <summary>Asks again, or closes a silent connection: after an outage, a new one works long before TCP retransmits on the old one.</summary>
+    public void Poll()
+    {
+        if (Interlocked.Increment(ref _unansweredPolls) <= UnansweredPollsMax)
+        {
+            Ask();
+            return;
+        }
+
+        _closeReason = "it does not answer";
+        Close();
+    }
+
     /// <inheritdoc/>
     protected override bool OnInput()
     {
+        Volatile.Write(ref _unansweredPolls, 0);
         var position = 0;
         ParseStatus status;
         while ((status = _reader.Read(Buffer.AsSpan(InputStart, InputEnd - InputStart), ref position, out var reply)) == ParseStatus.Ok)

@@ -116,7 +116,9 @@ internal sealed class SentinelSlotMapCoordinator(
     public void Learn(MasterSummary master)
     {
         var replicas = master.ReplicaAddresses.Addresses.Select(address => new ShardNode(address, master.DownReplicas.Contains(address)));
-        Learn(new Shard(master.Name, master.ConfigEpoch, new ShardNode(master.NodeAddress, master.Status != "ok"), [.. replicas]));
+
+        // Nodes and routers keep the last report of any sentinel, so a master is reported down only when a quorum of sentinels agrees.
+        Learn(new Shard(master.Name, master.ConfigEpoch, new ShardNode(master.NodeAddress, master.Status == "odown"), [.. replicas]));
     }
 
     /// <summary>Records the host name that a data node announces to clients, which it reports every second.</summary>

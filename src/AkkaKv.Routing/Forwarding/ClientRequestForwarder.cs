@@ -430,7 +430,8 @@ internal sealed class ClientRequestForwarder
     /// <summary>Handles a request for which no connection to a master is available. Returns true if the request has timed out and been answered.</summary>
     private bool WaitOrGiveUp(RoutedRequest request, ClientShardRoute? lane)
     {
-        var sinceMs = Math.Max(request.ArrivedAtNanoseconds / 1_000_000, lane is null ? long.MinValue : lane.WaitingSinceMs ??= _loop.NowMs);
+        var sinceMs = Math.Max(
+            request.ArrivedAtNanoseconds / 1_000_000, lane is null ? long.MinValue : lane.Shard.SilentSinceMs ?? (lane.WaitingSinceMs ??= _loop.NowMs));
 
         // If this shard is down while another is up, count the request's timeout from when the shard went down. Otherwise a shard that stays down would keep
         // delaying the client's requests to the other shards.

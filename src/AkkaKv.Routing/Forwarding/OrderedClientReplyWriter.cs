@@ -249,6 +249,16 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
             return;
         }
 
+        // A master that loses its quorum may fail reads together with the writes before them. The next master can answer the reads.
+        if (RouterErrors.IsUnconfirmed(reply) && !request.Blocks && !RequestRetryHandler.MayWrite(request))
+        {
+            Queue.ClearReply(request);
+            Queue.AddReply(request, RouterErrors.ReadUnanswered.Reply);
+            request.State = RequestState.Refused;
+            client.Forwarder.NeedsRecovery = true;
+            return;
+        }
+
         if (request.Blocks && client.IsLeaving && reply.StartsWith("-UNBLOCKED "u8))
         {
             // The router itself sent the CLIENT UNBLOCK that caused this error, so the error is not passed on to the client.

@@ -182,7 +182,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
         if (MayWrite(request) || (++request.EnsureDetails().TimesLost > TimesLostMax && request.Command.Rule.To != RoutingTarget.Router && !request.Blocks))
         {
-            Replies.Fail(request, RouterErrors.UnknownOutcome);
+            Replies.Fail(request, MayWrite(request) ? RouterErrors.UnknownOutcome : RouterErrors.ReadUnanswered);
         }
         else if (isOvertaken)
         {

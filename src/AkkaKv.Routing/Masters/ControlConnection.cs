@@ -13,6 +13,12 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
 
     private readonly List<string> _activity = [];
     private long? _reportedAtMs;
+    private long _askedAtMs;
+
+    /// <summary>Whether the master answers the router's requests for reports promptly.</summary>
+    public bool IsAnswering => IsUsable && IsTrusted && (IsIdle || Loop.NowMs - _askedAtMs < ReportAgeMaxMs);
+
+    public override bool HasTimedOut => base.HasTimedOut || (!IsIdle && SilentMs >= Loop.Limits.SilenceTimeoutMs);
 
     protected override long Id { get; } = shard.Loop.Host.NextClientId();
 
@@ -32,8 +38,24 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
             return;
         }
 
+        _askedAtMs = IsIdle ? Loop.NowMs : _askedAtMs;
+        Loop.Host.RequestCron();
         Ask(RouterRequestBuilder.Routed(["REPORT", .. _activity]).View, OnReport);
         _activity.Clear();
+    }
+
+    /// <summary>Sends something that the master's machine must acknowledge: a request for a report, or else an empty line, which servers ignore.</summary>
+    public void SendHeartbeat()
+    {
+        if (IsIdle && IsTrusted)
+        {
+            Report();
+        }
+        else if (Socket is not null)
+        {
+            Output.Write("\r\n"u8);
+            Schedule();
+        }
     }
 
     /// <summary>Asks the master for its status report unless there is a recent one. Returns true if the caller should wait for a new report.</summary>
@@ -57,8 +79,9 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
     /// </summary>
     public void Unblock(long clientId)
     {
-        if (IsUsable && IsTrusted)
+        if (IsAnswering)
         {
+            _askedAtMs = IsIdle ? Loop.NowMs : _askedAtMs;
             Ask(RouterRequestBuilder.Routed("DO", "CLIENT", "UNBLOCK", RouterRequestBuilder.Number(clientId), "ERROR").View);
         }
     }
@@ -81,6 +104,7 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
         if (Shard.Control == this)
         {
             Shard.ServingState = MasterServingState.Read(reply);
+            Shard.JudgeDownReport();
         }
     }
 }

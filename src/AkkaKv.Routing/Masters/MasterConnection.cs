@@ -27,6 +27,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     private readonly AwaitedReplies _awaited = new();
     private readonly ReplyScanner _scanner = new();
     private readonly ByteBuffer _frame = new();
+    private ConnectionWatchdog _watchdog;
     private bool _isScheduled;
     private bool _collectsFrame;
     private int _ownCount;
@@ -64,6 +65,10 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public bool HasOwnRequests => _ownCount > 0;
 
     public bool IsIdle => _awaited.Count == 0;
+
+    public long SilentMs => _watchdog.SilentMs;
+
+    public virtual bool HasTimedOut => _watchdog.UnacknowledgedMs >= Loop.Limits.LinkTimeoutMs;
 
     /// <summary>The client request that the master's next reply answers; null if that reply is for the router itself, or no reply is due.</summary>
     public RoutedRequest? NextAwaited => _awaited.TryPeek(out var next) ? next.Request : null;
@@ -122,6 +127,21 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
     }
 
+    public void Watch()
+    {
+        if (Socket is { } socket)
+        {
+            _watchdog.Cron(socket);
+        }
+    }
+
+    /// <summary>Closes a connection whose link is broken. Its writes must not arrive when the link is back, because later writes may have run by then.</summary>
+    public void Abandon()
+    {
+        Socket?.DiscardOutputOnClose();
+        Close();
+    }
+
     public void Close()
     {
         if (State == ConnectionState.Closed)
@@ -150,6 +170,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     public void Flush()
     {
         _isScheduled = false;
+        _watchdog.OnSent();
         Socket?.Send(Output);
     }
 
@@ -183,6 +204,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     public override int OnInput(byte[] buffer, int start, int end)
     {
+        _watchdog.OnInput();
         var bytes = buffer.AsSpan(0, end);
         var position = start;
         while (position < end && State != ConnectionState.Closed)

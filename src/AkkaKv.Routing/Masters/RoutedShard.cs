@@ -30,6 +30,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     private readonly Dictionary<(ConnectionSharingKey Identity, bool CarriesWrites), SharedConnection> _shared = [];
     private readonly HashSet<RoutedClient> _waiters = [];
     private bool _isReportedDown;
+    private bool _isDown;
     private bool _isUnreachable;
     private bool _hasRetired;
     private long _reconnectAtMs;
@@ -66,11 +67,14 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// <summary>Whether the shard has a known master that no failed connection attempt has marked as unreachable.</summary>
     public bool MayConnect => Master is not null && !_isUnreachable;
 
-    /// <summary>Whether the master is reachable and not reported down.</summary>
-    public bool IsUp => MayConnect && !_isReportedDown;
+    /// <summary>Whether the master is reachable, and not down according to both the sentinels and the router's own connection.</summary>
+    public bool IsUp => MayConnect && !_isDown;
 
     /// <summary>When the master went down.</summary>
     public long DownSinceMs { get; private set; } = loop.NowMs;
+
+    /// <summary>When a master whose link has timed out was last heard; null once a master is reached.</summary>
+    public long? SilentSinceMs { get; private set; }
 
     public bool IsHandingOver => loop.NowMs < _handoverUntilMs;
 
@@ -93,9 +97,15 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         if (master != Master && (isInUse || master is not null))
         {
             var untilMs = loop.NowMs + (IsHandingOver ? loop.Limits.HandoverTimeoutMs : loop.Limits.DrainTimeoutMs);
-            (Master, Control, _isUnreachable, RejectsProof) = (master, null, false, false);
+            (Master, Control, _isUnreachable, RejectsProof, SilentSinceMs) = (master, null, false, false, null);
             (_reconnectAtMs, _handoverUntilMs, _resubscribeUntilMs) = (loop.NowMs, long.MinValue, loop.NowMs + ResubscribeMaxMs);
             RetireAll(untilMs);
+        }
+
+        JudgeDownReport();
+        if (isReportedDown)
+        {
+            loop.Host.RequestCron();
         }
 
         if (wasUp)
@@ -107,6 +117,20 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         {
             loop.Host.RequestTicks();
         }
+    }
+
+    /// <summary>Believes the sentinels that the master is down only if it does not serve this router either: their own links may be broken.</summary>
+    public void JudgeDownReport()
+    {
+        var isDown = _isReportedDown && (Control is not { IsAnswering: true } || ServingState.RefusesAll);
+        if (isDown == _isDown)
+        {
+            return;
+        }
+
+        DownSinceMs = IsUp ? loop.NowMs : DownSinceMs;
+        _isDown = isDown;
+        loop.WakeAll();
     }
 
     public void ExpectHandover() => _handoverUntilMs = loop.NowMs + loop.Limits.HandoverTimeoutMs;
@@ -174,6 +198,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
 
     public void OnReached()
     {
+        SilentSinceMs = null;
         if (!_isUnreachable)
         {
             return;
@@ -193,7 +218,8 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         Control = null;
 
         // A master that rejects the connection with an error reply still counts as reachable, so that clients get that error.
-        var isUnreachable = control is { Socket: null } or { WasReady: false, Refusal: null, IsTrusted: false };
+        var isUnreachable = control is { Socket: null } or { WasReady: false, Refusal: null, IsTrusted: false }
+            || (SilentSinceMs is not null && control.Refusal is null);
         if (IsUp && isUnreachable)
         {
             DownSinceMs = loop.NowMs;
@@ -239,17 +265,21 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         {
             Control = new ControlConnection(this, master);
             Control.Open();
+            loop.Host.RequestCron();
         }
 
         return _hasRetired || (Master is not null && (Control is null || !IsInUse));
     }
 
-    /// <summary>Does the periodic maintenance of the shard's connections. Returns whether any shared connections remain.</summary>
+    /// <summary>Does the periodic maintenance of the shard's connections. Returns whether it must run again, even without clients.</summary>
     public bool Cron(bool hasClients)
     {
-        if (hasClients && Control is { IsIdle: true } control)
+        AbandonBrokenConnections();
+        JudgeDownReport();
+        var isWatched = Control is not null && (_isReportedDown || Control is not { IsUsable: true, IsIdle: true });
+        if (hasClients || isWatched)
         {
-            control.Report();
+            Control?.SendHeartbeat();
         }
 
         if (RejectsProof && loop.NowMs >= _proofRetryAtMs && Control is { IsUsable: true }
@@ -265,7 +295,7 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
             connection.Close();
         }
 
-        return _shared.Count > 0;
+        return isWatched || _shared.Count > 0;
     }
 
     public void Close()
@@ -275,6 +305,30 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
         {
             connection.Close();
         }
+    }
+
+    private void AbandonBrokenConnections()
+    {
+        foreach (var connection in _connections)
+        {
+            connection.Watch();
+        }
+
+        if (Control is { HasTimedOut: true } control)
+        {
+            loop.Host.Warn($"The master {Master?.Host}:{Master?.Port} does not respond, so its requests fail. Check the master and the network to it");
+            SilentSinceMs ??= loop.NowMs - control.SilentMs;
+            control.Abandon();
+        }
+
+        // A blocked client sends nothing, so only the control connection can show that its link is broken.
+        foreach (var connection in _connections.Where(IsBroken).ToArray())
+        {
+            connection.Abandon();
+        }
+
+        bool IsBroken(MasterConnection connection) =>
+            connection.HasTimedOut || (_isUnreachable && connection != Control && connection.SilentMs >= loop.Limits.LinkTimeoutMs);
     }
 
     private void RetireAll(long untilMs)

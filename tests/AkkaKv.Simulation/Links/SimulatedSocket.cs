@@ -25,6 +25,8 @@ internal sealed class SimulatedSocket(SimulatedTcpEndpoint end, ProcessLifetime 
 
     internal override bool HasInput => end.UnreadBytes > 0;
 
+    internal override bool IsRetransmitting => end.IsRetransmitting;
+
     internal override IBackgroundWorkRunner Workers => workers;
 
     public override void SetKeepalive(int seconds) => end.SetKeepalive(seconds * 1_000_000L);
@@ -41,6 +43,8 @@ internal sealed class SimulatedSocket(SimulatedTcpEndpoint end, ProcessLifetime 
     {
         // Nothing to do: holding back output until the socket closes is an optimization that only saves a client one retry, so it is not simulated.
     }
+
+    internal override void DiscardOutputOnClose() => end.DiscardOutput();
 
     internal override void Shutdown() => end.Close();
 

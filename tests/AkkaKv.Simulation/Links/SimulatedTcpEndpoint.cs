@@ -39,6 +39,9 @@ internal sealed class SimulatedTcpEndpoint
 
     public int UnreadBytes { get; private set; }
 
+    public bool IsRetransmitting =>
+        _sent.Count > 0 && (_stalledUntilUs > _fabric.Queue.NowUs || !_fabric.IsOpenBothWays(Host, Peer.Host, _servicePort));
+
     public int Room => Math.Max(0, _fabric.Weather.WindowBytes - _sentBytes - Peer.UnreadBytes);
 
     /// <summary>Whether a sender found the connection's buffer full (see <see cref="Room"/>) and is waiting for space.</summary>
@@ -115,6 +118,13 @@ internal sealed class SimulatedTcpEndpoint
         }
 
         Release();
+    }
+
+    /// <summary>Drops the bytes that have not reached the peer. Nothing may be written afterwards.</summary>
+    public void DiscardOutput()
+    {
+        _sent.Clear();
+        _sentBytes = 0;
     }
 
     /// <summary>Half-closes the TCP connection: the peer sees the end of the stream, but this end can still receive.</summary>

@@ -29,6 +29,10 @@ internal sealed class FakeSocket(RouterEndpoint endpoint) : IRouterSocket
 
     public long UnsentBytes => IsStalled ? FromRouter.Count : 0;
 
+    public bool IsRetransmitting => false;
+
+    public void DiscardOutputOnClose() => FromRouter.Clear();
+
     public void Send(OutputBuffer bytes)
     {
         foreach (var run in bytes)
