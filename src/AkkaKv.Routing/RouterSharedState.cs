@@ -12,6 +12,7 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
 {
     private long _heldBytes;
     private int _resubscribing;
+    private int _pacersBehind;
 
     /// <summary>
     /// Supplies the status with which <see cref="StatusInfoResponder"/> answers status requests. If null, those requests are forwarded to a master like any
@@ -33,6 +34,9 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     /// <summary>Whether the router is still restoring any client's subscriptions at a master.</summary>
     internal bool IsResubscribing => Volatile.Read(ref _resubscribing) > 0;
 
+    /// <summary>Whether idle clients are waiting for their turn to connect to a master, which therefore does not list them yet.</summary>
+    internal bool HasUnlistedClients => Volatile.Read(ref _pacersBehind) > 0;
+
     /// <summary>
     /// The time until which the router assumes that ACL users may have key restrictions. It is set when a client changes the configuration, because the masters
     /// take a moment to report the new ACL rules.
@@ -40,6 +44,8 @@ public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret
     internal long UsersChangeUntilMs { get; set; } = long.MinValue;
 
     internal void Hold(long bytes) => Interlocked.Add(ref _heldBytes, bytes);
+
+    internal void CountPacers(int change) => Interlocked.Add(ref _pacersBehind, change);
 
     internal void CountResubscribing(int change) => Interlocked.Add(ref _resubscribing, change);
 }

@@ -12,6 +12,10 @@ public sealed class RouterReconnectHistory(CommandEngine engine)
     /// </summary>
     private const int ClosedIdsMax = 100_000;
 
+    /// <summary>How many CLIENT KILL commands are remembered for the idle clients that routers bring to this node in the seconds after a failover.</summary>
+    private const int KillsMax = 1_000;
+
+    private readonly Queue<(long AtMs, Func<ClientSession, bool> Matches)> _kills = new();
     private readonly HashSet<long> _closedIds = [];
     private readonly Queue<long> _closedIdsInOrder = new();
     private readonly Dictionary<string, long> _removedUsersAtMs = new(StringComparer.Ordinal);
@@ -44,6 +48,22 @@ public sealed class RouterReconnectHistory(CommandEngine engine)
     }
 
     internal bool WasClosedDeliberately(long clientId) => _closedIds.Contains(clientId);
+
+    internal void RecordKill(Func<ClientSession, bool> matches)
+    {
+        _kills.Enqueue((MonotonicMs, matches));
+        if (_kills.Count > KillsMax)
+        {
+            _kills.Dequeue();
+        }
+    }
+
+    /// <summary>Whether a CLIENT KILL of the last <paramref name="ageMs"/> milliseconds would have closed the session, had it been open then.</summary>
+    internal bool WasKilledWithin(ClientSession session, long ageMs)
+    {
+        long sinceMs = MonotonicMs - ageMs;
+        return _kills.Any(kill => kill.AtMs > sinceMs && kill.Matches(session));
+    }
 
     internal void UsersChanged() => _usersChangedAtMs = MonotonicMs;
 

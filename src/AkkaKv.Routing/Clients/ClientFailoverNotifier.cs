@@ -58,7 +58,7 @@ internal sealed class ClientFailoverNotifier(RoutedClient client)
 
         if (shard.IsInUse && (shard is not { IsUp: true, IsHandingOver: false, Control.IsUsable: true } || !client.Routes.IsAdmitted))
         {
-            if (shard.IsUp)
+            if (shard.IsUp && !client.Routes.IsPostponed)
             {
                 client.Loop.ReviewAtTick(client);
             }

@@ -17,6 +17,9 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     private bool _isResubscribing;
     private bool _isAtReplica;
 
+    /// <summary>The socket of an idle client's last connection, until the <see cref="IdleClientPacer"/> has time to close it.</summary>
+    private IRouterSocket? _formerSocket;
+
     /// <summary>
     /// The run id of the master that the client was connected to when it last lost an established connection; empty if that master reported no run id.
     /// </summary>
@@ -111,6 +114,13 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
             return;
         }
 
+        if (client.Routes.MayWait && !shard.Pacer.TryStart(this))
+        {
+            client.Routes.OnPostponed(this);
+            return;
+        }
+
+        LeavePacer();
         if (Own is { } retired)
         {
             OnEnded(retired);
@@ -119,6 +129,25 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         SetResubscribing(client.State.Listens);
         Own = new DedicatedConnection(this, shard.Master!);
         Own.Open();
+    }
+
+    /// <summary>Takes over the socket of a connection that is ending, if the client is idle.</summary>
+    public bool TryCloseLater(DedicatedConnection connection)
+    {
+        if (connection != Own || connection is not { WasReady: true, IsIdle: true } || !client.Routes.MayWait)
+        {
+            return false;
+        }
+
+        _formerSocket = connection.Socket;
+        shard.Pacer.Add(this);
+        return true;
+    }
+
+    public void OnTurn()
+    {
+        LeavePacer();
+        client.Review();
     }
 
     public void OnSent(MasterConnection connection, RoutedRequest request)
@@ -238,10 +267,18 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         var own = Own;
         (Own, _lostRunId) = (null, null);
         SetResubscribing(false);
+        LeavePacer();
         own?.Close();
     }
 
     private static bool IsSameMaster(MasterConnection a, MasterConnection b) => a == b || (a.IsTrusted && a.RunId == b.RunId && a.Address == b.Address);
+
+    private void LeavePacer()
+    {
+        shard.Pacer.Remove(this);
+        _formerSocket?.Close();
+        _formerSocket = null;
+    }
 
     private SharedConnection? FindShared(bool carriesWrites)
     {

@@ -4,7 +4,7 @@ using AkkaKv.Routing.Masters;
 namespace AkkaKv.Routing.Clients;
 
 /// <summary>
-/// A client's routes, one per shard that it uses. The route to its home shard always has a dedicated connection, on which the client logs in, appears in CLIENT
+/// A client's routes, one per shard that it uses. The route to its home shard has a dedicated connection, on which the client logs in, appears in CLIENT
 /// LIST, and runs commands without keys. Any shard can be the home shard; another takes over transparently when that shard is down or has no slots.
 /// </summary>
 internal sealed class ClientShardRoutes(RoutedClient client)
@@ -25,6 +25,17 @@ internal sealed class ClientShardRoutes(RoutedClient client)
 
     /// <summary>The number of the client's requests that masters have not answered yet.</summary>
     public int InFlight { get; set; }
+
+    /// <summary>
+    /// Whether the client misses nothing while it has no connection to a master. A RESP3 client that knows its id may be sent other clients' invalidations.
+    /// </summary>
+    public bool MayWait => WasAdmitted && client.Queue.Head is null && client.State is { Listens: false } and not { KnowsId: true, IsResp3: true };
+
+    /// <summary>Whether one of the client's connections waits for an <see cref="IdleClientPacer"/>. The client's next request ends that wait.</summary>
+    public bool IsPostponed { get; private set; }
+
+    /// <summary>Since when no master lists the client; null while its home shard does.</summary>
+    public long? UnlistedSinceMs { get; private set; }
 
     public List<ClientShardRoute> All => _routes;
 
@@ -60,7 +71,9 @@ internal sealed class ClientShardRoutes(RoutedClient client)
             return;
         }
 
+        IsPostponed = false;
         Home.Connect();
+        UnlistedSinceMs = WasAdmitted && Home.Own is not { IsUsable: true } ? UnlistedSinceMs ?? client.Loop.NowMs : null;
         IsAdmitted = (IsAdmitted || Home.Own is { IsUsable: true }) && !client.IsDismissed;
         WasAdmitted |= IsAdmitted;
         if (!client.State.NeedsAllShards)
@@ -76,6 +89,8 @@ internal sealed class ClientShardRoutes(RoutedClient client)
             }
         }
     }
+
+    public void OnPostponed(ClientShardRoute lane) => (IsPostponed, IsAdmitted) = (true, IsAdmitted && !lane.IsHome);
 
     /// <summary>Handles the unexpected close of one of the client's dedicated connections to a master.</summary>
     public void OnEnded(DedicatedConnection connection)

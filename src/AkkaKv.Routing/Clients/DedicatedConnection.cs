@@ -211,6 +211,11 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
             Repeat(subscription, frames: subscription.View.Count - 1);
         }
 
+        if (IsTrusted && lane.IsHome && Client.Routes.UnlistedSinceMs is { } sinceMs)
+        {
+            AskWhetherKilled(Loop.NowMs - sinceMs);
+        }
+
         if (state.IsMonitor)
         {
             Repeat(RouterRequestBuilder.Of("MONITOR"));
@@ -218,6 +223,14 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
     }
 
     protected override void OnTrusted(bool wasDismissed, bool isReplica) => lane.OnTrusted(this, wasDismissed, isReplica);
+
+    protected override void CloseSocket()
+    {
+        if (!lane.TryCloseLater(this))
+        {
+            base.CloseSocket();
+        }
+    }
 
     protected override void OnReady() => lane.OnReady(this);
 
@@ -267,6 +280,15 @@ internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress a
         rest = rest[(rest.IndexOf((byte)'\n') + 1)..];
         return rest[..rest.IndexOf((byte)'\r')];
     }
+
+    /// <summary>Disconnects a client that a CLIENT KILL missed only because no master listed it. Earlier releases answer with an error.</summary>
+    private void AskWhetherKilled(long unlistedMs) => Ask(RouterRequestBuilder.Routed("KILLED", RouterRequestBuilder.Number(unlistedMs)).View, reply =>
+    {
+        if (reply is { IsError: false, Integer: 1 })
+        {
+            Client.Dismiss(null);
+        }
+    });
 
     /// <summary>
     /// Sends the master a connection setup request, and closes the connection if it fails. Otherwise the client's requests would run with the wrong permissions

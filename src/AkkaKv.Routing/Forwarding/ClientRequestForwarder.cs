@@ -157,7 +157,7 @@ internal sealed class ClientRequestForwarder
         }
 
         _sentByVersion = _loop.Shards.Version;
-        if (_loop.NowMs < _pausedUntilMs)
+        if (_loop.NowMs < _pausedUntilMs || (!request.Command.IsPlain && AwaitsUnlistedClients(request)))
         {
             _loop.ReviewAtTick(_client);
             return false;
@@ -211,6 +211,10 @@ internal sealed class ClientRequestForwarder
         _hasSentKeys |= isSent && request is { Slot: not RoutedRequest.NoSlot, Command: { MayWrite: true, Action: not RouterAction.Publish } };
         return isSent;
     }
+
+    private bool AwaitsUnlistedClients(RoutedRequest request) =>
+        _loop.Common.HasUnlistedClients && request.Command.Name is "client|list" or "client|kill"
+            && !HasWaitedTooLong(request.ArrivedAtNanoseconds / 1_000_000);
 
     private bool TryAnswerStatus(RoutedRequest request)
     {

@@ -150,7 +150,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
 
         State = ConnectionState.Closed;
-        Socket?.Close();
+        CloseSocket();
         Output.Clear();
         _frame.Clear();
         _ownCount = 0;
@@ -245,7 +245,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
             Close();
         }
 
-        return position;
+        return State == ConnectionState.Closed ? end : position;
     }
 
     public override void OnEndOfInput() => Close();
@@ -265,6 +265,8 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     protected virtual void OnTrusted(bool wasDismissed, bool isReplica)
     {
     }
+
+    protected virtual void CloseSocket() => Socket?.Close();
 
     protected abstract void OnReady();
 

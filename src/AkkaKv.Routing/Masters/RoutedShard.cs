@@ -44,6 +44,8 @@ internal sealed class RoutedShard(RouterLoop loop, int index)
     /// <summary>The shard's index in the slot map.</summary>
     public int Index => index;
 
+    public IdleClientPacer Pacer => field ??= new IdleClientPacer(this);
+
     public string Name { get; set; } = "";
 
     public MasterAddress? Master { get; private set; }

@@ -104,6 +104,7 @@ internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
         foreach (var shard in _shards)
         {
             isNeeded |= shard.Tick();
+            isNeeded |= shard.Pacer.Tick();
         }
 
         return isNeeded;

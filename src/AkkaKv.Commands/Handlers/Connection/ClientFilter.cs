@@ -23,12 +23,15 @@ internal sealed class ClientFilter
 
     private readonly CommandContext _context;
     private readonly Dictionary<string, Func<ClientSession, bool>> _tests = new(StringComparer.Ordinal);
+    private readonly long _callerId;
+    private readonly long _nowMs;
     private int _index = FirstArgument;
     private bool _skipsCaller;
 
     private ClientFilter(CommandContext context, bool skipsOwn)
     {
         _context = context;
+        (_callerId, _nowMs) = (context.Session.Id, context.NowMs);
         _skipsCaller = skipsOwn;
     }
 
@@ -56,7 +59,7 @@ internal sealed class ClientFilter
         return filter;
     }
 
-    public bool Matches(ClientSession session) => (!_skipsCaller || session != _context.Session) && _tests.Values.All(test => test(session));
+    public bool Matches(ClientSession session) => (!_skipsCaller || session.Id != _callerId) && _tests.Values.All(test => test(session));
 
     private static string? FindName(ReadOnlySpan<byte> word)
     {
@@ -163,7 +166,7 @@ internal sealed class ClientFilter
         }
 
         return seconds > 0
-            ? Add(name, session => (_context.NowMs - sinceMs(session)) / 1000 >= seconds)
+            ? Add(name, session => (_nowMs - sinceMs(session)) / 1000 >= seconds)
             : $"ERR {name.ToLowerInvariant()} should be greater than 0";
     }
 

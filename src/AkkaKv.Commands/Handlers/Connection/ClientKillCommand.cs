@@ -30,18 +30,23 @@ internal static class ClientKillCommand
             return;
         }
 
-        ClientSession own = context.Session;
+        bool isFromSentinel = context.Session.IsSentinel;
 
         // After a role change, a sentinel sends CLIENT KILL so that clients look up the master again. Skip clients that find the master by themselves or
         // already know this node's role, because closing them would lose their requests in flight.
         context.Reply.Integer(Close(
             context,
             filter.WantsBlocked,
-            session => filter.Matches(session) && !(own.IsSentinel && (session.DetectsRoleChanges || context.Engine.DemotedMasterClients.KnowsRole(session)))));
+            session => filter.Matches(session) && !(isFromSentinel && (session.DetectsRoleChanges || context.Engine.DemotedMasterClients.KnowsRole(session)))));
     }
 
     private static int Close(CommandContext context, bool wantsBlocked, Func<ClientSession, bool> chosen)
     {
+        if (!context.Session.IsSentinel)
+        {
+            context.Engine.Routers.RecordKill(chosen);
+        }
+
         int closed = 0;
         foreach (ClientSession session in context.Engine.Sessions.All)
         {
