@@ -9,7 +9,7 @@ public sealed record RouterLimits
     /// <summary>
     /// Once a client has this many bytes of unanswered requests, the router stops reading from it, provided that the client reads its replies.
     /// </summary>
-    public long ParkBytesMax { get; init; } = 1024 * 1024;
+    public long ParkBytesMax { get; init; } = 4 * 1024 * 1024;
 
     /// <summary>The most bytes that the router holds for one client before it disconnects that client.</summary>
     public long ClientBytesMax { get; init; } = 2L * 1024 * 1024 * 1024;

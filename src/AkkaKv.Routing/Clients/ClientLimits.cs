@@ -6,8 +6,8 @@ namespace AkkaKv.Routing.Clients;
 
 /// <summary>Bounds the memory that the router holds for a client: first by backpressure, and past the hard limits by closing the connection.</summary>
 /// <remarks>
-/// A shared connection to a master cannot be paused for one client. So a client may have only a limited number of requests on shared connections, and after a
-/// large reply it uses a dedicated connection for a while.
+/// A shared connection to a master cannot be paused for one client. So a client may have only a limited number of requests on shared connections. For a
+/// deeper pipeline, and after a large reply, it uses a dedicated connection for a while.
 /// </remarks>
 internal sealed class ClientLimits(RoutedClient client)
 {
@@ -18,6 +18,14 @@ internal sealed class ClientLimits(RoutedClient client)
     public const int WindowMin = 16;
 
     private const int WindowMax = 256;
+
+    /// <summary>How long a client keeps its dedicated connections after a deep pipeline. Changing in the middle of the next one costs a round trip.</summary>
+    private const long DeepForMs = 1_000;
+
+    /// <summary>While all clients together hold more than this, each may have only <see cref="CrowdedRequestBytesMax"/> of unanswered requests.</summary>
+    private const long CrowdedBytes = 64 * 1024 * 1024;
+
+    private const long CrowdedRequestBytesMax = 256 * 1024;
 
     /// <summary>Consecutive small replies needed before a client returns to shared connections.</summary>
     private const int SmallRepliesToShare = 100;
@@ -35,8 +43,15 @@ internal sealed class ClientLimits(RoutedClient client)
     private int _window = WindowMin;
     private int _smallRepliesDue;
     private long _countedBytes;
+    private long _deepUntilMs = long.MinValue;
 
     public bool MayShare => _smallRepliesDue == 0;
+
+    /// <summary>Whether the client's pipeline would need several round trips on shared connections.</summary>
+    public bool ExceedsWindow => client.Queue.Count > _window || Loop.NowMs < _deepUntilMs;
+
+    /// <summary>Whether the client's pipeline is worth opening a connection for.</summary>
+    public bool NeedsOwnConnections => ExceedsWindow && client.Queue.Count > 4 * WindowMin;
 
     /// <summary>
     /// As in Redis, the router keeps reading from a client that does not read its replies: many libraries send a whole pipeline first. It also keeps reading
@@ -44,9 +59,12 @@ internal sealed class ClientLimits(RoutedClient client)
     /// </summary>
     public bool WantsRequests => client.IsUnauthenticated
         ? client.Queue.RequestBytes < UnauthenticatedRequestBytesMax
-        : client.Queue.RequestBytes < Loop.Limits.ParkBytesMax || client.UnsentBytes > 0 || client.Queue.Head is { Blocks: true };
+        : HasRoomForRequests || client.UnsentBytes > 0 || client.Queue.Head is { Blocks: true };
 
     private RouterLoop Loop => client.Loop;
+
+    private bool HasRoomForRequests => client.Queue.RequestBytes < Loop.Limits.ParkBytesMax
+        && (client.Queue.RequestBytes < CrowdedRequestBytesMax || Loop.Common.HeldBytes < Math.Min(CrowdedBytes, Loop.Limits.TotalBytesMax / 2));
 
     /// <summary>Of all clients of one router event loop, disconnects the client that uses the most memory.</summary>
     public static void CloseLargest(RouterLoop loop)
@@ -54,6 +72,14 @@ internal sealed class ClientLimits(RoutedClient client)
         if (loop.Clients.MaxBy(client => client.Limits._countedBytes) is { Limits._countedBytes: > 0 } largest)
         {
             largest.Limits.CloseFor(RouterErrorKind.MemoryLimit, "all clients together exceed akkakv.router.max-bytes, and it uses the most memory");
+        }
+    }
+
+    public void OnInput()
+    {
+        if (client.Queue.Count > WindowMax)
+        {
+            _deepUntilMs = Loop.NowMs + DeepForMs;
         }
     }
 

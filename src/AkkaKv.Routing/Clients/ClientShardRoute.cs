@@ -53,6 +53,9 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     /// <summary>The error with which the master has just refused the client's connection.</summary>
     public string? Refusal => IsBackingOff ? _refusal : null;
 
+    /// <summary>Whether the client's pipeline should move to its dedicated connection, on which the number of requests in flight is not limited.</summary>
+    public bool PrefersOwn => client.Limits.ExceedsWindow && Own is { IsUsable: true };
+
     private RouterLoop Loop => shard.Loop;
 
     /// <summary>Whether the back-off after a failed connection attempt is still running. It does not apply to a new master.</summary>
@@ -78,6 +81,11 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         if (!shard.TakesRequests)
         {
             return null;
+        }
+
+        if (Own is null && client.Limits.NeedsOwnConnections)
+        {
+            Connect();
         }
 
         if (InFlight > 0)

@@ -13,6 +13,8 @@ internal sealed class RequestQueue(RequestPool pool)
     /// <summary>The client's first request that the router has yet to send, or must send again, to a master.</summary>
     public RoutedRequest? NextToSend { get; set; }
 
+    public int Count { get; private set; }
+
     public long RequestBytes { get; private set; }
 
     /// <summary>Bytes of replies and push messages that wait behind earlier requests.</summary>
@@ -31,6 +33,7 @@ internal sealed class RequestQueue(RequestPool pool)
 
         Tail = request;
         NextToSend ??= request;
+        Count += request.Count;
         RequestBytes += request.HeldBytes;
     }
 
@@ -160,6 +163,7 @@ internal sealed class RequestQueue(RequestPool pool)
 
     private void Release(RoutedRequest request)
     {
+        Count -= request.Count;
         RequestBytes -= request.HeldBytes;
         ReplyBytes -= request.Reply.Length;
         if (request.Details is { } details)

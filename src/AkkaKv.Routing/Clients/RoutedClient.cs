@@ -139,6 +139,7 @@ internal sealed class RoutedClient : RouterEndpoint
             _takesNoRequests = true;
         }
 
+        Limits.OnInput();
         _needsReview |= Routes.IsPostponed;
         _isPaused = _waitsForLogin || !Limits.WantsRequests;
         Schedule();

@@ -180,6 +180,12 @@ internal sealed class ClientRequestForwarder
             return Routes.InFlight == 0 && WaitOrGiveUp(request, Routes.Home);
         }
 
+        // A pipeline that is cut after MULTI has not named the transaction's shard yet, and a wrong guess would stall it for a round trip.
+        if (request is { Command.Action: RouterAction.Multi, Next: null } && Routes.InFlight > 0 && _loop.Shards.HasSlots)
+        {
+            return false;
+        }
+
         if (!request.IsPlanned)
         {
             _planner.Plan(request);

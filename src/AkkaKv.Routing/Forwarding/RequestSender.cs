@@ -12,9 +12,10 @@ internal sealed class RequestSender(RoutedClient client)
 
     private ClientTransactionState Transactions => client.Forwarder.Transactions;
 
-    public bool MustDrain(RoutedRequest request, ClientShardRoute lane) => lane.MustDrain(request, MayShare(request));
+    public bool MustDrain(RoutedRequest request, ClientShardRoute lane) => lane.MustDrain(request, MayShare(request, lane));
 
-    public MasterConnection? FindConnection(RoutedRequest request, ClientShardRoute lane) => lane.FindConnection(MayShare(request), request.Command.MayWrite);
+    public MasterConnection? FindConnection(RoutedRequest request, ClientShardRoute lane) =>
+        lane.FindConnection(MayShare(request, lane), request.Command.MayWrite);
 
     /// <summary>If the client has sent PSYNC, forwards its request to the master without expecting a reply. Otherwise does nothing and returns false.</summary>
     public bool TryTunnel(RoutedRequest request)
@@ -42,13 +43,17 @@ internal sealed class RequestSender(RoutedClient client)
         return true;
     }
 
-    private bool MayShare(RoutedRequest request) =>
+    private bool MayShare(RoutedRequest request, ClientShardRoute lane) =>
         request is { Command.IsPlain: true, Transaction: null, Bytes.Length: <= ClientLimits.SharedBytesMax } && client.Limits.MayShare
-            && client.State.Identity is not null;
+            && client.State.Identity is not null && !lane.PrefersOwn;
 
     private bool TrySendOnDedicated(RoutedRequest request, ClientShardRoute lane, DedicatedConnection own)
     {
-        client.Queue.Split(request);
+        if (client.State.Identity is null)
+        {
+            client.Queue.Split(request);
+        }
+
         var command = request.Command;
 
         // Before resending a transaction's queued commands to a master, wait for the outstanding replies, because they show whether the transaction has already

@@ -209,7 +209,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         var position = start;
         while (position < end && State != ConnectionState.Closed)
         {
-            if (NextAwaited is { Count: > 1 } group)
+            if (NextAwaited is { Count: > 1 } group && !_scanner.InReply)
             {
                 if (TryAnswerGroup(group, bytes, ref position))
                 {
@@ -280,7 +280,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
     /// <summary>
     /// Passes the master's replies for a group of pipelined requests to the client in one piece. Returns false and consumes no bytes unless the group is first
-    /// in the client's queue and all its replies have arrived without an error.
+    /// in the client's queue and all its replies have arrived without an error or a push message.
     /// </summary>
     private bool TryAnswerGroup(RoutedRequest group, ReadOnlySpan<byte> bytes, ref int position)
     {
@@ -298,7 +298,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
             {
                 end = found;
             }
-            else if (_scanner.Scan(bytes, ref end) != ParseStatus.Ok || bytes[start] == '-')
+            else if (_scanner.Scan(bytes, ref end) != ParseStatus.Ok || bytes[start] is (byte)'-' or (byte)'>')
             {
                 return false;
             }

@@ -4,7 +4,7 @@ namespace AkkaKv.Routing.Requests;
 
 /// <summary>
 /// A group of simple requests at the start of a client's pipeline, which the router of an unsharded cluster routes as one <see cref="RoutedRequest"/>.
-/// <see cref="Clients.RequestQueue.Split"/> splits the group into single requests unless it is sent on a shared connection and all its replies arrive together,
+/// <see cref="Clients.RequestQueue.Split"/> splits the group into single requests unless its client may share connections and all its replies arrive together,
 /// without an error, while it is at the head of the client's queue.
 /// </summary>
 /// <param name="Count">The number of requests in the group.</param>

@@ -9,7 +9,7 @@ namespace AkkaKv.Routing.Requests;
 /// </summary>
 internal sealed class RequestPool
 {
-    private const int KeptMax = 8 * 1024;
+    private const int KeptMax = 16 * 1024;
     private const int GroupsKeptMax = 2 * 1024;
 
     /// <summary>The position of the id in <c>FT.CURSOR READ index id</c>.</summary>
