@@ -55,6 +55,7 @@ public sealed class CommandEngine : IDisposable
         KeyChanges.WatchNewKeys();
         Server = server;
         Routers = new RouterReconnectHistory(this);
+        Admission = new ConnectionAdmission(this);
         Replication = replication;
         Statistics = new ServerStatistics(Table.IdCount);
         SlowLog = new CommandLog(settings, Setting.SlowLogMaxLength);
@@ -207,6 +208,9 @@ public sealed class CommandEngine : IDisposable
     /// <summary>Recent client disconnects and user changes, from which a reconnecting router learns whether its clients may continue.</summary>
     public RouterReconnectHistory Routers { get; }
 
+    /// <summary>Applies <c>maxclients</c> to new connections.</summary>
+    public ConnectionAdmission Admission { get; }
+
     /// <summary>The engine's periodic and background work between requests.</summary>
     public EngineBackgroundTasks Housekeeping { get; }
 
@@ -298,6 +302,7 @@ public sealed class CommandEngine : IDisposable
 
         MoveMarks.Disconnected(session);
         Server.Checkpoints?.Forget(session);
+        Admission.Release(session);
         Sessions.Remove(session);
         session.Output.Clear();
     }
@@ -338,6 +343,11 @@ public sealed class CommandEngine : IDisposable
         if (session.IsClosing)
         {
             return ExecutionResult.Close;
+        }
+
+        if (session.Place == ConnectionPlace.Candidate && Admission.Screen(session, request) is { } refused)
+        {
+            return refused;
         }
 
         if (_executing)
@@ -389,6 +399,11 @@ public sealed class CommandEngine : IDisposable
         if (session.IsClosing)
         {
             return ExecutionResult.Close;
+        }
+
+        if (session.Place == ConnectionPlace.Candidate && Admission.Screen(session, request) is { } refused)
+        {
+            return refused;
         }
 
         if (!Scripts.Running.IsBusy)

@@ -112,11 +112,15 @@ internal sealed class UpstreamHandshake(UpstreamSettings settings)
         return _ack.WrittenSpan.ToArray();
     }
 
-    /// <summary>The error if the reply to PING ends the handshake, or null. A demand for a password is accepted, because AUTH comes next.</summary>
+    /// <summary>
+    /// The error if the reply to PING ends the handshake, or null. A demand for a password is accepted, because AUTH comes next. So is the error of a full
+    /// master, which has a reserved place for a replica that goes on to introduce itself.
+    /// </summary>
     public static string? RefusesPing(string line)
     {
         var isFine = line.StartsWith('+')
             || line.StartsWith("-NOAUTH", StringComparison.Ordinal)
+            || line.StartsWith("-ERR max number of clients", StringComparison.Ordinal)
             || line.StartsWith("-NOPERM", StringComparison.Ordinal)
             || line.StartsWith("-ERR operation not permitted", StringComparison.Ordinal);
         return isFine ? null : $"Error reply to PING from master: '{line}'";

@@ -188,6 +188,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
         var desk = new BusyScriptResponder(context.Machine.Clock);
         var inForce = EngineConfiguration.Of(_settings);
         inForce.MaxClients = OpenFileLimit.FitAtStart(context.Machine.Process, inForce.MaxClients, Log);
+        inForce.ReservedConnections = OpenFileLimit.FitReserve(context.Machine.Process, inForce.MaxClients);
         Keyspace = Local.ActorOf(
             KeyspaceActor.Props(_settings, inForce, tls, traffic, desk, _fence, context.Control.Stop, context.Control.Join)
                 .WithDispatcher(ActorSystemConfiguration.KeyspaceDispatcher), "keyspace");

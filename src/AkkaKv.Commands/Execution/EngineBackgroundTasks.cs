@@ -113,5 +113,6 @@ public sealed class EngineBackgroundTasks(CommandEngine engine)
         engine.Statistics.OutputBytes.Sample(counters.OutputBytes, nowMs);
         engine.Statistics.ObservePauses(counters.CollectionPauses);
         engine.Closing.CloseIdleClients(nowMs);
+        engine.Admission.Cron();
     }
 }

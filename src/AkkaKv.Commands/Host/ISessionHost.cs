@@ -18,6 +18,9 @@ public interface ISessionHost
     /// <summary>Closes the connection at once and drops unsent output. Defaults to <see cref="Close"/>.</summary>
     void Abort(string reason) => Close(reason);
 
+    /// <summary>Closes a connection that was not admitted. Its output reveals no data, so it is sent without waiting for a quorum.</summary>
+    void Refuse() => Close("maxclients is reached");
+
     /// <summary>Whether the client has sent requests that are not executed yet. Valid only while its session is blocked.</summary>
     bool HasMoreInput => false;
 

@@ -55,6 +55,9 @@ public sealed class ServerSettings : ISettingValues
     /// <summary><c>maxclients</c>: the maximum number of client connections.</summary>
     public int MaxClients { get; set; } = 10000;
 
+    /// <summary>The connections beyond <see cref="MaxClients"/> that are kept for the cluster's own use.</summary>
+    public int ReservedConnections { get; set; } = 64;
+
     /// <summary><c>timeout</c>: the seconds after which an idle client is disconnected; 0 for never.</summary>
     public int IdleTimeoutSeconds { get; set; }
 

@@ -86,6 +86,9 @@ public sealed class ClientSession
     /// </summary>
     public bool DetectsRoleChanges => IsRouted || IsSentinel;
 
+    /// <summary>Which limit the connection counts towards.</summary>
+    internal ConnectionPlace Place { get; set; }
+
     /// <summary>Whether the client had a write refused with READONLY.</summary>
     internal bool GotReadOnlyError { get; set; }
 

@@ -67,7 +67,12 @@ internal sealed class SettingChangeHandler(
 
     private void AddEffects()
     {
-        _effects.OnOrRefuse(Setting.MaxClients, _ => OpenFileLimit.Refuse(context.Machine.Process, InForce.MaxClients));
+        _effects.OnOrRefuse(Setting.MaxClients, _ =>
+        {
+            var refusal = OpenFileLimit.Refuse(context.Machine.Process, InForce.MaxClients);
+            InForce.ReservedConnections = refusal is null ? OpenFileLimit.FitReserve(context.Machine.Process, InForce.MaxClients) : InForce.ReservedConnections;
+            return refusal;
+        });
         _effects.On(Setting.Hz, _ => StartCron());
         _effects.On(Setting.LogLevel, level => context.Shell.SetLogLevel(level switch
         {

@@ -65,6 +65,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     /// <summary>The address shown for both ends of a Unix socket connection, <c>path:0</c>; null for TCP.</summary>
     public string? UnixAddress { get; init; }
 
+    /// <summary>Whether the node already had <c>maxclients</c> connections when this one came.</summary>
+    public bool IsBeyondLimit { get; init; }
+
     /// <summary>The durability condition that must hold before the replies of the running request batch are sent.</summary>
     public ReplyWaitCondition NextReply { get; set; }
 
@@ -115,6 +118,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         _turn = turn;
         _session = turn.Engine.Connect(this, UnixAddress ?? RemoteEndPoint.ToString(), UnixAddress ?? LocalEndPoint.ToString(), turn.NowMs);
         _session.IsUnix = UnixAddress is not null;
+        turn.Engine.Admission.Admit(_session, IsBeyondLimit);
         _session.Unblocked += _ => PostBatch();
         StartReceiving();
     }
@@ -466,6 +470,12 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         HoldOutputUntilClose();
         _session.RevealedOffset = long.MaxValue;
         SendAndClose(isAfterWrite: true, isAboutData: true);
+    }
+
+    void ISessionHost.Refuse()
+    {
+        Send(Session.Output);
+        CloseWhenSent();
     }
 
     void ISessionHost.Abort(string reason)

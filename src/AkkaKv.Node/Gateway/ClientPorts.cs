@@ -20,6 +20,9 @@ internal sealed class ClientPorts(
     private IListener? _tcp;
     private IListener? _unix;
 
+    /// <summary>The limit on all sockets. It never falls, because lowering <c>maxclients</c> disconnects nobody, and must not take the reserve away.</summary>
+    private long _socketsMax;
+
     /// <summary>Opens all ports, or none. Each client is then posted to the gateway as <see cref="SocketAccepted"/>.</summary>
     /// <exception cref="PortOpenFailedException">A port cannot be opened.</exception>
     /// <exception cref="UnixSocketException">The Unix socket cannot be opened.</exception>
@@ -64,10 +67,11 @@ internal sealed class ClientPorts(
         }
     }
 
-    /// <summary>Accepts a new client, or refuses it with an error.</summary>
+    /// <summary>Accepts a new client, or refuses it if even the reserve of <see cref="Commands.Sessions.ConnectionAdmission"/> is used up.</summary>
     public void Admit(ConnectedSocket socket)
     {
-        if (_connections.Count >= inForce.MaxClients)
+        _socketsMax = Math.Max(_socketsMax, (long)inForce.MaxClients + inForce.ReservedConnections);
+        if (_connections.Count >= _socketsMax)
         {
             socket.Refuse("-ERR max number of clients reached\r\n"u8);
             return;
@@ -78,7 +82,11 @@ internal sealed class ClientPorts(
             RefuseByProtectedMode(socket);
             return;
         }
-        var connection = new ClientConnection(socket, context) { UnixAddress = socket.IsUnix ? _unixAddress : null };
+        var connection = new ClientConnection(socket, context)
+        {
+            UnixAddress = socket.IsUnix ? _unixAddress : null,
+            IsBeyondLimit = _connections.Count >= inForce.MaxClients,
+        };
         _connections.Add(connection);
         connection.Open();
     }

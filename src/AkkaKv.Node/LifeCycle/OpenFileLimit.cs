@@ -14,6 +14,11 @@ internal static class OpenFileLimit
     /// </summary>
     public const int Reserved = 256;
 
+    /// <summary>The connections for the cluster's own use that <see cref="Reserved"/> includes.</summary>
+    private const int ClusterConnectionsMin = 64;
+
+    private const int ClusterConnectionsMax = 1024;
+
     /// <summary>The <c>maxclients</c> to start with: <paramref name="wanted"/>, or less if there are too few descriptors.</summary>
     /// <param name="process">The process whose file descriptor limit applies.</param>
     /// <param name="wanted">The configured <c>maxclients</c> value.</param>
@@ -39,6 +44,10 @@ internal static class OpenFileLimit
 
         return possible;
     }
+
+    /// <summary>How many connections beyond <paramref name="maxClients"/> a data node can keep for replicas, sentinels and routers.</summary>
+    public static int FitReserve(IProcess process, int maxClients) => (int)Math.Clamp(
+        process.RaiseOpenFileLimit((long)maxClients + Reserved + ClusterConnectionsMax) - Reserved - maxClients, ClusterConnectionsMin, ClusterConnectionsMax);
 
     /// <summary>Checks a value for CONFIG SET maxclients. Returns an error text, or null.</summary>
     public static string? Refuse(IProcess process, int wanted) => DescriptorsFor(process, wanted) is var possible && possible < wanted

@@ -13,12 +13,12 @@ internal sealed class ControlConnection(RoutedShard shard, MasterAddress address
 
     private readonly List<string> _activity = [];
     private long? _reportedAtMs;
-    private long _askedAtMs;
+    private long _askedAtMs = shard.Loop.NowMs;
 
     /// <summary>Whether the master answers the router's requests for reports promptly.</summary>
     public bool IsAnswering => IsUsable && IsTrusted && (IsIdle || Loop.NowMs - _askedAtMs < ReportAgeMaxMs);
 
-    public override bool HasTimedOut => base.HasTimedOut || (!IsIdle && SilentMs >= Loop.Limits.SilenceTimeoutMs);
+    public override bool HasTimedOut => base.HasTimedOut || (!IsIdle && Math.Min(SilentMs, Loop.NowMs - _askedAtMs) >= Loop.Limits.SilenceTimeoutMs);
 
     protected override long Id { get; } = shard.Loop.Host.NextClientId();
 

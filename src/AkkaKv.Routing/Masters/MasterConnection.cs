@@ -195,11 +195,14 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
 
         (Socket, State) = (socket, ConnectionState.Greeting);
         var offersProof = Loop.Common.Secret.IsSet && OffersProof;
-        Ask(RouterRequestBuilder.Routed(RouterRequestBuilder.Number(Id)).View, reply => OnClientIdAnswered(reply, offersProof));
+
+        // A master that has reached maxclients listens only to a router that begins with its proof.
         if (offersProof)
         {
             Prove(Loop.Common.Secret);
         }
+
+        Ask(RouterRequestBuilder.Routed(RouterRequestBuilder.Number(Id)).View, reply => OnClientIdAnswered(reply, offersProof));
     }
 
     public override int OnInput(byte[] buffer, int start, int end)
@@ -362,6 +365,14 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
             return;
         }
 
+        if (!WasReady && reply.IsError
+            && (reply.Text.StartsWith("ERR max number of clients", StringComparison.Ordinal) || reply.Text.StartsWith("DENIED", StringComparison.Ordinal)))
+        {
+            Refusal = reply.Text;
+            Close();
+            return;
+        }
+
         if (++_ownFramesSeen < own.Frames && !reply.IsError)
         {
             return;
@@ -387,13 +398,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
     private void OnClientIdAnswered(RespValue reply, bool offersProof)
     {
         HasItsId = !reply.IsError;
-        if (reply.IsError
-            && (reply.Text.StartsWith("ERR max number of clients", StringComparison.Ordinal) || reply.Text.StartsWith("DENIED", StringComparison.Ordinal)))
-        {
-            Refusal = reply.Text;
-            Close();
-        }
-        else if (!offersProof)
+        if (!offersProof)
         {
             BeginSetup();
         }

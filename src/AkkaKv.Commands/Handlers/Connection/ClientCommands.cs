@@ -85,6 +85,11 @@ internal static class ClientCommands
         }
 
         context.Session.Name = name;
+        if (context.Session is { IsSentinel: true, IsRouted: false })
+        {
+            context.Engine.Admission.Recognize(context.Session);
+        }
+
         context.Reply.Ok();
     }
 

@@ -115,6 +115,17 @@ internal static class RoutedClientCommand
             return;
         }
 
+        if (args[5].IsEmpty)
+        {
+            engine.Admission.Recognize(session);
+        }
+
+        if (session.Place == ConnectionPlace.Candidate)
+        {
+            engine.Admission.Refuse(session);
+            return;
+        }
+
         session.CreatedAtMs = context.NowMs - ageMs;
         session.Router = new RouterConnectionState(Encoding.UTF8.GetString(args[5]), Encoding.UTF8.GetString(args[6]))
         {

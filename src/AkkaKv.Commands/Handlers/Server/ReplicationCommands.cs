@@ -122,6 +122,11 @@ internal static class ReplicationCommands
 
     public static void Configure(CommandContext context)
     {
+        if (context.Args.Count > 2 && context.IsWord(1, "listening-port"u8) && !context.Session.IsRouted)
+        {
+            context.Engine.Admission.Recognize(context.Session);
+        }
+
         if (!context.Engine.MoveMarks.TryTake(context.Session, context.Args) && !context.Engine.Scripts.Shared.TryTakeMark(context.Session, context.Args))
         {
             context.Engine.Replication.ReplicaConfiguration(context.Session, context.Args);
