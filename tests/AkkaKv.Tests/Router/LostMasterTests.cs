@@ -181,4 +181,55 @@ public sealed class LostMasterTests() : RouterTestBase(shards: 1)
         Assert.Equal("[FAILING_OVER 1 5]|[FAILED_OVER 2]", Client.Read());
         Assert.Equal("", other.Read());
     }
+
+    [Fact]
+    public void A_read_that_a_master_fails_together_with_a_write_is_repeated()
+    {
+        SendUnanswered("INCR k|GET k");
+        World.Master.ReplaceReplies("-UNKNOWNOUTCOME no majority\r\n-UNKNOWNOUTCOME no majority\r\n");
+        World.Master.HoldsReplies = false;
+
+        Assert.Equal("-UNKNOWNOUTCOME|1", Client.ReadAfter(100));
+    }
+
+    [Fact]
+    public void A_read_that_loses_every_master_has_no_unknown_outcome()
+    {
+        SendUnanswered("GET k");
+        for (var i = 0; i < 4; i++)
+        {
+            World.Master.Kill();
+            World.Replace(prepare: master => master.Before("GET k", () => master.HoldsReplies = true));
+        }
+
+        Assert.Equal("-TRYAGAIN", Client.Read());
+    }
+
+    [Fact]
+    public void A_master_that_hangs_and_is_not_replaced_has_a_minute()
+    {
+        SendUnanswered("INCR k|GET k");
+        World.Master.IsFrozen = true;
+        Assert.Equal("", Client.ReadAfter(55_000));
+        Assert.Equal(("-UNKNOWNOUTCOME|-TRYAGAIN", false), (Client.ReadAfter(7_000), World.Loop.IsReady));
+
+        World.Master.IsFrozen = World.Master.HoldsReplies = false;
+        Assert.Equal(("1", true), (Client.Ask("GET k"), World.Loop.IsReady));
+    }
+
+    [Fact]
+    public void A_master_that_is_reported_down_counts_as_down_only_while_it_does_not_answer()
+    {
+        World = new RouterSimulation(shards: 2) { AreReportedDown = true };
+        World.TellRouter();
+        Assert.True(World.Loop.IsReady);
+
+        World[0].IsFrozen = World[1].IsFrozen = true;
+        World.Pass(1_000);
+        Assert.False(World.Loop.IsReady);
+
+        World[0].IsFrozen = false;
+        World.Settle();
+        Assert.True(World.Loop.IsReady);
+    }
 }

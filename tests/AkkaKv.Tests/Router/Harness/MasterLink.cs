@@ -58,6 +58,16 @@ internal sealed class MasterLink : ISessionHost
         return true;
     }
 
+    /// <summary>Sends other bytes in place of the replies that are held back, if there are any.</summary>
+    public void ReplaceReplies(string replies)
+    {
+        if (OwesReplies)
+        {
+            _session.Output.Clear();
+            _socket.Write(Encoding.ASCII.GetBytes(replies));
+        }
+    }
+
     public void Drop(int afterBytes)
     {
         var held = _session.Output.ToArray();

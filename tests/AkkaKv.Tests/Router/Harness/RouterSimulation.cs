@@ -65,7 +65,11 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
     /// <summary>The managed memory that the router has allocated for input and output.</summary>
     public long AllocatedBytes => _allocatedByFlushes + _sockets.Sum(socket => socket.AllocatedBytes);
 
-    private ClusterView View => ClusterView.Unknown.With(Map).With([.. _masters.Select(master => new Shard(master.Shard, master.Epoch, master.Address, []))]);
+    /// <summary>Whether the sentinels say that all masters are down.</summary>
+    public bool AreReportedDown { get; set; }
+
+    private ClusterView View => ClusterView.Unknown.With(Map)
+        .With([.. _masters.Select(master => new Shard(master.Shard, master.Epoch, master.Address with { IsDown = AreReportedDown }, []))]);
 
     public TestMaster this[int shard] => _masters[shard];
 

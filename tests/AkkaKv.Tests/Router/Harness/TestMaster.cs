@@ -67,6 +67,8 @@ internal sealed class TestMaster : IDisposable
         _links.FindAll(link => link.OwesReplies).ForEach(link => link.Drop(afterBytes: 0));
     }
 
+    public void ReplaceReplies(string replies) => _links.ForEach(link => link.ReplaceReplies(replies));
+
     public void Kill(int afterBytes = 0)
     {
         IsDead = true;

@@ -1,0 +1,55 @@
+using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using Xunit.Abstractions;
+
+namespace AkkaKv.Simulation.Scripted;
+
+/// <summary>Clients that have filled <c>maxclients</c> do not keep the cluster's own connections out.</summary>
+public sealed class ReservedConnectionTests(ITestOutputHelper output) : ScriptedTestBase(output)
+{
+    private const string Full = "ERR max number of clients reached";
+
+    [Fact]
+    public void Replicas_sentinels_and_routers_return_to_a_full_master()
+    {
+        Start(new());
+        var master = Master;
+        var admin = Connect(master);
+        Assert.Equal("OK", Ask(admin, "CONFIG", "SET", "maxclients", "1"));
+        var members = Ask(admin, "CLIENT", "LIST").Split('\n').Length;
+        List<SimulatedTcpEndpoint> silent = [];
+        for (var i = 0; i < 40; i++)
+        {
+            World.Fabric.Connect(Router.Address, master.Address, SimulatedClusterTopology.DataPort, timeoutUs: 1_000_000, (end, _) => silent.Add(end!));
+        }
+
+        Ask(admin, "CLIENT", "KILL", "TYPE", "replica");
+        Ask(admin, "CLIENT", "KILL", "TYPE", "normal");
+        World.Run(3_000);
+
+        Assert.Equal("OK", Ask(admin, "SET", "k", "1"));
+        Assert.Equal(members, Ask(admin, "CLIENT", "LIST").Split('\n').Length);
+        Assert.All(silent, end => Assert.True(end.HasPeerEnded));
+        Assert.Equal(master, Master);
+    }
+
+    [Fact]
+    public void Exactly_maxclients_clients_are_served()
+    {
+        Start(new());
+        var (master, routed) = (Master, Connect(Router));
+        Assert.Equal("OK", Ask(Connect(master), "CONFIG", "SET", "maxclients", "2"));
+        Assert.Equal("OK", Ask(routed, "SET", "k", "1"));
+
+        var persistent = Connect(master);
+        Assert.Equal((Full, Full), (Ask(persistent, "PING"), Ask(persistent, "GET", "k")));
+        Assert.Equal((Full, Full), (Ask(Router, "GET", "k"), Ask(master, "CLIENT", "ROUTED", "7")));
+        SimulatedTcpEndpoint? silent = null;
+        World.Fabric.Connect(Router.Address, master.Address, SimulatedClusterTopology.DataPort, timeoutUs: 1_000_000, (end, _) => silent = end);
+        Await("the refusal", () => silent is { HasPeerEnded: true }, timeoutMs: 3_500);
+        Assert.Equal($"-{Full}\r\n".Length, silent!.UnreadBytes);
+
+        routed.Close();
+        AwaitReply("1", master, "GET", "k");
+    }
+}
