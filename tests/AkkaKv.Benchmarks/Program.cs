@@ -1,6 +1,7 @@
 using AkkaKv.Benchmarks;
 using AkkaKv.Benchmarks.Backups;
 using AkkaKv.Benchmarks.Cache;
+using AkkaKv.Benchmarks.Conditions;
 using AkkaKv.Benchmarks.Documents;
 using AkkaKv.Benchmarks.Failover;
 using AkkaKv.Benchmarks.Footprint;
@@ -41,6 +42,7 @@ const string usage =
     {SlotMoveBenchmarkOptions.Usage}
     {ShardingBenchmarkOptions.Usage}
     {BackupBenchmarkOptions.Usage}
+    {ConditionBenchmarkOptions.Usage}
     anything else      BenchmarkDotNet's own arguments, e.g. --filter '*'
     """;
 
@@ -76,6 +78,7 @@ try
         ["shards", .. var rest] => ShardingOverheadBenchmark.Execute(ShardingBenchmarkOptions.Parse(rest)),
         ["fleet", .. var rest] => ManyShardsBenchmark.Execute(ShardingBenchmarkOptions.Parse(rest)),
         ["backup", .. var rest] => BackupBenchmarkOptions.Parse(rest).Execute(),
+        ["conditions", .. var rest] => ConditionBenchmarkOptions.Parse(rest).Execute(),
         _ => RunBenchmarks(args),
     };
 }

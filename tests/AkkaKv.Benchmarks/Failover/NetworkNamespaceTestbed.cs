@@ -20,6 +20,8 @@ internal sealed partial class NetworkNamespaceTestbed : IDisposable
     // For each simulated host, a process that keeps the host's network namespace alive until the process's standard input is closed.
     private readonly Dictionary<IPAddress, Process> _hosts = [];
 
+    private readonly List<Process> _wires = [];
+
     private NetworkNamespaceTestbed()
     {
         Run("ip", "link", "set", "lo", "up");
@@ -98,6 +100,36 @@ internal sealed partial class NetworkNamespaceTestbed : IDisposable
         return new ProcessStartInfo("setpriv", ["--pdeathsig", "KILL", .. entrance, program, .. arguments]);
     }
 
+    /// <summary>The id of a process in a host's network namespace.</summary>
+    public int ProcessOn(IPAddress host) => _hosts[host].Id;
+
+    /// <summary>Delays the packets that a host sends. VDE's wirefilter does it, because not every kernel has netem.</summary>
+    public void Delay(IPAddress host, int milliseconds, string socketDirectory)
+    {
+        var link = Link(host);
+        string[] commands =
+        [
+            $"tuntap add {link}a mode tap", $"tuntap add {link}b mode tap", $"link add {link}s type bridge", $"link set {link}s up",
+            $"link set {link} master {link}s", $"link set {link}a master {link}s up", $"link set {link}b master {Bridge} up",
+        ];
+        Array.ForEach(commands, command => Run("ip", command.Split(' ')));
+        var socket = Path.Combine(socketDirectory, link);
+        StartWire("vde_switch", "--hub", "--tap", $"{link}a", "--sock", socket);
+        if (!SpinWait.SpinUntil(() => File.Exists(Path.Combine(socket, "ctl")), TimeSpan.FromSeconds(10)))
+        {
+            throw new InvalidOperationException("vde_switch did not start.");
+        }
+
+        StartWire("wirefilter", "-v", $"{socket}:tap://{link}b", "-d", $"LR{milliseconds}");
+
+        void StartWire(string program, params string[] arguments)
+        {
+            var start = StartInfo(Center, program, arguments);
+            start.RedirectStandardInput = start.RedirectStandardOutput = true;
+            _wires.Add(Process.Start(start)!);
+        }
+    }
+
     /// <summary>Cuts a host off from all others: packets are silently dropped in both directions.</summary>
     public static void Cut(IPAddress host) => Run("ip", "link", "set", Link(host), "down");
 
@@ -106,6 +138,12 @@ internal sealed partial class NetworkNamespaceTestbed : IDisposable
 
     public void Dispose()
     {
+        foreach (var wire in _wires)
+        {
+            wire.Kill();
+            wire.Dispose();
+        }
+
         foreach (var keeper in _hosts.Values)
         {
             keeper.StandardInput.Close();

@@ -18,9 +18,16 @@ internal sealed class LocalClusterProcesses : IDisposable
     /// <summary>Starts <c>akkakv local</c>, and waits until it is ready.</summary>
     /// <exception cref="InvalidOperationException">The process exited with an error.</exception>
     public LocalClusterProcesses(string program, int basePort, params string[] arguments)
+        : this(program, basePort, environment: [], arguments)
+    {
+    }
+
+    public LocalClusterProcesses(string program, int basePort, List<(string Name, string Value)> environment, string[] arguments)
     {
         RouterPort = basePort;
-        _parent = Process.Start(new ProcessStartInfo(program, ["local", "--base-port", $"{basePort}", .. arguments]) { RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo(program, ["local", "--base-port", $"{basePort}", .. arguments]) { RedirectStandardOutput = true };
+        environment.ForEach(variable => start.Environment[variable.Name] = variable.Value);
+        _parent = Process.Start(start)!;
         while (_parent.StandardOutput.ReadLine() is { } line)
         {
             if (line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [("router" or "master" or "replica" or "sentinel") and var role, _, _, var id, ..])

@@ -100,6 +100,15 @@ internal sealed class ServerProcess : IDisposable
                 .. settings.SelectMany(setting => (string[])["--set", setting])]);
     }
 
+    /// <summary>Starts an AkkaKv node of any role. Its settings are given without <c>akkakv.</c>, and must make it listen on the port.</summary>
+    public static ServerProcess StartNode(string program, int port, IEnumerable<string> settings)
+    {
+        var directory = Directory.CreateTempSubdirectory("akkakv-bench-").FullName;
+        return new ServerProcess(
+            OurName, port, program, directory,
+            ["node", .. settings.Append($"data-dir={directory}").SelectMany(setting => (string[])["--set", $"akkakv.{setting}"])]);
+    }
+
     /// <summary>Kills the process and restarts it in the same directory. <see cref="StartTime"/> then includes loading its files.</summary>
     public void StartAgain()
     {

@@ -41,21 +41,21 @@ internal static class SlotMoveBenchmark
         return 0;
     }
 
+    /// <summary>Moves the first slots between two AkkaKv masters, and waits for the end.</summary>
+    public static void Move(int from, int to)
+    {
+        using var source = new RespConnection(from);
+        using var target = new RespConnection(to);
+        source.Call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", $"{MovingSlots - 1}", "NODE", target.Call("CLUSTER MYID"));
+        Conditions.Polling.Until("the end of the move", () => !IsOwner(source, from));
+    }
+
     private static SlotMoveMeasurement MeasureLocal(SlotMoveBenchmarkOptions options)
     {
         using var topology = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort, "--shards", "3", "--replicas", "0");
         var (from, to) = (topology.MasterPort(0), topology.MasterPort(1));
         ClusterStateReader.AwaitOk(from);
-        return Measure(options, from, () =>
-        {
-            using var source = new RespConnection(from);
-            using var target = new RespConnection(to);
-            source.Call("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", $"{MovingSlots - 1}", "NODE", target.Call("CLUSTER MYID"));
-            while (IsOwner(source, from))
-            {
-                Thread.Sleep(10);
-            }
-        });
+        return Measure(options, from, () => Move(from, to));
     }
 
     private static SlotMoveMeasurement MeasureRedis(SlotMoveBenchmarkOptions options)
