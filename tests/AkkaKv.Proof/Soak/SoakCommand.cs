@@ -1,5 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Proof.Soak.Faults;
+using AkkaKv.Proof.Soak.Stress;
 
 namespace AkkaKv.Proof.Soak;
 
@@ -28,6 +29,8 @@ internal static class SoakCommand
         Option<string> report = With(command, "--report", "A file for the report, Markdown or, if it ends in .html, HTML.", "");
         Option<string> keep = With(
             command, "--keep", "A directory where configuration, state and logs stay. Empty: a temporary one, removed if the run passes.", "");
+        Option<bool> stress = With(
+            command, "--stress", "Three network namespaces 2 ms apart, idle clients, overload and stalling disks, in place of the other faults.", false);
         command.SetAction(async (parsed, cancel) =>
         {
             string[] chosen = parsed.GetValue(faults)!.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
@@ -42,6 +45,15 @@ internal static class SoakCommand
             {
                 IsAsynchronous = parsed.GetValue(asynchronous) || parsed.GetValue(replicas) < 2,
             };
+            if (parsed.GetValue(stress))
+            {
+                options = options with { IsStress = true, Replicas = 2, Sentinels = 3, Links = false, Faults = [], IsAsynchronous = false };
+                if (!SoakHosts.AreSeparate)
+                {
+                    return SoakHosts.RunInside();
+                }
+            }
+
             return await SoakRun.ExecuteAsync(options, Console.Out, cancel) ? 0 : 1;
         });
         return command;

@@ -19,4 +19,7 @@ internal sealed record SoakOptions(
 {
     /// <summary>Writes are acknowledged without waiting for a majority, so a failover may lose acknowledged writes.</summary>
     public bool IsAsynchronous { get; init; }
+
+    /// <summary>The cluster runs on <see cref="Stress.SoakHosts"/> under a <see cref="Stress.StressLoad"/>, and its only faults are stalling disks.</summary>
+    public bool IsStress { get; init; }
 }

@@ -1,6 +1,7 @@
 using AkkaKv.Proof.Checkers;
 using AkkaKv.Proof.Soak.Faults;
 using AkkaKv.Proof.Soak.Reporting;
+using AkkaKv.Proof.Soak.Stress;
 using AkkaKv.Proof.Soak.Topology;
 using AkkaKv.Proof.Soak.Watching;
 using AkkaKv.Proof.Soak.Workloads;
@@ -61,7 +62,8 @@ internal static class SoakRun
         }
 
         Task watching = Task.WhenAll(watch.RunAsync(end.Token), events.RunAsync(end.Token), resources.RunAsync(end.Token));
-        Task load = LoadAsync(watch, clients, endOfLoad.Token);
+        StressLoad? stress = options.IsStress ? new StressLoad(topology.Router.Plan.Address, timeline) : null;
+        Task load = LoadAsync(watch, clients, stress, endOfLoad.Token);
 
         await faults.RunAsync(options.Duration, stop);
         long endUs = clock.NowUs;
@@ -85,14 +87,16 @@ internal static class SoakRun
         violations.AddRange(SessionGuarantees.All.Where(promise => !history.Kept.ContainsKey(promise))
             .Select(promise => new ConsistencyViolation("every promise is tried", "", $"never: {promise}")));
         IReadOnlyList<ProcessResourceGrowth> growth = ResourceGrowthCheck.Of(resources.Samples);
-        violations.AddRange(ResourceGrowthCheck.Violations(growth));
+
+        // Under stress, thousands of connections move with the master, so a bound replaces the check for growth.
+        violations.AddRange(stress?.Violations(resources.Samples) ?? ResourceGrowthCheck.Violations(growth));
         return new SoakResult(
             TimeSpan.FromMicroseconds(endUs), history.Operations(), history.Errors, history.Kept, faults.Count, events.Switches, watch.Disturbances(), gaps,
             growth, examination, violations,
             timeline.Entries());
     }
 
-    private static async Task LoadAsync(NodeRoleMonitor watch, WorkloadClient[] clients, CancellationToken stop)
+    private static async Task LoadAsync(NodeRoleMonitor watch, WorkloadClient[] clients, StressLoad? stress, CancellationToken stop)
     {
         // Wait until the cluster has been stable for the first time, because client operations cannot be recorded before that.
         while (watch.CalmAtUs < 0 && !stop.IsCancellationRequested)
@@ -100,7 +104,7 @@ internal static class SoakRun
             await Task.Delay(50, CancellationToken.None);
         }
 
-        await Task.WhenAll(clients.Select(client => client.RunAsync(stop)));
+        await Task.WhenAll(clients.Select(client => client.RunAsync(stop)).Append(stress?.RunAsync(stop) ?? Task.CompletedTask));
         foreach (WorkloadClient client in clients)
         {
             client.Dispose();

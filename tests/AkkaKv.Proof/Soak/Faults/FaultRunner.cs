@@ -29,6 +29,7 @@ internal sealed class FaultRunner(SoakTestCluster topology, RandomFaultPicker me
         await RestAsync("after its start");
         while (clock.NowUs < duration.TotalMicroseconds && !stop.IsCancellationRequested)
         {
+            int replaced = watch.Disturbances().Count;
             await Delay(0.5 + (random.NextDouble() * 2.5), stop);
             TemporaryInjectedFault fault = menu.Draw(watch.Master);
             Count++;
@@ -38,6 +39,10 @@ internal sealed class FaultRunner(SoakTestCluster topology, RandomFaultPicker me
             await fault.Heal();
             timeline.Note($"fault {Count} is over");
             await RestAsync($"after fault {Count} ({fault.Description})");
+            if (fault.SparesMaster && watch.Disturbances().Count > replaced)
+            {
+                _violations.Add(new ConsistencyViolation("a healthy master stays", "", $"it was replaced around fault {Count} ({fault.Description})"));
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Proof.Soak.Links;
+using AkkaKv.Proof.Soak.Stress;
 using AkkaKv.Proof.Soak.Topology;
 using AkkaKv.Protocol;
 using AkkaKv.Server;
@@ -33,6 +34,14 @@ internal sealed class RandomFaultPicker(SoakTestCluster topology, Random random,
     /// <param name="master">The process that is master now.</param>
     public TemporaryInjectedFault Draw(NodeProcess master)
     {
+        if (master.Stalls is { } disk)
+        {
+            (NodeProcess node, TimeSpan hold) = (topology.DataNodes.ElementAt(random.Next(topology.DataNodes.Count())), Seconds(2, 20));
+            return new TemporaryInjectedFault(
+                $"the disk of {node.Name} stalls for {hold.TotalSeconds:0.0} s", () => Do(() => disk.Stall(node.Name)), hold, () => Do(disk.Repair))
+            { SparesMaster = node != master };
+        }
+
         string[] possible = [.. Names.Where(name => (chosen.Count == 0 || chosen.Contains(name)) && IsPossible(name))];
         string kind = possible[random.Next(possible.Length)];
         NodeProcess victim = random.Next(2) == 0 ? master : topology.Nodes[random.Next(topology.Nodes.Count)];
@@ -171,7 +180,7 @@ internal sealed class RandomFaultPicker(SoakTestCluster topology, Random random,
         using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(5));
         try
         {
-            using RespClient client = await RespClient.ConnectAsync(new HostPort("127.0.0.1", node.Port), null, deadline.Token);
+            using RespClient client = await RespClient.ConnectAsync(SoakHosts.AddressOf(node.Port), null, deadline.Token);
             await client.CallAsync(deadline.Token, request);
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)

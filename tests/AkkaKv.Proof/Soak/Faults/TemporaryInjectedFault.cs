@@ -5,4 +5,8 @@ namespace AkkaKv.Proof.Soak.Faults;
 /// <param name="Begin">Injects the fault.</param>
 /// <param name="Hold">How long the fault lasts.</param>
 /// <param name="Heal">Ends the fault.</param>
-internal sealed record TemporaryInjectedFault(string Description, Func<Task> Begin, TimeSpan Hold, Func<Task> Heal);
+internal sealed record TemporaryInjectedFault(string Description, Func<Task> Begin, TimeSpan Hold, Func<Task> Heal)
+{
+    /// <summary>Whether the master stays healthy, and so must not be replaced.</summary>
+    public bool SparesMaster { get; init; }
+}

@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Proof.Checkers;
+using AkkaKv.Proof.Soak.Stress;
 using AkkaKv.Proof.Soak.Topology;
 using AkkaKv.Proof.Soak.Workloads;
 using AkkaKv.Protocol;
@@ -24,7 +25,7 @@ internal sealed record FinalNodeKeyValues(
     public static async Task<FinalNodeKeyValues> ReadAsync(NodeProcess node)
     {
         using var deadline = new CancellationTokenSource(Patience);
-        using RespClient client = await RespClient.ConnectAsync(new HostPort("127.0.0.1", node.Port), null, deadline.Token);
+        using RespClient client = await RespClient.ConnectAsync(SoakHosts.AddressOf(node.Port), null, deadline.Token);
         var collections = new Dictionary<string, string[]>();
         foreach (string key in (string[])[.. WorkloadPlan.Collections, WorkloadPlan.SafeList, WorkloadPlan.Queue])
         {

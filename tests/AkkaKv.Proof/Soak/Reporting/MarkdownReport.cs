@@ -37,7 +37,7 @@ internal static class MarkdownReport
         text.Append($"# Soak: {(result.Passed ? "passed" : "FAILED")}\n\n");
         text.Append(
             $"{result.Length.TotalMinutes:0.0} minutes, seed {options.Seed}, {options.Replicas + 1} data nodes, {options.Sentinels} sentinels, a router, ")
-            .Append(options.Links ? "proxies between all of them" : "no proxies").Append(".\n\n");
+            .Append(options.IsStress ? "under stress in network namespaces" : options.Links ? "proxies between all of them" : "no proxies").Append(".\n\n");
         (string Name, string Value)[] figures =
         [
             ("operations", $"{result.Operations.Count} ({Count(OperationOutcome.Acknowledged)} acknowledged, {Count(OperationOutcome.Refused)} refused, "

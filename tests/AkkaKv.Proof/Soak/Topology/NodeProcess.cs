@@ -1,4 +1,6 @@
 using System.Diagnostics;
+using AkkaKv.Benchmarks.Conditions;
+using AkkaKv.Proof.Soak.Stress;
 using AkkaKv.Server.Local;
 
 namespace AkkaKv.Proof.Soak.Topology;
@@ -29,6 +31,9 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
     /// <summary>The fake wall clock through which the test changes the process's time of day; null if the process has none.</summary>
     public FakeClock? Clock => clock;
 
+    /// <summary>What makes the process's disk stall; null if nothing does.</summary>
+    public StallingDisk? Stalls { get; init; }
+
     /// <summary>The operating system's process id; 0 while the process is not running.</summary>
     public int Id { get; private set; }
 
@@ -43,7 +48,8 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
     {
         _process?.Dispose();
         string program = Path.Combine(AppContext.BaseDirectory, OperatingSystem.IsWindows() ? "akkakv.exe" : "akkakv");
-        var info = new ProcessStartInfo(program)
+        string[] command = [.. SoakHosts.Entrance(Port), program];
+        var info = new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
@@ -59,7 +65,7 @@ internal sealed class NodeProcess(PlannedProcess plan, IReadOnlyList<string> fil
             info.Environment.Remove(variable);
         }
 
-        foreach ((string name, string value) in clock?.Environment ?? [])
+        foreach ((string name, string value) in clock?.Environment ?? Stalls?.Environment ?? [])
         {
             info.Environment[name] = value;
         }

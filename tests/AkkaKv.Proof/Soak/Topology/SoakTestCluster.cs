@@ -1,5 +1,7 @@
+using AkkaKv.Benchmarks.Conditions;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Proof.Soak.Links;
+using AkkaKv.Proof.Soak.Stress;
 using AkkaKv.Server.Local;
 
 namespace AkkaKv.Proof.Soak.Topology;
@@ -13,18 +15,20 @@ internal sealed class SoakTestCluster : IDisposable
     private const int ProxyOffset = 60;
 
     private readonly List<LinkProxy> _proxies = [];
+    private readonly StallingDisk? _stalls;
 
     /// <summary>Writes the cluster's configuration into <paramref name="directory"/> and creates the network proxies, without starting any process.</summary>
     public SoakTestCluster(SoakOptions options, string directory)
     {
-        int basePort = FreePorts.Block(2 * ProxyOffset);
+        _stalls = options.IsStress ? new StallingDisk() : null;
+        int basePort = options.IsStress ? SoakHosts.BasePort : FreePorts.Block(2 * ProxyOffset);
         var local = new LocalClusterOptions(basePort, options.Replicas, options.Sentinels, directory, [], Verbose: false);
         LocalTopologyPlan plan = LocalTopologyPlan.Create(local, directory);
         PlannedProcess master = plan.Processes.First(process => process.Role == LocalProcessRole.Master);
         Links = new NetworkLinkFaults(new SocketOwnerLookup(() => Nodes!));
         Nodes =
         [
-            .. plan.Processes.Select(process =>
+            .. plan.Processes.Select(process => options.IsStress ? SoakHosts.Place(process) : process).Select(process =>
             {
                 var files = new List<string> { Write($"{process.Name}.conf", process.Hocon) };
                 if (options.IsAsynchronous)
@@ -38,7 +42,7 @@ internal sealed class SoakTestCluster : IDisposable
                 }
 
                 string disk = Path.Combine(directory, "disks", process.Name);
-                var mounted = FillableInMemoryDisk.TryMount(disk);
+                FillableInMemoryDisk? mounted = options.IsStress ? null : FillableInMemoryDisk.TryMount(disk);
                 if (mounted is not null)
                 {
                     files.Add(Write($"{process.Name}.disk.conf", $"akkakv.data-dir = \"{disk}\"\n"));
@@ -49,7 +53,7 @@ internal sealed class SoakTestCluster : IDisposable
                     ? new FakeClock(Path.Combine(directory, $"{process.Name}.clock"))
                     : null;
                 clock?.Skew(0);
-                return new NodeProcess(process, files, Path.Combine(directory, $"{process.Name}.log"), mounted, clock);
+                return new NodeProcess(process, files, Path.Combine(directory, $"{process.Name}.log"), mounted, clock) { Stalls = _stalls };
             }),
         ];
         ClientOffset = options.Links ? ProxyOffset : 0;
@@ -131,6 +135,7 @@ internal sealed class SoakTestCluster : IDisposable
             node.Dispose();
         }
 
+        _stalls?.Dispose();
         foreach (LinkProxy proxy in _proxies)
         {
             proxy.Close();

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using AkkaKv.Actors.Remoting;
+using AkkaKv.Proof.Soak.Stress;
 using AkkaKv.Protocol;
 using AkkaKv.Server;
 using AkkaKv.Settings;
@@ -17,7 +18,7 @@ internal static class InfoFieldsReader
         using var deadline = new CancellationTokenSource(Patience);
         try
         {
-            using RespClient client = await RespClient.ConnectAsync(new HostPort("127.0.0.1", port), null, deadline.Token);
+            using RespClient client = await RespClient.ConnectAsync(SoakHosts.AddressOf(port), null, deadline.Token);
             RespValue reply = await client.CallAsync(deadline.Token, "INFO");
             if (reply.IsError)
             {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using AkkaKv.Actors.Remoting;
+using AkkaKv.Proof.Soak.Stress;
 using AkkaKv.Proof.Soak.Topology;
 using AkkaKv.Protocol;
 using AkkaKv.Server;
@@ -36,7 +37,7 @@ internal sealed class SentinelMasterLocator(SoakTestCluster topology) : IServerL
             deadline.CancelAfter(Patience);
             try
             {
-                using RespClient client = await RespClient.ConnectAsync(new HostPort("127.0.0.1", sentinel.Port), null, deadline.Token);
+                using RespClient client = await RespClient.ConnectAsync(SoakHosts.AddressOf(sentinel.Port), null, deadline.Token);
                 RespValue address = await client.CallAsync(deadline.Token, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", LocalTopologyPlan.MasterName);
                 if (address.Items.Count == 2)
                 {

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Proof.Checkers;
 using AkkaKv.Proof.Histories;
+using AkkaKv.Proof.Soak.Stress;
 using AkkaKv.Protocol;
 using AkkaKv.Server;
 using AkkaKv.Settings;
@@ -152,7 +153,7 @@ internal sealed class WorkloadClient(IServerLocator route, IWorkload workload, C
                 history.Count($"{route.Name}: nobody knows the master");
                 return;
             }
-            _client = await RespClient.ConnectAsync(new HostPort("127.0.0.1", port), null, deadline.Token);
+            _client = await RespClient.ConnectAsync(SoakHosts.AddressOf(port), null, deadline.Token);
             Connection = history.NewConnection();
         }
         catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
