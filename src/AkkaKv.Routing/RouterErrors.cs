@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands.Sessions;
 
 namespace AkkaKv.Routing;
 
@@ -101,6 +102,8 @@ internal static class RouterErrors
     /// <summary>Whether a master has withdrawn a reply because its quorum did not confirm what the reply revealed.</summary>
     public static bool IsUnconfirmed(ReadOnlySpan<byte> error) =>
         error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-TRYAGAIN This master cannot confirm "u8);
+
+    public static bool IsDeclined(ReadOnlySpan<byte> reply) => reply.SequenceEqual(RouterConnectionState.Declined);
 
     /// <summary>Whether an error is a MOVED redirection to another shard.</summary>
     public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);

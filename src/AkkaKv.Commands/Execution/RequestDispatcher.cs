@@ -101,6 +101,12 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
             return ExecutionResult.Continue;
         }
 
+        if (session.Router is { DeclinesHeldReads: true } && _engine.Unconfirmed?.WouldHold(row, request, session.DatabaseIndex) == true)
+        {
+            session.Output.Write(RouterConnectionState.Declined);
+            return ExecutionResult.Continue;
+        }
+
         return _runner.Execute(session, row, request, nowMs);
     }
 

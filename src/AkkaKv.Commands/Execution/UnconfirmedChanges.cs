@@ -36,6 +36,8 @@ public sealed class UnconfirmedChanges(CommandEngine engine)
     private long _olderOffset;
     private long _allKeysOffset;
 
+    private long _confirmedOffset;
+
     /// <summary>Whether every change is confirmed.</summary>
     public bool IsEmpty => _lastOffset == 0 && !HasPending;
 
@@ -45,6 +47,7 @@ public sealed class UnconfirmedChanges(CommandEngine engine)
     public void Confirm(long offset)
     {
         AssignOffset();
+        _confirmedOffset = offset;
         _lastOffset = _lastOffset > offset ? _lastOffset : 0;
         _olderOffset = _olderOffset > offset ? _olderOffset : 0;
         _allKeysOffset = _allKeysOffset > offset ? _allKeysOffset : 0;
@@ -84,6 +87,10 @@ public sealed class UnconfirmedChanges(CommandEngine engine)
     }
 
     internal void AllKeysChanged() => _areAllPending = true;
+
+    /// <summary>Whether a read would have to wait for a majority if it ran now. This is a forecast: <see cref="EndCommand"/> decides.</summary>
+    internal bool WouldHold(CommandRow row, in RequestArguments request, int database) =>
+        !IsEmpty && row.MayRevealData && (!row.ReadsOnlyItsKeys || FindLastChange(row, request, database) > _confirmedOffset);
 
     internal void BeginCommand(CommandRow row)
     {

@@ -5,7 +5,7 @@ using AkkaKv.Protocol;
 namespace AkkaKv.Commands.Sessions;
 
 /// <summary>Which limit a connection counts towards.</summary>
-internal enum ConnectionPlace
+internal enum ConnectionPlace : byte
 {
     None,
     Client,
@@ -71,7 +71,7 @@ public sealed class ConnectionAdmission(CommandEngine engine)
     /// <summary>Refuses a candidate's request, or returns null if the request may run.</summary>
     internal ExecutionResult? Screen(ClientSession session, in RequestArguments request)
     {
-        Candidate candidate = _candidates.Find(known => known.Session == session)!;
+        Candidate candidate = CandidateOf(session);
         candidate.IsTold = false;
         if (++candidate.Requests <= CandidateRequestsMax && IsIntroduction(session, request))
         {
@@ -109,7 +109,11 @@ public sealed class ConnectionAdmission(CommandEngine engine)
     {
         _clients -= session.Place == ConnectionPlace.Client ? 1 : 0;
         _reserved -= session.Place == ConnectionPlace.Reserved ? 1 : 0;
-        _candidates.RemoveAll(candidate => candidate.Session == session);
+        if (session.Place == ConnectionPlace.Candidate)
+        {
+            _candidates.Remove(CandidateOf(session));
+        }
+
         session.Place = ConnectionPlace.None;
     }
 
@@ -120,6 +124,8 @@ public sealed class ConnectionAdmission(CommandEngine engine)
         : Is(request, 0, "AUTH"u8) || Is(request, 0, "REPLCONF"u8);
 
     private static bool Is(in RequestArguments request, int index, ReadOnlySpan<byte> word) => Ascii.EqualsIgnoreCase(request[index], word);
+
+    private Candidate CandidateOf(ClientSession session) => _candidates.Find(candidate => candidate.Session == session)!;
 
     private void Expel(Candidate candidate)
     {

@@ -18,6 +18,9 @@ public enum RouterConnectionRole
 /// <param name="localAddress">The router's address that the client connected to.</param>
 public sealed class RouterConnectionState(string address, string localAddress)
 {
+    /// <summary>The reply to a read that was not executed because of <see cref="DeclinesHeldReads"/>. It is not counted as an error.</summary>
+    public static ReadOnlySpan<byte> Declined => "-WOULDWAIT\r\n"u8;
+
     /// <summary>The address of the router's client.</summary>
     public string Address => address;
 
@@ -26,6 +29,9 @@ public sealed class RouterConnectionState(string address, string localAddress)
 
     /// <summary>Whether the router shares this connection among clients or dedicates it to one.</summary>
     public RouterConnectionRole Role { get; internal set; }
+
+    /// <summary>Whether a read that would wait for the quorum is handed back, so that it does not delay other clients' reads on this connection.</summary>
+    internal bool DeclinesHeldReads { get; set; }
 
     /// <summary>Whether the router is replaying a command that another master has already accepted.</summary>
     internal bool IsReplaying { get; set; }

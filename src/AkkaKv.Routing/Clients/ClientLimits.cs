@@ -22,6 +22,9 @@ internal sealed class ClientLimits(RoutedClient client)
     /// <summary>How long a client keeps its dedicated connections after a deep pipeline. Changing in the middle of the next one costs a round trip.</summary>
     private const long DeepForMs = 1_000;
 
+    /// <summary>Input of this size is probably the start of a pipeline that a new client's window is too small for.</summary>
+    private const int BurstBytes = 8_000;
+
     /// <summary>While all clients together hold more than this, each may have only <see cref="CrowdedRequestBytesMax"/> of unanswered requests.</summary>
     private const long CrowdedBytes = 64 * 1024 * 1024;
 
@@ -75,13 +78,15 @@ internal sealed class ClientLimits(RoutedClient client)
         }
     }
 
-    public void OnInput()
+    public void OnInput(int bytes)
     {
-        if (client.Queue.Count > WindowMax)
+        if (client.Queue.Count > WindowMax || (bytes >= BurstBytes && _window < WindowMax))
         {
-            _deepUntilMs = Loop.NowMs + DeepForMs;
+            PreferOwnConnections();
         }
     }
+
+    public void PreferOwnConnections() => _deepUntilMs = Loop.NowMs + DeepForMs;
 
     public bool HasRoomOnShared(RoutedRequest request) => client.Routes.InFlight + request.Count <= _window;
 

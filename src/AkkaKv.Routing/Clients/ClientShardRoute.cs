@@ -28,6 +28,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     /// <summary>The connection of the client's last write to this shard.</summary>
     private MasterConnection? _writtenOn;
     private bool _hasWritesElsewhere;
+    private long _readsSinceHeld;
 
     public RoutedClient Client => client;
 
@@ -68,7 +69,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     public bool MustDrain(RoutedRequest request, bool mayShare) => Own is { HasPendingStateChange: true } || (InFlight > 0 && Current switch
     {
         { IsUsable: false } => true,
-        SharedConnection shared => !mayShare || (request.Command.MayWrite && !shared.CarriesWrites) || !client.Limits.HasRoomOnShared(request),
+        SharedConnection shared => !mayShare || !Suits(shared, request) || !client.Limits.HasRoomOnShared(request),
         _ => false,
     });
 
@@ -163,6 +164,7 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
         (Current, WaitingSinceMs, request.ShardRoute, request.State) = (connection, null, this, RequestState.Sent);
         InFlight += request.Count;
         client.Routes.InFlight += request.Count;
+        _readsSinceHeld = request.MayBeHeld ? 0 : _readsSinceHeld + request.Count;
         if (connection is SharedConnection shared)
         {
             shared.UsedAtMs = Loop.NowMs;
@@ -280,6 +282,13 @@ internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
     }
 
     private static bool IsSameMaster(MasterConnection a, MasterConnection b) => a == b || (a.IsTrusted && a.RunId == b.RunId && a.Address == b.Address);
+
+    /// <summary>
+    /// Reads follow the client's writes on their connection, but only until those are answered. Otherwise a client that always has a read in flight would stay
+    /// behind other clients' writes for ever.
+    /// </summary>
+    private bool Suits(SharedConnection shared, RoutedRequest request) =>
+        shared.CarriesWrites ? request.MayBeHeld || client.HasWritesInInput || InFlight > _readsSinceHeld : !request.MayBeHeld;
 
     private void LeavePacer()
     {

@@ -116,6 +116,7 @@ internal sealed class RoutedClient : RouterEndpoint
         _parser.Unauthenticated = IsUnauthenticated;
         _parser.BulkLengthMax = Loop.Settings.BulkLengthMax;
         _parser.MultibulkMax = Loop.Settings.InputBytesMax / RequestLimits.ItemBytesMin;
+        var received = end - start;
         (ActiveAtMs, HasWritesInInput) = (Loop.NowMs, false);
         if (!Loop.Shards.HasSlots && !_parser.Unauthenticated)
         {
@@ -139,7 +140,7 @@ internal sealed class RoutedClient : RouterEndpoint
             _takesNoRequests = true;
         }
 
-        Limits.OnInput();
+        Limits.OnInput(received);
         _needsReview |= Routes.IsPostponed;
         _isPaused = _waitsForLogin || !Limits.WantsRequests;
         Schedule();

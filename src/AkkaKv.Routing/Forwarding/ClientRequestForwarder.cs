@@ -80,7 +80,7 @@ internal sealed class ClientRequestForwarder
         }
     }
 
-    /// <summary>Sends the shards the next sub-requests of a request that needs several round trips.</summary>
+    /// <summary>Sends the client's latest request again, or its next sub-requests if it needs several round trips.</summary>
     public void SendAgain(RoutedRequest request, long pauseMs)
     {
         (request.State, Queue.NextToSend, _barrier) = (RequestState.Unsent, request, null);

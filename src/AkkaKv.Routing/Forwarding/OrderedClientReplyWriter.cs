@@ -229,6 +229,12 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
     private void OnComplete(MasterConnection connection, RoutedRequest request)
     {
         var reply = request.IsStreaming ? default : request.Reply.Span;
+        if (connection is SharedConnection && RouterErrors.IsDeclined(reply))
+        {
+            OnDeclined(request);
+            return;
+        }
+
         var own = connection as DedicatedConnection;
         own?.LastAnswered = request.Root;
         if (RouterErrors.IsError(reply) && (RouterErrors.IsFromNonMaster(reply) || (client.Loop.Shards.HasSlots && RouterErrors.IsRedirection(reply))))
@@ -282,6 +288,22 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         {
             Finish(request, own);
         }
+    }
+
+    private void OnDeclined(RoutedRequest request)
+    {
+        request.WasDeclined = true;
+        if (request == Queue.Head && request.Next is null)
+        {
+            Queue.ClearReply(request);
+            client.Forwarder.SendAgain(request, pauseMs: 0);
+            return;
+        }
+
+        // The client's later reads have overtaken this one, and must be repeated too. On its own connection that cannot recur.
+        request.State = RequestState.Refused;
+        client.Forwarder.NeedsRecovery = true;
+        client.Limits.PreferOwnConnections();
     }
 
     private void OnExecuted(MasterConnection connection, RoutedRequest request, int replyLength)

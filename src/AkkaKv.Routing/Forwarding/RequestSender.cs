@@ -15,7 +15,7 @@ internal sealed class RequestSender(RoutedClient client)
     public bool MustDrain(RoutedRequest request, ClientShardRoute lane) => lane.MustDrain(request, MayShare(request, lane));
 
     public MasterConnection? FindConnection(RoutedRequest request, ClientShardRoute lane) =>
-        lane.FindConnection(MayShare(request, lane), request.Command.MayWrite);
+        lane.FindConnection(MayShare(request, lane), request.MayBeHeld);
 
     /// <summary>If the client has sent PSYNC, forwards its request to the master without expecting a reply. Otherwise does nothing and returns false.</summary>
     public bool TryTunnel(RoutedRequest request)

@@ -17,7 +17,7 @@ internal sealed record ConnectionSharingKey(string User, bool HasPassword, bool 
 /// <summary>
 /// A router's connection to a master that carries the ordinary requests of many clients, so that the master can handle them in batches. Each client first logs
 /// in on its own dedicated connection. Reads and writes use separate shared connections, because a write that the master delays also delays all requests behind
-/// it.
+/// it. For the same reason, the master declines a read that would wait for its quorum, and the router sends it again with the writes.
 /// </summary>
 internal sealed class SharedConnection(RoutedShard shard, MasterAddress address, ConnectionSharingKey identity, bool carriesWrites)
     : MasterConnection(shard, address)
@@ -52,6 +52,12 @@ internal sealed class SharedConnection(RoutedShard shard, MasterAddress address,
         if (identity.IsNoTouch)
         {
             Require("DO", "CLIENT", "NO-TOUCH", "ON");
+        }
+
+        // Earlier releases answer with an error, and decline nothing.
+        if (!carriesWrites)
+        {
+            Ask(RouterRequestBuilder.Routed("NOWAIT").View);
         }
     }
 

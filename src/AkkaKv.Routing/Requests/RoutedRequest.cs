@@ -85,6 +85,12 @@ internal sealed class RoutedRequest(bool isForGroups = false)
     /// <summary>Whether the request is a blocking command, which may wait at the master until the command's timeout.</summary>
     public bool Blocks { get; set; }
 
+    /// <summary>Whether a master has declined this read, because its reply would have delayed other clients' reads.</summary>
+    public bool WasDeclined { get; set; }
+
+    /// <summary>Whether the request's reply is expected to wait for the master's quorum.</summary>
+    public bool MayBeHeld => Command.MayWrite || WasDeclined;
+
     /// <summary>Whether part of the request's reply has already been sent to the client.</summary>
     public bool IsStreaming { get; set; }
 
@@ -115,7 +121,7 @@ internal sealed class RoutedRequest(bool isForGroups = false)
         Generation++;
         Count = 1;
         (Next, ShardRoute, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
-        IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = false;
+        IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = WasDeclined = false;
     }
 }
 

@@ -1,5 +1,6 @@
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Workloads;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
@@ -14,8 +15,7 @@ public sealed class ReservedConnectionTests(ITestOutputHelper output) : Scripted
     {
         Start(new());
         var master = Master;
-        var admin = Connect(master);
-        Assert.Equal("OK", Ask(admin, "CONFIG", "SET", "maxclients", "1"));
+        var admin = Limit(master, clients: 1);
         var members = Ask(admin, "CLIENT", "LIST").Split('\n').Length;
         List<SimulatedTcpEndpoint> silent = [];
         for (var i = 0; i < 40; i++)
@@ -38,7 +38,7 @@ public sealed class ReservedConnectionTests(ITestOutputHelper output) : Scripted
     {
         Start(new());
         var (master, routed) = (Master, Connect(Router));
-        Assert.Equal("OK", Ask(Connect(master), "CONFIG", "SET", "maxclients", "2"));
+        Limit(master, clients: 2);
         Assert.Equal("OK", Ask(routed, "SET", "k", "1"));
 
         var persistent = Connect(master);
@@ -51,5 +51,15 @@ public sealed class ReservedConnectionTests(ITestOutputHelper output) : Scripted
 
         routed.Close();
         AwaitReply("1", master, "GET", "k");
+    }
+
+    /// <summary>Sets the limit, and returns the master's only client.</summary>
+    private SimulatedRespClient Limit(SimulatedHost master, int clients)
+    {
+        var admin = Connect(master);
+        Ask(admin, "CLIENT", "KILL", "TYPE", "normal");
+        World.Run(2_000);
+        Assert.Equal("OK", Ask(admin, "CONFIG", "SET", "maxclients", $"{clients}"));
+        return admin;
     }
 }

@@ -60,4 +60,31 @@ public sealed class RouterLinkTests(ITestOutputHelper output) : ScriptedTestBase
             World.Run(100);
         }
     }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    public void A_read_does_not_wait_behind_another_clients_read_of_an_unconfirmed_key(int shards, bool isPipelined)
+    {
+        Start(new() { Layout = shards == 1 ? DataNodeLayout.OneMaster : DataNodeLayout.DeclaredShards, Shards = shards, DownAfterMs = 10_000 });
+        var (writer, waiting, reader, seen) = (Connect(Router), Connect(Router), Connect(Router), (string?)null);
+        Assert.Equal("OK", Ask(writer, "MSET", "b", "old", "bar", "same"));
+        Assert.All([waiting, reader], client => Assert.Equal("same", Ask(client, "GET", "bar")));
+        Pause(Node(2), Node(3));
+        writer.Call(["SET", "b", "new"], PatienceMs, _ => { });
+        World.Run(20);
+        waiting.Send(isPipelined ? [["GET", "b"], ["EXISTS", "b", "foo"], ["GET", "bar"]] : [["GET", "b"]], PatienceMs,
+            (replies, _) => seen = string.Join(' ', replies.Select(reply => reply?.Text)));
+        World.Run(20);
+
+        var askedAtMs = World.Queue.NowMs;
+        Assert.Equal("same", Ask(reader, "GET", "bar"));
+        Assert.InRange(World.Queue.NowMs - askedAtMs, 0, 10);
+        Assert.Null(seen);
+
+        Resume(Node(2), Node(3));
+        Await("the replies", () => seen is not null);
+        Assert.Equal(isPipelined ? "new 1 same" : "new", seen);
+    }
 }

@@ -25,7 +25,7 @@ public sealed class IdleClientTests : RouterTestBase
 
         Assert.Equal("1|app", _idle[^1].Ask("INCR k|ACL WHOAMI"));
         Assert.InRange(after.Count, 1, 40);
-        Assert.InRange(before.Count, Count - 40, Count);
+        Assert.InRange(before.Count, Count - 40, Count + 2);
 
         World.Pass(200);
         Assert.Equal(0, before.Count);

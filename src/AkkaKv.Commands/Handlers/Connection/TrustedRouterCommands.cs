@@ -38,6 +38,11 @@ internal static class TrustedRouterCommands
             link.Role = context.IsWord(FirstArgument, "YES"u8) ? RouterConnectionRole.Home : RouterConnectionRole.Extra;
             context.Reply.Ok();
         }
+        else if (count == 0 && context.IsWord(2, "NOWAIT"u8))
+        {
+            link.DeclinesHeldReads = true;
+            context.Reply.Ok();
+        }
         else if (count == 1 && context.IsWord(2, "KILLED"u8) && DecimalNumber.TryParse(context.Args[FirstArgument], out long unlistedMs))
         {
             context.Reply.Integer(context.Engine.Routers.WasKilledWithin(context.Session, unlistedMs) ? 1 : 0);
