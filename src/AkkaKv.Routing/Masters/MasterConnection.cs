@@ -135,7 +135,7 @@ internal abstract class MasterConnection(RoutedShard shard, MasterAddress addres
         }
     }
 
-    /// <summary>Closes a connection whose link is broken. Its writes must not arrive when the link is back, because later writes may have run by then.</summary>
+    /// <summary>Closes a connection whose link is broken. Its writes must not arrive when the link is back, after later writes have run.</summary>
     public void Abandon()
     {
         Socket?.DiscardOutputOnClose();

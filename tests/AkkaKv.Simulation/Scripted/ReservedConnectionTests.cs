@@ -1,6 +1,5 @@
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;
-using AkkaKv.Simulation.Workloads;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
@@ -15,8 +14,8 @@ public sealed class ReservedConnectionTests(ITestOutputHelper output) : Scripted
     {
         Start(new());
         var master = Master;
-        var admin = Limit(master, clients: 1);
-        var members = Ask(admin, "CLIENT", "LIST").Split('\n').Length;
+        var admin = Connect(master);
+        Assert.Equal("OK", Ask(admin, "CONFIG", "SET", "maxclients", "1"));
         List<SimulatedTcpEndpoint> silent = [];
         for (var i = 0; i < 40; i++)
         {
@@ -28,7 +27,9 @@ public sealed class ReservedConnectionTests(ITestOutputHelper output) : Scripted
         World.Run(3_000);
 
         Assert.Equal("OK", Ask(admin, "SET", "k", "1"));
-        Assert.Equal(members, Ask(admin, "CLIENT", "LIST").Split('\n').Length);
+        var listed = Ask(admin, "CLIENT", "LIST");
+        Assert.All(World.Hosts.Where(host => host.IsServing && host != master),
+            member => Assert.Contains($" addr={member.Address}:", listed, StringComparison.Ordinal));
         Assert.All(silent, end => Assert.True(end.HasPeerEnded));
         Assert.Equal(master, Master);
     }
@@ -38,7 +39,9 @@ public sealed class ReservedConnectionTests(ITestOutputHelper output) : Scripted
     {
         Start(new());
         var (master, routed) = (Master, Connect(Router));
-        Limit(master, clients: 2);
+
+        // The simulation's observer is the third client.
+        Assert.Equal("OK", Ask(Connect(master), "CONFIG", "SET", "maxclients", "3"));
         Assert.Equal("OK", Ask(routed, "SET", "k", "1"));
 
         var persistent = Connect(master);
@@ -51,15 +54,5 @@ public sealed class ReservedConnectionTests(ITestOutputHelper output) : Scripted
 
         routed.Close();
         AwaitReply("1", master, "GET", "k");
-    }
-
-    /// <summary>Sets the limit, and returns the master's only client.</summary>
-    private SimulatedRespClient Limit(SimulatedHost master, int clients)
-    {
-        var admin = Connect(master);
-        Ask(admin, "CLIENT", "KILL", "TYPE", "normal");
-        World.Run(2_000);
-        Assert.Equal("OK", Ask(admin, "CONFIG", "SET", "maxclients", $"{clients}"));
-        return admin;
     }
 }

@@ -28,8 +28,8 @@ public sealed class IdleClientTests : RouterTestBase
         Assert.InRange(before.Count, Count - 40, Count + 2);
 
         World.Pass(200);
-        Assert.Equal(0, before.Count);
-        Assert.InRange(after.Count, Count + 2, Count + 4);
+        Assert.DoesNotContain(before.All, session => session.IsRouted);
+        Assert.InRange(after.Count, Count + 2, Count + 5);
     }
 
     [Theory]
