@@ -25,8 +25,9 @@ internal sealed class StressLoad(HostPort router, SoakEventLog timeline)
         {
             string value = new('x', i % 2 == 0 ? 100 : 8_000);
             string pipeline = string.Concat(Enumerable.Range(0, i < IdleClients ? 0 : 50).Select(key => $"SET flood:{i}:{key} {value}\r\n"));
-            clients.Add(RunClientAsync(Encoding.ASCII.GetBytes(pipeline), stop));
-            await Task.Delay(2, CancellationToken.None);
+            var served = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            clients.Add(RunClientAsync(Encoding.ASCII.GetBytes(pipeline), served, stop));
+            await Task.WhenAny(served.Task, clients[^1]);
         }
 
         await Task.WhenAll(clients);
@@ -50,12 +51,15 @@ internal sealed class StressLoad(HostPort router, SoakEventLog timeline)
         }
     }
 
-    private async Task RunClientAsync(byte[] pipeline, CancellationToken stop)
+    private async Task RunClientAsync(byte[] pipeline, TaskCompletionSource served, CancellationToken stop)
     {
         try
         {
             using var client = new TcpClient();
             await client.ConnectAsync(router.Host, router.Port, stop);
+            await client.GetStream().WriteAsync("PING\r\n"u8.ToArray(), stop);
+            await client.GetStream().ReadExactlyAsync(new byte[1], stop);
+            served.SetResult();
             Task reading = client.GetStream().CopyToAsync(Stream.Null, bufferSize: 4096, stop);
             while (pipeline.Length > 0)
             {
