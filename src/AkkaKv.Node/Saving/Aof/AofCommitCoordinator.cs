@@ -163,6 +163,10 @@ internal sealed class AofCommitCoordinator
                 _durableOffsets.Advance(stream.AnswerableOffset);
             }
         }
+        else
+        {
+            stream.EndPositions();
+        }
 
         if (isComplete)
         {

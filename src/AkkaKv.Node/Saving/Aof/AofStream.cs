@@ -146,6 +146,16 @@ internal sealed class AofStream
         _writer.Release(_notedAt);
     }
 
+    /// <summary>Stops holding commands back for a position line, because the data no longer have a position.</summary>
+    public void EndPositions()
+    {
+        if (_notedAt != 0)
+        {
+            (_position, _notedAt) = (null, 0);
+            _writer.Release(_queue.EndOffset);
+        }
+    }
+
     /// <summary>Wakes the append-only file's writer if there are new bytes to write. Called each time the keyspace actor has handled a message.</summary>
     public void EndTurn()
     {

@@ -12,9 +12,10 @@ namespace AkkaKv.Tests.Persistence.Aof;
 public sealed class AofShutdownAcknowledgementTests
 {
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void A_node_that_shuts_down_acknowledges_a_pending_write_only_if_it_is_fsynced(bool isFsynced)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public void A_node_that_shuts_down_acknowledges_a_pending_write_only_if_it_is_fsynced(bool isFsynced, bool hasLostItsPosition)
     {
         var machine = new ManualClockAndWorkers();
         var host = new AofReplayEngineHost(machine);
@@ -26,6 +27,11 @@ public sealed class AofShutdownAcknowledgementTests
             new SaveAndLoadServices(node, machine.Machine, node, node), FsyncPolicy.Always, hasTimestamps: false, commits, () => { });
         feed.Open(new FailingFile());
         commits.Use(feed.Stream);
+        if (hasLostItsPosition)
+        {
+            feed.Stream!.AppendPosition(new AofPosition(new string('a', 40), 0, 0));
+        }
+
         feed.Stream!.Append("set"u8, 0);
         feed.Stream.EndOfCommand();
         var client = new FakeConnectionAwaitingCommit();
