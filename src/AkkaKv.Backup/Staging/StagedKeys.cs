@@ -32,6 +32,7 @@ internal sealed class StagedKeys : IDisposable
     /// <summary>The wanted keys whose values are too large for one command, and have not been added yet.</summary>
     private readonly HashSet<(int Database, string Key)> _largeKeys = [];
     private SearchIndex[] _indexes = [];
+    private bool _hasCountedVocabulary;
     private int _database;
     private int _slot;
 
@@ -63,6 +64,7 @@ internal sealed class StagedKeys : IDisposable
             await _spool.MakeRoomAsync(stop);
         }
 
+        _hasCountedVocabulary |= _indexes.Any(index => index.VocabularyBytes > 0);
         Array.ForEach(_indexes, index => index.Dispose());
 
         // Only a snapshot can deliver a value in parts.
@@ -146,14 +148,17 @@ internal sealed class StagedKeys : IDisposable
         {
             if (_database == 0 && index.Covers(key))
             {
-                bytes -= index.UsedBytes;
+                bytes -= CountedBytesOf(index);
                 index.Refresh(key, Options.ExpiredAtMs);
-                bytes += index.UsedBytes;
+                bytes += CountedBytesOf(index);
             }
         }
 
         return bytes;
     }
+
+    /// <summary>Later parts of a backup mostly repeat the words of the first. Counting those again would refuse a restore that fits.</summary>
+    private long CountedBytesOf(SearchIndex index) => index.UsedBytes - (_hasCountedVocabulary ? index.VocabularyBytes : 0);
 
     private void VisitLarge(int database, KeyValueEntry entry)
     {

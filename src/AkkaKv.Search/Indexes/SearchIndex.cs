@@ -73,6 +73,9 @@ public sealed class SearchIndex : IDisposable
     /// <summary>The memory that the index takes.</summary>
     public long UsedBytes => Heap.UsedBytes;
 
+    /// <inheritdoc cref="TermIndex.InternedBytes"/>
+    public long VocabularyBytes => Inverted.Terms.InternedBytes;
+
     /// <summary>The index's current counts and sizes.</summary>
     public IndexStatistics Statistics
     {

@@ -25,6 +25,9 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
     /// <summary>Number of words and stems.</summary>
     public long WordCount { get; private set; }
 
+    /// <summary>The memory that new terms have taken so far, without their postings.</summary>
+    public long InternedBytes { get; private set; }
+
     public static ulong Posting(int term, int document) => ((ulong)term << 32) | (uint)document;
 
     /// <summary>Returns the id of a term in the inverted index, or -1 if the term is not indexed.</summary>
@@ -45,6 +48,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
             return term;
         }
 
+        long usedBytes = heap.UsedBytes;
         term = _names.Add(name);
         Version++;
         try
@@ -60,6 +64,7 @@ internal sealed unsafe class TermIndex(NativeHeap heap, KeyHasher hasher)
             throw;
         }
 
+        InternedBytes += heap.UsedBytes - usedBytes;
         WordCount += IndexTermEncoding.KindOf(name) is TermKind.Word or TermKind.Stem ? 1 : 0;
         return term;
     }
