@@ -27,6 +27,9 @@ internal sealed class RequestRetryHandler(RoutedClient client)
     private readonly Dictionary<ClientShardRoute, ShardRetryHistory> _historyByRoute = [];
     private readonly HashSet<RoutedTransaction> _unfinished = [];
 
+    /// <summary>The last request that may have written, at any shard, while the requests before it are decided.</summary>
+    private RoutedRequest? _laterWrite;
+
     private OrderedClientReplyWriter Replies => client.Replies;
 
     /// <summary>Whether executing the request may change something.</summary>
@@ -43,9 +46,11 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         var sent = ListSent();
         var overtaken = FindOvertaken(sent);
         var mustPause = false;
+        _laterWrite = sent.FindLast(MayHaveWritten);
         foreach (var request in sent)
         {
             mustPause |= request is { State: RequestState.Refused, Details.FirstRefusedAtMs: not null };
+            _laterWrite = request == _laterWrite ? null : _laterWrite;
             if (Decide(request, overtaken.Contains(request)))
             {
                 continue;
@@ -58,6 +63,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
         _historyByRoute.Clear();
         _unfinished.Clear();
+        _laterWrite = null;
         client.Queue.NextToSend = client.Queue.Head;
         return mustPause;
     }
@@ -221,9 +227,9 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         if (request.State == RequestState.Lost)
         {
             // A transaction whose reply was lost normally ends in a disconnect. But client libraries rerun the transaction after a disconnect, so one that must
-            // not run twice gets an error reply instead.
+            // not run twice gets an error reply instead, and so does one with a later write, which they would rerun too.
             if (transaction.StateChanges is not null
-                || (MayWrite(request) && (transaction.Effects & RequestRetrySafety.Unrepeatable) != RequestRetrySafety.Unrepeatable))
+                || (_laterWrite is null && MayWrite(request) && (transaction.Effects & RequestRetrySafety.Unrepeatable) != RequestRetrySafety.Unrepeatable))
             {
                 return false;
             }

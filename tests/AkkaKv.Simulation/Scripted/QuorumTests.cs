@@ -40,6 +40,21 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTestBase(out
     }
 
     [Fact]
+    public void A_router_keeps_the_connection_if_a_write_at_another_shard_follows_an_unconfirmed_transaction()
+    {
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, DownAfterMs = 10_000, DataTuning = ["replication.quorum.reply-timeout=1s"] });
+        var (client, replies) = (Connect(Router), new List<string?>());
+        Assert.Equal("OK", Ask(client, "MSET", "bar", "0", "foo", "0"));
+
+        Pause([.. World.DataHosts.Take(3).Except([MasterOf("shard1")])]);
+        client.Send([["MULTI"], ["SET", "bar", "1"], ["EXEC"], ["INCR", "foo"]], 30_000,
+            (all, _) => replies.AddRange(all.Select(reply => reply?.Text.Split(' ')[0])));
+        Await("the replies", () => replies.Count > 0);
+
+        Assert.Equal(["OK", "QUEUED", "UNKNOWNOUTCOME", "1"], replies);
+    }
+
+    [Fact]
     public void Members_can_be_changed_at_run_time_and_the_change_survives_a_restart()
     {
         Start(new() { NodesPerShard = 4 });
