@@ -179,7 +179,7 @@ public sealed class UnconfirmedReplyTests : IDisposable
     {
         var client = Connect("GET n\r\nINCR n\r\n");
         var first = _quorum.Offset;
-        Send(client, "GET n\r\nINCR n\r\nGET n\r\nDBSIZE\r\nINCR n\r\n", "GET other\r\n", "GET n\r\n");
+        Send(client, "GET n\r\nINCR n\r\nPING\r\nDBSIZE\r\nINCR n\r\n", "GET other\r\n", "GET n\r\n");
         InTurn(() => (_quorum.AnswerableOffset, _machine.MonotonicMs) = (first, _machine.MonotonicMs + 1_000));
 
         Assert.Equal("$-1\r\n:1\r\n" + Unconfirmed + Unknown + Unconfirmed + Unconfirmed + Unknown + "$-1\r\n" + Unconfirmed, client.Sent);
