@@ -54,6 +54,10 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTestB
     {
         Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2, AppendFsync = null });
         Fill();
+
+        // Documents that stay at the source make its query longer, but not the move.
+        const int staying = 150;
+        Assert.All(Enumerable.Range(0, staying), number => Assert.Equal("1", Ask(Router, "HSET", $"{{bar}}{number}", "position", "1")));
         var (source, target) = (MasterOf("shard1"), MasterOf("shard2"));
         source.Hardware.ClockReadingNs = SlowClockReadingNs;
         RespValue? reply = null;
@@ -64,7 +68,7 @@ public sealed class ShardedSearchTests(ITestOutputHelper output) : ScriptedTestB
 
         Assert.Null(reply);
         Await("the reply", () => reply is not null);
-        Assert.Equal($"{DocumentCount}", reply!.Items is [var total] ? total.Text : reply.Text);
+        Assert.Equal($"{DocumentCount + staying}", reply!.Items is [var total] ? total.Text : reply.Text);
     }
 
     [Fact]
