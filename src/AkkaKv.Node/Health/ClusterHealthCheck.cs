@@ -66,8 +66,9 @@ internal sealed class ClusterHealthCheck(HealthCheckInput facts, ObservedCluster
         var serves = facts.Own.Router is { IsReady: true, Survey.TakeWrites: true }
             || cluster.Shards.Any(shard => shard.Master.Info["write_lease"] == "held" || shard.Master.ServesWithoutLease);
         return serves
-            ? new("no_sentinel", ProblemSeverity.Degraded, "No sentinel answers, so the state of the cluster is unknown", StartSentinels)
-            : new("no_sentinel", ProblemSeverity.Down, "No sentinel answers, and without them masters refuse writes", StartSentinels);
+            ? new("no_sentinel", ProblemSeverity.Degraded, "No sentinel answers, so the state of the cluster is unknown",
+                $"{StartSentinels} Restart no data node until then.")
+            : new("no_sentinel", ProblemSeverity.Down, "No sentinel answers, and no master is known to take writes", StartSentinels);
     }
 
     private IEnumerable<HealthFinding> FindMissingSlots(SentinelOutlook view)
