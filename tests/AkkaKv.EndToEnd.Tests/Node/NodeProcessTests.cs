@@ -202,7 +202,8 @@ public sealed class NodeProcessTests : IDisposable
         using DataNode node = await DataNode.StartAsync();
         int socketThreads = Directory.GetDirectories($"/proc/{node.Process.Id}/task")
             .Count(task => File.ReadAllText(Path.Combine(task, "comm")).StartsWith(".NET Sockets", StringComparison.Ordinal));
-        Assert.Equal(Math.Clamp(Environment.ProcessorCount / 2, 1, 8), socketThreads);
+        bool isSet = int.TryParse(Environment.GetEnvironmentVariable("DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"), out int chosen);
+        Assert.Equal(isSet ? chosen : Math.Clamp(Environment.ProcessorCount / 2, 1, 8), socketThreads);
     }
 
     [Fact]
