@@ -36,6 +36,9 @@ internal sealed class SentinelProtocolChecker
     {
         switch (message)
         {
+            case PeerMessage peer when _world.AbandonedShards.Contains(peer.MasterName):
+            case MasterChanged changed when _world.AbandonedShards.Contains(changed.MasterName):
+                break;
             case VoteRequest request:
                 OnVote(sender, request, request.SenderId, request.Epoch);
                 break;

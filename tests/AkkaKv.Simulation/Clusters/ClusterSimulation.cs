@@ -111,6 +111,9 @@ internal sealed class ClusterSimulation : IDisposable
     /// <summary>How often each fault and action has happened.</summary>
     public SortedDictionary<string, long> Counts { get; }
 
+    /// <summary>The shards that the operator has given up with SENTINEL REMOVE, which deletes their epochs and votes.</summary>
+    public HashSet<string> AbandonedShards { get; } = [];
+
     /// <summary>The data nodes that the operator wants to run.</summary>
     public IEnumerable<SimulatedHost> DataHosts => Hosts.Where(host => host is { HasData: true, IsWanted: true });
 

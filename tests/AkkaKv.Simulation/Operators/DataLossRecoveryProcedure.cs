@@ -145,6 +145,8 @@ internal sealed class DataLossRecoveryProcedure(ClusterSimulation world, Converg
         }
 
         _hasRemovedShard = true;
+        world.AbandonedShards.Add(shard);
+        world.Count(ClusterSimulationResult.GaveUp + "epochs after SENTINEL REMOVE");
         foreach (var each in world.SentinelHosts)
         {
             world.Cli.Order(each, SimulatedClusterTopology.SentinelPort, ["SENTINEL", "REMOVE", shard]);
