@@ -55,6 +55,8 @@ internal sealed class SingleWriterChecker
             CheckLease(host, shard, info);
         }
 
+        // After SENTINEL REMOVE the name belongs to a new shard, whose epochs begin again.
+        shard += _world.AbandonedShards.Contains(shard) ? " recreated" : "";
         if (info["quorum_serving"] == "1" && info.Quorum is { Epoch: var epoch } && !_masters.TryAdd((shard, epoch), host)
             && _masters[(shard, epoch)] is var first && first != host)
         {
