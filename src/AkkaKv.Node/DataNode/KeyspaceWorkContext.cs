@@ -12,7 +12,7 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
 {
     private const long TimeAgeMaxNanoseconds = 1_000_000;
 
-    private readonly List<ClientConnection> _withOutput = [];
+    private readonly List<ReplyingConnection> _withOutput = [];
     private readonly IClock _clock = machine.Clock;
     private readonly KeyspaceMessageTimer _duration = new(engine, machine.Clock, machine.Process);
     private ClockJumpDetector _comparison;
@@ -109,12 +109,12 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
 
         foreach (var session in Engine.Sessions.All)
         {
-            (session.Host as ClientConnection)?.MarkOutputInDoubt();
+            (session.Host as ReplyingConnection)?.MarkOutputInDoubt();
         }
     }
 
     /// <summary>Schedules a send after the current keyspace message, for output that the connection's own requests did not cause.</summary>
-    public void SendAtEnd(ClientConnection connection) => _withOutput.Add(connection);
+    public void SendAtEnd(ReplyingConnection connection) => _withOutput.Add(connection);
 
     /// <summary>
     /// Called after the keyspace has handled a message. Sends the output that clients did not cause by their own requests, with one send per connection.

@@ -1,20 +1,17 @@
-using System.Text;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Network;
 using AkkaKv.Node.DataNode;
 using AkkaKv.Node.ReplicaLinks;
-using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Gateway;
 
-/// <summary>
-/// A client connection of a data node. Executes its batches inside the keyspace actor, and sends the replies or holds them until their writes are durable.
-/// </summary>
-internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, ISessionHost, IReplicaConnection
+/// <summary>A client connection of a data node. Executes its batches inside the keyspace actor; <see cref="Open"/> starts it.</summary>
+internal sealed class ClientConnection(ConnectedSocket socket, ClientConnectionServices context)
+    : ReplyingConnection(socket, context), IKeyspaceWorkItem, IReplicaConnection
 {
     /// <summary>How long a batch of thousands of requests runs before it yields to other clients.</summary>
     private static readonly TimeSpan TurnMax = TimeSpan.FromMilliseconds(1);
@@ -22,45 +19,8 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     /// <summary>While a batch of requests is executed, the clock is read once per this many requests.</summary>
     private const int RequestsPerClockRead = 64;
 
-    private readonly ClientConnectionServices _context;
-    private readonly ReadReplyRanges _reads = new();
-    private KeyspaceWorkContext? _turn;
-    private ClientSession? _session;
-    private OutputBufferLimitEnforcer _output;
-    private bool _sendsAtEnd;
-    private bool _isDeferred;
-    private RepliesAwaitingDurability? _held;
-    private long _changesBefore;
-
-    /// <summary>The bytes of the running batch that are not yet counted in the window of <see cref="_held"/>.</summary>
-    private long _requestBytes;
-
-    /// <summary>Whether replies wait in <see cref="_held"/>. The socket's thread reads it.</summary>
-    private volatile bool _hasHeldReplies;
-    private bool _waitsForWindow;
-    private bool _closesAfterReplies;
-
-    /// <summary>Whether replies were discarded. Nothing more is executed or answered.</summary>
-    private bool _hasDroppedReplies;
-
-    /// <summary>
-    /// Whether the client's pending replies must be turned into errors, because this master was replaced before a majority had all its writes; see
-    /// <see cref="MarkOutputInDoubt"/>.
-    /// </summary>
-    private bool _isInDoubt;
-
     /// <summary>The start of the running batch in the receive buffer; -1 if no batch is running.</summary>
     private int _executedFrom = -1;
-
-    /// <summary>Creates a client connection on an accepted socket; <see cref="Open"/> starts the connection.</summary>
-    public ClientConnection(ConnectedSocket socket, ClientConnectionServices context)
-        : base(socket, context.Traffic, context.Keyspace, context.Round) => _context = context;
-
-    /// <summary>The session of this connection. Available only after the keyspace has registered the connection.</summary>
-    public ClientSession Session => _session ?? throw new InvalidOperationException("The connection is not open.");
-
-    /// <summary>Whether the connection's peer is a replica of this node.</summary>
-    public bool IsReplica => _session is { Kind: SessionKind.Replica };
 
     /// <summary>The address shown for both ends of a Unix socket connection, <c>path:0</c>; null for TCP.</summary>
     public string? UnixAddress { get; init; }
@@ -68,14 +28,11 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     /// <summary>Whether the node already had <c>maxclients</c> connections when this one came.</summary>
     public bool IsBeyondLimit { get; init; }
 
-    /// <summary>The durability condition that must hold before the replies of the running request batch are sent.</summary>
-    public ReplyWaitCondition NextReply { get; set; }
-
     /// <summary>Raised on the sending thread when the send queue becomes empty, so that a stream can queue its next part.</summary>
     public event Action? Drained;
 
     /// <inheritdoc/>
-    public ConnectionBufferSizes Buffers
+    public override ConnectionBufferSizes Buffers
     {
         get
         {
@@ -85,28 +42,24 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             }
 
             var received = InputEnd - (_executedFrom < 0 ? InputStart : _executedFrom);
-            return new(received + DirectBytes, Buffer.Length - received, UnsentBytes + (_held?.Bytes ?? 0));
+            return new(received + DirectBytes, Buffer.Length - received, UnsentBytes + HeldBytes);
         }
     }
-
-    private DeferredReplies Deferred => _context.Round.Replies;
-
-    private bool IsWindowFull => _hasHeldReplies && (_held!.IsFull || _turn!.Engine.MustAuthenticate(Session));
 
     /// <summary>Registers a new client connection with the keyspace actor, which then starts receiving the client's requests.</summary>
     public void Open()
     {
-        _context.Desk.Announce(this);
+        Services.Desk.Announce(this);
 
         // Post to the keyspace from a worker thread. Otherwise the keyspace could run inline on the thread that accepts connections, and a long script would
         // block new connections.
-        _context.Workers.Run(() => _context.Keyspace.Post(new ConnectionOpened(this)));
+        Services.Workers.Run(() => Services.Keyspace.Post(new ConnectionOpened(this)));
     }
 
     /// <summary>Begins the client's session, unless the session has begun already. Called inside the keyspace actor.</summary>
     public void BeginIfAnnounced(KeyspaceWorkContext turn)
     {
-        if (_context.Desk.TakeAnnounced(this))
+        if (Services.Desk.TakeAnnounced(this))
         {
             Begin(turn);
         }
@@ -115,11 +68,10 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     /// <summary>Begins the client's session. Called inside the keyspace actor.</summary>
     public void Begin(KeyspaceWorkContext turn)
     {
-        _turn = turn;
-        _session = turn.Engine.Connect(this, UnixAddress ?? RemoteEndPoint.ToString(), UnixAddress ?? LocalEndPoint.ToString(), turn.NowMs);
-        _session.IsUnix = UnixAddress is not null;
-        turn.Engine.Admission.Admit(_session, IsBeyondLimit);
-        _session.Unblocked += _ => PostBatch();
+        BeginSession(turn, UnixAddress ?? RemoteEndPoint.ToString(), UnixAddress ?? LocalEndPoint.ToString());
+        Session.IsUnix = UnixAddress is not null;
+        turn.Engine.Admission.Admit(Session, IsBeyondLimit);
+        Session.Unblocked += _ => PostBatch();
         StartReceiving();
     }
 
@@ -129,16 +81,16 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         Deferred.End();
 
         // Nothing may be sent while earlier replies wait for the disk.
-        if (IsClosed || _session is not { } session || _hasHeldReplies || _hasDroppedReplies || _isInDoubt || !TryTakeBatch())
+        if (IsClosed || !MaySendNow || !TryTakeBatch())
         {
             return;
         }
 
-        LogInByCertificate(turn.Engine, session, turn.NowMs);
+        LogInByCertificate(turn.Engine, Session, turn.NowMs);
         while (NextRequest < Batch.Count)
         {
-            var now = _context.Clock.UnixMs();
-            if (turn.Engine.ExecuteWhileBusy(session, Batch[NextRequest++], now) == ExecutionResult.Close)
+            var now = Services.Clock.UnixMs();
+            if (turn.Engine.ExecuteWhileBusy(Session, Batch[NextRequest++], now) == ExecutionResult.Close)
             {
                 SendNow();
                 CloseWhenSent();
@@ -152,341 +104,9 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         EndBatch(isAfterWrite: false, isAboutData: false);
     }
 
-    /// <summary>
-    /// Sends the replies to a request batch, then resumes receiving from the client unless the socket's thread is going to do that. Receiving is postponed
-    /// while too many replies wait for durability.
-    /// </summary>
-    private void EndBatch(bool isAfterWrite, bool isAboutData)
-    {
-        DropLarge();
-        if (ProtocolError is not null)
-        {
-            Session.Reply.Error(Encoding.UTF8.GetBytes(ProtocolError));
-            SendAndClose(isAfterWrite, isAboutData);
-            return;
-        }
-        if (PassOutput(isAfterWrite, isAboutData))
-        {
-            if (TryDefer())
-            {
-                return;
-            }
-
-            SendNow();
-        }
-
-        if (IsWindowFull)
-        {
-            ReleaseInput();
-            _waitsForWindow = true;
-            return;
-        }
-
-        FinishBatch();
-    }
-
-    private bool TryDefer()
-    {
-        var session = Session;
-        if (!Deferred.IsEnabled || session.Output.Length > DeferredReplies.BytesMax || _turn!.Limits.Of(session) != default || !Enqueue(session.Output))
-        {
-            return false;
-        }
-
-        _isDeferred = true;
-        Deferred.Add(this, needsLease: _turn.Engine.Propagation.Changes != _changesBefore);
-        return true;
-    }
-
-    /// <summary>
-    /// Sends the replies that were deferred until a whole group of clients' request batches had run. The master's lease is checked again, because it may have
-    /// expired during another client's command; see <see cref="KeyspaceWorkContext.MayAnswer"/>.
-    /// </summary>
-    public void SendDeferred(bool needsLease)
-    {
-        if (needsLease && !_turn!.MayAnswerLate() && !TryFailWithoutLease(Enqueued))
-        {
-            Close();
-        }
-
-        _isDeferred = false;
-        _reads.Clear();
-        if (!IsClosed)
-        {
-            SendLoop();
-        }
-    }
-
-    private void SendAndClose(bool isAfterWrite, bool isAboutData)
-    {
-        SendOutput(isAfterWrite, isAboutData);
-        CloseAfterReplies();
-    }
-
-    /// <summary>Closes the connection once its waiting replies are sent. Called inside the keyspace actor.</summary>
-    public void CloseAfterReplies()
-    {
-        _closesAfterReplies = true;
-        if (!_hasHeldReplies)
-        {
-            CloseWhenSent();
-        }
-    }
-
-    /// <summary>
-    /// Marks the client's pending replies as having an unknown outcome, because this master was replaced before a majority had all its writes. The
-    /// <see cref="ReplyDurabilityGate"/> must then fail them; otherwise this node, now a replica, would send them without waiting for a majority. This covers
-    /// replies of the running batch, and replies due after the keyspace's current message. Called inside the keyspace actor.
-    /// </summary>
-    public void MarkOutputInDoubt() =>
-        _isInDoubt |= Session is { Kind: SessionKind.Normal, Output.Length: > 0 } && (Session.HasRunDataCommand || _sendsAtEnd);
-
-    /// <summary>Sends the held replies that need wait no longer, or the errors that replace them. Called inside the keyspace actor.</summary>
-    public void SendReleased()
-    {
-        if (_held is not { HasReleased: true } held)
-        {
-            return;
-        }
-
-        if (IsClosed || IsReplica)
-        {
-            // A client that has sent PSYNC without waiting for its replies would get them inside the replication stream.
-            held.Discard();
-            Close();
-            return;
-        }
-
-        _hasDroppedReplies = !held.TryRelease(hasLease: _turn!.MayAnswerLate());
-        SendGuarded(held.Released);
-        _hasHeldReplies = held.IsWaiting;
-        if (_hasDroppedReplies || _closesAfterReplies)
-        {
-            CloseAfterReplies();
-        }
-        else if (_waitsForWindow && !IsWindowFull)
-        {
-            _waitsForWindow = false;
-            FinishBatch();
-        }
-    }
-
-    /// <summary>
-    /// Whether the session's output may be sent. If the lease has expired since the writes were executed, the replies may be sent only as errors; see
-    /// <see cref="UnknownOutcomePolicy"/>.
-    /// </summary>
-    public bool MayAnswer(KeyspaceWorkContext turn) => turn.MayAnswer() || TryFailWithoutLease(Session.Output);
-
-    private bool TryFailWithoutLease(OutputBuffer replies)
-    {
-        var hasFailed = !UnknownOutcomePolicy.DisconnectsWithoutLease(Session, _held?.Effects ?? Session.Effects)
-            && UnknownOutcomePolicy.TryReplace(replies, UnknownOutcomePolicy.LeaseEnded, _reads, start: 0);
-        _reads.Clear(replies.Length);
-        return hasFailed;
-    }
-
-    /// <summary>Ends the client's session. Called inside the keyspace actor.</summary>
-    public void End(KeyspaceWorkContext turn)
-    {
-        DropLarge();
-        _held?.Discard();
-        if (_session is not null)
-        {
-            turn.Engine.Disconnect(_session);
-        }
-    }
-
-    /// <summary>
-    /// Sends the session's output, unless it must wait for durability. Disconnects a client that exceeds its output buffer limit. Called inside the keyspace
-    /// actor.
-    /// </summary>
-    /// <param name="isAfterWrite">Whether the output holds replies to a request batch that included a write.</param>
-    /// <param name="isAboutData">Whether the output may reveal data.</param>
-    public void SendOutput(bool isAfterWrite, bool isAboutData)
-    {
-        if (PassOutput(isAfterWrite, isAboutData))
-        {
-            SendNow();
-        }
-    }
-
-    /// <summary>Returns whether the session has output that may be sent now. Output that must wait until its writes are durable is set aside.</summary>
-    private bool PassOutput(bool isAfterWrite, bool isAboutData)
-    {
-        var session = Session;
-
-        // Messages and the replies of blocked commands may tell of any change.
-        session.RevealedOffset = _sendsAtEnd ? long.MaxValue : session.RevealedOffset;
-        _sendsAtEnd = false;
-        if (session.Output.Length == 0 || _hasDroppedReplies)
-        {
-            return false;
-        }
-
-        if (session.Kind == SessionKind.Replica)
-        {
-            // Output on a replica's session can only be a pub/sub message from a subscription made before the client became a replica. Drop it and close the
-            // connection, so that it cannot enter the replication stream.
-            session.Output.Clear();
-            Close();
-            return false;
-        }
-
-        if (_isDeferred)
-        {
-            // Until they are sent, the ranges of reads describe the deferred replies.
-            Deferred.Send();
-        }
-
-        var isHeld = session.Kind == SessionKind.Normal && IsHeldByGate(isAfterWrite, isAboutData);
-        if (!isHeld && !_hasHeldReplies)
-        {
-            return true;
-        }
-
-        _reads.Note(session);
-        var batch = (_held ??= new(session, _turn!.HeldBatches)).Add(this, _reads, Batch.Count, _requestBytes);
-        (_hasHeldReplies, _requestBytes) = (true, 0);
-        if (!isHeld)
-        {
-            batch.ReleaseHeld();
-        }
-
-        return false;
-    }
-
-    private bool IsHeldByGate(bool isAfterWrite, bool isAboutData)
-    {
-        var (gate, batch, session, wait) = (_turn!.Commits, _turn.HeldBatches.Next, Session, NextReply);
-        NextReply = ReplyWaitCondition.ByBatch;
-        if (_isInDoubt)
-        {
-            _isInDoubt = false;
-            gate.HoldInDoubt(batch);
-            return true;
-        }
-
-        var revealedOffset = session.RevealedOffset;
-        session.RevealedOffset = isAboutData ? 0 : revealedOffset;
-        return wait switch
-        {
-            ReplyWaitCondition.None when !isAfterWrite && !isAboutData => false,
-            ReplyWaitCondition.AsWrite => gate.Holds(batch, isAfterWrite: true, isAboutData: true),
-            _ => gate.Holds(batch, isAfterWrite, isAboutData, revealedOffset),
-        };
-    }
-
-    private void SendNow()
-    {
-        SendGuarded(Session.Output);
-        _reads.Clear();
-    }
-
-    private void SendGuarded(OutputBuffer output)
-    {
-        if (output.Length == 0)
-        {
-            return;
-        }
-
-        Deferred.Send();
-        var session = Session;
-        var limit = session.Kind == SessionKind.Normal ? _turn!.Limits.Of(session) : default;
-        if (limit == default)
-        {
-            Send(output);
-            return;
-        }
-
-        // Check the client's output buffer limit before sending, so that the result does not depend on how many bytes the operating system's socket buffer
-        // accepts.
-        var unsent = UnsentBytes + output.Length;
-        if (OutputBufferLimitEnforcer.IsBeyondHardLimit(limit, unsent))
-        {
-            output.Clear();
-            CloseForOutput(_turn!);
-            return;
-        }
-
-        Send(output);
-        if (OutputBufferLimitEnforcer.IsBeyondSoftLimit(limit, unsent))
-        {
-            _turn!.Lagging.Add(this);
-        }
-    }
-
-    /// <summary>
-    /// Whether the client's unsent output still exceeds its soft limit. Disconnects the client if that has lasted too long. Called inside the keyspace actor.
-    /// </summary>
-    public bool IsStillLagging(KeyspaceWorkContext turn)
-    {
-        if (IsClosed || Session.Kind != SessionKind.Normal)
-        {
-            return false;
-        }
-
-        var (limit, unsent) = (turn.Limits.Of(Session), UnsentBytes);
-        if (_output.MustDisconnect(limit, unsent, _context.Clock.MonotonicMs))
-        {
-            CloseForOutput(turn);
-        }
-
-        return !IsClosed && OutputBufferLimitEnforcer.IsBeyondSoftLimit(limit, unsent);
-    }
-
-    /// <summary>Disconnects a client that does not read its output. Called inside the keyspace actor.</summary>
-    public void CloseForOutput(KeyspaceWorkContext turn, string limit = "client-output-buffer-limit allows")
-    {
-        turn.Engine.Statistics.OutputLimitDisconnections++;
-        turn.Engine.Server.Log(3, $"Client {Session.Id} ({Session.ShownAddress}) is disconnected: it does not read its output, which is more than {limit}");
-        turn.Engine.Routers.RecordDeliberateClose(Session);
-        Close();
-    }
-
-    bool ISessionHost.HasMoreInput => NextRequest < Batch.Count || HasUnreadInput;
-
-    bool ISessionHost.HasHungUp => HasPeerEnded;
-
-    void ISessionHost.OutputReady()
-    {
-        if (_sendsAtEnd || _turn is null)
-        {
-            return;
-        }
-
-        _sendsAtEnd = true;
-        _turn.SendAtEnd(this);
-    }
-
-    void ISessionHost.Close(string reason)
-    {
-        Deferred.Send();
-        if (_session is null)
-        {
-            CloseWhenSent();
-            return;
-        }
-
-        HoldOutputUntilClose();
-        _session.RevealedOffset = long.MaxValue;
-        SendAndClose(isAfterWrite: true, isAboutData: true);
-    }
-
-    void ISessionHost.Refuse()
-    {
-        Send(Session.Output);
-        CloseWhenSent();
-    }
-
-    void ISessionHost.Abort(string reason)
-    {
-        Deferred.Send();
-        Close();
-    }
-
     void IKeyspaceWorkItem.Execute(KeyspaceWorkContext turn)
     {
-        if (IsClosed || _hasDroppedReplies || !TryTakeBatch())
+        if (IsClosed || HasDroppedReplies || !TryTakeBatch())
         {
             return;
         }
@@ -494,7 +114,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         LogInByCertificate(turn.Engine, Session, turn.NowMs);
         _executedFrom = NextRequest == 0 ? BatchStart : -1;
         turn.Engine.Store.AdoptableBuffer = Large;
-        _changesBefore = turn.Engine.Propagation.Changes;
+        ChangesBefore = turn.Engine.Propagation.Changes;
         ExecuteBatch(turn);
         turn.Engine.Store.AdoptableBuffer = null;
         _executedFrom = -1;
@@ -505,17 +125,17 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
         var session = Session;
         var (first, lookAheadAt) = (NextRequest, NextRequest);
         var before = turn.Commits.WriteOffset;
-        var since = Batch.Count - first > RequestsPerClockRead ? _context.Clock.Nanoseconds : 0;
+        var since = Batch.Count - first > RequestsPerClockRead ? Services.Clock.Nanoseconds : 0;
         (session.HasTouchedData, session.HasRunDataCommand) = (false, false);
         if (first == 0)
         {
-            (session.Effects, _requestBytes) = (RequestRetrySafety.None, (long)InputStart - BatchStart + DirectBytes);
+            (session.Effects, RequestBytes) = (RequestRetrySafety.None, (long)InputStart - BatchStart + DirectBytes);
         }
 
-        _reads.Note(session);
+        NoteReply(session);
         while (NextRequest < Batch.Count)
         {
-            if (NextRequest - first >= RequestsPerClockRead && (NextRequest - first) % RequestsPerClockRead == 0 && _context.Clock.Since(since) >= TurnMax)
+            if (NextRequest - first >= RequestsPerClockRead && (NextRequest - first) % RequestsPerClockRead == 0 && Services.Clock.Since(since) >= TurnMax)
             {
                 if (TryAnswerSoFar(turn, before))
                 {
@@ -537,7 +157,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             }
 
             var result = turn.Engine.Execute(session, Batch[NextRequest++], turn.NowMs, follows);
-            _reads.Note(session);
+            NoteReply(session);
             if (Large is { IsTaken: true })
             {
                 DropLarge();
@@ -569,13 +189,7 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
             }
         }
 
-        // Send pending pub/sub messages before the reply. Once a router's client has the reply it may publish on another shard, and that new message must not
-        // overtake them.
-        if (session.Router is not null && !_sendsAtEnd)
-        {
-            turn.SendOutputs();
-        }
-
+        SendMessagesFirst(session);
         if (MayAnswer(turn))
         {
             EndBatch(turn.Commits.HasWrittenSince(before), session.HasTouchedData);
@@ -603,38 +217,25 @@ internal sealed class ClientConnection : BatchingConnection, IKeyspaceWorkItem, 
     }
 
     /// <inheritdoc/>
-    protected override bool OnInput() => ReadBatch(_turn!.Engine, Session);
+    protected override bool OnInput() => ReadBatch(Turn!.Engine, Session);
 
     /// <inheritdoc/>
-    protected override void OnEndOfInput()
-    {
-        if (_hasHeldReplies)
-        {
-            _context.Keyspace.Post(new ClientInputEnded(this));
-        }
-        else
-        {
-            Close();
-        }
-    }
+    protected override IMailbox? ReservedMailbox => Session.IsImportingSlots ? Turn!.Reserved : null;
 
     /// <inheritdoc/>
-    protected override IMailbox? ReservedMailbox => Session.IsImportingSlots ? _turn!.Reserved : null;
+    protected override void JoinRound(bool mayWait) => Services.Round.Add(this, Batch.Count, mayWait);
 
     /// <inheritdoc/>
-    protected override void JoinRound(bool mayWait) => _context.Round.Add(this, Batch.Count, mayWait);
-
-    /// <inheritdoc/>
-    protected override void OnUnreadBeforeLogin() => _context.Keyspace.Post(new OutputUnreadBeforeLogin(this));
+    protected override void OnUnreadBeforeLogin() => Services.Keyspace.Post(new OutputUnreadBeforeLogin(this));
 
     /// <summary>Unblock the client, so that an element it waits for is not popped for a closed connection.</summary>
-    protected override void OnPeerEnded() => _context.Keyspace.Post(new ClientHungUp(this));
+    protected override void OnPeerEnded() => Services.Keyspace.Post(new ClientHungUp(this));
 
     /// <inheritdoc/>
     protected override void OnClosed()
     {
-        _context.Keyspace.Post(new ConnectionClosed(this));
-        _context.Gateway.Post(new SocketClosed(this));
+        Services.Keyspace.Post(new ConnectionClosed(this));
+        Services.Gateway.Post(new SocketClosed(this));
     }
 
     /// <inheritdoc/>

@@ -8,11 +8,11 @@ namespace AkkaKv.Node.Gateway;
 /// </summary>
 internal sealed class ClientsOverSoftOutputLimit
 {
-    private readonly HashSet<ClientConnection> _clients = [];
-    private readonly List<ClientConnection> _clientsToCheck = [];
+    private readonly HashSet<ReplyingConnection> _clients = [];
+    private readonly List<ReplyingConnection> _clientsToCheck = [];
 
     /// <summary>Tracks a client that exceeds, or may exceed, its soft output buffer limit.</summary>
-    public void Add(ClientConnection client) => _clients.Add(client);
+    public void Add(ReplyingConnection client) => _clients.Add(client);
 
     /// <summary>
     /// Adds every client to the periodic check of output buffer limits. Called when the limits have changed, because any client may now exceed its limit.
@@ -21,7 +21,7 @@ internal sealed class ClientsOverSoftOutputLimit
     {
         foreach (var session in turn.Engine.Sessions.All)
         {
-            if (session.Host is ClientConnection client)
+            if (session.Host is ReplyingConnection client)
             {
                 _clients.Add(client);
             }

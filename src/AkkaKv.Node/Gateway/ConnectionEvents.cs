@@ -15,7 +15,7 @@ internal sealed record ClientHungUp(ClientConnection Connection) : IKeyspaceWork
 }
 
 /// <summary>A client has sent its last request, and may still read the replies that wait.</summary>
-internal sealed record ClientInputEnded(ClientConnection Connection) : IKeyspaceWorkItem
+internal sealed record ClientInputEnded(ReplyingConnection Connection) : IKeyspaceWorkItem
 {
     public void Execute(KeyspaceWorkContext turn) => Connection.CloseAfterReplies();
 }

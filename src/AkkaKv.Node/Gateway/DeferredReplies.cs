@@ -11,8 +11,8 @@ internal sealed class DeferredReplies
     /// <summary>The maximum size in bytes of a connection's deferred replies. Larger output is sent at once, while it is still in the CPU caches.</summary>
     public const int BytesMax = 16 * 1024;
 
-    private readonly Queue<(ClientConnection Connection, bool NeedsLease)> _unsent = new();
-    private readonly Queue<ClientConnection> _sent = new();
+    private readonly Queue<(ReplyingConnection Connection, bool NeedsLease)> _unsent = new();
+    private readonly Queue<ReplyingConnection> _sent = new();
 
     /// <summary>Whether replies may be deferred until the current group of request batches has been executed.</summary>
     public bool IsEnabled { get; set; }
@@ -21,7 +21,7 @@ internal sealed class DeferredReplies
     /// Defers a connection's replies. The connection stops reading from its socket until the replies are sent, because reaching the end of its input would
     /// close it.
     /// </summary>
-    public void Add(ClientConnection connection, bool needsLease) => _unsent.Enqueue((connection, needsLease));
+    public void Add(ReplyingConnection connection, bool needsLease) => _unsent.Enqueue((connection, needsLease));
 
     /// <summary>Sends all deferred replies. It is safe to call this while a command is executing.</summary>
     public void Send()

@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Gateway;
 /// </summary>
 internal sealed class HeldReplyBatch : IConnectionAwaitingCommit
 {
-    public ClientConnection? Connection { get; set; }
+    public ReplyingConnection? Connection { get; set; }
 
     /// <summary>Where the replies end, counted over all output that the connection has ever held.</summary>
     public long End { get; set; }

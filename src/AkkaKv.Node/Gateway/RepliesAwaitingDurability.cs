@@ -42,7 +42,7 @@ internal sealed class RepliesAwaitingDurability(ClientSession session, HeldReply
         | (_readUntil > _start ? RequestRetrySafety.Reads : 0) | (_writtenUntil > _start ? RequestRetrySafety.Overwrites : 0);
 
     /// <summary>Takes over the session's output as the pool's next batch.</summary>
-    public HeldReplyBatch Add(ClientConnection connection, ReadReplyRanges reads, int requestCount, long requestBytes)
+    public HeldReplyBatch Add(ReplyingConnection connection, ReadReplyRanges reads, int requestCount, long requestBytes)
     {
         var batch = pool.Take();
         (batch.Connection, batch.RequestCount, batch.LastCommand) = (connection, requestCount, session.LastCommand);
