@@ -61,6 +61,17 @@ public sealed class SoakChecksTests
         Assert.Single(log.Disturbances());
     }
 
+    [Fact]
+    public void A_lagging_replica_proves_only_the_time_that_it_has_reached()
+    {
+        var log = new ObservedMasterTermLog(nodes: 2);
+        Assert.False(log.Add(Sample(1, (true, "id", 30), (false, "id", 0))));
+        Assert.False(log.Add(Sample(2, (true, "id", 40), (false, "id", 10))));
+        Assert.True(log.Add(Sample(4, (true, "id", 60), (false, "id", 30))));
+        Assert.False(log.Add(Sample(5, (true, "id", 70), (false, "id", 30))));
+        Assert.Equal((2, 2), (log.CalmAtUs, log.Terms[0].ToUs));
+    }
+
     private static IEnumerable<AkkaKv.Proof.Checkers.ConsistencyViolation> Differences(FinalNodeKeyValues replica) =>
         FinalNodeKeyValues.Differences(new Dictionary<string, FinalNodeKeyValues> { ["master"] = State, ["replica"] = replica }, "master");
 

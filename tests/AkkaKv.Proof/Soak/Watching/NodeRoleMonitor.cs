@@ -63,7 +63,7 @@ internal sealed class NodeRoleMonitor(SoakTestCluster topology, RunClock clock, 
 
             if (isCalm)
             {
-                Interlocked.Exchange(ref _calmAtUs, atUs);
+                Interlocked.Exchange(ref _calmAtUs, _log.CalmAtUs);
             }
 
             Show(sample, isCalm);

@@ -23,35 +23,51 @@ internal sealed class ObservedMasterTermLog(int nodes)
     public const long SlackUs = 1_000_000;
 
     private readonly List<ObservedMasterTerm> _reigns = [];
-    private long _masterOffsetBefore = -1;
-    private string _masterBefore = "";
+
+    /// <summary>The master's sample that the replicas must reach. Under overload they need several polls for that.</summary>
+    private NodeInfoSample? _goal;
+
+    /// <summary>The time of the poll after the one that set the goal.</summary>
+    private long? _pursuedSinceUs;
 
     /// <summary>All observed master terms, oldest first.</summary>
     public IReadOnlyList<ObservedMasterTerm> Terms => _reigns;
 
-    /// <summary>Adds a sample; true if it is stable: there is one master, and every replica has reached the master's offset of the previous sample.</summary>
+    /// <summary>All replicas have what was written before the poll that preceded this time; negative if that was never seen.</summary>
+    public long CalmAtUs { get; private set; } = -1;
+
+    /// <summary>Adds a sample; true if it is stable: there is one master, and every replica has reached an earlier sample's offset.</summary>
     public bool Add(TopologySample sample)
     {
         NodeInfoSample[] masters = [.. sample.Nodes.Where(node => node.IsMaster)];
         NodeInfoSample? master = masters.Length == 1 ? masters[0] : null;
-        bool isCalm = master is not null && sample.Nodes.Count == nodes && _masterBefore == master.RunId + master.ReplicationId
-            && sample.Nodes.All(node => node.IsMaster
-                || (node.IsLinkUp && node.ReplicationId == master.ReplicationId && node.Offset >= _masterOffsetBefore));
-        _masterOffsetBefore = master?.Offset ?? -1;
-        _masterBefore = master is null ? "" : master.RunId + master.ReplicationId;
-        if (!isCalm)
+        long sinceUs = _pursuedSinceUs ??= sample.AtUs;
+        if (master is null)
         {
             return false;
         }
 
-        string history = _masterBefore;
+        string history = master.RunId + master.ReplicationId;
+        if (_goal is not { } goal || goal.RunId + goal.ReplicationId != history)
+        {
+            (_goal, _pursuedSinceUs) = (master, null);
+            return false;
+        }
+
+        if (sample.Nodes.Count < nodes
+            || !sample.Nodes.All(node => node.IsMaster || (node.IsLinkUp && node.ReplicationId == master.ReplicationId && node.Offset >= goal.Offset)))
+        {
+            return false;
+        }
+
+        (_goal, _pursuedSinceUs, CalmAtUs) = (master, null, sinceUs);
         if (_reigns.Count > 0 && _reigns[^1].History == history)
         {
-            _reigns[^1] = _reigns[^1] with { ToUs = sample.AtUs };
+            _reigns[^1] = _reigns[^1] with { ToUs = sinceUs };
         }
         else
         {
-            _reigns.Add(new ObservedMasterTerm(master!.Name, history, sample.AtUs, sample.AtUs));
+            _reigns.Add(new ObservedMasterTerm(master.Name, history, sample.AtUs, sinceUs));
         }
 
         return true;
