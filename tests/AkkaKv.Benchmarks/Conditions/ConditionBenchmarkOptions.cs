@@ -4,13 +4,14 @@ using AkkaKv.Benchmarks.SideBySide;
 namespace AkkaKv.Benchmarks.Conditions;
 
 /// <summary>Options of the benchmark of slow networks, stalled disks and overload; see <see cref="Usage"/>.</summary>
-internal sealed record ConditionBenchmarkOptions(string AkkaKvProgram, string[] Rows, string[] Peers, int Rounds, int BasePort, bool IsQuick)
+internal sealed record ConditionBenchmarkOptions(string AkkaKvProgram, string Before, string[] Rows, string[] Peers, int Rounds, int BasePort, bool IsQuick)
 {
     public const string Usage =
         """
-        conditions [--akkakv PATH] [--rows A,B] [--peers A,B|none] [--rounds N] [--base-port PORT] [--quick]
+        conditions [--akkakv PATH] [--before PATH] [--rows A,B] [--peers A,B|none] [--rounds N] [--base-port PORT] [--quick]
           --akkakv PATH      the akkakv program; by default the one that src/AkkaKv.Server was built to
-          --rows A,B         round-trips, pipelines, reads, idle (needs 17,000 open files), disk (needs cc), snapshot, resync, move, memory (all)
+          --before PATH      another build, for the row loopback
+          --rows A,B         round-trips, pipelines, reads, idle (needs 17,000 open files), disk (needs cc), snapshot, resync, move, memory, loopback (all)
           --peers A,B        programs to compare with (Redis and Valkey)
           --rounds N         rounds of which the median is shown (3)
           --base-port PORT   first port of the clusters (7200)
@@ -24,8 +25,8 @@ internal sealed record ConditionBenchmarkOptions(string AkkaKvProgram, string[] 
         var quick = arguments.Flag("--quick");
         var peers = arguments.List("--peers", [ComparedServerExecutables.Redis, ComparedServerExecutables.Valkey]);
         var options = new ConditionBenchmarkOptions(
-            arguments.Text("--akkakv", SideBySideBenchmarkOptions.BuiltProgram),
-            arguments.Choices("--rows", ["round-trips", "pipelines", "reads", "idle", "disk", "snapshot", "resync", "move", "memory"]),
+            arguments.Text("--akkakv", SideBySideBenchmarkOptions.BuiltProgram), arguments.Text("--before", ""),
+            arguments.Choices("--rows", ["round-trips", "pipelines", "reads", "idle", "disk", "snapshot", "resync", "move", "memory", "loopback"]),
             [.. peers.Where(peer => peer != "none" && ComparedServerExecutables.IsAvailable(peer))], arguments.Number("--rounds", quick ? 1 : 3, max: 100),
             arguments.Number("--base-port", 7200, max: 65_000), quick);
         arguments.End();
@@ -40,6 +41,7 @@ internal sealed record ConditionBenchmarkOptions(string AkkaKvProgram, string[] 
             new DelayedNetworkBenchmark(this).Execute();
             new FailoverPauseBenchmark(this).Execute();
             new OverloadBenchmark(this).Execute();
+            new LoopbackComparison(this).Execute();
         }
 
         return 0;

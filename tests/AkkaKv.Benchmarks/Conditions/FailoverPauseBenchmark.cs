@@ -77,7 +77,9 @@ internal sealed class FailoverPauseBenchmark(ConditionBenchmarkOptions options)
         Thread.Sleep(options.Size(3_000));
         writer.TakeLongestGap();
         fault();
-        Thread.Sleep(options.IsQuick ? 2_000 : 10_000);
+
+        // A master whose disk stalls goes on serving for ten seconds before it is replaced.
+        Thread.Sleep(options.IsQuick ? 2_000 : 15_000);
         var written = writer.Written;
         Polling.Until("a write", () => writer.Written > written);
         return writer.TakeLongestGap().TotalMilliseconds;

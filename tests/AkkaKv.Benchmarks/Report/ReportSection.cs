@@ -26,6 +26,7 @@ internal sealed record ReportSection(string Name, string Mode, string Full, stri
         new("search", "search --akkakv PATH", "", MinutesMax: 5),
         new("rest", "rest --akkakv PATH", ""),
         new("quorum", "quorum --akkakv PATH", "--rounds 1 --seconds 1"),
+        new("conditions", "conditions --akkakv PATH", "", MinutesMax: 30),
         new("pauses", "pauses --akkakv PATH", "--seconds 10"),
         new("failover", "failover --akkakv PATH --kind kill", "--trials 9", "--trials 1"),
         new("failover-async", "failover --akkakv PATH --kind kill --set akkakv.replication.quorum.nodes=", "--trials 9", "--trials 1"),

@@ -1,0 +1,53 @@
+using AkkaKv.Benchmarks.Load;
+using AkkaKv.Benchmarks.SideBySide;
+
+namespace AkkaKv.Benchmarks.Conditions;
+
+/// <summary>Compares the rates of two builds' clusters on loopback. They take many short turns, so that the machine's changes of speed affect both.</summary>
+internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
+{
+    private const int TurnsPerRound = 20;
+    private const int Keys = 100_000;
+
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(50);
+
+    private static readonly (string Request, int Clients, int Pipeline)[] Loads =
+        [("SET key:# xxx", 50, 16), ("SET key:# xxx", 50, 1), ("SET key:# xxx", 1, 1), ("GET key:#", 50, 16), ("GET key:#", 50, 1)];
+
+    public void Execute()
+    {
+        if (!options.Has("loopback") || options.Before.Length == 0)
+        {
+            return;
+        }
+
+        using var ours = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort);
+        using var before = new LocalClusterProcesses(options.Before, options.BasePort + LocalClusterProcesses.ShardOffset);
+        Measure("AkkaKv", ours.MasterPort(0), before.MasterPort(0));
+        Measure("AkkaKv, router", ours.RouterPort, before.RouterPort);
+    }
+
+    private void Measure(string server, int port, int portBefore)
+    {
+        foreach (var one in (int[])[port, portBefore])
+        {
+            Polling.UntilAccepted(one, "SET ready 1");
+            LoadGenerator.Fill(one, "SET key:# xxx", Keys);
+        }
+
+        var warmUp = TimeSpan.FromMilliseconds(options.Size(8_000));
+        foreach (var (request, clients, pipeline) in Loads)
+        {
+            var batch = new RequestBatch(request, pipeline, Keys);
+            using LoadGenerator ours = new(port, clients), before = new(portBefore, clients);
+            ours.Run(batch, warmUp);
+            before.Run(batch, warmUp);
+            warmUp = TimeSpan.FromMilliseconds(options.Size(1_000));
+            var rates = Enumerable.Range(0, options.Rounds * TurnsPerRound)
+                .Select(_ => (Before: before.Run(batch, Turn).Rate, Ours: ours.Run(batch, Turn).Rate)).ToList();
+            MarkdownTable.Row($"{request[..3]} -c {clients} -P {pipeline} with a quorum (control: the other build)", server,
+                $"{rates.Average(rate => rate.Before):N0} a second", $"{rates.Average(rate => rate.Ours):N0} a second",
+                $"{MedianWithConfidenceInterval.Of(rates.Select(rate => rate.Ours / rate.Before))} times");
+        }
+    }
+}
