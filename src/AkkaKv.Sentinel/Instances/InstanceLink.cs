@@ -285,6 +285,12 @@ internal sealed class InstanceLink
     /// <summary>Records a busy notice: the instance is alive, but too busy to answer PING.</summary>
     public void OnBusyNotice()
     {
+        // Being busy excuses a missing reply, but not a failing disk.
+        if (_lastError.StartsWith("MISCONF", StringComparison.Ordinal))
+        {
+            return;
+        }
+
         // Use the busy notice's delay as a sample for the adaptive down timeout. A master that is busy most of the time answers few PINGs, so only its busy
         // notices show how overloaded its machine is.
         RecordReplyDelay();

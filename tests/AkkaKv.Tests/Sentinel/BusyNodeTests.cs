@@ -54,6 +54,19 @@ public class BusyNodeTests
     }
 
     [Fact]
+    public void Being_busy_now_and_then_does_not_excuse_a_failing_disk()
+    {
+        var probe = new MonitorTestDriver().Connect();
+        for (var i = 0; i < 7; i++)
+        {
+            probe.Pass(100).Pong("MISCONF The disk does not respond", InstanceReplyKind.Error);
+            Work(probe, fromMs: 0, untilMs: 100);
+        }
+
+        Assert.Contains(SdownMaster, probe.Events);
+    }
+
+    [Fact]
     public void A_dead_process_is_down_at_once_even_if_it_reported_being_busy()
     {
         var probe = new MonitorTestDriver().Connect();
