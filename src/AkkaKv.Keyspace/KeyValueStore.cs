@@ -82,7 +82,7 @@ public sealed class KeyValueStore : IDisposable
     /// <summary>Number of large values that were removed and are not freed yet; see <see cref="ReclaimSome"/>.</summary>
     public long ReclaimCount => _heaps.ReclaimCount;
 
-    /// <summary>Bytes of <see cref="UsedMemory"/> held by removed values that are not freed yet.</summary>
+    /// <summary>Bytes of <see cref="UsedMemory"/> held by removed values and vectors that are not freed yet.</summary>
     public long ReclaimBytes
     {
         get
@@ -91,6 +91,11 @@ public sealed class KeyValueStore : IDisposable
             foreach (var database in _databases)
             {
                 bytes += database.Contents.Reclaimer.WaitingBytes + database.Contents.Heap.FlatValues.KeptBytes;
+            }
+
+            foreach (var heap in _derivedHeaps)
+            {
+                bytes += heap.RetiredBytes;
             }
 
             return bytes;

@@ -91,6 +91,9 @@ internal sealed unsafe class NativeHeap : IDisposable
     /// <summary>Bytes of free pages that are kept for reuse.</summary>
     public long IdleBytes => _pages.IdlePages * PagePool.PageSize;
 
+    /// <summary>The part of <see cref="UsedBytes"/> that an index no longer needs, and frees in the background. Eviction counts it as freed.</summary>
+    public long RetiredBytes { get; set; }
+
     /// <summary>The number of blocks that compaction has examined, moved or not.</summary>
     public long ExaminedBlocks { get; private set; }
 

@@ -260,6 +260,7 @@ internal sealed unsafe class VectorIndex
     {
         if (_removed != null)
         {
+            _heap.RetiredBytes -= NativeHeap.CostOf((byte*)_removed, _removed->SizeClass);
             maintenance.BeginRemoval(_removed);
             _removed = (GraphNode*)~(nint)_removed->Owner;
         }
@@ -280,6 +281,7 @@ internal sealed unsafe class VectorIndex
         {
             node->Owner = (byte*)~(nint)_removed;
             _removed = node;
+            _heap.RetiredBytes += NativeHeap.CostOf((byte*)node, node->SizeClass);
             return;
         }
 
