@@ -12,7 +12,7 @@ public sealed class UnconfirmedWindow
 
     private long _endOffset;
     private (long Offset, long AtMs) _period;
-    private (long Offset, long AtMs) _progress;
+    private long _tickedAtMs;
     private long _lastPeriodBytes;
 
     /// <summary>The offset that a majority has.</summary>
@@ -22,8 +22,12 @@ public sealed class UnconfirmedWindow
     public long SilentMs { get; private set; }
 
     /// <summary>Records the end of the stream and the majority's offset, which is negative while it is not known.</summary>
-    public void Update(long endOffset, long confirmedOffset) =>
-        (_endOffset, ConfirmedOffset) = (endOffset, Math.Min(endOffset, Math.Max(ConfirmedOffset, confirmedOffset)));
+    public void Update(long endOffset, long confirmedOffset)
+    {
+        var confirmed = Math.Min(endOffset, Math.Max(ConfirmedOffset, confirmedOffset));
+        SilentMs = confirmed == ConfirmedOffset && confirmed < endOffset ? SilentMs : 0;
+        (_endOffset, ConfirmedOffset) = (endOffset, confirmed);
+    }
 
     /// <summary>Measures the majority's progress; call several times a second, with monotonic milliseconds.</summary>
     public void Tick(long nowMs)
@@ -33,12 +37,9 @@ public sealed class UnconfirmedWindow
             (_lastPeriodBytes, _period) = (ConfirmedOffset - _period.Offset, (ConfirmedOffset, nowMs));
         }
 
-        if (ConfirmedOffset != _progress.Offset || ConfirmedOffset == _endOffset)
-        {
-            _progress = (ConfirmedOffset, nowMs);
-        }
-
-        SilentMs = nowMs - _progress.AtMs;
+        // A late tick means that the master itself was busy or frozen, and could not have seen a confirmation.
+        SilentMs += ConfirmedOffset < _endOffset ? Math.Min(nowMs - _tickedAtMs, PeriodMs) : 0;
+        _tickedAtMs = nowMs;
     }
 
     /// <summary>The bytes that may still be appended; zero or less if writers must wait.</summary>

@@ -25,6 +25,9 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
 
     private long FileRoom => aof.Stream?.Room ?? long.MaxValue;
 
+    /// <summary>Further writes would most likely end with an unknown outcome, which is worse for a client than a refusal.</summary>
+    private bool IsMajoritySilent => replication.Quorum.IsOn && _window.SilentMs >= replication.Quorum.ReplyTimeout.TotalMilliseconds;
+
     /// <summary>Updates the room for writes after each keyspace message.</summary>
     public void EndTurn()
     {
@@ -54,7 +57,7 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
         _window.Tick(context.MonotonicMs);
         engine.Throttle.Refusal = !engine.Throttle.IsOn ? null
             : FileRoom <= 0 && aof.Stream?.Writer.Error is not null ? DiskIsBehind
-            : _window.SilentMs >= replication.Quorum.ReplyTimeout.TotalMilliseconds ? MajorityIsBehind
+            : IsMajoritySilent ? MajorityIsBehind
             : null;
 
         var blocksWriters = FileRoom <= 0 || (!replication.Quorum.IsOn && aof.IsComplete);
@@ -75,6 +78,8 @@ internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine e
         engine.Events.WritePermissionChanged(turn.NowMs);
     }
 
-    private long CountRoom() =>
-        replication.IsReplica ? long.MaxValue : replication.Quorum.IsOn ? Math.Min(FileRoom, _window.CountRoom(replication.LinkSettings)) : FileRoom;
+    private long CountRoom() => replication.IsReplica ? long.MaxValue
+        : !replication.Quorum.IsOn ? FileRoom
+        : IsMajoritySilent ? 0
+        : Math.Min(FileRoom, _window.CountRoom(replication.LinkSettings));
 }

@@ -138,6 +138,11 @@ internal sealed class DataNodeHealthCheck(ObservedNode node, ObservedShard shard
             return Describe("RDB file", stopsWrites: Info["errorstat_MISCONF"].Length > 0, Cli("bgsave"));
         }
 
+        if (Info["slave_cannot_write"] == "1")
+        {
+            return Describe("it does not respond", stopsWrites: false, retry: null);
+        }
+
         return Info["aof_last_bgrewrite_status"] == "err" ? Describe("rewrite of the append-only file", stopsWrites: false, Cli("bgrewriteaof")) : null;
 
         HealthFinding Describe(string file, bool stopsWrites, string? retry) =>

@@ -31,6 +31,24 @@ public sealed class StalledDiskTests(ITestOutputHelper output) : ScriptedTestBas
     }
 
     [Fact]
+    public void Writes_are_refused_once_one_has_waited_in_vain_for_the_replicas_disks()
+    {
+        Start(new());
+        var (master, first, second) = (Master, Replicas[0], Replicas[1]);
+        Assert.Equal("OK", Ask(master, "SET", "key", "value"));
+        World.Run(1_000);
+        first.Hardware.IsDiskStalled = second.Hardware.IsDiskStalled = true;
+        Assert.StartsWith("UNKNOWNOUTCOME", Ask(master, "INCR", "counter"));
+        World.Run(200);
+        Assert.StartsWith("NOREPLICAS", Ask(master, "INCR", "counter"));
+        Assert.Equal("value", Ask(master, "GET", "key"));
+
+        first.Hardware.IsDiskStalled = false;
+        World.Run(200);
+        Assert.Equal("2", Ask(master, "INCR", "counter"));
+    }
+
+    [Fact]
     public void Without_a_quorum_a_short_stall_delays_writers_and_a_longer_one_replaces_the_master()
     {
         Start(new() { HasQuorum = false });

@@ -79,6 +79,7 @@ public sealed class ClusterHealthDiagnosisTests
         ["a restore is unfinished"] = ("Degraded restore_incomplete", c => c.Info(0, "restore_incomplete:1")),
         ["a cache is full"] = ("Healthy", c => c.Info(0, "maxmemory:1000|maxmemory_policy:allkeys-lru")),
         ["a cache has no volatile keys"] = ("Down memory_full", c => c.Info(0, "maxmemory:1000|maxmemory_policy:volatile-lru")),
+        ["a replica's disk stalls"] = ("Degraded disk_error", c => c.Info(1, "slave_cannot_write:1")),
         ["the master's disk fails"] = ("Down disk_error", c => c.Info(0, "aof_last_write_status:err")),
         ["a replica's save fails"] = ("Degraded disk_error", c => c.Info(1, "rdb_last_bgsave_status:err")),
         ["a replica refuses the sentinels"] = ("Degraded login_refused no_failover", c => c.Node(1, node => node with { RefusesLogin = true })),
