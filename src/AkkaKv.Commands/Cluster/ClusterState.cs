@@ -5,10 +5,9 @@ namespace AkkaKv.Commands.Cluster;
 /// <summary>A data node's view of its sharded cluster. The host updates it atomically between commands, so a client never sees a partial change.</summary>
 /// <param name="shardName">The shard that this node belongs to.</param>
 /// <param name="self">This node, with the address at which other nodes reach it.</param>
-/// <param name="leaseMaxMs">The maximum duration of a master's lease.</param>
-public sealed class ClusterState(string shardName, ShardNode self, long leaseMaxMs = 0)
+public sealed class ClusterState(string shardName, ShardNode self)
 {
-    private readonly SlotServingPolicy _servingPolicy = new(shardName, leaseMaxMs);
+    private readonly SlotServingPolicy _servingPolicy = new(shardName);
 
     /// <summary>The shard that this node belongs to.</summary>
     public string ShardName { get; } = shardName;
@@ -91,9 +90,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
     }
 
     /// <summary>Replaces the cluster view.</summary>
-    /// <param name="view">The new cluster view.</param>
-    /// <param name="nowMs">The current monotonic time in milliseconds.</param>
-    public void Learn(ClusterView view, long nowMs = 0)
+    public void Learn(ClusterView view)
     {
         View = view;
         IsKnown = view.IsComplete;
@@ -101,7 +98,7 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
         HasUncoveredSlots = IsKnown && view.Shards.Any(shard => shard.Master.IsDown && view.Map!.RangesOf(shard.Name).Count > 0);
         if (view.Map is { } map)
         {
-            _servingPolicy.Learn(map, nowMs);
+            _servingPolicy.Learn(map);
         }
 
         UpdateHolds();
@@ -141,15 +138,6 @@ public sealed class ClusterState(string shardName, ShardNode self, long leaseMax
 
     /// <summary>Whether the slot belongs to this node's shard.</summary>
     public bool Owns(int slot) => _servingPolicy.Owns(slot);
-
-    /// <summary>
-    /// Whether any hash slot may have been assigned to this shard so recently that its previous owner could still be serving it; see <see cref="IsAwaited"/>.
-    /// Usually false, which lets callers skip reading the clock.
-    /// </summary>
-    public bool MayAwaitAny => _servingPolicy.MayAwaitAny;
-
-    /// <summary>Whether the hash slot was assigned to this node's shard so recently that its previous owner may still be serving it.</summary>
-    public bool IsAwaited(int slot, long nowMs) => _servingPolicy.IsAwaited(slot, nowMs);
 
     private void UpdateHolds() => HoldsAny = IsHolding || Import is { IsComplete: true } || OrphanedMoves.Any();
 }

@@ -81,7 +81,7 @@ public sealed class SlotOwnership
     public void EndLoadScan() => _engine.Cluster!.LoadScan = null;
 
     /// <summary>Applies a cluster view with a new slot map or a new master.</summary>
-    public void Learn(ClusterView view, long monotonicMs, long nowMs)
+    public void Learn(ClusterView view, long nowMs)
     {
         if (_engine.Cluster is not { } cluster)
         {
@@ -90,7 +90,7 @@ public sealed class SlotOwnership
 
         ClusterView before = cluster.View;
         bool isNewMap = view.Map?.Version != before.Map?.Version;
-        cluster.Learn(view, monotonicMs);
+        cluster.Learn(view);
         Notices.OnClusterChanged(before, cluster, nowMs);
         Redirections.Update(nowMs);
         if (!isNewMap)

@@ -34,8 +34,6 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
     private static ReadOnlySpan<byte> NotKnown => "TRYAGAIN This node has not heard yet which keys it has; nothing was executed"u8;
 
-    private static ReadOnlySpan<byte> Awaited => "TRYAGAIN This slot has just come here; its former master may still serve it"u8;
-
     private static ReadOnlySpan<byte> Unassigned => "CLUSTERDOWN Hash slot not served"u8;
 
     /// <summary>Whether an error is a cluster redirection. EXEC returns such errors unchanged, so that client libraries can find the right node.</summary>
@@ -106,11 +104,6 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return Moved(cluster, slots.Foreign);
         }
 
-        if (IsAwaited(cluster, slots.First) && !engine.Replication.IsReplica)
-        {
-            return Awaited;
-        }
-
         if (cluster.LoadScan is { } survey)
         {
             survey.Commands[slots.First]++;
@@ -175,7 +168,7 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
             return "ERR Script attempted to access keys that do not hash to the same slot"u8;
         }
 
-        if (!engine.Replication.IsReplica && (slots.IsHeld || IsAwaited(cluster, slots.First)))
+        if (!engine.Replication.IsReplica && slots.IsHeld)
         {
             return "ERR Script attempted to access an undeclared key whose slot is changing its shard"u8;
         }
@@ -210,8 +203,6 @@ internal sealed class SlotOwnershipCheck(CommandEngine engine)
 
     private bool HasUnnamedKeys(ClusterState cluster, Transaction transaction) =>
         transaction.Commands.Any(queued => queued.Row.Has(UsesUnnamedKeys) && SlotOf(cluster, queued.Row, queued.Arguments.View) < 0);
-
-    private bool IsAwaited(ClusterState cluster, int slot) => cluster.MayAwaitAny && cluster.IsAwaited(slot, engine.Server.TimestampNanoseconds / 1_000_000);
 
     /// <summary>
     /// Whether the hash slot check of a queued command is deferred until EXEC. This applies to routers: they resend the whole transaction if its slots have

@@ -132,14 +132,12 @@ internal sealed class CheckpointCommand(DataNodeContext context, CommandEngine e
         }
 
         var owned = map.RangesOf(cluster.ShardName);
-        if (!cluster.HoldsAny && !cluster.MayAwaitAny)
+        if (!cluster.HoldsAny)
         {
             return string.Join(',', SlotRange.Join(owned));
         }
 
-        var nowMs = engine.Server.TimestampNanoseconds / 1_000_000;
-        var unsettled = owned.SelectMany(range => Enumerable.Range(range.First, range.Count))
-            .Where(slot => cluster.Holds(slot) || cluster.IsAwaited(slot, nowMs));
+        var unsettled = owned.SelectMany(range => Enumerable.Range(range.First, range.Count)).Where(cluster.Holds);
         var excluded = SlotRange.Join(unsettled.Select(slot => new SlotRange(slot, slot)));
         return string.Join(',', SlotRange.Join(owned.SelectMany(range => range.Without(excluded))));
     }

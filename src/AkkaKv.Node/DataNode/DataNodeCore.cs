@@ -224,7 +224,7 @@ internal sealed class DataNodeCore : IKeyspaceWorkRunner, IDisposable
             _context.Shell.Keyspace.Post(RecheckWriteLease.Instance);
         }
 
-        _engine.Slots.Learn(view, _engine.Server.TimestampNanoseconds / 1_000_000, _turn.NowMs);
+        _engine.Slots.Learn(view, _turn.NowMs);
         _parts.Mover?.ShardsChanged(isNewMap);
     }
 

@@ -1,6 +1,5 @@
 using System.Net;
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -19,7 +18,7 @@ internal static class InitialClusterState
         // connections.
         var host = settings.AwaitedCluster is not null && !isAnnounced ? IPAddress.Loopback.ToString() : gateway.ReachableHost;
         var self = new ShardNode(host, gateway.ReachablePort);
-        var cluster = new ClusterState(settings.Replication.MasterName, self, new SentinelTimings().LeaseMaxMs)
+        var cluster = new ClusterState(settings.Replication.MasterName, self)
         {
             IsAssignedBySentinels = settings.AutoShards is not null || settings.AwaitedCluster is not null,
             Bootstrap = settings.AwaitedCluster is { } awaited ? new ClusterBootstrap(self, awaited.BusPort, nowMs) { IsAnnounced = isAnnounced } : null,

@@ -57,7 +57,7 @@ public sealed class ClusterCommandDifferentialTests
         using TestNode node = new();
         ShardNode self = new("127.0.0.1", 7001);
         node.Engine.Cluster = new ClusterState("a", self) { IsAssignedBySentinels = true };
-        node.Engine.Slots.Learn(ClusterView.Unknown.With(SlotMap.Even(["a"])).With(new Shard("a", 0, self, [])), 0, node.NowMs);
+        node.Engine.Slots.Learn(ClusterView.Unknown.With(SlotMap.Even(["a"])).With(new Shard("a", 0, self, [])), node.NowMs);
         await Eventually.TrueAsync(
             "the cluster serves", () => Task.FromResult(connection.Ask("CLUSTER", "INFO").Text.Contains("cluster_state:ok", StringComparison.Ordinal)));
 

@@ -63,7 +63,7 @@ public sealed class ClusterCommandTests : IDisposable
 
         if (isNamed)
         {
-            _node.Engine.Slots.Learn(_node.Engine.Cluster!.View.With(new Shard("a", 1, Other, [Self])), 0, _node.NowMs);
+            _node.Engine.Slots.Learn(_node.Engine.Cluster!.View.With(new Shard("a", 1, Other, [Self])), _node.NowMs);
         }
         else
         {
@@ -84,7 +84,7 @@ public sealed class ClusterCommandTests : IDisposable
         _node.Engine.Cluster = new ClusterState("a", Self);
         _node.Advance(100);
         Assert.Empty(_node.Client.DoMany("GET", "foo"));
-        _node.Engine.Slots.Learn(view, 0, _node.NowMs);
+        _node.Engine.Slots.Learn(view, _node.NowMs);
         Assert.Equal(["(error) MOVED 12182 10.0.0.3:7003"], _node.Client.ReceivedText());
     }
 

@@ -187,7 +187,7 @@ public sealed class SlotMoveCommandTests : IDisposable
 
     private static void Learn(TestNode node, SlotMap map) => node.Engine.Slots.Learn(
         ClusterView.Unknown.With(map).With(new Shard("a", 0, new ShardNode("10.0.0.1", 7001), [])).With(new Shard("b", 0, new ShardNode("10.0.0.1", 7002), [])),
-        0, node.NowMs);
+        node.NowMs);
 
     private static void RemoveForeignKeys(TestNode node)
     {

@@ -78,14 +78,14 @@ public sealed class SlotMoveNotificationTests : IDisposable
     {
         using var second = new TestNode();
         second.Engine.Cluster = new ClusterState("b", Other);
-        second.Engine.Slots.Learn(_node.Engine.Cluster!.View, 0, second.NowMs);
+        second.Engine.Slots.Learn(_node.Engine.Cluster!.View, second.NowMs);
         TestClient other = second.Connect();
         other.Line("HELLO 3");
         other.Line("CLIENT MAINT_NOTIFICATIONS ON");
         _client.Line("CLIENT MAINT_NOTIFICATIONS ON");
 
         Learn(First.Begin(Move)!.Complete("m1")!.Begin(new SlotMove("m2", "b", "a", [new SlotRange(9000, 9000)]))!.Complete("m2")!);
-        second.Engine.Slots.Learn(_node.Engine.Cluster.View, 0, second.NowMs);
+        second.Engine.Slots.Learn(_node.Engine.Cluster.View, second.NowMs);
 
         Assert.NotEqual(Assert.Single(Heard()).Split(',')[1], Assert.Single(other.ReceivedText()).Split(',')[1]);
     }
@@ -123,5 +123,5 @@ public sealed class SlotMoveNotificationTests : IDisposable
     private string[] Heard() => [.. _client.ReceivedText().Select(text => text.Replace("\"", "", StringComparison.Ordinal))];
 
     private void Learn(SlotMap map, Shard? own = null) => _node.Engine.Slots.Learn(
-        ClusterView.Unknown.With(map).With(own ?? new Shard("a", 0, Self, [Replica])).With(new Shard("b", 0, Other, [])), 0, _node.NowMs);
+        ClusterView.Unknown.With(map).With(own ?? new Shard("a", 0, Self, [Replica])).With(new Shard("b", 0, Other, [])), _node.NowMs);
 }

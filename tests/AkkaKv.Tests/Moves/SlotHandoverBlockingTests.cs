@@ -91,5 +91,5 @@ public sealed class SlotHandoverBlockingTests : IDisposable
 
     private void Learn(SlotMap map, bool isOtherDown = false) => _source.Engine.Slots.Learn(
         ClusterView.Unknown.With(map).With(new Shard("a", 0, new ShardNode("10.0.0.1", 7001), []))
-            .With(new Shard("b", 0, new ShardNode("10.0.0.1", 7002) { IsDown = isOtherDown }, [])), 0, _source.NowMs);
+            .With(new Shard("b", 0, new ShardNode("10.0.0.1", 7002) { IsDown = isOtherDown }, [])), _source.NowMs);
 }

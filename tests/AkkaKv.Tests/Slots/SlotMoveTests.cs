@@ -60,8 +60,8 @@ public sealed class SlotMoveTests
     [Fact]
     public void The_successor_of_a_source_master_does_not_serve_the_moving_slots()
     {
-        var rights = new SlotServingPolicy("a", leaseMaxMs: 100) { OwnMove = "m1" };
-        rights.Learn(First.Begin(Move)!, now: 0);
+        var rights = new SlotServingPolicy("a") { OwnMove = "m1" };
+        rights.Learn(First.Begin(Move)!);
         Assert.False(rights.IsMovedByAnother(10));
         rights.OwnMove = null;
         Assert.True(rights.IsMovedByAnother(10));
@@ -69,12 +69,14 @@ public sealed class SlotMoveTests
     }
 
     [Fact]
-    public void Slots_that_were_handed_over_are_served_at_once()
+    public void Slots_that_were_handed_over_are_served_at_once_and_an_older_map_changes_nothing()
     {
-        var rights = new SlotServingPolicy("b", leaseMaxMs: 100);
-        rights.Learn(First.Begin(Move)!, now: 0);
-        rights.Learn(First.Begin(Move)!.Complete("m1")!, now: 1);
+        var rights = new SlotServingPolicy("b");
+        rights.Learn(First.Begin(Move)!);
+        rights.Learn(First.Begin(Move)!.Complete("m1")!);
         Assert.True(rights.Owns(10));
-        Assert.False(rights.IsAwaited(10, now: 1));
+
+        rights.Learn(First);
+        Assert.True(rights.Owns(10));
     }
 }

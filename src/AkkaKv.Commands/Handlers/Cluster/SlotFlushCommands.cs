@@ -43,7 +43,7 @@ internal static class SlotFlushCommands
         {
             ReplyForForeignSlots(context, cluster, [slot]);
         }
-        else if (cluster is not null && (cluster.Holds(slot) || cluster.IsAwaited(slot, context.Engine.Server.TimestampNanoseconds / 1_000_000)))
+        else if (cluster is not null && cluster.Holds(slot))
         {
             // Refuse to flush a slot that is being moved. A command normally waits for the move, but not when it is called from a script that declared a key in
             // a different slot.

@@ -20,11 +20,11 @@ internal sealed class SearchedSlots
     private SlotMap _checkedMap;
 
     /// <exception cref="SearchException">The ownership of some of the hash slots to search is changing, so another master may still serve them.</exception>
-    public SearchedSlots(ClusterState cluster, long monotonicMs)
+    public SearchedSlots(ClusterState cluster)
     {
         SlotMap map = RequireAny(cluster);
         (_cluster, _checkedMap, _spans) = (cluster, map, map.SpansOf(cluster.ShardName));
-        if (cluster.IsHolding || cluster.OrphanedMoves.Any() || _spans.Any(span => cluster.IsAwaited(span.Range.First, monotonicMs)))
+        if (cluster.IsHolding || cluster.OrphanedMoves.Any())
         {
             throw new SearchException(Moving);
         }

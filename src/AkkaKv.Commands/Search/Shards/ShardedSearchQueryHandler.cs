@@ -33,7 +33,7 @@ internal static class ShardedSearchQueryHandler
             return;
         }
 
-        SearchedSlots? slots = stage.Name == ShardQueryProtocol.Merge ? null : FindSlots(context, cluster);
+        SearchedSlots? slots = stage.Name == ShardQueryProtocol.Merge ? null : new(cluster);
         SearchIndexCatalogEntry? entry = context.Engine.Indexes.Find(context.Name(1)) is null ? null : QueryCommands.FindIndex(context);
         string fingerprint = entry is null ? "" : ShardQueryStageRequest.FingerprintOf(entry.Definition);
         if (stage.Name != ShardQueryProtocol.Begin && (entry is null || fingerprint != stage.Fingerprint))
@@ -65,9 +65,6 @@ internal static class ShardedSearchQueryHandler
         AnswerStage(context, entry, stage with { Fingerprint = fingerprint }, request, slots);
     }
 
-    private static SearchedSlots FindSlots(CommandContext context, ClusterState cluster) =>
-        new(cluster, context.Engine.Server.TimestampNanoseconds / 1_000_000);
-
     private static void AnswerWhole(CommandContext context, ClusterState cluster, RequestReader read)
     {
         if (!cluster.OwnsAll)
@@ -75,7 +72,7 @@ internal static class ShardedSearchQueryHandler
             throw new SearchException(RoutedSearchRequests.Refusal(context));
         }
 
-        SearchedSlots slots = FindSlots(context, cluster);
+        SearchedSlots slots = new(cluster);
         SearchIndexCatalogEntry entry = QueryCommands.FindIndex(context);
         IQueryRequest request = read(context, context.Args, entry.Definition);
         entry.Queries++;

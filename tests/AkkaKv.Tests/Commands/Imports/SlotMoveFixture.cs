@@ -28,7 +28,7 @@ internal static class SlotMoveFixture
         foreach (SlotMap map in maps)
         {
             node.Engine.Slots.Learn(
-                ClusterView.Unknown.With(map).With([.. map.Shards.Select(shard => new Shard(shard, 0, AddressOf(shard), []))]), 0, node.NowMs);
+                ClusterView.Unknown.With(map).With([.. map.Shards.Select(shard => new Shard(shard, 0, AddressOf(shard), []))]), node.NowMs);
         }
     }
 

@@ -156,10 +156,10 @@ internal sealed class RouterSimulation : IRouterHost, IClock, IDisposable
         TellRouter();
     }
 
-    public void TellMasters() => _masters.ForEach(master => master.Node.Engine.Slots.Learn(View, MonotonicMs, master.Node.NowMs));
+    public void TellMasters() => _masters.ForEach(master => master.Node.Engine.Slots.Learn(View, master.Node.NowMs));
 
     /// <summary>Sends the current slot map to one shard's master only.</summary>
-    public void Tell(int shard) => _masters[shard].Node.Engine.Slots.Learn(View, MonotonicMs, _masters[shard].Node.NowMs);
+    public void Tell(int shard) => _masters[shard].Node.Engine.Slots.Learn(View, _masters[shard].Node.NowMs);
 
     public void TellRouter()
     {

@@ -133,7 +133,7 @@ public sealed class ReplicatedIndexDefinitionTests : IDisposable
             .Begin(new SlotMove("m1", "a", shard, [new SlotRange(0, 9)]))!;
         _node.Line("FT.CREATE own SCHEMA f TAG");
         _node.Engine.Cluster = new ClusterState(shard, new ShardNode("10.0.0.1", 7001));
-        _node.Engine.Slots.Learn(ClusterView.Unknown.With(map), 0, _node.NowMs);
+        _node.Engine.Slots.Learn(ClusterView.Unknown.With(map), _node.NowMs);
         TestClient source = _node.Connect();
 
         Assert.Equal("OK", source.Line("CLUSTER IMPORTSLOTS START m1"));
