@@ -17,6 +17,9 @@ public sealed class Transaction
     /// <summary>The flags that all queued commands have.</summary>
     public CommandFlags CommonFlags { get; private set; } = (CommandFlags)~0;
 
+    /// <summary>Whether every queued command is a plain read.</summary>
+    public bool OnlyReads { get; private set; } = true;
+
     /// <summary>Whether a command could not be queued, so that EXEC will discard the transaction.</summary>
     public bool IsBroken { get; internal set; }
 
@@ -38,6 +41,7 @@ public sealed class Transaction
         _commands.Add(new QueuedCommand(row, copy));
         LastSelect = row.FullName == "select" ? _commands[^1] : LastSelect;
         QueuedBytes += copy.Size;
+        OnlyReads &= row.IsPlainRead;
         AnyFlags |= flags;
         CommonFlags &= flags;
     }

@@ -213,9 +213,8 @@ public sealed class CommandRow
         FullName = Module is { HasUpperCaseNames: true } ? FullName.ToUpperInvariant() : FullName;
         _flagsOfRedis8 = Redis8CommandMetadataOverrides.Flags(FullName, _flags);
         Id = nextId++;
-        IsPlainRead = (Has(CommandFlags.ReadOnly) && !Has(CommandFlags.RunsScript) && parent?.Name != "ft.cursor")
-            || FullName is "ping" or "echo" or "time" or "info";
-        ReadsOnlyItsKeys = IsPlainRead && Keys.Count > 0 && Keys.All(spec => spec.Begin is not KeyStartUnknown);
+        IsPlainRead = (Has(CommandFlags.ReadOnly) && parent?.Name != "ft.cursor") || FullName is "ping" or "echo" or "time" or "info";
+        ReadsOnlyItsKeys = IsPlainRead && !Has(CommandFlags.RunsScript) && Keys.Count > 0 && Keys.All(spec => spec.Begin is not KeyStartUnknown);
         SingleKeyPosition = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyArgumentRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position
             ? first.Position
             : 0;

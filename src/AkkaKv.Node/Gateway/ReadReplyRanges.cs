@@ -11,6 +11,10 @@ internal sealed class ReadReplyRanges
     private (long Start, long End) _last;
     private long _notedBytes;
 
+    // The open transaction, and where its replies begin. They count as reads if it ends without having queued anything else.
+    private Transaction? _transaction;
+    private long _transactionStart;
+
     /// <summary>Attributes the session's output since the last call to its last command.</summary>
     public void Note(ClientSession session)
     {
@@ -20,6 +24,16 @@ internal sealed class ReadReplyRanges
             Add(_notedBytes, end);
         }
 
+        if (session.Transaction != _transaction)
+        {
+            if (_transaction is { OnlyReads: true } && session.LastCommand?.Name == "exec" && end > _transactionStart)
+            {
+                Add(_transactionStart, end);
+            }
+
+            (_transaction, _transactionStart) = (session.Transaction, _notedBytes);
+        }
+
         _notedBytes = end;
     }
 
@@ -27,7 +41,7 @@ internal sealed class ReadReplyRanges
     public void Clear(long outputBytes = 0)
     {
         DropBefore(long.MaxValue);
-        (_last, _notedBytes) = (default, outputBytes);
+        (_last, _notedBytes, _transactionStart) = (default, outputBytes, outputBytes);
     }
 
     /// <summary>Moves the ranges along with their output, which is appended to other output at <paramref name="position"/>.</summary>

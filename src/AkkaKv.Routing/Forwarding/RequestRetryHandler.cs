@@ -191,7 +191,9 @@ internal sealed class RequestRetryHandler(RoutedClient client)
 
         if (MayWrite(request) || (++request.EnsureDetails().TimesLost > TimesLostMax && request.Command.Rule.To != RoutingTarget.Router && !request.Blocks))
         {
-            Replies.Fail(request, MayWrite(request) ? RouterErrors.UnknownOutcome : RouterErrors.ReadUnanswered);
+            // PFCOUNT travels with the writes, but changes only a cache.
+            var isInDoubt = MayWrite(request) && request.Command.Row is not { IsPlainRead: true };
+            Replies.Fail(request, isInDoubt ? RouterErrors.UnknownOutcome : RouterErrors.ReadUnanswered);
         }
         else if (isOvertaken)
         {

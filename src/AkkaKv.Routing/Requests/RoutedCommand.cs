@@ -18,8 +18,7 @@ internal sealed class RoutedCommand
         MayBlock = row.Has(CommandFlags.Blocking) || Rule.To == RoutingTarget.WrittenShards;
         var reportsOnly = Rule.To == RoutingTarget.Router || (Rule.To == RoutingTarget.AllShards && !Rule.Changes) || Rule.Merge == ReplyMergeMode.Clients
             || Name == "config|get";
-        MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate | CommandFlags.RunsScript)
-            || (row.Has(CommandFlags.Admin) && !reportsOnly);
+        MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate) || (row.Has(CommandFlags.Admin) && !reportsOnly);
 
         // MIGRATE and scripts never use a connection that clients share. MIGRATE waits for another server, and a long script would delay the BUSY errors that
         // other clients should get.

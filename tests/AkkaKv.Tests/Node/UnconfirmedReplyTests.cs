@@ -185,6 +185,20 @@ public sealed class UnconfirmedReplyTests : IDisposable
         Assert.Equal("$-1\r\n:1\r\n" + Unconfirmed + Unknown + Unconfirmed + Unconfirmed + Unknown + "$-1\r\n" + Unconfirmed, client.Sent);
     }
 
+    [Theory]
+    [InlineData("EVAL_RO 'return 1' 1 other", 1, 0)]
+    [InlineData("FCALL_RO f 0", 1, 0)]
+    [InlineData("MULTI|GET n|EXEC", 3, 0)]
+    [InlineData("MULTI|GET n|EXEC|MULTI|INCR n|GET n|EXEC", 3, 4)]
+    [InlineData("MULTI|SELECT 1|GET n|EXEC", 0, 4)]
+    public void Scripts_and_transactions_that_only_read_have_no_unknown_outcome(string requests, int reads, int others)
+    {
+        var client = Connect($"INCR n|{requests}|".Replace("|", "\r\n", StringComparison.Ordinal));
+        InTurn(() => _machine.MonotonicMs += 1_000);
+
+        Assert.Equal(Unknown + string.Concat(Enumerable.Repeat(Unconfirmed, reads).Concat(Enumerable.Repeat(Unknown, others))), client.Sent);
+    }
+
     [Fact]
     public void A_repeatable_transaction_does_not_end_the_connection_if_a_later_request_must_not_run_twice()
     {

@@ -40,6 +40,17 @@ public sealed class LostMasterTests() : RouterTestBase(shards: 1)
         Assert.Equal("-UNKNOWNOUTCOME|nil", Client.Read());
     }
 
+    [Theory]
+    [InlineData("EVAL_RO 'return 7' 0", "7")]
+    [InlineData("PFCOUNT k", "-TRYAGAIN")]
+    public void A_lost_request_that_changes_no_data_has_no_unknown_outcome(string request, string reply)
+    {
+        SendUnanswered(request);
+        World.Fail();
+
+        Assert.Equal(reply, Client.Read());
+    }
+
     [Fact]
     public void Requests_wait_for_the_next_master()
     {
