@@ -103,6 +103,9 @@ internal static class RouterErrors
     public static bool IsUnconfirmed(ReadOnlySpan<byte> error) =>
         error.StartsWith("-UNKNOWNOUTCOME "u8) || error.StartsWith("-TRYAGAIN This master cannot confirm "u8);
 
+    /// <summary>Whether a refusal, which may be that of an EXEC, comes from a master without a lease.</summary>
+    public static bool IsFenced(ReadOnlySpan<byte> error) => error.IndexOf("READONLY This master "u8) > 0;
+
     public static bool IsDeclined(ReadOnlySpan<byte> reply) => reply.SequenceEqual(RouterConnectionState.Declined);
 
     /// <summary>Whether an error is a MOVED redirection to another shard.</summary>

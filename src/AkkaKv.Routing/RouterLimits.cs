@@ -25,6 +25,9 @@ public sealed record RouterLimits
     /// </summary>
     public long HandoverTimeoutMs { get; init; } = 1_500;
 
+    /// <summary>How long a request that masters refuse is sent again.</summary>
+    internal long RetryTimeoutMs => Math.Max(ParkTimeoutMs, HandoverTimeoutMs);
+
     /// <summary>How long a master's machine may acknowledge nothing. The minimum lets TCP recover from a few lost packets.</summary>
     internal long LinkTimeoutMs => Math.Max(ParkTimeoutMs, 2_000);
 

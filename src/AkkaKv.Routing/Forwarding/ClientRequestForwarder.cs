@@ -307,6 +307,14 @@ internal sealed class ClientRequestForwarder
             return WaitOrGiveUp(request, lane);
         }
 
+        // A master ends the connection of a transaction that its quorum has not confirmed in time, and would hold a second attempt just as long.
+        if (request.Details?.LostAtRunId is { } runId && runId == connection.RunId && Routes.InFlight == 0
+            && _loop.NowMs - (request.ArrivedAtNanoseconds / 1_000_000) >= _loop.Limits.RetryTimeoutMs)
+        {
+            GiveUp(request, RouterErrors.ReadUnanswered);
+            return true;
+        }
+
         return _sender.TrySend(request, lane, connection);
     }
 

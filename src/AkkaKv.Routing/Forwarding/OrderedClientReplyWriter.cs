@@ -239,8 +239,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         own?.LastAnswered = request.Root;
         if (RouterErrors.IsError(reply) && (RouterErrors.IsFromNonMaster(reply) || (client.Loop.Shards.HasSlots && RouterErrors.IsRedirection(reply))))
         {
-            request.State = RequestState.Refused;
-            client.Forwarder.NeedsRecovery = true;
+            OnRefused(connection, request, lacksMajority: RouterErrors.IsFenced(reply));
             return;
         }
 
@@ -260,8 +259,7 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         {
             Queue.ClearReply(request);
             Queue.AddReply(request, RouterErrors.ReadUnanswered.Reply);
-            request.State = RequestState.Refused;
-            client.Forwarder.NeedsRecovery = true;
+            OnRefused(connection, request, lacksMajority: true);
             return;
         }
 
@@ -288,6 +286,26 @@ internal sealed class OrderedClientReplyWriter(RoutedClient client)
         {
             Finish(request, own);
         }
+    }
+
+    private void OnRefused(MasterConnection connection, RoutedRequest request, bool lacksMajority)
+    {
+        // Such a master may have held the reply for seconds. Unless it has a successor, that time counts as waiting for a master.
+        if (lacksMajority && !request.Blocks && connection is { IsUsable: true, Shard.IsHandingOver: false })
+        {
+            var arrivedAtMs = request.Root.ArrivedAtNanoseconds / 1_000_000;
+            request.EnsureDetails().FirstRefusedAtMs = arrivedAtMs;
+
+            // Recovery would first wait for the client's later requests, which are held just as long.
+            if (request.Transaction is null && !client.Forwarder.NeedsRecovery && client.Loop.NowMs - arrivedAtMs >= client.Loop.Limits.RetryTimeoutMs)
+            {
+                Finish(request, origin: null);
+                return;
+            }
+        }
+
+        request.State = RequestState.Refused;
+        client.Forwarder.NeedsRecovery = true;
     }
 
     private void OnDeclined(RoutedRequest request)

@@ -166,7 +166,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
         {
             Replies.Fail(request, isMoved ? RouterErrors.SlotMoved : RouterErrors.Overtaken);
         }
-        else if (client.Loop.NowMs - details.FirstRefusedAtMs < Math.Max(limits.ParkTimeoutMs, limits.HandoverTimeoutMs))
+        else if (client.Loop.NowMs - details.FirstRefusedAtMs < limits.RetryTimeoutMs)
         {
             Repeat(request);
         }
@@ -236,6 +236,7 @@ internal sealed class RequestRetryHandler(RoutedClient client)
                 return false;
             }
 
+            request.EnsureDetails().LostAtRunId = transaction.Connection?.RunId;
             return DecideLost(request, isOvertaken);
         }
 

@@ -163,6 +163,9 @@ internal sealed class RarelyUsedRequestFields
 
     public int TimesLost { get; set; }
 
+    /// <summary>For an EXEC whose reply was lost: the run id of the master that it was sent to.</summary>
+    public string? LostAtRunId { get; set; }
+
     /// <summary>The deadline of a blocking request; null until it is sent.</summary>
     public long? WaitsUntilMs { get; set; }
 

@@ -55,6 +55,46 @@ public sealed class ServingWithoutLeaseTests(ITestOutputHelper output) : Scripte
         }
     }
 
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void Routed_requests_end_within_the_reply_timeout_when_the_majority_is_gone(bool losesSentinels, bool areFrozen)
+    {
+        var master = StartChecked(new() { DownAfterMs = losesSentinels ? 1_000 : 30_000, DataTuning = ["replication.quorum.reply-timeout=10s"] });
+        if (losesSentinels)
+        {
+            LoseSentinels(master);
+        }
+
+        Pause(Node(2), Node(3));
+        string[][][] pipelines =
+            [[["INCR", "key"]], [["GET", "key"]], [["GET", "other"]], [["EVAL_RO", "return 1", "0"]], [["MULTI"], ["GET", "key"], ["EXEC"]]];
+        List<string> wrong = [];
+        for (var second = 0; second < 12; second++)
+        {
+            foreach (var pipeline in pipelines)
+            {
+                var (sentMs, name) = (World.Queue.NowMs, $"{string.Join(' ', pipeline[^1])} of second {second}");
+                Connect(Router).Send(pipeline, 25_000, (replies, _) =>
+                {
+                    var isUnknown = replies[^1] is { IsError: true } error && error.Text.StartsWith("UNKNOWNOUTCOME", StringComparison.Ordinal);
+                    if (replies[^1] is null || World.Queue.NowMs - sentMs > 11_000 || (isUnknown && pipeline != pipelines[0]))
+                    {
+                        wrong.Add($"{name}: {replies[^1]} after {World.Queue.NowMs - sentMs} ms");
+                    }
+                });
+                World.Run(200);
+            }
+
+            Kill(second == 0 && !areFrozen ? [Node(2), Node(3)] : []);
+        }
+
+        World.Run(26_000);
+        Assert.True(wrong.Count == 0, string.Join('\n', wrong));
+    }
+
     [Fact]
     public void A_blocked_client_is_served()
     {
