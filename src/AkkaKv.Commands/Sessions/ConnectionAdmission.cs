@@ -15,10 +15,10 @@ internal enum ConnectionPlace : byte
     Reserved,
 }
 
-/// <summary>Applies <c>maxclients</c>, and keeps further places for replicas, sentinels and the routers' own connections.</summary>
+/// <summary>Applies <c>maxclients</c>, and keeps further places for replicas, sentinels, slot moves and the routers' own connections.</summary>
 /// <remarks>
 /// They use the clients' port, so a connection beyond the limit is accepted as a candidate, which may only log in and introduce itself. Routers can take half
-/// of the reserve, and replicas and sentinels another quarter. The rest is for candidates, and for connections that are opening or closing.
+/// of the reserve, and the others another quarter. The rest is for candidates, and for connections that are opening or closing.
 /// </remarks>
 public sealed class ConnectionAdmission(CommandEngine engine)
 {
@@ -57,7 +57,7 @@ public sealed class ConnectionAdmission(CommandEngine engine)
         _candidates.Add(new Candidate(session, MonotonicMs + CandidateMaxMs));
     }
 
-    /// <summary>Moves a replica, a sentinel or a router's own connection to a reserved place, if one is free.</summary>
+    /// <summary>Moves a replica, a sentinel, a slot move's link or a router's own connection to a reserved place, if one is free.</summary>
     internal void Recognize(ClientSession session)
     {
         if (session.Place is ConnectionPlace.Client or ConnectionPlace.Candidate && _reserved < (session.IsRouted ? Reserve / 2 : Reserve * 3 / 4))
@@ -121,7 +121,11 @@ public sealed class ConnectionAdmission(CommandEngine engine)
     private static bool IsIntroduction(ClientSession session, in RequestArguments request) => Is(request, 0, "CLIENT"u8) && request.Count > 2
         ? (Is(request, 1, "SETNAME"u8) && request[2].StartsWith("sentinel-"u8))
             || (Is(request, 1, "ROUTED"u8) && (session.RouterChallenge is not null || Is(request, 2, "CHALLENGE"u8)))
-        : Is(request, 0, "AUTH"u8) || Is(request, 0, "REPLCONF"u8);
+        : Is(request, 0, "AUTH"u8) || Is(request, 0, "REPLCONF"u8) || IsOfSlotMove(request);
+
+    /// <summary>A source opens its link with IMPORTSLOTS. A target's calls to the source are so short that they need no place.</summary>
+    private static bool IsOfSlotMove(in RequestArguments request) => Is(request, 0, "CLUSTER"u8) && request.Count > 2
+        && (Is(request, 1, "IMPORTSLOTS"u8) || Is(request, 1, "EXPORTSLOTS"u8) || Is(request, 1, "MIGRATION"u8));
 
     private static bool Is(in RequestArguments request, int index, ReadOnlySpan<byte> word) => Ascii.EqualsIgnoreCase(request[index], word);
 

@@ -35,6 +35,20 @@ public sealed class ReservedConnectionTests(ITestOutputHelper output) : Scripted
     }
 
     [Fact]
+    public void Slots_move_between_full_masters()
+    {
+        Start(new() { Layout = DataNodeLayout.DeclaredShards, Shards = 2 });
+        AwaitReply("OK", Node(1), "SET", "hello", "moved");
+        var (source, target) = (Connect(Node(1)), Connect(Node(4)));
+        Assert.All([source, target], master => Assert.Equal("OK", Ask(master, "CONFIG", "SET", "maxclients", "1")));
+
+        Ask(target, "CLUSTER", "MIGRATION", "IMPORT", "866", "866");
+
+        Await("the key at the target", () => Ask(target, "GET", "hello") == "moved", timeoutMs: 5_000);
+        Assert.Equal(Full, Ask(Node(4), "CLUSTER", "KEYSLOT", "hello"));
+    }
+
+    [Fact]
     public void Exactly_maxclients_clients_are_served()
     {
         Start(new());

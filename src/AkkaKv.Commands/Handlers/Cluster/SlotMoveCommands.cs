@@ -125,6 +125,7 @@ internal static class SlotMoveCommands
             return;
         }
 
+        context.Engine.Admission.Recognize(context.Session);
         SlotOwnership slots = context.Engine.Slots;
         if ((isStart ? slots.BeginImport(context.Session, id) : slots.Imports.Complete(context.Session, id)) is { } error)
         {
