@@ -22,6 +22,25 @@ public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTestBas
     }
 
     [Fact]
+    public void A_former_node_does_not_bring_back_its_removed_shard_at_a_restarted_sentinel()
+    {
+        StartTwoShards(sentinels: 3);
+        var former = Node(2);
+        Assert.Equal("OK", Ask(former, "CLUSTER", "LEAVE", "ON"));
+        Await("all slots at the node that stays", () => OwnLine(Node(1)).EndsWith(" 0-16383", StringComparison.Ordinal));
+        Kill(former);
+        Assert.All(World.SentinelHosts, sentinel => AwaitLog(sentinel, "is forgotten"));
+        World.Run(1_000);
+
+        // One sentinel alone cannot agree on a slot map.
+        Kill([.. World.SentinelHosts]);
+        Restart(Sentinel, former);
+        World.Run(30_000);
+
+        Assert.Single(Call(Sentinel, "SENTINEL", "MASTERS").Items);
+    }
+
+    [Fact]
     public void Nodes_that_all_stop_do_not_wait_for_the_sentinels()
     {
         StartTwoShards();
@@ -54,7 +73,7 @@ public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTestBas
         Assert.All(keys, key => AwaitReply("OK", Router, "SET", key, "new"));
     }
 
-    private void StartTwoShards()
+    private void StartTwoShards(int sentinels = 1)
     {
         string[] settings = ["nodes-per-shard=1"];
         Launch(new()
@@ -62,7 +81,7 @@ public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTestBas
             Layout = DataNodeLayout.FoundShards,
             Shards = 2,
             NodesPerShard = 1,
-            Sentinels = 1,
+            Sentinels = sentinels,
             HasQuorum = false,
             DownAfterMs = 30_000,
             DataTuning = settings,
