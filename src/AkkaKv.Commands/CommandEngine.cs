@@ -78,6 +78,7 @@ public sealed class CommandEngine : IDisposable
         _dispatcher = new RequestDispatcher(this, _runner);
         Scripts = new ScriptEngine(this, _runner);
         Waiting = new BlockedSessions(this);
+        DiskReplies = new RepliesAwaitingDisk(this);
         DemotedMasterClients = new DemotedMasterClients(this);
         SuccessorForwarder = new NewMasterForwarder(this);
         ShardSettings = new ShardWideUsersAndConfig(this);
@@ -241,6 +242,12 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The blocked sessions.</summary>
     internal BlockedSessions Waiting { get; }
 
+    /// <summary>The replies that wait for a file operation.</summary>
+    public RepliesAwaitingDisk DiskReplies { get; }
+
+    /// <summary>The client whose request is running, also inside a script; null between requests.</summary>
+    internal ClientSession? RunningSession => _executing ? _runner.RunningSession : null;
+
     /// <summary>Users and parameters that operators have set for the whole shard.</summary>
     internal ShardWideUsersAndConfig ShardSettings { get; }
 
@@ -370,6 +377,7 @@ public sealed class CommandEngine : IDisposable
             traffic.Pipelines += follows ? 0 : 1;
             traffic.RequestBytes += CommandCallCost.SizeOf(request);
             traffic.ReplyBytes += Math.Max(0, session.Output.Length - replied);
+            result = DiskReplies.Begun is null ? result : DiskReplies.Block(result, replied);
             if (AwaitedKeys.HasReady)
             {
                 // Serve blocked clients at the command's start time plus its run time, because the clock is frozen during a transaction or script. Otherwise a
@@ -383,6 +391,7 @@ public sealed class CommandEngine : IDisposable
         finally
         {
             _executing = false;
+            DiskReplies.Begun = null;
             Sessions.Recount(session);
             Waiting.EndOverdue(nowMs);
             Tracking.EndCommand();

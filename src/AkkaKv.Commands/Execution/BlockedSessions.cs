@@ -268,12 +268,12 @@ internal sealed class BlockedSessions(CommandEngine engine)
         {
             next = node.Next;
             ClientSession session = node.Value;
-            if (session.Blocked is HeldBackRequest or BlockedOnForwardedRequest)
+            if (session.Blocked is HeldBackRequest or BlockedOnForwardedRequest or BlockedOnDisk { IsAboutData: false })
             {
                 continue;
             }
 
-            if (!session.IsRouted)
+            if (!session.IsRouted || session.Blocked is BlockedOnDisk)
             {
                 engine.Closing.Close(session, "its command was blocked when the server became a replica");
                 continue;

@@ -51,6 +51,9 @@ internal sealed class CommandRunner
     /// <summary>The request that is running.</summary>
     public RequestArguments RunningRequest => _context.Args;
 
+    /// <summary>The client whose request is running.</summary>
+    public ClientSession RunningSession => (_context.IsInScript ? _engine.Scripts.Running.Caller : null) ?? _context.Session;
+
     /// <summary>The command that is running.</summary>
     public CommandRow RunningRow => _context.Row;
 

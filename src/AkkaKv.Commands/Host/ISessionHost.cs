@@ -9,6 +9,12 @@ public interface ISessionHost
     /// </summary>
     void OutputReady();
 
+    /// <summary>Whether the session may be blocked until a file operation has ended. The server's own sessions may not.</summary>
+    bool CanAwaitDisk => false;
+
+    /// <summary>Makes the next output wait until the writes so far are durable. Returns false if the server may no longer acknowledge them.</summary>
+    bool TryAnswerEarlierWrite() => true;
+
     /// <summary>
     /// Closes the client's connection once its output is sent. <paramref name="reason"/> is for the log. The implementation must not call back into the command
     /// engine before it returns.

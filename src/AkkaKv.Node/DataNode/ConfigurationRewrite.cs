@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.Node.Saving;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
@@ -21,12 +22,13 @@ internal sealed class ConfigurationRewrite
     private readonly ConfigRewriteFile _file;
     private readonly Dictionary<string, string> _atStart;
     private readonly string _usersAtStart;
-    private readonly Action _usersSaved;
+    private readonly Func<Action> _prepareRecord;
+    private readonly DiskQueue _queue;
 
     /// <summary>Records the settings at startup, so that CONFIG REWRITE can tell which have changed.</summary>
-    public ConfigurationRewrite(IDisk disk, NodeSettings settings, CommandEngine engine, Action usersSaved)
+    public ConfigurationRewrite(IDisk disk, DiskQueue queue, NodeSettings settings, CommandEngine engine, Func<Action> prepareRecord)
     {
-        (_disk, _settings, _engine, _usersSaved) = (disk, settings, engine, usersSaved);
+        (_disk, _queue, _settings, _engine, _prepareRecord) = (disk, queue, settings, engine, prepareRecord);
         _file = new ConfigRewriteFile(disk, settings.StateDirectory);
         _atStart = RewritableParameters().ToDictionary(parameter => parameter.Name, parameter => parameter.Show(engine.Settings));
         _usersAtStart = engine.Definitions.GetUserLines();
@@ -54,12 +56,12 @@ internal sealed class ConfigurationRewrite
         }
     }
 
-    /// <summary>Saves the changed settings to the configuration file. Returns an error text, or null.</summary>
+    /// <summary>Begins to save the changed settings. Returns why it cannot, or null; the running command's reply then waits for the disk.</summary>
     public string? Rewrite() => _settings.ConfigFile switch
     {
         null => RewriteSettings(),
         "" => "ERR The server is running without a config file",
-        var file => Write(() => DurableFiles.Rewrite(_disk, file, RedisConfRewriter.Rewrite(_disk.ReadAllBytes(file), PresentValues()))),
+        var file => RewriteRedisConf(file, [.. PresentValues()]),
     };
 
     /// <summary>
@@ -76,17 +78,27 @@ internal sealed class ConfigurationRewrite
     private bool FollowsContainer(RedisConfParameter parameter) =>
         parameter.Name == Setting.MaxMemory.Name && _settings.IsMaxMemoryRelative && _engine.Settings.MaxMemory == _settings.Get(Setting.MaxMemory);
 
-    private static string? Write(Action write)
+    private string? RewriteRedisConf(string file, List<RedisConfParameter> values) =>
+        Write(() => DurableFiles.Rewrite(_disk, file, RedisConfRewriter.Rewrite(_disk.ReadAllBytes(file), values)));
+
+    private string? Write(Action write)
     {
-        try
+        if (_queue.IsFull)
         {
-            write();
-            return null;
+            return "ERR Rewriting config file: the disk does not respond";
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+
+        var reply = _engine.DiskReplies.Delay();
+        _queue.Add(write, error =>
         {
-            return $"ERR Rewriting config file: {DurableFiles.Reason(e)}";
-        }
+            if (error is not null)
+            {
+                _engine.Server.Log(3, $"The settings could not be saved: {error.Message}. Run CONFIG REWRITE before this node restarts");
+            }
+
+            reply(error is null ? null : $"ERR Rewriting config file: {DurableFiles.Reason(error)}");
+        });
+        return null;
     }
 
     private List<ConfigRewriteEntry> FindChanges()
@@ -108,13 +120,12 @@ internal sealed class ConfigurationRewrite
             return "ERR Rewriting config file: a user's name has a dot in it; such users can only be saved in an ACL file";
         }
 
-        var error = Write(() => _file.Write(changed));
-        if (error is null && changed.Exists(setting => setting.Path.StartsWith(Users, StringComparison.Ordinal)))
+        var recordPasswords = changed.Exists(setting => setting.Path.StartsWith(Users, StringComparison.Ordinal)) ? _prepareRecord() : null;
+        return Write(() =>
         {
-            _usersSaved();
-        }
-
-        return error;
+            _file.Write(changed);
+            recordPasswords?.Invoke();
+        });
     }
 
     /// <summary>The parameters that can change at run time. In a cluster replicaof is left out, because the sentinels decide it.</summary>

@@ -20,19 +20,21 @@ namespace AkkaKv.Node.DataNode;
 internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationListener, IDisposable
 {
     private readonly IDisk _disk;
+    private readonly ILog _log;
 
     /// <summary>Builds the data node's parts, without touching the data files or the network.</summary>
     public DataNodeCompositionRoot(DataNodeContext context, DataNodeSharedServices setup)
     {
         var (settings, machine, log) = (context.Settings, context.Machine, context.Log);
-        _disk = machine.Disk;
+        (_disk, _log) = (machine.Disk, log);
 
         var store = new KeyValueStore(
             settings.Get(Setting.Databases), settings.HasShards ? SharedHashSeed.Of(settings.Cluster) : machine.Random.NextUInt64(),
             freesElsewhere: memory => machine.Workers.Run(memory.Dispose));
         var saving = new SaveAndLoadServices(this, machine, context.Shell.Keyspace, log) { Reserved = context.Reserved };
+        DiskQueue = saving.DiskQueue;
         Replication = new ReplicationController(settings, setup.InForce, setup.Tls, context.Traffic, setup.Fence,
-            new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log) { Reserved = context.Reserved }, this);
+            new ReplicationContext(GetEngine, context.Shell.ReplicationActors, machine, log) { Reserved = context.Reserved, DiskQueue = DiskQueue }, this);
         Persistence = new NodePersistence(saving, settings.Values, settings.DataFileDirectory);
         Aof = new NodeAof(saving, settings.Values, settings.DataFileDirectory, new ReplyDurabilityGate(machine.Clock, Replication.Quorum));
         Streams = new WritePropagationTargets(Replication, Aof);
@@ -63,6 +65,8 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
     public CommandEngine Engine { get; }
 
     public ReplicationController Replication { get; }
+
+    public DiskQueue DiskQueue { get; }
 
     public NodePersistence Persistence { get; }
 
@@ -112,7 +116,9 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
 
     void IReplicationListener.LeadershipEnded() => Turn.GiveUpQuorum();
 
-    string? IReplicationListener.KeepAside(string reason) => BackupBeforeFullResync.Keep(_disk, Persistence, Aof, reason);
+    void IReplicationListener.KeepAside(string reason, Action<string?> done) => BackupBeforeFullResync.Keep(_disk, Persistence, Aof, reason, done);
+
+    void IReplicationListener.QuorumFileOutdated() => Aof.Stream?.Writer.WaitFor(DiskQueue);
 
     void IReplicationListener.DataAdopted() => Aof.DataReplaced();
 
@@ -122,11 +128,21 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
         Passwords.Dispose();
         Startup.Abandon();
         Aof.Dispose();
+        Replication.DropWaitingSnapshot();
+
+        // The directory may be moved aside or reopened next.
+        DiskQueue.Close();
+        DiskQueue.Drain();
         Engine.Dispose();
         Engine.Store.Dispose();
     }
 
     private CommandEngine GetEngine() => Engine;
 
-    private void OnLoaded() => Role.OnLoaded();
+    private void OnLoaded()
+    {
+        DiskQueue.Drain();
+        Role.OnLoaded();
+        Turn.Disk?.DefectLog = _log;
+    }
 }

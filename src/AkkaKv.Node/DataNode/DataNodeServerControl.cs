@@ -31,7 +31,7 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
 {
     private readonly IClock _clock = context.Machine.Clock;
     private readonly TrafficCounters _traffic = context.Traffic;
-    private readonly SnapshotBeforeFlush _beforeFlush = new(context.Machine, context.Log);
+    private readonly SnapshotBeforeFlush _beforeFlush = new(context.Machine, persistence.DiskQueue, context.Log);
     private readonly ProcessStatistics _statistics = new(context.Settings, context.Machine, context.Traffic, tls);
 
     /// <inheritdoc/>
@@ -89,7 +89,11 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public void DataSetFlushed() => persistence.DataSetFlushed();
 
     /// <inheritdoc/>
-    public string? KeepFilesAside() => persistence.BackUpFiles("keys of other shards' slots are about to be removed", keepsAppending: true);
+    public string? KeepFilesAside()
+    {
+        parts.DiskQueue.Drain();
+        return persistence.BackUpFiles("keys of other shards' slots are about to be removed", keepsAppending: true);
+    }
 
     /// <inheritdoc/>
     public AofStatusInfo GetAof() => aof.Facts;
@@ -101,7 +105,11 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public void AwaitFsync() => aof.AwaitFsync();
 
     /// <inheritdoc/>
-    public string? LoadAof() => parts.Startup.Reload();
+    public string? LoadAof()
+    {
+        parts.DiskQueue.Drain();
+        return parts.Startup.Reload();
+    }
 
     /// <inheritdoc/>
     public string? ApplySetting(ConfigParameter setting) => parts.Settings.Change(setting);
@@ -206,6 +214,7 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     /// <inheritdoc/>
     public bool TryReadAclFile(string path, out string textOrError)
     {
+        parts.DiskQueue.Drain();
         try
         {
             textOrError = context.Machine.Disk.ReadAllText(path, Encoding.Latin1);
@@ -221,16 +230,27 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     /// <inheritdoc/>
     public bool TryWriteAclFile(string path, string text)
     {
-        try
+        if (parts.DiskQueue.IsFull)
+        {
+            context.Log.Warning("The ACL file cannot be written: the disk does not respond");
+            return false;
+        }
+
+        var (reply, recordPasswords) = (parts.Engine.DiskReplies.Delay(), parts.Passwords.PrepareRecord());
+        return parts.DiskQueue.Add(Write, error =>
+        {
+            if (error is not null)
+            {
+                context.Log.Warning("The ACL file cannot be written: {0}", error.Message);
+            }
+
+            reply(error is null ? null : "ERR There was an error trying to save the ACLs. Please check the server logs for more information");
+        });
+
+        void Write()
         {
             DurableFiles.Rewrite(context.Machine.Disk, path, Encoding.Latin1.GetBytes(text));
-            parts.Passwords.Saved();
-            return true;
-        }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-        {
-            context.Log.Warning("The ACL file cannot be written: {0}", exception.Message);
-            return false;
+            recordPasswords();
         }
     }
 }

@@ -91,9 +91,15 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
     }
 
     /// <summary>
-    /// After the ACL users were saved to a file, records which password was configured at that time, so that a later start can detect a changed password.
+    /// Returns the step that follows a save of the ACL users: it records which password is configured now, so that a later start can detect a changed one.
     /// </summary>
-    public void Saved()
+    public Action PrepareRecord()
+    {
+        var text = $"{FingerprintOfSetting(Password)} {Passwords.SavedDefaultMark}";
+        return () => WriteRecord(text);
+    }
+
+    private void WriteRecord(string text)
     {
         if (Settings.ConfigFile is not null)
         {
@@ -102,7 +108,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
 
         try
         {
-            _record.Write(Encoding.ASCII.GetBytes($"{FingerprintOfSetting(Password)} {Passwords.SavedDefaultMark}"));
+            _record.Write(Encoding.ASCII.GetBytes(text));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -137,7 +143,7 @@ internal sealed class NodePasswords(DataNodeContext context, CommandEngine engin
         // There is no record of which password was configured, because earlier releases saved ACL users without one. Write the record now.
         if (IsDefaultUserSaved)
         {
-            Saved();
+            PrepareRecord().Invoke();
         }
 
         return false;

@@ -32,7 +32,7 @@ internal sealed class SettingChangeHandler(
             _effects.Apply(ConfigTable.Find(name)!);
         }
 
-        _rewrite = new ConfigurationRewrite(context.Machine.Disk, context.Settings, turn.Engine, passwords.Saved);
+        _rewrite = new ConfigurationRewrite(context.Machine.Disk, persistence.DiskQueue, context.Settings, turn.Engine, passwords.PrepareRecord);
         if (context.Settings.HasShards)
         {
             _rewrite.RecordSaved();

@@ -18,7 +18,8 @@ internal sealed class ConfirmableOffsets(ShardQuorum quorum)
     /// <summary>
     /// The highest offset that this node may confirm to its master: unlimited without an append-only file, -1 if it may confirm nothing. Safe from any thread.
     /// </summary>
-    public long Durable => quorum.MayConfirm ? Volatile.Read(ref _durable) : -1;
+    /// <remarks>The offset is read first, because the keyspace withdraws the permission before it raises the offset.</remarks>
+    public long Durable => Volatile.Read(ref _durable) is var offset && quorum.MayConfirm ? offset : -1;
 
     /// <summary>Whether a disk error would make this replica refuse writes as a master, which its confirmations say. Safe from any thread.</summary>
     public bool CannotWrite

@@ -9,7 +9,7 @@ namespace AkkaKv.Node.Durability;
 internal sealed class QuorumFile(IDisk disk, string directory)
 {
     private readonly StateFile _file = new(disk, directory, "quorum.json");
-    private bool _isUnsynced;
+    private volatile bool _isUnsynced;
 
     /// <summary>The path of quorum.json.</summary>
     public string FilePath => _file.FilePath;
@@ -40,7 +40,7 @@ internal sealed class QuorumFile(IDisk disk, string directory)
 
     /// <summary>Replaces the content of quorum.json.</summary>
     /// <param name="memory">The new content of quorum.json.</param>
-    /// <param name="isDurable">Whether to fsync the file and its directory. All clients wait meanwhile.</param>
+    /// <param name="isDurable">Whether to fsync the file and its directory.</param>
     /// <exception cref="IOException">The file quorum.json cannot be written.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission to write the file is denied.</exception>
     public void Write(QuorumFileContent memory, bool isDurable)

@@ -1,3 +1,4 @@
+using AkkaKv.Node.Saving;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Replication;
 
@@ -10,7 +11,7 @@ namespace AkkaKv.Node.Durability;
 /// <remarks>
 /// The file quorum.json records whether the node has every write that it confirmed, and must be correct after a crash at any moment. A change that reduces this
 /// guarantee is fsynced before the node acts on it; a change that increases it is written only after the data files have caught up. While the file guarantees
-/// too much and cannot be rewritten, the node confirms no writes.
+/// too much, because its write is queued or has failed, the node confirms no writes.
 /// </remarks>
 /// <param name="standing">The node's quorum membership state, which is persisted in quorum.json.</param>
 /// <param name="history">The node's replication history.</param>
@@ -18,8 +19,11 @@ namespace AkkaKv.Node.Durability;
 /// <param name="cache">The page cache that holds the node's unsynced writes.</param>
 /// <param name="text">Builds the log messages about the node's quorum member state.</param>
 /// <param name="log">The log for messages about the node's quorum member state.</param>
+/// <param name="queue">Writes the file.</param>
+/// <param name="outdated">Called when a write has been queued that the append-only file must not overtake.</param>
 internal sealed class QuorumMemberStateJournal(
-    QuorumMemberState standing, ReplicationHistory history, QuorumFile file, PageCacheId cache, QuorumStateLogMessages text, ILog log)
+    QuorumMemberState standing, ReplicationHistory history, QuorumFile file, PageCacheId cache, QuorumStateLogMessages text, ILog log, DiskQueue queue,
+    Action outdated)
 {
     private const long RetryEveryMs = 1_000;
     private const int EarlierMax = 8;
@@ -45,6 +49,11 @@ internal sealed class QuorumMemberStateJournal(
     private string? _problem;
     private volatile bool _isBlocked;
     private volatile bool _hasEnded;
+    private int _queuedWrites;
+    private volatile int _awaitedWrites;
+
+    /// <summary>The outcome of the last write. Only the queue's operations use it.</summary>
+    private (string? Problem, bool IsBlocked) _written;
 
     private enum QuorumFileChangeKind
     {
@@ -61,11 +70,14 @@ internal sealed class QuorumMemberStateJournal(
     /// <summary>Whether the node must stop confirming writes, because its state file quorum.json is wrong and cannot be rewritten.</summary>
     public bool IsBlocked => _isBlocked;
 
+    /// <summary>Whether this node must not count towards a majority until a queued write of quorum.json has ended.</summary>
+    public bool IsOutdated => _awaitedWrites > 0;
+
     /// <summary>
     /// Whether this replica may acknowledge replication offsets to its master. It may not while shutting down, because it still applies the stream but no
     /// longer writes it to its files. Safe from any thread.
     /// </summary>
-    public bool MayConfirm => !_isBlocked && !_hasEnded;
+    public bool MayConfirm => !IsOutdated && !_isBlocked && !_hasEnded;
 
     /// <summary>Whether quorum.json was written since this machine started and mounted the volume.</summary>
     public bool IsSameCache => _savedState is { } saved && cache.FindLoss(saved) is null;
@@ -204,12 +216,13 @@ internal sealed class QuorumMemberStateJournal(
         _hasEnded = true;
         _end = (history.Offset, streamDatabase);
         Write(QuorumFileChangeKind.Strengthens);
+        queue.Drain();
     }
 
     /// <summary>Retries a failed write of quorum.json; call periodically.</summary>
     public void Retry(long nowMs)
     {
-        if (_problem is null || nowMs - _retriedAt < RetryEveryMs)
+        if (_problem is null || _queuedWrites > 0 || nowMs - _retriedAt < RetryEveryMs)
         {
             return;
         }
@@ -249,33 +262,52 @@ internal sealed class QuorumMemberStateJournal(
             QuorumFileContent.CurrentFormat, epoch, members, isWhole, id, markedAt, _end?.Offset, _end?.StreamDatabase ?? 0, _durability, cache.Boot,
             _durableOffset, [.. _earlierStates], cache.Mount);
 
+        // A file that promises nothing about confirmed writes may lag behind the epoch.
+        var isAwaited = change == QuorumFileChangeKind.Weakens || (change == QuorumFileChangeKind.Advances && _durability != DurabilityLevel.Memory);
+        (string? Problem, bool IsBlocked) outcome = ("an internal error occurred", true);
+        _queuedWrites++;
+        _awaitedWrites += isAwaited ? 1 : 0;
+        queue.Add(() => outcome = _written = WriteFile(memory, change), _ =>
+        {
+            OnWritten(outcome.Problem, outcome.IsBlocked);
+            _queuedWrites--;
+            _awaitedWrites -= isAwaited ? 1 : 0;
+        });
+        if (change != QuorumFileChangeKind.Strengthens)
+        {
+            outdated();
+        }
+    }
+
+    /// <summary>Runs on the queue's thread.</summary>
+    private (string? Problem, bool IsBlocked) WriteFile(QuorumFileContent memory, QuorumFileChangeKind change)
+    {
         // Skip the fsync if only the epoch or replication id has changed and quorum.json does not claim that writes survive a power loss. A failover then does
         // not wait for the disk.
-        var isDurable = change != QuorumFileChangeKind.Advances || _durability == DurabilityLevel.Disk || _end is not null || _problem is not null;
+        var isDurable = change != QuorumFileChangeKind.Advances || memory.KeptBy == DurabilityLevel.Disk || memory.EndedAt is not null
+            || _written.Problem is not null;
         try
         {
             file.Write(memory, isDurable);
+            return (null, false);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            Failed(DurableFiles.Reason(e), isStillTrue: change == QuorumFileChangeKind.Strengthens && !_isBlocked);
-            return;
+            // Deleting a quorum.json that cannot be rewritten is safe, because a missing file guarantees nothing. But a node with an append-only file keeps it
+            // and waits: disks often fill up together, and if all nodes of a shard deleted the file, none would count towards a majority after a restart.
+            var isStillTrue = change == QuorumFileChangeKind.Strengthens && !_written.IsBlocked;
+            var isBlocked = !isStillTrue && !((memory.KeptBy == DurabilityLevel.Memory || !file.Exists) && TryRemove());
+            return (DurableFiles.Reason(e), isBlocked);
         }
+    }
 
-        if (_problem is not null)
+    private void OnWritten(string? reason, bool isBlocked)
+    {
+        if (reason is null && _problem is not null)
         {
             log.Warning("{0} can be written again, and this node confirms writes as usual.", file.FilePath);
         }
-
-        (_problem, _isBlocked) = (null, false);
-    }
-
-    private void Failed(string reason, bool isStillTrue)
-    {
-        // Deleting a quorum.json that cannot be rewritten is safe, because a missing file guarantees nothing. But a node with an append-only file keeps it and
-        // waits: disks often fill up together, and if all nodes of a shard deleted the file, none would count towards a majority after a restart.
-        var isBlocked = !isStillTrue && !((_durability == DurabilityLevel.Memory || !file.Exists) && TryRemove());
-        if (_problem is null || isBlocked != _isBlocked)
+        else if (reason is not null && (_problem is null || isBlocked != _isBlocked))
         {
             log.Error(
                 "{0} cannot be written: {1}. {2} Free some space, or repair the disk; the node tries again every second.",

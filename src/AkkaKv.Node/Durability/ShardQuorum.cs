@@ -66,7 +66,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
         if (IsOn)
         {
             var cache = PageCacheId.Read(machine.Disk, settings.DataHome, settings.Get(Setting.AppendDirName));
-            _journal = new QuorumMemberStateJournal(MemberState, history, _file, cache, _logMessages, log);
+            _journal = new QuorumMemberStateJournal(MemberState, history, _file, cache, _logMessages, log, host.DiskQueue, host.QuorumFileOutdated);
         }
     }
 
@@ -149,6 +149,9 @@ internal sealed class ShardQuorum : IWriteQuorumState
     };
 
     private long Now => _machine.Clock.MonotonicMs;
+
+    /// <summary>The offset up to which this master counts towards a majority.</summary>
+    private long OwnOffset => _journal is { IsOutdated: true } ? -1 : _durableOffset ?? _history.Offset;
 
     /// <summary>Whether quorum.json overstates which writes this node has. If so, no more writes are committed until the file has been rewritten.</summary>
     private bool IsBlocked => _journal is { IsBlocked: true };
@@ -238,7 +241,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
     {
         if (!IsBlocked)
         {
-            _leadership?.UpdateCommittedOffset(_durableOffset ?? _history.Offset);
+            _leadership?.UpdateCommittedOffset(OwnOffset);
         }
 
         if (_leadership is not null)
@@ -458,7 +461,7 @@ internal sealed class ShardQuorum : IWriteQuorumState
             _confirmation.AppendMarker();
         }
 
-        leadership.UpdateCommittedOffset(_durableOffset ?? _history.Offset);
+        leadership.UpdateCommittedOffset(OwnOffset);
         if (leadership.NeedsQuorumRecord)
         {
             _fence?.Establish();

@@ -380,6 +380,14 @@ internal abstract class ReplyingConnection(ConnectedSocket socket, ClientConnect
 
     bool ISessionHost.HasHungUp => HasPeerEnded;
 
+    bool ISessionHost.CanAwaitDisk => true;
+
+    bool ISessionHost.TryAnswerEarlierWrite()
+    {
+        NextReply = ReplyWaitCondition.AsWrite;
+        return Turn!.MayAnswerLate();
+    }
+
     void ISessionHost.OutputReady()
     {
         if (_sendsAtEnd || Turn is null)

@@ -24,6 +24,10 @@ internal sealed class FollowedMaster
     private int _generation;
     private int _viewGeneration;
     private bool _isReadingPaused;
+    private bool _owesConfirmation;
+
+    /// <summary>The master's snapshot, while this node's files are being kept aside.</summary>
+    private SnapshotLoadInProgress? _waitingSnapshot;
 
     /// <summary>The batch whose execution the link has not been told of. The link reads nothing until it is told.</summary>
     private MasterCommandBatch? _applied;
@@ -82,6 +86,16 @@ internal sealed class FollowedMaster
         {
             _upstream.Post(new UpstreamMessage.OffsetFsynced(_generation, reached));
         }
+
+        if (!_quorum.MayConfirm)
+        {
+            _owesConfirmation = true;
+        }
+        else if (_owesConfirmation && IsLinkUp)
+        {
+            _owesConfirmation = false;
+            _upstream.Post(new UpstreamMessage.OffsetFsynced(_generation, _history.Offset));
+        }
     }
 
     /// <summary>
@@ -112,6 +126,7 @@ internal sealed class FollowedMaster
     {
         _settings = WithIdentity(settings);
         _generation++;
+        DropWaitingSnapshot();
         IsLinkUp = WasLinkUp = false;
         _history.Follow();
         Session.IsFromRedis8 = false;
@@ -158,6 +173,7 @@ internal sealed class FollowedMaster
     {
         _settings = null;
         _generation++;
+        DropWaitingSnapshot();
         IsLinkUp = false;
         Session.End();
         _upstream.Post(UpstreamMessage.StopFollowingMaster.Instance);
@@ -199,6 +215,7 @@ internal sealed class FollowedMaster
     {
         if (generation == _generation)
         {
+            DropWaitingSnapshot();
             _upstream.Post(new UpstreamMessage.ResyncPosition(
                 generation, _history.Id, _history.Offset, _quorum.CreateHello() is { } member ? member with { HasKeys = _quorum.HasKeys } : null));
         }
@@ -251,10 +268,10 @@ internal sealed class FollowedMaster
             return;
         }
 
-        if (_backupPolicy.BackUpIfNeeded(load.Id, load.MasterEpoch) is { } problem)
+        DropWaitingSnapshot();
+        if (_backupPolicy.BackUpIfNeeded(load.Id, load.MasterEpoch, OnKeptAside))
         {
-            load.Dispose();
-            GiveUp($"The master's data is not loaded, because this node cannot first move its own data files aside: {problem}");
+            _waitingSnapshot = load;
             return;
         }
 
@@ -323,6 +340,31 @@ internal sealed class FollowedMaster
             _applied = null;
             _upstream.Post(new UpstreamMessage.MasterCommandsApplied(commands));
         }
+    }
+
+    /// <summary>Frees a snapshot that still waits for the disk, because the link that brought it has ended.</summary>
+    public void DropWaitingSnapshot()
+    {
+        _waitingSnapshot?.Dispose();
+        _waitingSnapshot = null;
+    }
+
+    private void OnKeptAside(string? problem)
+    {
+        if (_waitingSnapshot is not { } load)
+        {
+            return;
+        }
+
+        if (problem is not null)
+        {
+            DropWaitingSnapshot();
+            GiveUp($"The master's data is not loaded, because this node cannot first move its own data files aside: {problem}");
+            return;
+        }
+
+        _waitingSnapshot = null;
+        Adopt(_generation, load, _context.Machine.Clock.UnixMs());
     }
 
     /// <summary>Adds this node's hash seed fingerprint and shard name, which the handshake sends to the master.</summary>

@@ -17,8 +17,11 @@ internal interface IReplicationListener
     /// <summary>Called when the node's term as the master of a quorum ends: replies that wait for a majority's confirmation will never get it.</summary>
     void LeadershipEnded();
 
-    /// <summary>Saves a backup copy of the node's data before it is overwritten. Returns an error message, or null on success.</summary>
-    string? KeepAside(string reason);
+    /// <inheritdoc cref="Durability.IQuorumHost.QuorumFileOutdated"/>
+    void QuorumFileOutdated();
+
+    /// <summary>Saves a backup copy of the node's data before it is overwritten. Calls back later with an error message, or null on success.</summary>
+    void KeepAside(string reason, Action<string?> done);
 
     /// <summary>Called when a master's snapshot has replaced the node's data.</summary>
     void DataAdopted();

@@ -52,7 +52,9 @@ internal sealed class LostWriteJournal(ReplicationContext context, string direct
     private void Save()
     {
         _savedCount = List.Lines.Count;
-        UseDisk(_savedCount == 0 ? _file.Delete : () => _file.Write(Encoding.UTF8.GetBytes(string.Join('\n', List.Lines) + '\n')));
+        var text = string.Join('\n', List.Lines) + '\n';
+        Action write = _savedCount == 0 ? _file.Delete : () => _file.Write(Encoding.UTF8.GetBytes(text));
+        context.DiskQueue.Add(() => UseDisk(write));
     }
 
     private void UseDisk(Action step)

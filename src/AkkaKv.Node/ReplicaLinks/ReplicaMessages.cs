@@ -37,6 +37,9 @@ internal abstract record ReplicaActorMessage
         public static readonly SendQueueDrained Instance = new();
     }
 
+    /// <summary>An operation on the snapshot's temporary file has ended.</summary>
+    internal sealed record SpoolOperationEnded(Action Next) : ReplicaActorMessage;
+
     /// <summary>The periodic timer message of the replica's actor.</summary>
     internal sealed record ReplicaTimerTick : ReplicaActorMessage
     {

@@ -1,5 +1,6 @@
 using AkkaKv.Commands;
 using AkkaKv.Node.Durability;
+using AkkaKv.Node.Saving;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Node.ReplicaLinks;
@@ -19,6 +20,9 @@ internal sealed class ReplicationContext(Func<CommandEngine> engine, IReplicatio
 
     /// <summary>The mailbox for the slices of snapshots; see <see cref="DataNode.ReservedWorkQueue"/>.</summary>
     public IMailbox Reserved { get => field ?? Actors.Keyspace; init; }
+
+    /// <summary>The keyspace's file operations.</summary>
+    public DiskQueue DiskQueue { get => field ??= new(Machine, Actors.Keyspace); init; }
 
     public MachineServices Machine { get; } = machine;
 

@@ -5,6 +5,7 @@ using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Durability;
 using AkkaKv.Node.Identity;
+using AkkaKv.Node.Saving;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
@@ -165,6 +166,8 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
     public bool HasLostLease => !IsReplica && _fence?.GetWritePermission() == MasterWritePermission.Refused;
 
     IMailbox IQuorumHost.Keyspace => _context.Actors.Keyspace;
+
+    DiskQueue IQuorumHost.DiskQueue => _context.DiskQueue;
 
     bool IQuorumHost.HasKeys
     {
@@ -378,6 +381,11 @@ internal sealed class ReplicationController : IReplicationControl, IReplicationS
         ReplicationInfoBuilder.Create(_history, _replicas, _master.View(), MayDiffer, IsReplica ? null : _fence, _failover.State,
             _context.MonotonicMs) with
         { Quorum = Quorum.Facts, ClusterId = ClusterId, FeatureLevel = Quorum.FeatureLevel };
+
+    /// <inheritdoc cref="FollowedMaster.DropWaitingSnapshot"/>
+    public void DropWaitingSnapshot() => _master.DropWaitingSnapshot();
+
+    void IQuorumHost.QuorumFileOutdated() => _listener.QuorumFileOutdated();
 
     void IQuorumHost.LeadershipEnded() => _listener.LeadershipEnded();
 

@@ -1,3 +1,4 @@
+using AkkaKv.Node.Saving;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
@@ -32,6 +33,7 @@ internal sealed class ReplicationStreamSender
     private ReplicaCommandCompatibilityScanner? _compatibilityScanner;
     private int _awaitsDrain;
     private SnapshotSpool? _spool;
+    private DiskQueue? _spoolQueue;
     private bool _sendsSnapshot;
     private bool _awaitsPiece;
     private bool _hasLastPiece;
@@ -70,7 +72,8 @@ internal sealed class ReplicationStreamSender
 
         _feed.Connection.Drained -= PostDrained;
         _feed.Connection.Close();
-        _spool?.Dispose();
+        _spoolQueue?.Add(() => _spool?.Dispose());
+        _spoolQueue?.Close();
         _keyspace.Post(new ReplicaKeyspaceWork.ReplicaActorStopped(_replicas, _feed));
     }
 
@@ -123,6 +126,9 @@ internal sealed class ReplicationStreamSender
                 break;
             case ReplicaActorMessage.SnapshotChunk piece:
                 OnPiece(piece);
+                break;
+            case ReplicaActorMessage.SpoolOperationEnded ended:
+                ended.Next();
                 break;
             case ReplicaActorMessage.SendQueueDrained:
                 OnDrained();
@@ -184,10 +190,8 @@ internal sealed class ReplicationStreamSender
             return;
         }
 
-        if (TrySpool(() => _spool = new SnapshotSpool(_machine.Disk, _directory, _feed.Number)))
-        {
-            AskForPiece();
-        }
+        _spoolQueue = new DiskQueue(_machine, next => _actor.Mailbox.Post(new ReplicaActorMessage.SpoolOperationEnded(next)));
+        UseSpool(() => _spool = new SnapshotSpool(_machine.Disk, _directory, _feed.Number), AskForPiece);
     }
 
     private void OnPiece(ReplicaActorMessage.SnapshotChunk piece)
@@ -197,20 +201,8 @@ internal sealed class ReplicationStreamSender
         _snapshotBytes += piece.Bytes.Length;
         if (_spool is { } spool)
         {
-            if (!TrySpool(() => spool.Write(piece.Bytes)))
-            {
-                return;
-            }
-
-            if (_hasLastPiece)
-            {
-                Step(new ReplicaSessionInput.SnapshotReady(spool.Length, _feed.EndMark));
-            }
-            else
-            {
-                AskForPiece();
-            }
-
+            UseSpool(
+                () => spool.Write(piece.Bytes), piece.IsLast ? () => Step(new ReplicaSessionInput.SnapshotReady(spool.Length, _feed.EndMark)) : AskForPiece);
             return;
         }
 
@@ -235,14 +227,19 @@ internal sealed class ReplicationStreamSender
             return;
         }
 
-        while (_spool is { IsAtEnd: false } spool)
+        if (_spool is { IsAtEnd: false } spool)
         {
-            if (!CanSendMore() || !TrySpool(() => spool.ReadTo(_output)))
+            if (CanSendMore())
             {
-                return;
+                var piece = new OutputBuffer();
+                UseSpool(() => spool.ReadTo(piece), () =>
+                {
+                    _feed.Send(piece);
+                    ContinueSnapshot();
+                });
             }
 
-            _feed.Send(_output);
+            return;
         }
 
         if (WaitsForNetwork())
@@ -258,24 +255,25 @@ internal sealed class ReplicationStreamSender
     private bool CanSendMore() => _feed.Connection.UnsentBytes < UnsentMax || !WaitsForNetwork();
 
     /// <summary>
-    /// Runs an operation on the temporary file that buffers a replica's snapshot. On a disk error, closes the connection and returns false; the replica must
-    /// then reconnect.
+    /// Runs an operation on the snapshot's temporary file on another thread, and then continues inside the actor. A disk error closes the connection instead.
     /// </summary>
-    private bool TrySpool(Action act)
+    private void UseSpool(Action act, Action next)
     {
-        try
+        _awaitsPiece = true;
+        _spoolQueue!.Add(act, e =>
         {
-            act();
-            return true;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
+            _awaitsPiece = false;
+            if (e is null)
+            {
+                next();
+                return;
+            }
+
             _actor.Log.Error("No snapshot for replica {0}: it needs the length in advance, and the temporary file for that failed: {1}. "
                 + "Free some space, or repair the disk", _feed.Connection.PeerName, e.Message);
             _sendsSnapshot = false;
             _feed.Connection.Close();
-            return false;
-        }
+        });
     }
 
     private void AskForPiece()
@@ -335,7 +333,6 @@ internal sealed class ReplicationStreamSender
                 break;
             case ReplicaSessionEffect.SendSnapshot:
                 _sendsSnapshot = true;
-                _spool?.Rewind();
                 ContinueSnapshot();
                 break;
             case ReplicaSessionEffect.StartReplicationStream:

@@ -49,9 +49,6 @@ internal sealed class SnapshotSpool : IDisposable
         piece.Clear();
     }
 
-    /// <summary>Starts reading the completed snapshot from its beginning.</summary>
-    public void Rewind() => _readBytes = 0;
-
     /// <summary>Reads the next piece of the snapshot from the temporary file.</summary>
     /// <exception cref="IOException">The snapshot's temporary file cannot be read.</exception>
     public void ReadTo(OutputBuffer output)

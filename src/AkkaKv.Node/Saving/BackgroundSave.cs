@@ -22,15 +22,18 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
     /// <param name="machine">Provides the clock and the worker threads.</param>
     /// <param name="dump">Produces the snapshot's bytes in RDB format.</param>
     /// <param name="file">The RDB file to write.</param>
+    /// <param name="queue">Commits the file.</param>
     /// <param name="keyspace">The keyspace's <see cref="ReservedWorkQueue"/>.</param>
     /// <param name="changes">The keyspace's change count when the snapshot began.</param>
     /// <param name="finished">Called inside the keyspace actor when the background save ends, with an error text or null.</param>
     public BackgroundSave(
-        MachineServices machine, ChunkedRdbSnapshotWriter dump, RdbFile file, IMailbox keyspace, long changes, Action<BackgroundSave, string?> finished)
+        MachineServices machine, ChunkedRdbSnapshotWriter dump, RdbFile file, DiskQueue queue, IMailbox keyspace, long changes,
+        Action<BackgroundSave, string?> finished)
     {
         (_dump, _keyspace, Changes, _finished) = (dump, keyspace, changes, finished);
         (_clock, _startedAt) = (machine.Clock, machine.Clock.Nanoseconds);
-        _writer = new RdbFileWriter(machine.Workers, file, Continue, error => keyspace.Post(new SnapshotWriteFinished(this, error)));
+        _writer = new RdbFileWriter(
+            machine.Workers, file, commit => queue.Add(commit), Continue, error => keyspace.Post(new SnapshotWriteFinished(this, error)));
     }
 
     /// <summary>The keyspace's change count when the snapshot began.</summary>
@@ -48,6 +51,9 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
     /// <summary>The total number of keys that the background save has to write.</summary>
     public long KeysTotal => _dump.KeysTotal;
 
+    /// <summary>How many chunks have been serialised so far.</summary>
+    public long Chunks { get; private set; }
+
     /// <summary>Starts the background save.</summary>
     public void Start()
     {
@@ -62,7 +68,7 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
         Abandon();
     }
 
-    /// <summary>Cancels the background save. The previous RDB file stays.</summary>
+    /// <summary>Cancels the background save. The previous RDB file stays, unless the commit has begun.</summary>
     public void Cancel()
     {
         if (IsCancelled)
@@ -100,6 +106,7 @@ internal sealed class BackgroundSave : IKeyspaceWorkItem
             return;
         }
 
+        Chunks++;
         var piece = _dump.WritePiece(earnedNanoseconds: turn.EarnedNanoseconds);
         if (_writer.Add(piece, _dump.IsComplete, _dump.NeedsNewestVersion) || _dump.IsComplete)
         {

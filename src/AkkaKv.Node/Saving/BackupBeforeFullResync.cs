@@ -1,4 +1,3 @@
-using AkkaKv.Commands.Host;
 using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Platform;
 
@@ -10,39 +9,33 @@ namespace AkkaKv.Node.Saving;
 internal static class BackupBeforeFullResync
 {
     /// <summary>
-    /// Preserves the node's data files in a separate directory, with a new snapshot if no append-only file has the data. Returns an error text, or null.
+    /// Preserves the node's data files in a separate directory, with a new snapshot if no append-only file has the data.
     /// </summary>
     /// <param name="disk">The node's disk.</param>
     /// <param name="persistence">The component that saves the node's RDB file and sets its data files aside.</param>
     /// <param name="aof">The node's append-only file.</param>
     /// <param name="reason">Why a copy of the node's data is kept, worded as a clause for the log message.</param>
-    public static string? Keep(IDisk disk, NodePersistence persistence, NodeAof aof, string reason)
+    /// <param name="done">Called in a later message, with an error text or null.</param>
+    public static void Keep(IDisk disk, NodePersistence persistence, NodeAof aof, string reason, Action<string?> done)
     {
-        if (aof.IsComplete && aof.Flush() is null)
+        var (queue, path, hadSnapshot) = (persistence.DiskQueue, persistence.File.FilePath, true);
+        if (!aof.IsComplete || !aof.TryBeginFlush(() => KeepFiles(null)))
         {
-            return persistence.BackUpFiles(reason);
+            queue.Add(() => hadSnapshot = disk.FileExists(path));
+            persistence.SaveSoon(KeepFiles);
         }
 
-        var path = persistence.File.FilePath;
-        var hadSnapshot = disk.FileExists(path);
-        if ((persistence.Save(SaveKind.Foreground).Error ?? persistence.BackUpFiles(reason)) is { } problem)
-        {
-            return problem;
-        }
-
-        try
-        {
-            // If the node had no RDB file before, delete the one just saved for the safety copy, so that the node does not load it at its next start.
-            if (!hadSnapshot)
+        void KeepFiles(string? problem) => queue.Add(
+            () =>
             {
-                disk.Delete(path);
-            }
+                problem ??= persistence.BackUpFiles(reason);
 
-            return null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return e.Message;
-        }
+                // If the node had no RDB file before, delete the one just saved for the safety copy, so that the node does not load it at its next start.
+                if (problem is null && !hadSnapshot)
+                {
+                    disk.Delete(path);
+                }
+            },
+            error => done(problem ?? error?.Message));
     }
 }

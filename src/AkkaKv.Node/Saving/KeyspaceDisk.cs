@@ -4,17 +4,21 @@ namespace AkkaKv.Node.Saving;
 
 /// <summary>A data node's disk, which records how long the keyspace has been waiting for it. Calls of other threads just pass through.</summary>
 /// <remarks>
-/// A few rare steps must be on the disk before the next command runs, such as SAVE or a change of quorum.json. A node that hangs in one of them must not tell
-/// the sentinels that it is merely busy.
+/// The keyspace leaves its files to a <see cref="DiskQueue"/>, except in a few steps such as a shutdown. A node that hangs in one of them must not tell the
+/// sentinels that it is merely busy. Any other call is reported as a bug, which fails a simulation.
 /// </remarks>
 internal sealed class KeyspaceDisk(IDisk disk, IClock clock) : IDisk
 {
     private const long NotWaiting = long.MaxValue;
 
     private long _waitingSinceMs = NotWaiting;
+    private bool _mayBlock;
 
     /// <summary>The managed id of the thread that is running the keyspace; 0 between two messages.</summary>
-    public int KeyspaceThread { get; set; }
+    public int KeyspaceThread { get; set => (field, _mayBlock) = (value, false); }
+
+    /// <summary>Receives the keyspace's first call without <see cref="AllowBlocking"/>; null while the node starts.</summary>
+    public ILog? DefectLog { get; set; }
 
     /// <summary>How long the keyspace has been in its current call to the disk; 0 if it is in none. Safe from any thread.</summary>
     public long WaitedMs => Math.Max(0, NowMs - Volatile.Read(ref _waitingSinceMs));
@@ -25,12 +29,21 @@ internal sealed class KeyspaceDisk(IDisk disk, IClock clock) : IDisk
 
     private long NowMs => clock.MonotonicMs;
 
+    /// <summary>Lets the keyspace wait for the disk until the end of its current message.</summary>
+    public static void AllowBlocking(IDisk used) => (used as KeyspaceDisk)?._mayBlock = true;
+
     /// <summary>Records a wait for the disk, or for a thread that uses it, until the result is disposed.</summary>
     public static WaitScope BeginWait(IDisk used)
     {
         if (used is not KeyspaceDisk watched || watched.KeyspaceThread != Environment.CurrentManagedThreadId)
         {
             return default;
+        }
+
+        if (watched is { _mayBlock: false, DefectLog: { } log })
+        {
+            watched.DefectLog = null;
+            log.Error(new InvalidOperationException(Environment.StackTrace), "All clients have waited for a call to the disk. Please report this as a bug");
         }
 
         Volatile.Write(ref watched._waitingSinceMs, watched.NowMs);

@@ -39,6 +39,12 @@ internal sealed class NodePersistence
     private long _lastDurationSeconds = -1;
     private long _saves;
 
+    /// <summary>Called when the running save ends; null if it is an ordinary background save.</summary>
+    private Action<string?>? _awaitsRunning;
+
+    /// <summary>Called when the next save ends; null if none is requested. See <see cref="SaveSoon"/>.</summary>
+    private Action<string?>? _awaitsNext;
+
     public NodePersistence(SaveAndLoadServices context, SettingValues settings, string directory)
     {
         (_context, _clock, _log) = (context, context.Machine.Clock, context.Log);
@@ -49,6 +55,9 @@ internal sealed class NodePersistence
             settings.Get(Setting.StopWritesOnSaveError));
         _lastSaveSeconds = _clock.UtcNow.ToUnixTimeSeconds();
     }
+
+    /// <inheritdoc cref="SaveAndLoadServices.DiskQueue"/>
+    public DiskQueue DiskQueue => _context.DiskQueue;
 
     /// <summary>The node's RDB file.</summary>
     public RdbFile File => _file;
@@ -101,17 +110,19 @@ internal sealed class NodePersistence
     /// <summary>Implements SAVE and BGSAVE.</summary>
     public SaveResult Save(SaveKind kind)
     {
-        if (Running is not null)
+        if (Running is not null && _awaitsRunning is null)
         {
             return SaveResult.Failed("ERR Background save already in progress");
         }
 
         if (kind == SaveKind.Foreground)
         {
-            return SaveNow() is { } error ? SaveResult.Failed($"ERR saving failed: {error}") : SaveResult.Done;
+            var reply = Engine.DiskReplies.Delay();
+            SaveSoon(error => reply(error is null ? null : $"ERR saving failed: {error}"));
+            return SaveResult.Done;
         }
 
-        if (kind == SaveKind.Later)
+        if (kind == SaveKind.Later || Running is not null)
         {
             _isScheduled = true;
             return SaveResult.Scheduled;
@@ -132,10 +143,23 @@ internal sealed class NodePersistence
         return Begin() ? SaveResult.Done : SaveResult.Failed("ERR too many snapshots are being taken at this moment, try again later");
     }
 
+    /// <summary>Saves in the background as soon as no other save runs. Requests that wait at the same time share one save.</summary>
+    /// <param name="done">Called in a later message, with an error text or null. A failure does not make the node refuse writes.</param>
+    public void SaveSoon(Action<string?> done)
+    {
+        if (_awaitsNext is null)
+        {
+            DiskQueue.Then(BeginAwaited);
+        }
+
+        // A master's flushes all pass the same callback, which must not pile up.
+        _awaitsNext = _awaitsNext - done + done;
+    }
+
     /// <summary>Implements BGSAVE CANCEL.</summary>
     public SaveResult CancelSave()
     {
-        var result = Running is not null ? SaveResult.Done : _isScheduled ? SaveResult.Scheduled : SaveResult.NothingToCancel;
+        var result = Running is not null && _awaitsRunning is null ? SaveResult.Done : _isScheduled ? SaveResult.Scheduled : SaveResult.NothingToCancel;
         _isScheduled = false;
         CancelRunning();
         return result;
@@ -143,7 +167,7 @@ internal sealed class NodePersistence
 
     /// <summary>
     /// Keeps the RDB file, the append-only file and quorum.json, as they are on the disk now, in a new directory below <c>kept</c>, and logs where and why. The
-    /// node's own files remain. Returns what went wrong, or null; after an error the caller must not destroy the data.
+    /// node's own files remain. Returns what went wrong, or null; after an error the caller must not destroy the data. Blocks on the disk.
     /// </summary>
     /// <param name="reason">
     /// Why the data files are being preserved. The log prints it after "because", for example "the node is about to load the data of ...".
@@ -179,7 +203,8 @@ internal sealed class NodePersistence
             return null;
         }
 
-        CancelRunning();
+        Running?.Cancel();
+        DiskQueue.Drain();
         if (!(save ?? _savePoints.Count > 0))
         {
             return null;
@@ -205,6 +230,7 @@ internal sealed class NodePersistence
             return "ERR NOSAVE is not allowed in a shard with a quorum: the node would lose writes that it has confirmed";
         }
 
+        DiskQueue.Drain();
         if (options.Saves && SaveNow(isInCommand: true) is { } error)
         {
             return $"ERR saving failed: {error}";
@@ -229,21 +255,22 @@ internal sealed class NodePersistence
     }
 
     /// <summary>
-    /// Called after all data were flushed. Cancels a running save and, if <c>save</c> rules are set, saves at once. Otherwise the running save or the old RDB
-    /// file would bring the flushed data back.
+    /// Called after all data were flushed. Cancels a running save and, if <c>save</c> rules are set, saves before the reply. Otherwise the running save or
+    /// the old RDB file would bring the flushed data back.
     /// </summary>
     public void DataSetFlushed()
     {
         CancelRunning();
         if (IsReady && _savePoints.Count > 0)
         {
-            SaveNow(isInCommand: true);
+            SaveSoon(Engine.DiskReplies.Delay(isWrite: true));
         }
     }
 
     /// <summary>Starts a background save if a <c>save</c> rule is met or a client has scheduled one. Must be called several times a second.</summary>
     public void Cron()
     {
+        Engine.DiskReplies.CheckProgress(DiskQueue.Completed + (Running?.Chunks ?? 0), _clock.MonotonicMs);
         if (Running is not null || IsRewriting || !IsReady || (!_lastSaveOk && _clock.Since(_lastTryAt) < RetryDelay))
         {
             return;
@@ -281,16 +308,37 @@ internal sealed class NodePersistence
         effects.OnOrRefuse(Setting.Dir, ChangeDirectory);
     }
 
-    /// <summary>Cancels the background save. That waits for a save that is already replacing the old file.</summary>
+    /// <summary>Cancels the background save, unless it is awaited: a series of flushes would otherwise keep every save from ending.</summary>
     private void CancelRunning()
     {
-        using var wait = KeyspaceDisk.BeginWait(_context.Machine.Disk);
-        Running?.Cancel();
+        if (_awaitsRunning is null)
+        {
+            Running?.Cancel();
+        }
+    }
+
+    private void BeginAwaited()
+    {
+        if (Running is not null || _awaitsNext is not { } done)
+        {
+            return;
+        }
+
+        _awaitsNext = null;
+        if (Begin())
+        {
+            _awaitsRunning = done;
+        }
+        else
+        {
+            done("too many snapshots are being taken at this moment");
+        }
     }
 
     private string? ChangeDirectory(string path)
     {
         var directory = Path.GetFullPath(path, _directory);
+        DiskQueue.Drain();
         if (!_context.Machine.Disk.DirectoryExists(directory))
         {
             return "No such file or directory";
@@ -320,7 +368,7 @@ internal sealed class NodePersistence
         }
 
         _isScheduled = false;
-        Running = new BackgroundSave(_context.Machine, Dump(snapshot), _backgroundFile, _context.Reserved, Engine.Propagation.Changes, OnFinished);
+        Running = new BackgroundSave(_context.Machine, Dump(snapshot), _backgroundFile, DiskQueue, _context.Reserved, Engine.Propagation.Changes, OnFinished);
         _log.Info("Background saving started");
         Running.Start();
         return true;
@@ -333,16 +381,21 @@ internal sealed class NodePersistence
             return;
         }
 
-        Running = null;
-        _lastDurationSeconds = (long)save.Elapsed.TotalSeconds;
+        var done = _awaitsRunning;
+        (Running, _awaitsRunning) = (null, null);
+        _lastDurationSeconds = done is null ? (long)save.Elapsed.TotalSeconds : _lastDurationSeconds;
         if (error is null)
         {
             Saved(save.Changes);
         }
         else if (!save.IsCancelled)
         {
-            Failed(error);
+            _lastSaveOk &= done is not null;
+            _log.Error("Saving to {0} failed: {1}", _file.FilePath, error);
         }
+
+        BeginAwaited();
+        done?.Invoke(error);
     }
 
     /// <summary>Saves the RDB file while the keyspace waits. Returns an error text, or null.</summary>
@@ -399,11 +452,5 @@ internal sealed class NodePersistence
         _lastSaveOk = true;
         _saves++;
         _log.Info("DB saved on disk");
-    }
-
-    private void Failed(string error)
-    {
-        _lastSaveOk = false;
-        _log.Error("Saving to {0} failed: {1}", _file.FilePath, error);
     }
 }

@@ -15,6 +15,9 @@ internal sealed record SaveAndLoadServices(ISaveAndLoadHost Host, MachineService
     /// <summary>The mailbox for the slices of snapshots; see <see cref="DataNode.ReservedWorkQueue"/>.</summary>
     public IMailbox Reserved { get; init; } = Keyspace;
 
+    /// <summary>The keyspace's file operations.</summary>
+    public DiskQueue DiskQueue { get; } = new(Machine, Keyspace);
+
     /// <inheritdoc cref="ISaveAndLoadHost.Engine"/>
     public CommandEngine Engine => Host.Engine;
 

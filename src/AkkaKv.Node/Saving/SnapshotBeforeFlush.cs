@@ -3,9 +3,9 @@ using AkkaKv.Platform;
 namespace AkkaKv.Node.Saving;
 
 /// <summary>
-/// Keeps the last RDB file from before a FLUSHALL or FLUSHDB under one more name. It is a hard link, so nothing is copied while clients wait.
+/// Keeps the last RDB file from before a FLUSHALL or FLUSHDB under one more name. It is a hard link, so nothing is copied.
 /// </summary>
-internal sealed class SnapshotBeforeFlush(MachineServices machine, ILog log)
+internal sealed class SnapshotBeforeFlush(MachineServices machine, DiskQueue queue, ILog log)
 {
     private const string Prefix = "before-flush-";
 
@@ -15,6 +15,7 @@ internal sealed class SnapshotBeforeFlush(MachineServices machine, ILog log)
     /// </summary>
     private const long ProtectedMs = 24 * 60 * 60 * 1000;
 
+    private volatile bool _isQueued;
     private long _keptAtMs = machine.Clock.MonotonicMs;
 
     /// <summary>
@@ -23,6 +24,16 @@ internal sealed class SnapshotBeforeFlush(MachineServices machine, ILog log)
     /// </summary>
     public void Keep(string rdbPath)
     {
+        if (!_isQueued)
+        {
+            _isQueued = true;
+            queue.Add(() => Link(rdbPath));
+        }
+    }
+
+    private void Link(string rdbPath)
+    {
+        _isQueued = false;
         var disk = machine.Disk;
         var path = Path.Combine(Path.GetDirectoryName(rdbPath)!, Prefix + Path.GetFileName(rdbPath));
         var temporary = path + ".new";

@@ -46,13 +46,10 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
         _temporary!.Write(bytes, _length);
         _length += bytes.Length;
         _unsynced += bytes.Length;
-        if (_unsynced < SyncEveryBytes)
+        if (_unsynced >= SyncEveryBytes)
         {
-            return;
+            Sync();
         }
-
-        _temporary.Sync();
-        _unsynced = 0;
     }
 
     /// <summary>
@@ -82,13 +79,21 @@ public sealed class RdbFile(IDisk disk, string directory, string name, string su
         _temporary.Write(stored, end);
     }
 
+    /// <summary>Fsyncs the temporary file, which keeps <see cref="Commit"/> short.</summary>
+    /// <exception cref="IOException">The disk reported an I/O error.</exception>
+    public void Sync()
+    {
+        _temporary!.Sync();
+        _unsynced = 0;
+    }
+
     /// <summary>Commits the complete new file. When this returns, it has replaced the old one and survives a loss of power.</summary>
     /// <exception cref="IOException">The commit failed; the old RDB file is still there.</exception>
     /// <exception cref="UnauthorizedAccessException">Permission is denied; the old RDB file is still there.</exception>
     public void Commit()
     {
-        _temporary!.Sync();
-        _temporary.Dispose();
+        Sync();
+        _temporary!.Dispose();
         _temporary = null;
         DurableFiles.Replace(disk, TemporaryPath, FilePath);
         committed?.Invoke();

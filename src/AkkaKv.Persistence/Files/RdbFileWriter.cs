@@ -9,11 +9,13 @@ namespace AkkaKv.Persistence.Files;
 /// </summary>
 /// <param name="workers">Runs the writer on a worker thread.</param>
 /// <param name="file">The RDB file to write.</param>
+/// <param name="enqueue">Runs the commit in order with the node's other file operations. Returns false if the node has ended.</param>
 /// <param name="wantMore">Called on the worker when the queue has room again, after <see cref="Add"/> has found it full.</param>
-/// <param name="finished">Called on the worker thread when writing ends, with the error or null.</param>
-public sealed class RdbFileWriter(IBackgroundWorkRunner workers, RdbFile file, Action wantMore, Action<string?> finished)
+/// <param name="finished">Called on another thread when writing ends, with the error or null.</param>
+public sealed class RdbFileWriter(IBackgroundWorkRunner workers, RdbFile file, Func<Action, bool> enqueue, Action wantMore, Action<string?> finished)
 {
     private const long WaitingBytesMax = 16 * 1024 * 1024;
+    private const string Cancelled = "it was cancelled";
 
     private readonly Lock _gate = new();
     private readonly Queue<OutputBuffer> _pieces = [];
@@ -54,7 +56,7 @@ public sealed class RdbFileWriter(IBackgroundWorkRunner workers, RdbFile file, A
         }
     }
 
-    /// <summary>Cancels the writing of the RDB file. No more data may be added afterwards.</summary>
+    /// <summary>Cancels the writing of the RDB file, unless its commit has begun. No more data may be added afterwards.</summary>
     public void Cancel()
     {
         lock (_gate)
@@ -67,7 +69,6 @@ public sealed class RdbFileWriter(IBackgroundWorkRunner workers, RdbFile file, A
 
     private WorkerNextStep Step()
     {
-        string? error;
         try
         {
             if (!_hasBegun)
@@ -87,14 +88,32 @@ public sealed class RdbFileWriter(IBackgroundWorkRunner workers, RdbFile file, A
                 return WorkerNextStep.WhenWoken;
             }
 
-            error = Finish();
+            if (!Volatile.Read(ref _isCancelled))
+            {
+                if (_needsNewestVersion)
+                {
+                    file.RaiseVersion();
+                }
+
+                file.Sync();
+            }
+
+            if (!enqueue(Commit))
+            {
+                Fail(Cancelled);
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            file.Discard();
-            error = e.Message;
+            Fail(e.Message);
         }
 
+        return WorkerNextStep.Never;
+    }
+
+    private void Fail(string error)
+    {
+        file.Discard();
         lock (_gate)
         {
             while (_pieces.TryDequeue(out var piece))
@@ -104,7 +123,6 @@ public sealed class RdbFileWriter(IBackgroundWorkRunner workers, RdbFile file, A
         }
 
         finished(error);
-        return WorkerNextStep.Never;
     }
 
     private OutputBuffer? TakePiece(out bool isOver)
@@ -142,24 +160,22 @@ public sealed class RdbFileWriter(IBackgroundWorkRunner workers, RdbFile file, A
         }
     }
 
-    private string? Finish()
+    private void Commit()
     {
-        // Commit the new RDB file under the lock, so that it never replaces the old file after Cancel has returned.
-        lock (_gate)
+        if (Volatile.Read(ref _isCancelled))
         {
-            if (!_isCancelled)
-            {
-                if (_needsNewestVersion)
-                {
-                    file.RaiseVersion();
-                }
-
-                file.Commit();
-                return null;
-            }
+            Fail(Cancelled);
+            return;
         }
 
-        file.Discard();
-        return "it was cancelled";
+        try
+        {
+            file.Commit();
+            finished(null);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Fail(e.Message);
+        }
     }
 }

@@ -15,6 +15,7 @@ internal sealed partial class SyslogLoggerProvider : ILoggerProvider
 
     /// <summary>The name for openlog, which keeps the pointer instead of copying the string.</summary>
     private readonly nint _ident;
+    private readonly LogLineQueue<(int Priority, string Text)> _lines = new(line => Write(line.Priority, line.Text));
 
     private SyslogLoggerProvider(SyslogSettings settings)
     {
@@ -34,12 +35,16 @@ internal sealed partial class SyslogLoggerProvider : ILoggerProvider
         return OperatingSystem.IsWindows() ? null : new SyslogLoggerProvider(settings);
     }
 
-    public ILogger CreateLogger(string categoryName) => new SyslogLogger();
+    public ILogger CreateLogger(string categoryName) => new SyslogLogger(_lines);
 
     public void Dispose()
     {
-        Close();
-        Marshal.FreeCoTaskMem(_ident);
+        // closelog would wait for a call that still hangs.
+        if (_lines.Close())
+        {
+            Close();
+            Marshal.FreeCoTaskMem(_ident);
+        }
     }
 
     /// <summary>Maps log levels to the syslog priorities that Redis uses. Redis has no error level above warning.</summary>
@@ -63,7 +68,7 @@ internal sealed partial class SyslogLoggerProvider : ILoggerProvider
     [LibraryImport("libc", EntryPoint = "closelog")]
     private static partial void Close();
 
-    private sealed class SyslogLogger : ILogger
+    private sealed class SyslogLogger(LogLineQueue<(int Priority, string Text)> lines) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
@@ -73,10 +78,10 @@ internal sealed partial class SyslogLoggerProvider : ILoggerProvider
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
             int priority = Priority(logLevel);
-            Write(priority, formatter(state, exception).ReplaceLineEndings("\\n"));
+            lines.Add((priority, formatter(state, exception).ReplaceLineEndings("\\n")));
             foreach (string line in exception?.ToString().Split('\n') ?? [])
             {
-                Write(priority, line);
+                lines.Add((priority, line));
             }
         }
     }

@@ -41,7 +41,7 @@ public sealed class UnexpectedExceptionTests(ITestOutputHelper output) : Scripte
     }
 
     [Theory]
-    [InlineData("SAVE")]
+    [InlineData("SHUTDOWN SAVE")]
     [InlineData("CLIENT KILL TYPE MASTER")]
     public void A_node_stops_without_recording_a_clean_shutdown_when_an_invariant_is_broken(string command)
     {

@@ -35,9 +35,19 @@ internal sealed class ManualBackgroundWorkRunner : IBackgroundWorkRunner
 
     public void RunLong(string name, Action work) => throw new NotSupportedException();
 
-    public IBackgroundJobThread StartWorker(string name, Func<WorkerNextStep> step) => throw new NotSupportedException();
+    public IBackgroundJobThread StartWorker(string name, Func<WorkerNextStep> step) => new ImmediateWorker(step);
 
     public bool WaitUntil(Func<bool> isDone, TimeSpan timeout) => throw new NotSupportedException();
+
+    private sealed class ImmediateWorker(Func<WorkerNextStep> step) : IBackgroundJobThread
+    {
+        public void Wake()
+        {
+            while (step() is { HasEnded: false, WaitMs: 0 })
+            {
+            }
+        }
+    }
 
     private sealed class DelayedWorkItem(List<DelayedWorkItem> pending, TimeSpan due, Action work) : IDisposable
     {

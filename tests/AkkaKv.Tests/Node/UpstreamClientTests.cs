@@ -137,7 +137,9 @@ public sealed class UpstreamClientTests : IDisposable
 
         public IReplicaMailbox StartReplica(string name, Func<IReplicationLinkActor, ReplicationStreamSender> createCore) => throw new NotSupportedException();
 
-        public string? KeepAside(string reason) => null;
+        public void KeepAside(string reason, Action<string?> done) => throw new NotSupportedException();
+
+        public void QuorumFileOutdated() => throw new NotSupportedException();
 
         public void StartTimer(object message, TimeSpan delay)
         {

@@ -56,7 +56,8 @@ public sealed class BackgroundSaveTests
                 var dump = new ChunkedRdbSnapshotWriter(snapshot, new RdbPreamble(RdbPreamble.CompatibleVersion, 0, 0, null), new RdbFormat(false, true),
                     SystemClock.Instance, SystemBackgroundWorkRunner.Instance);
                 var file = new RdbFile(SystemDisk.Instance, "/dev/null/nowhere", "dump.rdb", ".new");
-                new BackgroundSave(MachineServices.Real, dump, file, Self.AsMailbox(), 0, (_, error) => Finished(error)).Start();
+                var queue = new DiskQueue(MachineServices.Real, Self.AsMailbox());
+                new BackgroundSave(MachineServices.Real, dump, file, queue, Self.AsMailbox(), 0, (_, error) => Finished(error)).Start();
             }
 
             void Finished(string? error)

@@ -217,6 +217,7 @@ internal sealed class AofCommitCoordinator
         }
 
         AppendPosition();
+        _context.DiskQueue.Drain();
         using var wait = KeyspaceDisk.BeginWait(_context.Machine.Disk);
         var error = stream.Writer.Flush(stream.EndOffset, FlushTimeMax);
         _commits.ReleaseReady();

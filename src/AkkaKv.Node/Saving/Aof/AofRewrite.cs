@@ -21,6 +21,9 @@ internal sealed class AofRewrite(
 {
     private AofRewriteKind _kind;
 
+    /// <summary>Whether a cancelled rewrite may still be changing the manifest, from which the next base file takes its name.</summary>
+    private bool _isCancelling;
+
     /// <summary>Whether a rewrite of the append-only file is running.</summary>
     public bool IsRunning => Running is not null;
 
@@ -55,6 +58,12 @@ internal sealed class AofRewrite(
     /// </param>
     public bool TryBegin(AofRewriteKind kind, AofStream? stream)
     {
+        if (_isCancelling)
+        {
+            schedule.IsScheduled = true;
+            return false;
+        }
+
         if (context.Engine.Store.TryBeginSnapshot(inParts: true) is not { } snapshot)
         {
             if (!schedule.IsScheduled)
@@ -78,7 +87,8 @@ internal sealed class AofRewrite(
         var settings = context.Engine.Settings;
         var format = new RdbFormat(settings.Get(Setting.RdbCompression), settings.Get(Setting.RdbChecksum), context.Engine.KeyUseAt(context.UnixMs));
         var dump = new ChunkedRdbSnapshotWriter(snapshot, preamble, format, context.Machine.Clock, context.Machine.Workers);
-        var save = new BackgroundSave(context.Machine, dump, directory.NextBase(kind), context.Reserved, context.Engine.Propagation.Changes, OnFinished);
+        var save = new BackgroundSave(
+            context.Machine, dump, directory.NextBase(kind), context.DiskQueue, context.Reserved, context.Engine.Propagation.Changes, OnFinished);
         Running = save;
         context.Log.Info("Background append only file rewriting started");
         if (kind != AofRewriteKind.Continued)
@@ -92,7 +102,7 @@ internal sealed class AofRewrite(
         return true;
     }
 
-    /// <summary>Cancels a running rewrite. The existing files stay as they are.</summary>
+    /// <summary>Cancels a running rewrite. A commit that has begun ends before any later operation of the <see cref="DiskQueue"/>.</summary>
     public void Cancel()
     {
         if (Running is not { } running)
@@ -101,8 +111,9 @@ internal sealed class AofRewrite(
         }
 
         Running = null;
-        using var wait = KeyspaceDisk.BeginWait(context.Machine.Disk);
         running.Cancel();
+        _isCancelling = true;
+        context.DiskQueue.Then(() => _isCancelling = false);
         context.Log.Info("The rewriting of the append-only file was cancelled");
     }
 

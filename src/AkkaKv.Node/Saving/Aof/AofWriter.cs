@@ -48,6 +48,7 @@ internal sealed class AofWriter
     private int _state = Idle;
     private int _isAwaited;
     private int _failures;
+    private int _holds;
     private string? _error;
     private int _policy;
     private bool _isFsyncSuspended;
@@ -136,7 +137,7 @@ internal sealed class AofWriter
 
     private bool FsyncsAtOnce => _pacing is { Policy: FsyncPolicy.Always, IsFsyncSuspended: false };
 
-    private bool IsFileFree => !_workerHasFile && !_background.IsRunning && _actions.First is null;
+    private bool IsFileFree => Volatile.Read(ref _holds) == 0 && !_workerHasFile && !_background.IsRunning && _actions.First is null;
 
     /// <summary>
     /// Allows the command stream to be written to the append-only file up to the given offset. The offset must lie between two commands and outside a
@@ -226,6 +227,17 @@ internal sealed class AofWriter
     /// </summary>
     public void EndAwait() => Volatile.Write(ref _isAwaited, 0);
 
+    /// <summary>Writes nothing more until the operations that are now in the queue have ended.</summary>
+    public void WaitFor(DiskQueue queue)
+    {
+        Interlocked.Increment(ref _holds);
+        queue.Add(() =>
+        {
+            Interlocked.Decrement(ref _holds);
+            _worker.Wake();
+        });
+    }
+
     /// <summary>Queues an action that the append-only file's writer performs once the command stream is on disk up to the action's offset.</summary>
     public void Add(AofWriterAction order)
     {
@@ -268,6 +280,11 @@ internal sealed class AofWriter
             // belong in the new file would go to the old one.
             var released = CountReleased();
             var order = _actions.First;
+            if (Volatile.Read(ref _holds) > 0)
+            {
+                return WorkerNextStep.WhenWoken;
+            }
+
             (_pacing.Policy, _pacing.IsFsyncSuspended) = (Policy, IsFsyncSuspended);
             (_pacing.IsAwaited, _pacing.IsFsyncing) = (Volatile.Read(ref _isAwaited) == 1, _background.IsRunning);
             var waiting = order is null ? released : order.Offset - Written;

@@ -24,6 +24,9 @@ internal sealed class NodeAof
     private long _otherFilesSize;
     private long _baseSize;
 
+    /// <summary>Identifies the attempt whose first increment is being created; null if there is none.</summary>
+    private object? _opening;
+
     public NodeAof(SaveAndLoadServices context, SettingValues settings, string directory, ReplyDurabilityGate commits)
     {
         (_context, _log, Commits, _suspendsFsync) = (context, context.Log, commits, settings.Get(Setting.NoFsyncOnRewrite));
@@ -43,7 +46,7 @@ internal sealed class NodeAof
     public bool IsEnabled => _state != AofState.Off;
 
     /// <summary>Whether the first base snapshot is being written. The append-only file cannot be loaded without it.</summary>
-    public bool IsWritingBase => _state == AofState.AwaitsBase && _rewrite.IsRunning;
+    public bool IsWritingBase => _state == AofState.AwaitsBase && IsRewriting;
 
     /// <summary>The error returned to write commands while the append-only file cannot be written; otherwise null.</summary>
     public string? WriteError => Commits.AreWritesRefused ? $"MISCONF Errors writing to the AOF file: {_errorOfTurn}" : null;
@@ -81,7 +84,7 @@ internal sealed class NodeAof
     /// <summary>Implements BGREWRITEAOF.</summary>
     public SaveResult Rewrite()
     {
-        if (_rewrite.IsRunning)
+        if (IsRewriting)
         {
             return SaveResult.Failed("ERR Background append only file rewriting already in progress");
         }
@@ -92,18 +95,14 @@ internal sealed class NodeAof
             return SaveResult.Scheduled;
         }
 
-        if (!BeginRewrite())
-        {
-            return SaveResult.Failed("ERR Can't execute an AOF background rewriting. Please check the server logs for more information.");
-        }
-
-        return _rewrite.IsRunning ? SaveResult.Done : SaveResult.Scheduled;
+        BeginRewrite();
+        return IsRewriting ? SaveResult.Done : SaveResult.Scheduled;
     }
 
     /// <summary>Registers the CONFIG SET handlers of the append-only file's settings.</summary>
     public void AddEffects(SettingChangeHandlers effects)
     {
-        effects.OnOrRefuse(Setting.AppendOnly, isOn => isOn ? TurnOn() : TurnOff());
+        effects.OnOrRefuse(Setting.AppendOnly, isOn => _context.DiskQueue.IsFull ? "the disk does not respond" : isOn ? TurnOn() : TurnOff());
         effects.On(Setting.AppendFsync, _feed.SetPolicy);
         effects.On(Setting.AofTimestamps, _feed.SetTimestamps);
         effects.On(Setting.NoFsyncOnRewrite, isOn => _suspendsFsync = isOn);
@@ -121,7 +120,7 @@ internal sealed class NodeAof
             return;
         }
 
-        _rewrite.Cancel();
+        CancelRewrite();
         _feed.Close();
         _state = AofState.AwaitsBase;
         _schedule.IsScheduled = true;
@@ -134,8 +133,8 @@ internal sealed class NodeAof
     /// <summary>Starts an AOF rewrite when one is due, and checks the file's writer; call several times a second.</summary>
     public void Cron(long nowMs)
     {
-        _feed.Cron(nowMs, isFsyncSuspended: _suspendsFsync && (_rewrite.IsRunning || IsSaving));
-        if (!_rewrite.IsRunning && !IsSaving && _schedule.IsDue(MonotonicMs, _state == AofState.On ? CurrentSize : 0, _baseSize))
+        _feed.Cron(nowMs, isFsyncSuspended: _suspendsFsync && (IsRewriting || IsSaving));
+        if (!IsRewriting && !IsSaving && _schedule.IsDue(MonotonicMs, _state == AofState.On ? CurrentSize : 0, _baseSize))
         {
             if (!_schedule.IsScheduled)
             {
@@ -165,6 +164,19 @@ internal sealed class NodeAof
     /// <inheritdoc cref="AofCommitCoordinator.Flush"/>
     public string? Flush() => _feed.Flush();
 
+    /// <summary>Calls back in a later message when the commands so far are fsynced. Returns false instead if the file cannot be written.</summary>
+    public bool TryBeginFlush(Action done)
+    {
+        if (Stream is not { Writer.Error: null } stream)
+        {
+            return false;
+        }
+
+        _feed.AppendPosition();
+        stream.Writer.Add(new AofWriterAction.NotifyWhenFsynced(stream.EndOffset, () => _context.DiskQueue.Then(done)));
+        return true;
+    }
+
     /// <summary>Flushes the append-only file at shutdown. Returns the reason why stopping now would lose data, or null if it is safe.</summary>
     public string? FlushAtEnd()
     {
@@ -180,7 +192,7 @@ internal sealed class NodeAof
             return "an fsync of the append-only file has failed, and the file is not rewritten yet";
         }
 
-        _rewrite.Cancel();
+        CancelRewrite();
         if (Stream is not null)
         {
             _log.Info("Calling fsync() on the AOF file.");
@@ -192,7 +204,7 @@ internal sealed class NodeAof
     /// <summary>Closes the append-only file without waiting for unflushed bytes.</summary>
     public void Dispose()
     {
-        _rewrite.Cancel();
+        CancelRewrite();
         _feed.Abandon();
     }
 
@@ -200,7 +212,7 @@ internal sealed class NodeAof
     public AofStatusInfo Facts => new()
     {
         IsEnabled = _state != AofState.Off,
-        RewriteInProgress = _rewrite.IsRunning,
+        RewriteInProgress = IsRewriting,
         RewriteScheduled = _schedule.IsScheduled,
         LastRewriteSeconds = _rewrite.LastSeconds,
         CurrentRewriteSeconds = _rewrite.CurrentSeconds,
@@ -223,6 +235,8 @@ internal sealed class NodeAof
 
     private long CurrentSize => _otherFilesSize + (Stream?.Writer.FileLength ?? 0);
 
+    private bool IsRewriting => _rewrite.IsRunning || _opening is not null;
+
     private bool IsSaving => _context.Running.Rdb is not null;
 
     private long MonotonicMs => _context.Machine.Clock.MonotonicMs;
@@ -235,7 +249,7 @@ internal sealed class NodeAof
         }
 
         // Cancel any AOF rewrite that began while appendonly was off. When it finished, it would replace the new base file that is started here.
-        _rewrite.Cancel();
+        CancelRewrite();
         _state = AofState.AwaitsBase;
         if (IsSaving || _context.Engine.Propagation.IsInGroup)
         {
@@ -244,14 +258,18 @@ internal sealed class NodeAof
             return null;
         }
 
-        if (BeginRewrite())
+        var reply = _context.Engine.DiskReplies.Delay();
+        BeginFresh(hasFailed =>
         {
-            return null;
-        }
+            if (hasFailed)
+            {
+                (_state, _schedule.IsScheduled) = (AofState.Off, false);
+                _context.Engine.Settings.Set(Setting.AppendOnly, false);
+            }
 
-        _state = AofState.Off;
-        _schedule.IsScheduled = false;
-        return "Unable to turn on AOF. Check server logs.";
+            reply(hasFailed ? "ERR CONFIG SET failed (possibly related to argument 'appendonly') - Unable to turn on AOF. Check server logs." : null);
+        });
+        return null;
     }
 
     private string? TurnOff()
@@ -261,64 +279,76 @@ internal sealed class NodeAof
             return null;
         }
 
-        _rewrite.Cancel();
+        CancelRewrite();
         _schedule.IsScheduled = false;
-        if (_state == AofState.On && Flush() is { } error)
+        var reply = _context.Engine.DiskReplies.Delay();
+        if (!TryBeginFlush(() => reply(null)))
         {
-            _log.Warning("The append-only file ends without the last commands: {0}", error);
+            reply(null);
+            if (_state == AofState.On)
+            {
+                _log.Warning("The append-only file ends without the last commands: {0}", Stream?.Writer.Error);
+            }
         }
 
         _feed.Close();
-        _directory.DropFresh();
+        _context.DiskQueue.Add(_directory.DropFresh);
         _state = AofState.Off;
         return null;
     }
 
-    /// <summary>Begins an AOF rewrite, or schedules it for when a snapshot can be taken. Returns false on a disk error.</summary>
-    private bool BeginRewrite()
+    private void CancelRewrite()
     {
-        var kind = _state switch
+        _opening = null;
+        _rewrite.Cancel();
+    }
+
+    /// <summary>Begins an AOF rewrite, or schedules it for when a snapshot can be taken.</summary>
+    private void BeginRewrite()
+    {
+        if (_state == AofState.AwaitsBase)
         {
-            AofState.On => AofRewriteKind.Continued,
-            AofState.Off => AofRewriteKind.BaseOnly,
-            _ => AofRewriteKind.Fresh,
-        };
-        IAofFile? fresh = null;
-        try
-        {
-            if (kind == AofRewriteKind.Fresh)
-            {
-                fresh = _directory.BeginFresh();
-            }
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            _log.Error("Cannot begin an append-only file in {0}: {1}", _directory.DirectoryPath, e.Message);
-            _schedule.Failed(MonotonicMs, _directory.Manifest.Increments.Count);
-            return false;
+            BeginFresh(opened: null);
+            return;
         }
 
         // Record the replication position at the end of the current incremental append-only file, before the rewrite switches to a new one.
-        if (kind == AofRewriteKind.Continued)
+        _feed.AppendPosition();
+        if (_rewrite.TryBegin(_state == AofState.On ? AofRewriteKind.Continued : AofRewriteKind.BaseOnly, Stream))
         {
-            _feed.AppendPosition();
+            // Make the next propagated command start with SELECT, because the new incremental append-only file has no database selected yet.
+            _context.Engine.Propagation.ForgetSelectedDatabase();
         }
+    }
 
-        if (!_rewrite.TryBegin(kind, Stream))
+    /// <summary>Creates the first increment, and then begins the snapshot that it follows.</summary>
+    /// <param name="opened">Is told whether the disk has refused the increment.</param>
+    private void BeginFresh(Action<bool>? opened)
+    {
+        var (queue, attempt) = (_context.DiskQueue, _opening = new object());
+        IAofFile? fresh = null;
+        _schedule.IsScheduled = false;
+        queue.Add(() => fresh = _directory.BeginFresh(), error =>
         {
-            fresh?.Dispose();
-            _directory.DropFresh();
-            return true;
-        }
+            var isWanted = _opening == attempt;
+            _opening = isWanted ? null : _opening;
+            if (isWanted && error is not null)
+            {
+                _log.Error("Cannot begin an append-only file in {0}: {1}", _directory.DirectoryPath, error.Message);
+                _schedule.Failed(MonotonicMs, _directory.Manifest.Increments.Count);
+                _schedule.IsScheduled = true;
+            }
+            else if (isWanted && _rewrite.TryBegin(AofRewriteKind.Fresh, stream: null))
+            {
+                Open(fresh!);
+            }
+            else if (fresh is not null)
+            {
+                queue.Add(fresh.Dispose);
+            }
 
-        if (fresh is not null)
-        {
-            Open(fresh);
-        }
-
-        // Make the next propagated command start with SELECT, because the new incremental append-only file has no database selected yet.
-        _context.Engine.Propagation.ForgetSelectedDatabase();
-        return true;
+            opened?.Invoke(isWanted && error is not null);
+        });
     }
 
     private void Open(IAofFile file)
@@ -349,7 +379,7 @@ internal sealed class NodeAof
             // The new base file could not be written, and its incremental append-only file is useless without it, so discard that file. The next attempt starts
             // a new one.
             _feed.Close();
-            _directory.DropFresh();
+            _context.DiskQueue.Add(_directory.DropFresh);
             _schedule.IsScheduled = _state == AofState.AwaitsBase;
         }
 
@@ -362,7 +392,7 @@ internal sealed class NodeAof
 
     private void ScheduleRepair()
     {
-        if (_schedule.IsScheduled || _rewrite.IsRunning)
+        if (_schedule.IsScheduled || IsRewriting)
         {
             return;
         }

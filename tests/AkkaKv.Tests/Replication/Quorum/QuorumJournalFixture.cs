@@ -2,8 +2,10 @@ using System.Globalization;
 using Akka.Event;
 using AkkaKv.Node;
 using AkkaKv.Node.Durability;
+using AkkaKv.Node.Saving;
 using AkkaKv.Platform;
 using AkkaKv.Replication;
+using AkkaKv.Tests.LifeCycle;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 
@@ -22,7 +24,9 @@ internal sealed class QuorumJournalFixture
     public QuorumJournalFixture(string directory, string boot = Boot)
     {
         var file = new QuorumFile(SystemDisk.Instance, directory);
-        Journal = new QuorumMemberStateJournal(Standing, History, file, new(boot, "mount"), new QuorumStateLogMessages("shard1", file.FilePath), _log);
+        var queue = new DiskQueue(MachineServices.Real with { Workers = new ManualBackgroundWorkRunner() }, done => done());
+        Journal = new QuorumMemberStateJournal(
+            Standing, History, file, new(boot, "mount"), new QuorumStateLogMessages("shard1", file.FilePath), _log, queue, outdated: () => { });
         Journal.Begin();
     }
 
