@@ -139,7 +139,11 @@ internal sealed class SlotTransfer
             return;
         }
 
-        if (Stage == Starting)
+        if (Stage <= Announcing && ShardAssigner.IsDissolved(Move.To, _host.Cluster.View))
+        {
+            GiveUp(new MoveOutcome.MoveFailed($"{Move.To} no longer exists"));
+        }
+        else if (Stage == Starting)
         {
             Announce();
         }

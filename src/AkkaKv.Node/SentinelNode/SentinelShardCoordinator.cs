@@ -57,6 +57,12 @@ internal sealed class SentinelShardCoordinator
     /// <summary>Handles a data node's request to change the slot map.</summary>
     public void Handle(SlotChangeRequest asked)
     {
+        // A delayed move must not revive a shard whose epochs are forgotten, and whose nodes are being released.
+        if (asked.Change.Kind == SlotChangeKind.Begin && ShardAssigner.IsDissolved(asked.Change.Move.To, Slots.View))
+        {
+            return;
+        }
+
         Slots.Change(asked.Change);
         ScheduleStep();
     }

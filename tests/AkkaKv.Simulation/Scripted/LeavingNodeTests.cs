@@ -1,4 +1,6 @@
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Moves;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
@@ -38,6 +40,25 @@ public sealed class LeavingNodeTests(ITestOutputHelper output) : ScriptedTestBas
         World.Run(30_000);
 
         Assert.Single(Call(Sentinel, "SENTINEL", "MASTERS").Items);
+    }
+
+    [Fact]
+    public void A_delayed_move_does_not_bring_back_its_removed_target()
+    {
+        StartTwoShards();
+        var (source, former, hasBegun) = (Node(1), Node(2), false);
+        var id = Ask(former, "CLUSTER", "MYID");
+        Assert.Equal("OK", Ask(former, "CLUSTER", "LEAVE", "ON"));
+        Await("all slots at the node that stays", () => OwnLine(source).EndsWith(" 0-16383", StringComparison.Ordinal));
+        World.Logged += (_, line) => hasBegun |= line.Contains("; moving ", StringComparison.Ordinal);
+        Kill(former);
+        var rules = MoveBlockingMisconfigurations.Block(World, [source], [Sentinel], SimulatedClusterTopology.ClusterPort, PacketDeliveryOutcome.Dropped);
+        Assert.Equal("OK", Ask(source, "CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "1", "2", "NODE", id));
+        AwaitLog(Sentinel, "is forgotten");
+
+        World.Fabric.Remove(rules);
+        AwaitLog(source, "no longer exists");
+        Assert.False(hasBegun);
     }
 
     [Fact]
