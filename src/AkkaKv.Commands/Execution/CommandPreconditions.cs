@@ -177,6 +177,12 @@ internal sealed class CommandPreconditions
             return CommonErrorReplies.MasterDown;
         }
 
+        if (_engine.Unconfirmed is { AreInDoubt: true } && !fromMaster && (any & (CommandFlags.ReadOnly | CommandFlags.RunsScript)) != 0
+            && replication is { IsReplica: true, IsFailingOver: false } && !_engine.SuccessorForwarder.CanForward(session, row))
+        {
+            return "MASTERDOWN This former master has unconfirmed writes, and serves reads once it has synchronised with its successor"u8;
+        }
+
         if ((common & CommandFlags.Loading) == 0 && !fromMaster && _engine.Server.Loading is not null)
         {
             return CommonErrorReplies.Loading;

@@ -41,6 +41,11 @@ public sealed class UnconfirmedChanges(CommandEngine engine)
     /// <summary>Whether every change is confirmed.</summary>
     public bool IsEmpty => _lastOffset == 0 && !HasPending;
 
+    /// <summary>
+    /// Whether this node was replaced as master with unconfirmed changes, and has not synchronised since. That may undo them, so it serves no reads.
+    /// </summary>
+    public bool AreInDoubt { get; set; }
+
     private bool HasPending => _pending.Count > 0 || _areAllPending;
 
     /// <summary>Forgets the changes up to the offset that a majority has. Called outside of any command.</summary>

@@ -107,6 +107,12 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
             return;
         }
 
+        if (Engine.Unconfirmed is { } changes)
+        {
+            changes.Confirm(Commits.Quorum.AnswerableOffset);
+            changes.AreInDoubt |= !changes.IsEmpty;
+        }
+
         foreach (var session in Engine.Sessions.All)
         {
             (session.Host as ReplyingConnection)?.MarkOutputInDoubt();
@@ -124,6 +130,11 @@ internal sealed class KeyspaceWorkContext(CommandEngine engine, ReplyDurabilityG
         if (Engine.Unconfirmed is { IsEmpty: false } changes)
         {
             changes.Confirm(Commits.Quorum!.AnswerableOffset);
+        }
+
+        if (Engine.Unconfirmed is { AreInDoubt: true } && (Engine.Replication.IsReplica ? Engine.Replication.IsMasterLinkUp : Commits.Quorum!.ServesByLease))
+        {
+            Engine.Unconfirmed.AreInDoubt = false;
         }
 
         SendOutputs();

@@ -1,4 +1,6 @@
 using AkkaKv.Simulation.Clusters;
+using AkkaKv.Simulation.Links;
+using AkkaKv.Simulation.Moves;
 using Xunit.Abstractions;
 
 namespace AkkaKv.Simulation.Scripted;
@@ -52,6 +54,24 @@ public sealed class QuorumTests(ITestOutputHelper output) : ScriptedTestBase(out
         Await("the replies", () => replies.Count > 0);
 
         Assert.Equal(["OK", "QUEUED", "UNKNOWNOUTCOME", "1"], replies);
+    }
+
+    [Fact]
+    public void A_replaced_master_does_not_show_its_unconfirmed_writes_as_a_replica()
+    {
+        Start(new());
+        var former = Master;
+        Assert.Equal("OK", Ask(former, "SET", "key", "confirmed"));
+        var rules = MoveBlockingMisconfigurations.Block(World, [former], Replicas, SimulatedClusterTopology.DataPort, PacketDeliveryOutcome.Dropped);
+        Connect(former).Call(["SET", "key", "unconfirmed"], PatienceMs, _ => { });
+        AwaitLog(former, "REPLICAOF 10.");
+        World.Run(500);
+        Assert.StartsWith("MASTERDOWN", Ask(former, "GET", "key"));
+        Assert.StartsWith("MASTERDOWN", Ask(former, "EVAL", "return redis.call('GET', 'key')", "0"));
+
+        World.Fabric.Remove(rules);
+        AwaitReply("master_link_status:up", former, "INFO", "replication");
+        Assert.Equal("confirmed", Ask(former, "GET", "key"));
     }
 
     [Fact]
