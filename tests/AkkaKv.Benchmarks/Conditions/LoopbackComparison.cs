@@ -6,10 +6,11 @@ namespace AkkaKv.Benchmarks.Conditions;
 /// <summary>Compares the rates of two builds' clusters on loopback. They take many short turns, so that the machine's changes of speed affect both.</summary>
 internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
 {
-    private const int TurnsPerRound = 20;
+    private const int TurnsPerRound = 60;
     private const int Keys = 100_000;
 
-    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(50);
+    /// <summary>No divisor of the heartbeats' period, which would otherwise always fall into the same build's turn.</summary>
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(19);
 
     private static readonly (string Request, int Clients, int Pipeline)[] Loads =
         [("SET key:# xxx", 50, 16), ("SET key:# xxx", 50, 1), ("SET key:# xxx", 1, 1), ("GET key:#", 50, 16), ("GET key:#", 50, 1)];
