@@ -92,7 +92,6 @@ public sealed class QueuedFileOperationTests(ITestOutputHelper output) : Scripte
     [InlineData("FLUSHALL")]
     [InlineData("EVAL return(redis.call('FLUSHALL')) 0")]
     [InlineData("CONFIG REWRITE")]
-    [InlineData("CONFIG SET appendonly yes")]
     public void Only_the_callers_wait(string command)
     {
         Start(OneServer);
@@ -107,6 +106,28 @@ public sealed class QueuedFileOperationTests(ITestOutputHelper output) : Scripte
         Assert.Empty(first.Concat(second));
         Repair(server);
         Assert.Equal(["OK", "OK"], first.Concat(second));
+    }
+
+    [Fact]
+    public void Turning_the_file_off_acknowledges_no_write_that_it_lacks()
+    {
+        Start(OneServer with { AppendFsync = "always" });
+        var server = Master;
+        server.Hardware.IsDiskStalled = true;
+        var answers = Send(server, "SET key waited");
+        Send(server, "CONFIG SET appendonly no");
+
+        var isInFile = server.Disk.Files.Any(file => ReadFile(server, file.Path).Contains("waited", StringComparison.Ordinal));
+        Assert.True(isInFile || !answers.Contains("OK"));
+    }
+
+    [Fact]
+    public void A_file_that_cannot_be_begun_takes_back_the_whole_command()
+    {
+        Start(OneServer);
+        Master.Disk.FailFsyncs = 1;
+        Assert.Contains("Unable to turn on AOF", Ask(Master, "CONFIG", "SET", "maxmemory", "1gb", "appendonly", "yes"));
+        Assert.Equal("0", Info(Master, "memory", "maxmemory"));
     }
 
     [Fact]

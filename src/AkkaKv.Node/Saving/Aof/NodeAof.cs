@@ -258,18 +258,19 @@ internal sealed class NodeAof
             return null;
         }
 
-        var reply = _context.Engine.DiskReplies.Delay();
-        BeginFresh(hasFailed =>
+        // All clients wait, because CONFIG SET is atomic: no other command may see a value that is then taken back.
+        _context.DiskQueue.Drain();
+        try
         {
-            if (hasFailed)
-            {
-                (_state, _schedule.IsScheduled) = (AofState.Off, false);
-                _context.Engine.Settings.Set(Setting.AppendOnly, false);
-            }
-
-            reply(hasFailed ? "ERR CONFIG SET failed (possibly related to argument 'appendonly') - Unable to turn on AOF. Check server logs." : null);
-        });
-        return null;
+            BeginFirstBase(_directory.BeginFresh());
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            OnCannotBegin(e);
+            (_state, _schedule.IsScheduled) = (AofState.Off, false);
+            return "Unable to turn on AOF. Check server logs.";
+        }
     }
 
     private string? TurnOff()
@@ -279,18 +280,19 @@ internal sealed class NodeAof
             return null;
         }
 
-        CancelRewrite();
-        _schedule.IsScheduled = false;
-        var reply = _context.Engine.DiskReplies.Delay();
-        if (!TryBeginFlush(() => reply(null)))
+        // Closing the file releases the replies that wait for it, so their writes must be in it first, or have failed.
+        if (_state == AofState.On && Flush() is { } error)
         {
-            reply(null);
-            if (_state == AofState.On)
+            if (Stream is { Writer.Error: null })
             {
-                _log.Warning("The append-only file ends without the last commands: {0}", Stream?.Writer.Error);
+                return error;
             }
+
+            _log.Warning("The append-only file ends without the last commands: {0}", error);
         }
 
+        CancelRewrite();
+        _schedule.IsScheduled = false;
         _feed.Close();
         _context.DiskQueue.Add(_directory.DropFresh);
         _state = AofState.Off;
@@ -308,7 +310,7 @@ internal sealed class NodeAof
     {
         if (_state == AofState.AwaitsBase)
         {
-            BeginFresh(opened: null);
+            BeginFresh();
             return;
         }
 
@@ -322,33 +324,48 @@ internal sealed class NodeAof
     }
 
     /// <summary>Creates the first increment, and then begins the snapshot that it follows.</summary>
-    /// <param name="opened">Is told whether the disk has refused the increment.</param>
-    private void BeginFresh(Action<bool>? opened)
+    private void BeginFresh()
     {
-        var (queue, attempt) = (_context.DiskQueue, _opening = new object());
+        var attempt = _opening = new object();
         IAofFile? fresh = null;
         _schedule.IsScheduled = false;
-        queue.Add(() => fresh = _directory.BeginFresh(), error =>
+        _context.DiskQueue.Add(() => fresh = _directory.BeginFresh(), error =>
         {
-            var isWanted = _opening == attempt;
-            _opening = isWanted ? null : _opening;
-            if (isWanted && error is not null)
+            if (_opening != attempt)
             {
-                _log.Error("Cannot begin an append-only file in {0}: {1}", _directory.DirectoryPath, error.Message);
-                _schedule.Failed(MonotonicMs, _directory.Manifest.Increments.Count);
-                _schedule.IsScheduled = true;
-            }
-            else if (isWanted && _rewrite.TryBegin(AofRewriteKind.Fresh, stream: null))
-            {
-                Open(fresh!);
-            }
-            else if (fresh is not null)
-            {
-                queue.Add(fresh.Dispose);
+                _context.DiskQueue.Add(() => fresh?.Dispose());
+                return;
             }
 
-            opened?.Invoke(isWanted && error is not null);
+            _opening = null;
+            if (error is null)
+            {
+                BeginFirstBase(fresh!);
+            }
+            else
+            {
+                OnCannotBegin(error);
+            }
         });
+    }
+
+    private void BeginFirstBase(IAofFile increment)
+    {
+        if (_rewrite.TryBegin(AofRewriteKind.Fresh, stream: null))
+        {
+            Open(increment);
+        }
+        else
+        {
+            _context.DiskQueue.Add(increment.Dispose);
+        }
+    }
+
+    private void OnCannotBegin(Exception error)
+    {
+        _log.Error("Cannot begin an append-only file in {0}: {1}", _directory.DirectoryPath, error.Message);
+        _schedule.Failed(MonotonicMs, _directory.Manifest.Increments.Count);
+        _schedule.IsScheduled = true;
     }
 
     private void Open(IAofFile file)
