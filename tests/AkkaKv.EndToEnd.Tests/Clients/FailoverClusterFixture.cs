@@ -35,8 +35,7 @@ public sealed class FailoverClusterFixture : IAsyncLifetime
         int old = await Cluster.MasterPortAsync();
         int now = await PlannedFailover.RunAsync(Cluster.SentinelPorts[0], "mymaster");
         await Eventually.TrueAsync("the old master as a replica", async () =>
-            await RespConnection.InfoAsync(old, "replication", "master_link_status") == "up"
-            && await RespConnection.InfoAsync(old, "replication", "master_port") == $"{now}");
+            await RespConnection.InfoHasAsync(old, "replication", "master_link_status:up", $"master_port:{now}"));
         return now;
     }
 }

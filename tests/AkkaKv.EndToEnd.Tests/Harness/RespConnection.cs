@@ -139,6 +139,10 @@ public sealed class RespConnection : IDisposable
         (await OnceAsync(port, "INFO", section)).Text.Split("\r\n")
             .FirstOrDefault(line => line.StartsWith(field + ":", StringComparison.Ordinal))?[(field.Length + 1)..];
 
+    /// <summary>Whether one reply to INFO has all these lines. Separate replies could show a combination of states that never existed.</summary>
+    public static async Task<bool> InfoHasAsync(int port, string section, params string[] lines) =>
+        !lines.Except((await OnceAsync(port, "INFO", section)).Text.Split("\r\n")).Any();
+
     /// <inheritdoc/>
     public void Dispose()
     {

@@ -47,7 +47,7 @@ public sealed class ConfigRewriteTests
         using var node = await DataNode.StartAsync("akkakv.persistence.save=");
         await OkAsync(node, "CONFIG", "SET", "appendonly", "yes", "appendfsync", "always");
         await Eventually.TrueAsync("the append-only file is complete", async () =>
-            await RespConnection.InfoAsync(node.Port, "persistence", "aof_rewrite_in_progress") == "0");
+            await RespConnection.InfoHasAsync(node.Port, "persistence", "aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0"));
         await OkAsync(node, "CONFIG", "REWRITE");
         await OkAsync(node, "SET", "a", "1");
         node.Process.Kill();

@@ -32,9 +32,8 @@ internal static class AofFolder
     /// <summary>Waits until no AOF rewrite is running or scheduled, and returns the status of the last rewrite from INFO.</summary>
     public static async Task<string?> RewrittenAsync(int port)
     {
-        await Eventually.TrueAsync("the end of the rewrite", async () =>
-            await RespConnection.InfoAsync(port, "persistence", "aof_rewrite_in_progress") == "0"
-            && await RespConnection.InfoAsync(port, "persistence", "aof_rewrite_scheduled") == "0");
+        await Eventually.TrueAsync("the end of the rewrite", () =>
+            RespConnection.InfoHasAsync(port, "persistence", "aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0"));
         return await RespConnection.InfoAsync(port, "persistence", "aof_last_bgrewrite_status");
     }
 

@@ -16,7 +16,8 @@ public sealed class StopWhileLoadingTests
         {
             await node.CallAsync("BGREWRITEAOF");
             await Eventually.TrueAsync(
-                "the rewritten file", async () => await RespConnection.InfoAsync(node.Port, "persistence", "aof_rewrite_in_progress") == "0");
+                "the rewritten file",
+                async () => await RespConnection.InfoHasAsync(node.Port, "persistence", "aof_rewrite_in_progress:0", "aof_rewrite_scheduled:0"));
         }
 
         node.Process.Signal("TERM");
