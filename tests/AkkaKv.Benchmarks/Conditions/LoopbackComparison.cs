@@ -6,11 +6,14 @@ namespace AkkaKv.Benchmarks.Conditions;
 /// <summary>Compares the rates of two builds' clusters on loopback. They take many short turns, so that the machine's changes of speed affect both.</summary>
 internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
 {
-    private const int TurnsPerRound = 60;
+    private const int TurnsPerRound = 10;
     private const int Keys = 100_000;
 
-    /// <summary>No divisor of the heartbeats' period, which would otherwise always fall into the same build's turn.</summary>
-    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(19);
+    /// <summary>
+    /// Many times the latency of a pipeline, so that a turn measures the steady rate. It is out of step with the heartbeats, which would otherwise always fall
+    /// into the same build's turn.
+    /// </summary>
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(170);
 
     private static readonly (string Request, int Clients, int Pipeline)[] Loads =
         [("SET key:# xxx", 50, 16), ("SET key:# xxx", 50, 1), ("SET key:# xxx", 1, 1), ("GET key:#", 50, 16), ("GET key:#", 50, 1)];
@@ -36,7 +39,7 @@ internal sealed class LoopbackComparison(ConditionBenchmarkOptions options)
             LoadGenerator.Fill(one, "SET key:# xxx", Keys);
         }
 
-        var warmUp = TimeSpan.FromMilliseconds(options.Size(8_000));
+        var warmUp = TimeSpan.FromMilliseconds(options.Size(15_000));
         foreach (var (request, clients, pipeline) in Loads)
         {
             var batch = new RequestBatch(request, pipeline, Keys);
