@@ -78,18 +78,6 @@ public sealed class SystemSocket : ConnectedSocket
     /// </summary>
     internal static SystemSocket Unwatched(Socket socket) => new(socket, null, null, isWatched: false);
 
-    /// <summary>
-    /// Returns a stream over this outgoing connection, for callers that do not use <see cref="TcpConnection"/>. The stream does not take ownership of the
-    /// socket.
-    /// </summary>
-    public Stream OpenStream() => _clientTls?.Stream ?? (Stream)new NetworkStream(_socket, ownsSocket: false);
-
-    /// <summary>
-    /// Registers a callback that closes the socket on cancellation; dispose the result to unregister it. With TLS, closing the socket is the only way to
-    /// interrupt a read.
-    /// </summary>
-    public CancellationTokenRegistration CloseOn(CancellationToken cancel) => cancel.UnsafeRegister(static socket => ((SystemSocket)socket!).Dispose(), this);
-
     /// <inheritdoc/>
     public override void SetKeepalive(int seconds) => SocketOptions.SetKeepalive(_socket, seconds);
 

@@ -10,19 +10,14 @@ namespace AkkaKv.Actors.Remoting;
 /// <summary>
 /// A small RESP client for the command-line tools, one request at a time. A node uses <see cref="AkkaKv.Node.Outbound.RespCall"/>, which needs no tasks.
 /// </summary>
-public sealed class RespClient : IDisposable
+public sealed class RespClient : RespClientConnection, IDisposable
 {
-    private readonly SystemSocket _socket;
-    private readonly Stream _stream;
-    private readonly ReplyReader _reader = new();
-    private byte[] _buffer = new byte[4096];
-    private int _start;
-    private int _end;
+    /// <summary>Ends with true when bytes have arrived, and with false when the connection has closed.</summary>
+    private TaskCompletionSource<bool>? _receiving;
 
     private RespClient(SystemSocket socket)
+        : base(socket, new TrafficCounters())
     {
-        _socket = socket;
-        _stream = socket.OpenStream();
     }
 
     /// <summary>Connects to a RESP server, with TLS unless <paramref name="tls"/> is null.</summary>
@@ -43,62 +38,50 @@ public sealed class RespClient : IDisposable
 
     /// <summary>Sends a request and returns its reply, which may be an error.</summary>
     /// <exception cref="IOException">The connection broke, or the peer does not speak RESP.</exception>
-    public async Task<RespValue> CallAsync(CancellationToken cancel, params string[] arguments)
+    public Task<RespValue> CallAsync(CancellationToken cancel, params string[] arguments)
     {
-        var request = new System.Buffers.ArrayBufferWriter<byte>(256);
-        RequestWriter.Write(request, arguments);
-        await _stream.WriteAsync(request.WrittenMemory, cancel).ConfigureAwait(false);
-        return await ReceiveAsync(cancel).ConfigureAwait(false);
+        cancel.ThrowIfCancellationRequested();
+        SendCommands(arguments);
+        return ReceiveAsync(cancel);
     }
 
     /// <summary>Returns the server's next reply or push message.</summary>
     /// <exception cref="IOException">The connection broke, or the peer does not speak RESP.</exception>
     public async Task<RespValue> ReceiveAsync(CancellationToken cancel)
     {
-        while (true)
+        await using var closing = cancel.Register(Close).ConfigureAwait(false);
+        for (var isOpen = !IsClosed; isOpen;)
         {
-            ParseStatus status = _reader.Read(_buffer.AsSpan(0, _end), ref _start, out RespValue value);
-            if (status == ParseStatus.Ok)
+            if (TryReadReply(out var reply))
             {
-                return value;
+                return reply;
             }
 
-            if (status == ParseStatus.Error)
+            var receiving = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+            Interlocked.Exchange(ref _receiving, receiving);
+            if (IsClosed)
             {
-                throw new IOException($"no RESP: {_reader.ErrorMessage}");
+                break;
             }
 
-            _buffer.AsSpan(_start, _end - _start).CopyTo(_buffer);
-            _end -= _start;
-            _start = 0;
-            if (_end == _buffer.Length)
-            {
-                Array.Resize(ref _buffer, _buffer.Length * 2);
-            }
-
-            int received = await ReadAsync(cancel).ConfigureAwait(false);
-            if (received == 0)
-            {
-                throw new IOException("the connection was closed");
-            }
-
-            _end += received;
+            ReceiveMore();
+            isOpen = await receiving.Task.ConfigureAwait(false);
         }
-    }
 
-    private async Task<int> ReadAsync(CancellationToken cancel)
-    {
-        try
-        {
-            await using var _ = _socket.CloseOn(cancel).ConfigureAwait(false);
-            return await _stream.ReadAsync(_buffer.AsMemory(_end), cancel).ConfigureAwait(false);
-        }
-        catch (Exception e) when ((e is IOException or ObjectDisposedException) && cancel.IsCancellationRequested)
-        {
-            throw new OperationCanceledException(cancel);
-        }
+        cancel.ThrowIfCancellationRequested();
+        throw new IOException(EndReason);
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _socket.Dispose();
+    public void Dispose() => Close();
+
+    /// <inheritdoc/>
+    protected override bool OnInput()
+    {
+        _receiving!.TrySetResult(true);
+        return false;
+    }
+
+    /// <inheritdoc/>
+    protected override void OnClosed() => Volatile.Read(ref _receiving)?.TrySetResult(false);
 }

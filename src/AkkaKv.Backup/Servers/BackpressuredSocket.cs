@@ -1,4 +1,5 @@
 using AkkaKv.Network;
+using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Servers;
 
@@ -6,18 +7,19 @@ namespace AkkaKv.Backup.Servers;
 /// A socket that receives only while its reader waits, so that a slow reader slows the sender down instead of buffering data. Used only on the job's event
 /// loop.
 /// </summary>
-internal sealed class BackpressuredSocket(JobEventLoop loop, ConnectedSocket socket, TrafficCounters traffic) : TcpConnection(socket, traffic)
+internal sealed class BackpressuredSocket(JobEventLoop loop, ConnectedSocket socket, TrafficCounters traffic) : RespClientConnection(socket, traffic)
 {
-    private readonly TrafficCounters _traffic = traffic;
     private readonly EventLoopConditionVariable _changed = new(loop);
-    private bool _hasStarted;
 
     /// <summary>Whether a socket receive is in progress. While it is, only the network thread may touch the input buffer.</summary>
     private bool _isReceiving;
     private bool _hasEnded;
 
     /// <summary>The received bytes that have not been consumed yet. Valid until the next <see cref="ReceiveAsync"/>.</summary>
-    public ArraySegment<byte> Input => _isReceiving ? ArraySegment<byte>.Empty : new(Buffer, InputStart, InputEnd - InputStart);
+    public ArraySegment<byte> Input => _isReceiving ? ArraySegment<byte>.Empty : Unread;
+
+    /// <summary>Takes the next reply; null if it is not complete yet.</summary>
+    public RespValue? TakeReply() => !_isReceiving && TryReadReply(out var reply) ? reply : null;
 
     public void Consume(int count)
     {
@@ -33,30 +35,19 @@ internal sealed class BackpressuredSocket(JobEventLoop loop, ConnectedSocket soc
         if (!_isReceiving)
         {
             _isReceiving = true;
-            if (_hasStarted)
-            {
-                ContinueReceiving();
-            }
-            else
-            {
-                StartReceiving();
-            }
-
-            _hasStarted = true;
+            ReceiveMore();
         }
 
         while (_isReceiving && !_hasEnded)
         {
-            var sent = _traffic.Sent;
-            if (!await _changed.WaitAsync(silenceMaxMs, stop) && _isReceiving && (sent == _traffic.Sent || UnsentBytes == 0))
+            var sent = Traffic.Sent;
+            if (!await _changed.WaitAsync(silenceMaxMs, stop) && _isReceiving && (sent == Traffic.Sent || UnsentBytes == 0))
             {
                 return $"no answer for {silenceMaxMs} ms";
             }
         }
 
-        return _isReceiving
-            ? $"the connection was closed{(_traffic.Received == 0 ? " before any reply. Check whether the port needs TLS or a client certificate" : "")}"
-            : null;
+        return _isReceiving ? EndReason : null;
     }
 
     protected override bool OnInput()

@@ -12,7 +12,6 @@ internal sealed class ServerConnection : IDisposable
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
 
     private readonly BackpressuredSocket _socket;
-    private readonly ReplyReader _reader = new() { BulkLengthMax = int.MaxValue };
 
     private ServerConnection(HostPort address, BackpressuredSocket socket) => (Address, _socket) = (address, socket);
 
@@ -54,12 +53,7 @@ internal sealed class ServerConnection : IDisposable
     /// <summary>Queues the encoded requests for sending to the server, leaving the given buffer empty.</summary>
     public void Send(OutputBuffer requests) => _socket.Send(requests);
 
-    public void Send(params ReadOnlySpan<string> words)
-    {
-        var request = new OutputBuffer();
-        RequestWriter.Write(request, words);
-        Send(request);
-    }
+    public void Send(params string[] words) => _socket.SendCommands(words);
 
     /// <summary>Sends a command and returns its reply, which may be an error.</summary>
     public Task<RespValue> CallAsync(string[] words, CancellationToken stop)
@@ -79,15 +73,7 @@ internal sealed class ServerConnection : IDisposable
     {
         while (true)
         {
-            var used = 0;
-            var status = _reader.Read(Input, ref used, out var reply);
-            if (status == ParseStatus.Error)
-            {
-                throw Broken("it does not speak RESP. Check the port, and whether it needs TLS");
-            }
-
-            Consume(used);
-            if (status == ParseStatus.Ok)
+            if (_socket.TakeReply() is { } reply)
             {
                 return reply;
             }

@@ -6,7 +6,7 @@ namespace AkkaKv.Node.Moves;
 /// <param name="connected">The socket connected to the slot move's target.</param>
 /// <param name="traffic">Counts the bytes sent and received on the slot move's connection.</param>
 /// <param name="changed">Called on any thread when replies arrive, the send queue drains, or the connection closes.</param>
-internal sealed class MoveLink(ConnectedSocket connected, TrafficCounters traffic, Action changed) : TcpConnection(connected, traffic)
+internal sealed class MoveLink(ConnectedSocket connected, TrafficCounters traffic, Action changed) : RespClientConnection(connected, traffic)
 {
     /// <summary>The replies of the slot move's target.</summary>
     public MoveLinkReplyTracker Replies { get; } = new();
@@ -14,16 +14,13 @@ internal sealed class MoveLink(ConnectedSocket connected, TrafficCounters traffi
     /// <inheritdoc/>
     protected override bool OnInput()
     {
-        var position = InputStart;
-        if (!Replies.Read(Buffer.AsSpan(0, InputEnd), ref position))
+        while (TryReadRawReply(out var reply))
         {
-            Close();
-            return false;
+            Replies.Add(reply);
         }
 
-        InputStart = position;
         changed();
-        return true;
+        return !IsClosed;
     }
 
     /// <inheritdoc/>

@@ -1,5 +1,4 @@
 using System.Text;
-using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Moves;
 
@@ -10,8 +9,6 @@ namespace AkkaKv.Node.Moves;
 internal sealed class MoveLinkReplyTracker
 {
     private readonly Lock _lock = new();
-    private readonly ReplyScanner _scanner = new();
-    private readonly StringBuilder _kept = new();
     private long _keptNumber;
     private long _count;
     private int _logins;
@@ -24,16 +21,7 @@ internal sealed class MoveLinkReplyTracker
     public long Count => Volatile.Read(ref _count);
 
     /// <summary>The RESP text of the reply that <see cref="Keep"/> asked to save. Read it only after that reply has arrived.</summary>
-    public string Kept
-    {
-        get
-        {
-            lock (_lock)
-            {
-                return _kept.ToString();
-            }
-        }
-    }
+    public string Kept { get; private set; } = "";
 
     /// <summary>
     /// Declares that the first replies on the connection, as many as the given count, are replies to AUTH commands. Only one of those logins has to succeed.
@@ -52,7 +40,7 @@ internal sealed class MoveLinkReplyTracker
         lock (_lock)
         {
             _keptNumber = number;
-            _kept.Clear();
+            Kept = "";
         }
     }
 
@@ -67,33 +55,21 @@ internal sealed class MoveLinkReplyTracker
         }
     }
 
-    /// <summary>Parses the bytes received from the slot move's target; false if they are not RESP.</summary>
-    public bool Read(ReadOnlySpan<byte> bytes, ref int position)
+    /// <summary>Records one complete reply.</summary>
+    public void Add(ReadOnlySpan<byte> reply)
     {
         lock (_lock)
         {
-            while (true)
+            if (_count + 1 == _keptNumber)
             {
-                var begin = position;
-                var status = _scanner.Scan(bytes, ref position);
-                var isKept = _count + 1 == _keptNumber;
-                if (isKept)
-                {
-                    _kept.Append(Encoding.UTF8.GetString(bytes[begin..position]));
-                }
-
-                if (status != ParseStatus.Ok)
-                {
-                    return status != ParseStatus.Error;
-                }
-
-                if (_scanner.Type == '-' && !isKept && (_count >= _logins || ++_refusedLogins == _logins))
-                {
-                    _error ??= Encoding.UTF8.GetString(bytes[(begin + 1)..position]).TrimEnd();
-                }
-
-                Volatile.Write(ref _count, _count + 1);
+                Kept = Encoding.UTF8.GetString(reply);
             }
+            else if (reply[0] == '-' && (_count >= _logins || ++_refusedLogins == _logins))
+            {
+                _error ??= Encoding.UTF8.GetString(reply[1..]).TrimEnd();
+            }
+
+            Volatile.Write(ref _count, _count + 1);
         }
     }
 }

@@ -1,5 +1,4 @@
 using AkkaKv.Network;
-using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Outbound;
 
@@ -13,7 +12,7 @@ internal interface IReplyListener
     void OnClosed();
 }
 
-/// <summary>The connection over which a <see cref="RespCall"/> talks to another server. It splits the received bytes into complete replies.</summary>
+/// <summary>The connection over which a <see cref="RespCall"/> talks to another server.</summary>
 /// <param name="socket">The socket connected to the other server.</param>
 /// <param name="traffic">Counts the bytes sent and received on the connection.</param>
 /// <param name="lineLengthMax">
@@ -21,46 +20,19 @@ internal interface IReplyListener
 /// </param>
 /// <param name="listener">Receives the other server's replies.</param>
 internal sealed class RespCallConnection(ConnectedSocket socket, TrafficCounters traffic, int? lineLengthMax, IReplyListener listener)
-    : TcpConnection(socket, traffic)
+    : RespClientConnection(socket, traffic)
 {
-    private readonly ReplyScanner _scanner = new();
-
-    /// <summary>How many bytes of the unfinished reply have been scanned. They stay in the buffer until the reply is complete.</summary>
-    private int _scanned;
-
     /// <inheritdoc/>
     protected override bool OnInput()
     {
-        while (!IsClosed)
+        while (!IsClosed && (lineLengthMax is { } lengthMax ? TryReadLine(lengthMax, out var reply) : TryReadRawReply(out reply)))
         {
-            var input = Buffer.AsSpan(InputStart, InputEnd - InputStart);
-            var status = lineLengthMax is { } lengthMax ? ScanLine(input, lengthMax) : _scanner.Scan(input, ref _scanned);
-            if (status == ParseStatus.NeedMore)
-            {
-                return true;
-            }
-
-            if (status == ParseStatus.Error)
-            {
-                break;
-            }
-
-            var reply = input[.._scanned].ToArray();
-            InputStart += _scanned;
-            _scanned = 0;
-            listener.OnReply(reply);
+            listener.OnReply(reply.ToArray());
         }
 
-        Close();
-        return false;
+        return !IsClosed;
     }
 
     /// <inheritdoc/>
     protected override void OnClosed() => listener.OnClosed();
-
-    private ParseStatus ScanLine(ReadOnlySpan<byte> input, int lengthMax)
-    {
-        _scanned = input[..Math.Min(input.Length, lengthMax)].IndexOf((byte)'\n') + 1;
-        return _scanned > 0 ? ParseStatus.Ok : input.Length < lengthMax ? ParseStatus.NeedMore : ParseStatus.Error;
-    }
 }

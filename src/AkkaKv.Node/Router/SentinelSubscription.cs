@@ -12,12 +12,12 @@ namespace AkkaKv.Node.Router;
 /// <param name="socket">The socket connected to the sentinel.</param>
 /// <param name="masterName">The name of the master whose address is requested from the sentinel.</param>
 /// <param name="link">Receives each answer as <see cref="MasterChanged"/>, and <see cref="SentinelLost"/> at the end.</param>
-internal sealed class SentinelSubscription(ConnectedSocket socket, string masterName, IMailbox link) : TcpConnection(socket, new TrafficCounters())
+internal sealed class SentinelSubscription(ConnectedSocket socket, string masterName, IMailbox link)
+    : RespClientConnection(socket, new TrafficCounters(), ReplyBytesMax)
 {
     private const int ReplyBytesMax = 16 * 1024;
     private const int UnansweredPollsMax = 3;
 
-    private readonly ReplyReader _reader = new();
     private string _closeReason = "it closed the connection";
     private RespValue _description = RespValue.Null;
     private int _unansweredPolls;
@@ -25,7 +25,7 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     /// <summary>Subscribes and queries the master. With HELLO 3 events arrive as pushes, so the same connection can carry requests.</summary>
     public void Begin()
     {
-        SendRequests(["HELLO", "3"], ["SUBSCRIBE", "+switch-master"]);
+        SendCommands(["HELLO", "3"], ["SUBSCRIBE", "+switch-master"]);
         Ask();
         StartReceiving();
     }
@@ -34,7 +34,7 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     /// Asks the sentinel for the master's epoch and then for its address. The address needs a second command because, between a promotion and the end of its
     /// failover, SENTINEL MASTER shows the old master's address with the new epoch. Safe to call from any thread.
     /// </summary>
-    public void Ask() => SendRequests(["SENTINEL", "MASTER", masterName], ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", masterName]);
+    public void Ask() => SendCommands(["SENTINEL", "MASTER", masterName], ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", masterName]);
 
     /// <summary>Asks again, or closes a silent connection: after an outage, a new one works long before TCP retransmits on the old one.</summary>
     public void Poll()
@@ -53,9 +53,7 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
     protected override bool OnInput()
     {
         Volatile.Write(ref _unansweredPolls, 0);
-        var position = 0;
-        ParseStatus status;
-        while ((status = _reader.Read(Buffer.AsSpan(InputStart, InputEnd - InputStart), ref position, out var reply)) == ParseStatus.Ok)
+        while (TryReadReply(out var reply))
         {
             if (reply.Kind == RespKind.Push && reply.Items.Count == 3 && reply[0].Text == "message")
             {
@@ -66,30 +64,12 @@ internal sealed class SentinelSubscription(ConnectedSocket socket, string master
                 OnReply(reply);
             }
         }
-        InputStart += position;
-        if (status != ParseStatus.Error && InputEnd - InputStart < ReplyBytesMax)
-        {
-            return true;
-        }
 
-        _closeReason = status == ParseStatus.Error ? _reader.ErrorMessage : "the sentinel's reply is too long";
-        Close();
-        return false;
+        return !IsClosed;
     }
 
     /// <inheritdoc/>
-    protected override void OnClosed() => link.Post(new SentinelLost(_closeReason, WasConnected: true));
-
-    private void SendRequests(params ReadOnlySpan<string[]> requests)
-    {
-        var output = new OutputBuffer();
-        foreach (var request in requests)
-        {
-            RequestWriter.Write(output, request);
-        }
-
-        Send(output);
-    }
+    protected override void OnClosed() => link.Post(new SentinelLost(ProtocolError ?? _closeReason, WasConnected: true));
 
     /// <summary>
     /// Handles a sentinel's reply. The master's epoch comes from the reply to SENTINEL MASTER, and its address from the following reply to

@@ -6,7 +6,7 @@ using AkkaKv.Sentinel;
 namespace AkkaKv.Node.SentinelNode;
 
 /// <summary>A sentinel's RESP connection to a data node. Each command has a tag, which is passed to the monitor with its reply.</summary>
-internal sealed class MonitoredNodeConnection : TcpConnection
+internal sealed class MonitoredNodeConnection : RespClientConnection
 {
     /// <summary>
     /// The most bytes of unparsed input that a sentinel buffers from a data node. No valid reply comes close, so a peer that exceeds the limit is not a data
@@ -16,12 +16,11 @@ internal sealed class MonitoredNodeConnection : TcpConnection
 
     private readonly int _link;
     private readonly IMailbox _monitor;
-    private readonly ReplyReader _reader = new() { BulkLengthMax = UnreadMax };
     private readonly ConcurrentQueue<SentCommandPurpose> _awaited = new();
     private volatile bool _isDropped;
 
     public MonitoredNodeConnection(ConnectedSocket connected, TrafficCounters traffic, int link, IMailbox monitor)
-        : base(connected, traffic)
+        : base(connected, traffic, UnreadMax)
     {
         _link = link;
         _monitor = monitor;
@@ -31,9 +30,7 @@ internal sealed class MonitoredNodeConnection : TcpConnection
     public void SendCommand(SentCommandPurpose tag, IReadOnlyList<string> arguments)
     {
         _awaited.Enqueue(tag);
-        var output = new OutputBuffer();
-        RequestWriter.Write(output, [.. arguments]);
-        Send(output);
+        SendCommands(arguments.ToArray());
     }
 
     /// <summary>Closes the connection to the data node without notifying the sentinel's monitor, which has already discarded the connection.</summary>
@@ -46,17 +43,9 @@ internal sealed class MonitoredNodeConnection : TcpConnection
     /// <inheritdoc/>
     protected override bool OnInput()
     {
-        var position = InputStart;
-        while (true)
+        while (TryReadReply(out var value))
         {
-            var status = _reader.Read(Buffer.AsSpan(0, InputEnd), ref position, out var value);
-            InputStart = position;
-            if (status == ParseStatus.NeedMore && InputEnd - InputStart <= UnreadMax)
-            {
-                return true;
-            }
-
-            if (status == ParseStatus.Ok && IsMessage(value))
+            if (IsMessage(value))
             {
                 if (!_isDropped)
                 {
@@ -66,7 +55,7 @@ internal sealed class MonitoredNodeConnection : TcpConnection
                 continue;
             }
             // An unsolicited reply would misalign all later ones, so it closes the link like any other protocol error.
-            if (status != ParseStatus.Ok || !_awaited.TryDequeue(out var tag))
+            if (!_awaited.TryDequeue(out var tag))
             {
                 Close();
                 return false;
@@ -76,6 +65,8 @@ internal sealed class MonitoredNodeConnection : TcpConnection
                 _monitor.Post(new MonitorLinkReply(_link, tag, value));
             }
         }
+
+        return !IsClosed;
     }
 
     /// <summary>Whether the value is a message on the hello channel, the only one that a sentinel subscribes to.</summary>

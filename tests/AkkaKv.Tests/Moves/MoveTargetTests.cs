@@ -68,8 +68,9 @@ public sealed class MoveTargetTests
     public void A_refusal_is_reported_with_the_count_that_includes_it()
     {
         var replies = new MoveLinkReplyTracker();
-        int position = 0;
-        Assert.True(replies.Read("+OK\r\n-ERR first\r\n-ERR second\r\n"u8, ref position));
+        replies.Add("+OK\r\n"u8);
+        replies.Add("-ERR first\r\n"u8);
+        replies.Add("-ERR second\r\n"u8);
         Assert.Equal((3, "ERR first"), replies.Take());
         Assert.Equal((3, null), replies.Take());
     }
@@ -78,17 +79,12 @@ public sealed class MoveTargetTests
     [InlineData(":0\r\n")]
     [InlineData("$12\r\nmaxmemory:10\r\n")]
     [InlineData("-NOPERM no\r\n")]
-    public void The_requested_reply_is_kept_regardless_of_where_the_input_is_split(string reply)
+    public void The_requested_reply_is_kept_and_is_no_refusal(string reply)
     {
-        byte[] bytes = Encoding.ASCII.GetBytes($"+OK\r\n{reply}:7\r\n");
-        for (int split = 0; split <= bytes.Length; split++)
-        {
-            var replies = new MoveLinkReplyTracker();
-            replies.Keep(2);
-            int position = 0;
-            Assert.True(replies.Read(bytes.AsSpan(0, split), ref position) && replies.Read(bytes, ref position));
-            Assert.Equal((3, null), replies.Take());
-            Assert.Equal(reply, replies.Kept);
-        }
+        var replies = new MoveLinkReplyTracker();
+        replies.Keep(2);
+        Array.ForEach(["+OK\r\n", reply, ":7\r\n"], text => replies.Add(Encoding.ASCII.GetBytes(text)));
+        Assert.Equal((3, null), replies.Take());
+        Assert.Equal(reply, replies.Kept);
     }
 }

@@ -65,7 +65,7 @@ public sealed class SentinelSubscriptionTests : IMailbox, IDisposable
     {
         await SendAsync("$20000\r\n" + new string('x', 17_000));
 
-        Assert.Equal(new SentinelLost("the sentinel's reply is too long", WasConnected: true), await _posted.Reader.ReadAsync(_deadline.Token));
+        Assert.Equal(new SentinelLost("the reply is too long", WasConnected: true), await _posted.Reader.ReadAsync(_deadline.Token));
     }
 
     private static string Answer(string described, string flags, int epoch, string named) =>
