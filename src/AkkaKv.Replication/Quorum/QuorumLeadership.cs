@@ -17,11 +17,11 @@ namespace AkkaKv.Replication;
 /// proves an earlier quorum, whatever the sentinels remember.
 /// </para>
 /// </remarks>
-/// <param name="standing">This node's state as a quorum member.</param>
+/// <param name="self">This node's state as a quorum member.</param>
 /// <param name="declared">
 /// The members in the node's configuration. A shard without a quorum so far starts with them. Later changes are applied one member at a time.
 /// </param>
-public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<string> declared)
+public sealed class QuorumLeadership(QuorumMemberState self, IReadOnlyList<string> declared)
 {
     /// <summary>The error for a replica that asks to sync before this master has announced its epoch in the replication stream. The replica retries.</summary>
     public const string NotReadyError = "NOMASTERLINK Can't SYNC before this master knows that it has everything";
@@ -41,17 +41,43 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     private const long EpochSkipAfterStateLoss = 1_000;
 
     private readonly MemberLastHeardTimes _contact = new();
+
+    /// <summary>The nodes whose last report in this epoch had more data than the master. It changes only while electing.</summary>
     private readonly SortedSet<string> _membersAhead = new(StringComparer.Ordinal);
+
+    /// <summary>The replicas that have attached in this epoch, by connection. No two have the same name.</summary>
     private readonly Dictionary<long, QuorumFollower> _followers = [];
+
+    /// <summary>The nodes that had no more data than the master in this epoch, and whether each has lost no writes. It changes only while electing.</summary>
     private readonly Dictionary<string, bool> _votes = new(StringComparer.Ordinal);
+
+    /// <summary>The end of this epoch's first marker; -1 until the election ends, and then fixed.</summary>
     private long _markedAt = -1;
+
+    /// <summary>The end of the last marker, never below <see cref="_markedAt"/>. The members change only once it is committed.</summary>
     private long _changedAt;
+
+    /// <summary>Whether a majority of the sentinels has recorded the quorum. Once true, it stays so for the epoch.</summary>
     private bool _isEstablished;
+
+    /// <summary>Whether any sentinel knows of acknowledged writes. Once true, it stays so for the epoch.</summary>
     private bool _hadQuorum;
+
+    /// <summary>The highest epoch that a known node has reported in any election. It only grows.</summary>
     private long _newestReportedEpoch;
+
+    /// <summary>When this election first had a majority of votes, counting members that have lost writes. It is set once in an epoch.</summary>
     private long? _majoritySince;
 
-    /// <summary>The epoch of this master's lease; 0 before the first lease.</summary>
+    /// <summary>The state follows from the epoch and the offsets, so it cannot disagree with them.</summary>
+    public LeadershipState State =>
+        Epoch == 0 ? LeadershipState.AwaitingLease
+        : !IsMarked ? LeadershipState.Electing
+        : CommittedOffset < _markedAt ? LeadershipState.ReplicatingMarker
+        : !_isEstablished ? LeadershipState.AwaitingQuorumRecord
+        : LeadershipState.Serving;
+
+    /// <summary>The epoch of this master's lease; 0 before the first lease. It only grows.</summary>
     public long Epoch { get; private set; }
 
     /// <summary>
@@ -60,13 +86,14 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public bool IsMarked => _markedAt >= 0;
 
     /// <summary>Whether this master may answer clients. Each reply must still wait until a majority of the quorum has the writes that it depends on.</summary>
-    public bool IsServing => _isEstablished && IsMarked && CommittedOffset >= _markedAt;
+    public bool IsServing => State == LeadershipState.Serving;
 
     /// <summary>Whether the sentinels must still record that the shard has a quorum before the first client is answered.</summary>
-    public bool NeedsQuorumRecord => !_isEstablished && IsMarked && CommittedOffset >= _markedAt;
+    public bool NeedsQuorumRecord => State == LeadershipState.AwaitingQuorumRecord;
 
     /// <summary>
     /// The replication offset that a majority of the quorum has reached; -1 until a majority has received the record that announces this master's epoch.
+    /// Within an epoch it only grows.
     /// </summary>
     public long CommittedOffset { get; private set; } = -1;
 
@@ -93,7 +120,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>
     /// If this master could lead the quorum but its epoch may have been used before, the lowest new epoch that it must request from the sentinels; otherwise 0.
     /// </summary>
-    public long EpochNeeded => !IsMarked && Epoch > 0 && Epoch < EpochMin && IsElected() ? EpochMin : 0;
+    public long EpochNeeded => State == LeadershipState.Electing && Epoch < EpochMin && IsElected() ? EpochMin : 0;
 
     /// <summary>Whether the previous quorum members are kept, instead of the configured ones, when the shard's quorum is initialised again.</summary>
     /// <remarks>
@@ -103,7 +130,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public bool KeepsMembers { get; init; }
 
     /// <summary>The current members of the quorum.</summary>
-    public IReadOnlyList<string> Members => standing.IsQuorumEnabled && (KeepsMembers || IsMarked || !IsBootstrapping) ? standing.Members : declared;
+    public IReadOnlyList<string> Members => self.IsQuorumEnabled && (KeepsMembers || IsMarked || !IsBootstrapping) ? self.Members : declared;
 
     /// <summary>The number of members that form a majority.</summary>
     public int Majority => (Members.Count / 2) + 1;
@@ -112,10 +139,10 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <param name="heardSince">Leaves out the members whose last acknowledgement came before this time.</param>
     public int CountPresent(long heardSince = long.MinValue)
     {
-        var count = IsMember(standing.Name) ? 1 : 0;
+        var count = IsMember(self.Name) ? 1 : 0;
         foreach (var follower in _followers.Values)
         {
-            if (follower.CountsFrom <= follower.Acked && IsMember(follower.Name) && follower.AckedAt >= heardSince)
+            if (follower.State == FollowerState.Counting && IsMember(follower.Name) && follower.AckedAt >= heardSince)
             {
                 count++;
             }
@@ -127,7 +154,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <summary>Whether this master initialises the shard's quorum from scratch, which it does when there is no acknowledged write to preserve.</summary>
     private bool IsBootstrapping => !_hadQuorum && !IsQuorumRecordLost;
 
-    private long NewestEpoch => Math.Max(standing.Epoch, _newestReportedEpoch);
+    private long NewestEpoch => Math.Max(self.Epoch, _newestReportedEpoch);
 
     private long EpochMin => NewestEpoch + (IsQuorumRecordLost ? EpochSkipAfterStateLoss : 1);
 
@@ -136,11 +163,11 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public void Tick(long now)
     {
         _contact.Tick(now);
-        _contact.RecordContact(standing.Name);
+        _contact.RecordContact(self.Name);
         foreach (var follower in _followers.Values)
         {
             // A replica confirms nothing during a full resynchronisation, which has its own timeout.
-            if (follower.HasAckedSinceTick || follower.Acked < 0)
+            if (follower.HasAckedSinceTick || follower.State == FollowerState.Synchronising)
             {
                 _contact.RecordContact(follower.Name);
             }
@@ -180,7 +207,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         _membersAhead.Clear();
         _followers.Clear();
         _votes.Clear();
-        _votes[standing.Name] = standing.HasAllConfirmedWrites;
+        _votes[self.Name] = self.HasAllConfirmedWrites;
         return true;
     }
 
@@ -197,13 +224,13 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
             return;
         }
 
-        var isKnown = declared.Contains(member.Name) || standing.Members.Contains(member.Name);
+        var isKnown = declared.Contains(member.Name) || self.Members.Contains(member.Name);
         if (isKnown)
         {
             _contact.RecordContact(member.Name);
         }
 
-        if (IsMarked || Epoch == 0 || handshake.LeaseEpochAtHandshake != Epoch)
+        if (State != LeadershipState.Electing || handshake.LeaseEpochAtHandshake != Epoch)
         {
             return;
         }
@@ -214,7 +241,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         }
 
         // A replica that can resync partially has a prefix of our log.
-        if (decision.IsContinue || !HasMore(member, standing.At(offset)))
+        if (decision.IsContinue || !HasMore(member, self.At(offset)))
         {
             _votes[member.Name] = member.IsWhole;
             _membersAhead.Remove(member.Name);
@@ -278,23 +305,14 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
             }
         }
 
-        _followers[number] = new QuorumFollower(member.Name,
-            member.Token)
-        { CountsFrom = member.IsWhole && handshake.LeaseEpochAtHandshake == Epoch ? 0 : long.MaxValue };
+        _followers[number] = new QuorumFollower(member, needsReadmission: !member.IsWhole || handshake.LeaseEpochAtHandshake != Epoch);
     }
 
     /// <summary>Forgets a replica whose connection has closed.</summary>
     public void Detach(long number) => _followers.Remove(number);
 
     /// <summary>Records that a replica has acknowledged the replication stream up to an offset.</summary>
-    public void Acknowledge(long number, long offset, long now = 0)
-    {
-        if (_followers.TryGetValue(number, out var follower))
-        {
-            (follower.Acked, follower.HasAckedSinceTick) = (Math.Max(follower.Acked, offset), true);
-            follower.AckedAt = now;
-        }
-    }
+    public void Acknowledge(long number, long offset, long now = 0) => _followers.GetValueOrDefault(number)?.Acknowledge(offset, now);
 
     /// <summary>
     /// Returns the epoch marker to append to the replication stream now, or null if none is due. The marker announces this master's epoch and the quorum's
@@ -303,12 +321,12 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// <param name="holdsLease">Whether the lease is valid. Without it the members stay as they are, which is how the sentinels know them.</param>
     public QuorumEpochMarker? NextMark(bool holdsLease = true)
     {
-        if (Epoch == 0)
+        if (State == LeadershipState.AwaitingLease)
         {
             return null;
         }
 
-        if (!IsMarked)
+        if (State == LeadershipState.Electing)
         {
             return Epoch >= EpochMin && IsElected() ? new QuorumEpochMarker(Epoch, Members) : null;
         }
@@ -334,7 +352,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
 
         foreach (var name in declared)
         {
-            if (!IsMember(name) && (name == standing.Name || ConfirmedBy(name) >= _markedAt))
+            if (!IsMember(name) && (name == self.Name || ConfirmedBy(name) >= _markedAt))
             {
                 return [.. Members, name];
             }
@@ -368,18 +386,18 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     public void Marked(QuorumEpochMarker mark, long offset)
     {
         Invariant.Check(mark.Epoch == Epoch, "A master announces only the epoch of its lease.");
-        Invariant.Check(IsMarked || (Epoch > standing.Epoch && IsElected()), "A master leads only after its election, and in a new epoch.");
+        Invariant.Check(IsMarked || (Epoch > self.Epoch && IsElected()), "A master leads only after its election, and in a new epoch.");
         Invariant.Check(
             !IsMarked || mark.Members.Except(Members).Count() + Members.Except(mark.Members).Count() <= (CommittedOffset >= _changedAt ? 1 : 0),
             "The members change one at a time, each after a majority has the previous change.");
-        standing.ApplyOwnMark(mark);
+        self.ApplyOwnMark(mark);
         if (!IsMarked)
         {
             _markedAt = offset;
         }
         else if (mark.Readmitted.Length > 0 && FindFollowerToReadmit() is { } newcomer)
         {
-            newcomer.CountsFrom = offset;
+            newcomer.Readmit(offset);
         }
 
         _changedAt = offset;
@@ -397,7 +415,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         Span<long> confirmed = stackalloc long[Members.Count];
         for (var index = 0; index < confirmed.Length; index++)
         {
-            confirmed[index] = Members[index] == standing.Name ? ownOffset : ConfirmedBy(Members[index]);
+            confirmed[index] = Members[index] == self.Name ? ownOffset : ConfirmedBy(Members[index]);
         }
 
         confirmed.Sort();
@@ -411,7 +429,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     {
         foreach (var follower in _followers.Values)
         {
-            if (follower.Name == name && follower.Acked >= follower.CountsFrom)
+            if (follower.Name == name && follower.State == FollowerState.Counting)
             {
                 return follower.Acked;
             }
@@ -445,7 +463,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     /// end.
     /// </summary>
     private bool ShouldAwaitPromotion(string superior) =>
-        IsMember(superior) && (!standing.IsQuorumEnabled || standing.Members.Contains(superior) || !(_contact.ElapsedMs - _majoritySince >= NewMemberWaitMs));
+        IsMember(superior) && (!self.IsQuorumEnabled || self.Members.Contains(superior) || !(_contact.ElapsedMs - _majoritySince >= NewMemberWaitMs));
 
     private int CountVotes(bool needsWhole)
     {
@@ -469,7 +487,7 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
     {
         foreach (var follower in _followers.Values)
         {
-            if (follower.CountsFrom == long.MaxValue && follower.Acked >= 0)
+            if (follower.State == FollowerState.AwaitingReadmission)
             {
                 return follower;
             }
@@ -491,24 +509,5 @@ public sealed class QuorumLeadership(QuorumMemberState standing, IReadOnlyList<s
         }
 
         return false;
-    }
-
-    private sealed class QuorumFollower(string name, string token)
-    {
-        public string Name { get; } = name;
-
-        public string Token { get; } = token;
-
-        /// <summary>The replica's acknowledgements count towards a majority from this replication offset on.</summary>
-        public long CountsFrom { get; set; }
-
-        /// <summary>The highest replication offset that this replica has confirmed; -1 if it has confirmed none yet.</summary>
-        public long Acked { get; set; } = -1;
-
-        /// <summary>When the replica's last acknowledgement arrived.</summary>
-        public long AckedAt { get; set; }
-
-        /// <summary>Whether this replica has confirmed a replication offset since the master's last periodic reachability check.</summary>
-        public bool HasAckedSinceTick { get; set; }
     }
 }

@@ -11,6 +11,7 @@ namespace AkkaKv.Replication;
 /// </remarks>
 public sealed class QuorumMemberState(string name)
 {
+    /// <summary>Caps the reported offset, from the promotion until the first own marker or a resynchronisation. At other times there is no cap.</summary>
     private long _offsetMax = long.MaxValue;
 
     /// <summary>This node's name in the quorum's member list: <c>host:port</c>, as other nodes reach it.</summary>
