@@ -29,7 +29,7 @@ public sealed class LeftOutDataTests
         Assert.Equal("slave", await RespConnection.InfoAsync(replica.Port, "replication", "role"));
 
         await replica.CallAsync("REPLICAOF", "NO", "ONE");
-        Assert.False(File.Exists(Path.Combine(replica.Folder, "lost-writes.txt")));
+        await Eventually.TrueAsync("the list's deletion", () => Task.FromResult(!File.Exists(Path.Combine(replica.Folder, "lost-writes.txt"))));
 
         Task SynchronizeAsync() => Eventually.TrueAsync("the snapshot", async () =>
         {
