@@ -10,8 +10,9 @@ namespace AkkaKv.Commands.Execution;
 /// reveal; see <see cref="ClientSession.RevealedOffset"/>.
 /// </summary>
 /// <remarks>
-/// Keys are kept as hashes, so that a deleted key has an entry too. A collision or an outdated entry only makes a read wait longer. There are two generations
-/// of entries, and the older one is dropped as a whole once it is confirmed.
+/// Keys are kept as hashes, so that a deleted key has an entry too. A collision or an outdated entry only makes a read wait longer. A change is first only
+/// queued, because most are confirmed before any read asks. A read moves the queue into an index of two generations, whose older one is dropped as a whole
+/// once it is confirmed.
 /// </remarks>
 public sealed class UnconfirmedChanges(CommandEngine engine)
 {
@@ -21,8 +22,12 @@ public sealed class UnconfirmedChanges(CommandEngine engine)
     /// <summary>The most keys in a generation. Further changes make all reads wait.</summary>
     private const int GenerationKeysMax = 256 * 1024;
 
+    /// <summary>The length at which the queue is indexed without a read. The index has only one entry for a key that changes many times.</summary>
+    private const int QueuedKeysMax = 8 * GenerationKeys;
+
     /// <summary>Changed keys that have no offset yet, because their commands are not in the replication stream yet.</summary>
     private readonly List<ulong> _pending = [];
+    private readonly Queue<(ulong Hash, long Offset)> _queued = new();
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
     private readonly ulong _seed = engine.Store.HashSeed;
     private Dictionary<ulong, long> _newer = [];
@@ -52,6 +57,11 @@ public sealed class UnconfirmedChanges(CommandEngine engine)
     public void Confirm(long offset)
     {
         AssignOffset();
+        while (_queued.TryPeek(out var change) && change.Offset <= offset)
+        {
+            _queued.Dequeue();
+        }
+
         _confirmedOffset = offset;
         _lastOffset = _lastOffset > offset ? _lastOffset : 0;
         _olderOffset = _olderOffset > offset ? _olderOffset : 0;
@@ -69,6 +79,7 @@ public sealed class UnconfirmedChanges(CommandEngine engine)
         if (IsEmpty && _older.Capacity + _newer.Capacity + _pending.Capacity + _keys.Capacity > 32 * GenerationKeys)
         {
             _keys.Clear();
+            _queued.TrimExcess();
             (_older, _newer, _pending.Capacity, _keys.Capacity) = ([], [], 0, 0);
         }
     }
@@ -152,15 +163,29 @@ public sealed class UnconfirmedChanges(CommandEngine engine)
         long offset = engine.Replication.Offset;
         foreach (ulong hash in _pending)
         {
-            _newer[hash] = offset;
+            _queued.Enqueue((hash, offset));
         }
 
         _pending.Clear();
+        if (_queued.Count >= QueuedKeysMax)
+        {
+            IndexQueued();
+        }
+
         (_lastOffset, _allKeysOffset, _areAllPending) = (offset, _areAllPending ? offset : _allKeysOffset, false);
+    }
+
+    private void IndexQueued()
+    {
+        while (_queued.TryDequeue(out var change))
+        {
+            _newer[change.Hash] = change.Offset;
+        }
     }
 
     private long FindLastChange(CommandRow row, in RequestArguments request, int database)
     {
+        IndexQueued();
         if (!HasPending && row.SingleKeyPosition > 0)
         {
             return LastChangeOf(database, request[row.SingleKeyPosition]);

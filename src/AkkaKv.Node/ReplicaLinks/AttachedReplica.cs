@@ -6,10 +6,10 @@ namespace AkkaKv.Node.ReplicaLinks;
 internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailbox actor)
 {
     /// <summary>
-    /// The most stream bytes that a socket thread sends to a replica itself, which takes about as long as waking the replica's actor. The actor sends larger
-    /// amounts, so that the socket thread can serve its clients.
+    /// The most stream bytes that a socket thread sends to a replica itself, which takes about as long as waking the replica's actor. That is several reads
+    /// of a pipeline, as a router's connection delivers in one round. The actor sends larger amounts, so that the socket thread can serve its clients.
     /// </summary>
-    private const int InlineSendBytesMax = 16 * 1024;
+    private const int InlineSendBytesMax = 64 * 1024;
 
     private Action? _send;
     private int _isSendPlanned;
