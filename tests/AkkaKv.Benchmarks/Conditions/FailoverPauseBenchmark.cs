@@ -14,8 +14,12 @@ internal sealed class FailoverPauseBenchmark(ConditionBenchmarkOptions options)
         if (options.Has("idle"))
         {
             var count = options.Size(8_000);
-            options.Compare($"planned failover, {count:N0} idle clients", "AkkaKv, router", "ms", hasIdle => Replace(hasIdle ? count : 0, isPlanned: true));
-            options.Compare($"killed master, {count:N0} idle clients", "AkkaKv, router", "ms", hasIdle => Replace(hasIdle ? count : 0, isPlanned: false));
+            Compare("planned failover", _ => Polling.UntilAccepted(SentinelPort, "SENTINEL FAILOVER mymaster COORDINATED"));
+            Compare("frozen master", cluster => ChildProcesses.Freeze(MasterOf(cluster), isFrozen: true));
+            Compare("killed master", cluster => cluster.KillMaster(0));
+
+            void Compare(string name, Action<LocalClusterProcesses> fault) =>
+                options.Compare($"{name}, {count:N0} idle clients", "AkkaKv, router", "ms", hasIdle => Replace(hasIdle ? count : 0, fault));
         }
 
         if (options.Has("disk") && ComparedServerExecutables.IsAvailable("cc"))
@@ -24,7 +28,9 @@ internal sealed class FailoverPauseBenchmark(ConditionBenchmarkOptions options)
         }
     }
 
-    private double Replace(int idleCount, bool isPlanned)
+    private static int MasterOf(LocalClusterProcesses cluster) => cluster.Members.First(member => member.Role == "master").Id;
+
+    private double Replace(int idleCount, Action<LocalClusterProcesses> fault)
     {
         using var cluster = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort);
         var idle = new List<RespConnection>();
@@ -34,20 +40,13 @@ internal sealed class FailoverPauseBenchmark(ConditionBenchmarkOptions options)
             idle[^1].Call("GET k");
         }
 
-        var pauseMs = MeasurePause(() =>
+        var pauseMs = MeasurePause(afterMs: 8_000, () =>
         {
-            if (isPlanned)
-            {
-                Polling.UntilAccepted(SentinelPort, "SENTINEL FAILOVER mymaster COORDINATED");
-            }
-            else
-            {
-                cluster.KillMaster(0);
-            }
-
+            fault(cluster);
             Polling.Until("a new master",
                 () => BestEffortCommandSender.MasterBy(new(IPAddress.Loopback, SentinelPort)) is { } master && master.Port != cluster.MasterPort(0));
         });
+        ChildProcesses.Freeze(MasterOf(cluster), isFrozen: false);
         idle.ForEach(client => client.Dispose());
         return pauseMs;
     }
@@ -56,10 +55,11 @@ internal sealed class FailoverPauseBenchmark(ConditionBenchmarkOptions options)
     {
         using var disk = new StallingDisk();
         using var cluster = new LocalClusterProcesses(options.AkkaKvProgram, options.BasePort, disk.Environment, []);
-        var master = cluster.Members.First(member => member.Role == "master").Id;
+        var master = MasterOf(cluster);
         try
         {
-            return MeasurePause(isDisk ? () => disk.Stall($"data-{cluster.MasterPort(0)}") : () => ChildProcesses.Freeze(master, isFrozen: true));
+            // A master whose disk stalls goes on serving for ten seconds before it is replaced.
+            return MeasurePause(afterMs: 15_000, isDisk ? () => disk.Stall($"data-{cluster.MasterPort(0)}") : () => ChildProcesses.Freeze(master, isFrozen: true));
         }
         finally
         {
@@ -71,15 +71,13 @@ internal sealed class FailoverPauseBenchmark(ConditionBenchmarkOptions options)
         }
     }
 
-    private double MeasurePause(Action fault)
+    private double MeasurePause(int afterMs, Action fault)
     {
         using var writer = new WriteGapMeasuringClient(options.BasePort);
         Thread.Sleep(options.Size(3_000));
         writer.TakeLongestGap();
         fault();
-
-        // A master whose disk stalls goes on serving for ten seconds before it is replaced.
-        Thread.Sleep(options.IsQuick ? 2_000 : 15_000);
+        Thread.Sleep(options.IsQuick ? 2_000 : afterMs);
         var written = writer.Written;
         Polling.Until("a write", () => writer.Written > written);
         return writer.TakeLongestGap().TotalMilliseconds;
