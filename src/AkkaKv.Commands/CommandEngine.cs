@@ -78,7 +78,7 @@ public sealed class CommandEngine : IDisposable
         _dispatcher = new RequestDispatcher(this, _runner);
         Scripts = new ScriptEngine(this, _runner);
         Waiting = new BlockedSessions(this);
-        DiskReplies = new RepliesAwaitingDisk(this);
+        (DiskRequests, DiskReplies) = (new RequestsAwaitingDisk(this), new RepliesAwaitingDisk(this));
         DemotedMasterClients = new DemotedMasterClients(this);
         SuccessorForwarder = new NewMasterForwarder(this);
         ShardSettings = new ShardWideUsersAndConfig(this);
@@ -241,6 +241,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>The blocked sessions.</summary>
     internal BlockedSessions Waiting { get; }
+
+    /// <summary>The requests that wait for a file operation before they run.</summary>
+    public RequestsAwaitingDisk DiskRequests { get; }
 
     /// <summary>The replies that wait for a file operation.</summary>
     public RepliesAwaitingDisk DiskReplies { get; }

@@ -8,8 +8,12 @@ namespace AkkaKv.Commands.Cluster;
 /// <summary>Applies changes of slot ownership to a node's sessions and keys. The host reports them between commands.</summary>
 public sealed class SlotOwnership
 {
+    private const string KeepingFiles = "TRYAGAIN This node is keeping its files aside before it removes stray keys";
+
     private readonly CommandEngine _engine;
     private bool _isGivenUp;
+    private bool _isKeepingFiles;
+    private int _roleChanges;
 
     internal SlotOwnership(CommandEngine engine)
     {
@@ -29,6 +33,9 @@ public sealed class SlotOwnership
 
     /// <summary>Notifies clients of slot moves.</summary>
     internal SlotMoveNotifier Notices { get; }
+
+    /// <summary>Changes whenever stray keys may have become keys that this node needs.</summary>
+    private (long? Map, int Role) OwnershipVersion => (_engine.Cluster?.View.Map?.Version, _roleChanges);
 
     /// <summary>The number of keys that this node holds in the hash slots of the given slot move.</summary>
     public long CountKeys(SlotMove move) => move.Slots.Sum(range => Enumerable.Range(range.First, range.Count).Sum(_engine.ForeignKeys.CountOf));
@@ -184,34 +191,52 @@ public sealed class SlotOwnership
     /// Starts importing the keys of a slot move over the given connection. Returns null on success, or an error if the import cannot start yet.
     /// </summary>
     internal string? BeginImport(ClientSession session, string moveId) =>
-        _isGivenUp ? "TRYAGAIN This node is about to belong to no shard" : Imports.Begin(session, moveId);
+        _isGivenUp ? "TRYAGAIN This node is about to belong to no shard" : _isKeepingFiles ? KeepingFiles : Imports.Begin(session, moveId);
 
     /// <summary>
-    /// Schedules the removal of keys in other shards' slots. If some may be the only copy, a copy of the data files is kept first. Returns an error, or null.
+    /// Schedules the removal of keys in other shards' slots. If some may be the only copy, a copy of the data files is kept first, and the running command's
+    /// reply waits for that. Returns an error, or null.
     /// </summary>
     internal string? DiscardKeys(IReadOnlyList<int> slots)
     {
         ForeignSlotKeys foreign = _engine.ForeignKeys;
         long unproven = slots.Where(foreign.DeletionTracker.MayBeOnlyCopy).Sum(foreign.CountOf);
-        if (unproven > 0)
+        if (unproven == 0)
         {
-            if (_engine.Server.KeepFilesAside() is { } problem)
-            {
-                return $"MISCONF This node has {Plural.Of(unproven, "stray key")} in these slots, and cannot keep its files aside before it removes them: "
-                    + $"{problem}";
-            }
-
-            _engine.Server.Log(3, $"Removing {Plural.Of(unproven, "stray key")} of slots that this shard does not own. "
-                + $"If they are still needed, take them from the data files that were kept aside");
+            foreign.Discard(slots);
+            return null;
         }
 
-        foreign.Discard(slots);
+        if (_isKeepingFiles)
+        {
+            return KeepingFiles;
+        }
+
+        _isKeepingFiles = true;
+        (string keys, Action<string?> reply, var before) = (Plural.Of(unproven, "stray key"), _engine.DiskReplies.Delay(), OwnershipVersion);
+        _engine.Server.KeepFilesAside(problem =>
+        {
+            _isKeepingFiles = false;
+            string? error = problem is not null
+                ? $"MISCONF This node has {keys} in these slots, and cannot keep its files aside before it removes them: {problem}"
+                : before != OwnershipVersion ? "TRYAGAIN The slot map or this node's role has changed meanwhile. No key was removed"
+                : null;
+            if (error is null)
+            {
+                _engine.Server.Log(3, $"Removing {keys} of slots that this shard does not own. "
+                    + "If they are still needed, take them from the data files that were kept aside");
+                foreign.Discard(slots);
+            }
+
+            reply(error);
+        });
         return null;
     }
 
     /// <summary>Updates slot imports, and the handling of keys in other shards' slots, after the node has become a master or a replica.</summary>
     internal void RoleChanged()
     {
+        _roleChanges++;
         Imports.RoleChanged();
         _engine.ForeignKeys.RequestRecheck();
         if (!_engine.Replication.IsReplica || _engine.Cluster is not { View.Map: { } map } cluster)

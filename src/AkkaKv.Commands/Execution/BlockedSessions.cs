@@ -16,6 +16,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     private readonly SortedSet<(long DeadlineMs, long SessionId)> _deadlines = [];
     private readonly Queue<ClientSession> _ready = new();
     private readonly Queue<ClientSession> _throttled = new();
+    private readonly Queue<BlockedOnPreparation> _prepared = new();
     private int _heldBack;
     private bool _migrationEnded;
     private bool _slotsDecided;
@@ -45,7 +46,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
             _throttled.Enqueue(session);
         }
 
-        _heldBack += blocked is HeldBackRequest and not BlockedByPause { IsThrottled: true } ? 1 : 0;
+        _heldBack += IsPolled(blocked) ? 1 : 0;
         _forFsync += blocked is BlockedForFsync ? 1 : 0;
         if (blocked.DeadlineMs != long.MaxValue)
         {
@@ -65,7 +66,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
         session.Blocked = null;
         blocked.ListNode = null;
         _waiting.Remove(node);
-        _heldBack -= blocked is HeldBackRequest and not BlockedByPause { IsThrottled: true } ? 1 : 0;
+        _heldBack -= IsPolled(blocked) ? 1 : 0;
         _forFsync -= blocked is BlockedForFsync ? 1 : 0;
         if (blocked.DeadlineMs != long.MaxValue)
         {
@@ -197,6 +198,13 @@ internal sealed class BlockedSessions(CommandEngine engine)
         }
     }
 
+    /// <summary>Queues a request to run again, because its file operations have ended or are overdue.</summary>
+    public void Prepared(BlockedOnPreparation wait)
+    {
+        _prepared.Enqueue(wait);
+        engine.Housekeeping.RequestTurn();
+    }
+
     /// <summary>Marks the requests that wait for a decision on slot ownership as ready to be retried.</summary>
     public void SlotsDecided() => _slotsDecided = true;
 
@@ -286,11 +294,11 @@ internal sealed class BlockedSessions(CommandEngine engine)
     }
 
     /// <summary>
-    /// Resumes unblocked sessions, and reruns requests that were waiting for a client pause, a MIGRATE or a slot ownership decision that is now over.
+    /// Resumes unblocked sessions, and reruns the requests that need no longer wait for a client pause, a MIGRATE, a slot's owner, room or the disk.
     /// </summary>
     public void ResumeReady(long nowMs)
     {
-        if (_resuming || (_ready.Count == 0 && _heldBack == 0 && _throttled.Count == 0))
+        if (_resuming || (_ready.Count == 0 && _heldBack == 0 && _throttled.Count == 0 && _prepared.Count == 0))
         {
             return;
         }
@@ -308,6 +316,11 @@ internal sealed class BlockedSessions(CommandEngine engine)
                 Run(TakeThrottled(), nowMs);
             }
 
+            while (_prepared.TryDequeue(out BlockedOnPreparation? wait))
+            {
+                Run(ReferenceEquals(wait.Session.Blocked, wait) ? [wait.Session] : [], nowMs);
+            }
+
             while (_ready.TryDequeue(out ClientSession? session))
             {
                 if (!session.IsClosing)
@@ -322,6 +335,9 @@ internal sealed class BlockedSessions(CommandEngine engine)
             _resuming = false;
         }
     }
+
+    /// <summary>Whether <see cref="RunHeldBack"/> has to look for the request. The other held requests are resumed from queues of their own.</summary>
+    private static bool IsPolled(BlockedState blocked) => blocked is HeldBackRequest and not (BlockedByPause { IsThrottled: true } or BlockedOnPreparation);
 
     private void RunHeldBack(long nowMs)
     {
@@ -359,12 +375,12 @@ internal sealed class BlockedSessions(CommandEngine engine)
 
             Remove(session);
             long elapsedMs = (engine.Server.TimestampNanoseconds - begunAt) / 1_000_000;
-            bool mayBeRefused = request is BlockedByPause { IsThrottled: true } && session.Output.Length == 0;
-            session.HasTouchedData &= !mayBeRefused;
+            bool maySkipMajority = !IsPolled(request) && session.Output.Length == 0;
+            session.HasTouchedData &= !maySkipMajority;
             switch (ExecuteHeldBack(session, request, nowMs + elapsedMs))
             {
-                case ExecutionResult.Continue when mayBeRefused && !session.HasTouchedData && !session.IsClosing:
-                    // The refusal leaves with the rest of its batch. Announced output would wait for the majority, and end as an unknown outcome.
+                case ExecutionResult.Continue when maySkipMajority && !session.HasTouchedData && !session.IsClosing:
+                    // A reply that tells nothing about data leaves with its batch. Announced output would wait for the majority, and could end in doubt.
                     session.RaiseUnblocked();
                     break;
                 case ExecutionResult.Continue:
@@ -384,6 +400,7 @@ internal sealed class BlockedSessions(CommandEngine engine)
     /// </summary>
     private ExecutionResult ExecuteHeldBack(ClientSession session, HeldBackRequest request, long nowMs)
     {
+        engine.DiskRequests.Current = request as BlockedOnPreparation;
         try
         {
             return engine.Execute(session, request.Request.View, nowMs);
@@ -393,6 +410,10 @@ internal sealed class BlockedSessions(CommandEngine engine)
             engine.Server.Log(3, $"A request that was held back failed inside the server; its client is disconnected: {e}");
             engine.Closing.Abort(session, "an internal error occurred");
             return ExecutionResult.Blocked;
+        }
+        finally
+        {
+            engine.DiskRequests.Current = null;
         }
     }
 }

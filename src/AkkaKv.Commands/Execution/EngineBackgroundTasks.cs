@@ -56,6 +56,7 @@ public sealed class EngineBackgroundTasks(CommandEngine engine)
         engine.BackgroundWork.Continue(nowMs);
         engine.MemoryLimit.Continue(nowMs);
         engine.Defragmentation.Continue();
+        engine.Waiting.ResumeReady(nowMs);
     }
 
     /// <summary>

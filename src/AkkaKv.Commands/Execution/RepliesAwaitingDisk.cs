@@ -3,12 +3,13 @@ using AkkaKv.Commands.Sessions;
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>
-/// Blocks a client until the file operations that its request has begun have ended. The command replies OK as usual. The whole reply, which may be that of
-/// a transaction or script, is then taken back from the output, and an operation's error replaces that OK.
+/// Blocks a client until the file operations that its request has begun have ended. The command gives its reply of one line as usual. The whole reply,
+/// which may be that of a transaction or script, is then taken back from the output, and an operation's error replaces that line.
 /// </summary>
 public sealed class RepliesAwaitingDisk
 {
-    private const long StallMaxMs = 30_000;
+    /// <summary>How long a client waits for a disk that does not respond.</summary>
+    internal const long StallMaxMs = 30_000;
 
     private static readonly Action<string?> Unawaited = static _ => { };
 
@@ -20,8 +21,6 @@ public sealed class RepliesAwaitingDisk
 
     /// <summary>The wait of the running request; null if it has begun no file operation.</summary>
     internal BlockedOnDisk? Begun { get; set; }
-
-    private static ReadOnlySpan<byte> Ok => "+OK\r\n"u8;
 
     /// <summary>Delays the running request's reply, if there is one, until the result is called with an error reply or null.</summary>
     /// <param name="isWrite">Whether the command changes data. It has then succeeded even if the operation fails.</param>
@@ -126,11 +125,11 @@ public sealed class RepliesAwaitingDisk
         foreach ((long position, string error) in wait.Errors)
         {
             int at = (int)(position - wait.Start);
-            if (wait.Reply.AsSpan(at).StartsWith(Ok))
+            if (wait.Reply.AsSpan(at) is [(byte)'+' or (byte)':' or (byte)'-', ..] line)
             {
                 session.Output.Write(wait.Reply.AsSpan(copied..at));
                 WriteError(session, error);
-                copied = at + Ok.Length;
+                copied = at + line.IndexOf((byte)'\n') + 1;
             }
         }
 

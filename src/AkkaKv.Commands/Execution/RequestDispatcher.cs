@@ -107,7 +107,28 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
             return ExecutionResult.Continue;
         }
 
-        return _runner.Execute(session, row, request, nowMs);
+        bool mayUseFiles = row.Has(CommandFlags.Admin) || (session.Transaction is { } open && (open.AnyFlags & CommandFlags.Admin) != 0);
+        return mayUseFiles ? ExecuteWhenPrepared(session, row, request, nowMs) : _runner.Execute(session, row, request, nowMs);
+    }
+
+    private ExecutionResult ExecuteWhenPrepared(ClientSession session, CommandRow row, in RequestArguments request, long nowMs)
+    {
+        RequestsAwaitingDisk files = _engine.DiskRequests;
+        BlockedOnPreparation? resumed = files.Current, wait = resumed ?? files.Begin(session, row, request);
+        if (wait is { Missing: > 0 })
+        {
+            return resumed is null ? HoldBack(session, wait) : _rejections.Reject(session, row, RequestsAwaitingDisk.Overdue);
+        }
+
+        files.Current = wait;
+        try
+        {
+            return _runner.Execute(session, row, request, nowMs);
+        }
+        finally
+        {
+            files.Current = null;
+        }
     }
 
     /// <summary>Queues a command between MULTI and EXEC. False if no transaction is open, or the command controls the transaction.</summary>

@@ -66,8 +66,8 @@ public interface IServerControl
     /// <summary>DEBUG RELOAD: saves the data and loads it again, replacing or merging. Returns an error, or null.</summary>
     string? Reload(DebugReloadOptions options) => "ERR there is no file to reload from";
 
-    /// <summary>Keeps a copy of the node's data files before keys are deleted that may exist nowhere else. Returns why it could not, or null.</summary>
-    string? KeepFilesAside() => null;
+    /// <summary>Keeps a copy of the node's data files before keys are deleted that may exist nowhere else. Calls back with an error or null.</summary>
+    void KeepFilesAside(Action<string?> done) => done(null);
 
     /// <summary>Keeps the last snapshot under another name before FLUSHALL or FLUSHDB removes keys.</summary>
     void KeepSnapshotBeforeFlush()
@@ -200,12 +200,8 @@ public interface IServerControl
     /// <summary>Fills <paramref name="bytes"/> with cryptographically random bytes, for passwords.</summary>
     void FillRandom(Span<byte> bytes);
 
-    /// <summary>Reads the ACL file, one character per byte. On failure returns false and the reason.</summary>
-    bool TryReadAclFile(string path, out string textOrError)
-    {
-        textOrError = "files are not read here";
-        return false;
-    }
+    /// <summary>Performs a file operation that a request needs before it runs. Calls back at once if the disk is not needed, or else in a later message.</summary>
+    void Prepare(FilePreparation step, Action<FilePreparationResult> done) => done(new("files are not used here"));
 
     /// <summary>Replaces the ACL file. Returns false, and logs the reason, if it cannot be written.</summary>
     bool TryWriteAclFile(string path, string text) => false;

@@ -86,12 +86,13 @@ internal static class AtomicConfigSetApplier
 
     private static string? Change(CommandEngine engine, ConfigParameter parameter, string value, Action restore)
     {
+        string directory = engine.Settings.Get(Setting.Dir);
         if (parameter.Change(engine.Settings, value) is { } wrong)
         {
             return wrong;
         }
 
-        string? refusal = engine.Server.ApplySetting(parameter);
+        string? refusal = engine.DiskRequests.Refusal(parameter, directory) ?? engine.Server.ApplySetting(parameter);
         if (refusal is not null)
         {
             restore();

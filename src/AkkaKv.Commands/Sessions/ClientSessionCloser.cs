@@ -15,7 +15,7 @@ public sealed class ClientSessionCloser(CommandEngine engine)
         {
             engine.Queries.HandleHalfClose(query);
         }
-        else if (session.Blocked is not (null or BlockedOnDisk))
+        else if (session.Blocked is not (null or BlockedOnDisk or BlockedOnPreparation))
         {
             Abort(session, "its client has hung up");
         }

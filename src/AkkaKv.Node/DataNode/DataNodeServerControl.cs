@@ -89,10 +89,12 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     public void DataSetFlushed() => persistence.DataSetFlushed();
 
     /// <inheritdoc/>
-    public string? KeepFilesAside()
+    public void KeepFilesAside(Action<string?> done)
     {
-        parts.DiskQueue.Drain();
-        return persistence.BackUpFiles("keys of other shards' slots are about to be removed", keepsAppending: true);
+        string? problem = null;
+        parts.DiskQueue.Add(
+            () => problem = persistence.BackUpFiles("keys of other shards' slots are about to be removed", keepsAppending: true),
+            error => done(problem ?? error?.Message));
     }
 
     /// <inheritdoc/>
@@ -212,18 +214,31 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
     }
 
     /// <inheritdoc/>
-    public bool TryReadAclFile(string path, out string textOrError)
+    public void Prepare(FilePreparation step, Action<FilePreparationResult> done)
     {
-        parts.DiskQueue.Drain();
-        try
+        var disk = context.Machine.Disk;
+        if (parts.DiskQueue.IsFull)
         {
-            textOrError = context.Machine.Disk.ReadAllText(path, Encoding.Latin1);
-            return true;
+            done(new("the disk does not respond"));
+            return;
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+
+        switch (step.Kind)
         {
-            textOrError = exception.Message;
-            return false;
+            case FilePreparationKind.ReadAclFile:
+                var text = "";
+                parts.DiskQueue.Add(() => text = disk.ReadAllText(step.Path, Encoding.Latin1), error => done(new(error?.Message, text)));
+                break;
+            case FilePreparationKind.FindDirectory:
+                var exists = false;
+                parts.DiskQueue.Add(() => exists = disk.DirectoryExists(step.Path), _ => done(new(exists ? null : "No such file or directory")));
+                break;
+            case FilePreparationKind.ProbeAof:
+                aof.PrepareTurnOn(error => done(new(error)));
+                break;
+            default:
+                aof.PrepareTurnOff(() => done(new(null)));
+                break;
         }
     }
 

@@ -270,6 +270,7 @@ internal sealed class NodePersistence
     /// <summary>Starts a background save if a <c>save</c> rule is met or a client has scheduled one. Must be called several times a second.</summary>
     public void Cron()
     {
+        Engine.DiskRequests.Cron(_clock.MonotonicMs);
         Engine.DiskReplies.CheckProgress(DiskQueue.Completed + (Running?.Chunks ?? 0), _clock.MonotonicMs);
         if (Running is not null || IsRewriting || !IsReady || (!_lastSaveOk && _clock.Since(_lastTryAt) < RetryDelay))
         {
@@ -305,7 +306,7 @@ internal sealed class NodePersistence
         effects.On(Setting.RdbCompression, isOn => _compress = isOn);
         effects.On(Setting.StopWritesOnSaveError, isOn => _stopWritesOnError = isOn);
         effects.On(Setting.DbFileName, name => SetFilePath(_directory, name));
-        effects.OnOrRefuse(Setting.Dir, ChangeDirectory);
+        effects.On(Setting.Dir, ChangeDirectory);
     }
 
     /// <summary>Cancels the background save, unless it is awaited: a series of flushes would otherwise keep every save from ending.</summary>
@@ -335,18 +336,10 @@ internal sealed class NodePersistence
         }
     }
 
-    private string? ChangeDirectory(string path)
+    private void ChangeDirectory(string path)
     {
-        var directory = Path.GetFullPath(path, _directory);
-        DiskQueue.Drain();
-        if (!_context.Machine.Disk.DirectoryExists(directory))
-        {
-            return "No such file or directory";
-        }
-
-        SetFilePath(directory, _fileName);
-        Engine.Settings.Set(Setting.Dir, directory);
-        return null;
+        SetFilePath(Path.GetFullPath(path, _directory), _fileName);
+        Engine.Settings.Set(Setting.Dir, _directory);
     }
 
     /// <summary>Sets the path of the RDB file. A running save keeps its old path.</summary>

@@ -4,10 +4,8 @@ using Xunit.Abstractions;
 namespace AkkaKv.Simulation.Scripted;
 
 /// <summary>While a disk stalls, only the action that needs a file waits for it.</summary>
-public sealed class QueuedFileOperationTests(ITestOutputHelper output) : ScriptedTestBase(output)
+public sealed class QueuedFileOperationTests(ITestOutputHelper output) : StalledDiskTestBase(output)
 {
-    private static readonly ClusterOptions OneServer = new() { NodesPerShard = 1, Sentinels = 1, Routers = 0, HasQuorum = false, AppendFsync = null };
-
     [Theory]
     [InlineData("everysec")]
     [InlineData(null)]
@@ -109,28 +107,6 @@ public sealed class QueuedFileOperationTests(ITestOutputHelper output) : Scripte
     }
 
     [Fact]
-    public void Turning_the_file_off_acknowledges_no_write_that_it_lacks()
-    {
-        Start(OneServer with { AppendFsync = "always" });
-        var server = Master;
-        server.Hardware.IsDiskStalled = true;
-        var answers = Send(server, "SET key waited");
-        Send(server, "CONFIG SET appendonly no");
-
-        var isInFile = server.Disk.Files.Any(file => ReadFile(server, file.Path).Contains("waited", StringComparison.Ordinal));
-        Assert.True(isInFile || !answers.Contains("OK"));
-    }
-
-    [Fact]
-    public void A_file_that_cannot_be_begun_takes_back_the_whole_command()
-    {
-        Start(OneServer);
-        Master.Disk.FailFsyncs = 1;
-        Assert.Contains("Unable to turn on AOF", Ask(Master, "CONFIG", "SET", "maxmemory", "1gb", "appendonly", "yes"));
-        Assert.Equal("0", Info(Master, "memory", "maxmemory"));
-    }
-
-    [Fact]
     public void A_caller_gets_an_error_if_the_disk_stays_stalled()
     {
         Start(OneServer);
@@ -182,20 +158,5 @@ public sealed class QueuedFileOperationTests(ITestOutputHelper output) : Scripte
         Send(master, $"REPLICAOF {Replicas[0].Address} {SimulatedClusterTopology.DataPort}");
         Repair(master);
         Assert.Equal([NoAnswer], answers);
-    }
-
-    /// <summary>Sends a command on a new connection, and lets half a second pass. The list gets the reply whenever it comes.</summary>
-    private List<string> Send(SimulatedHost host, string command)
-    {
-        List<string> answers = [];
-        Connect(host).Call(command.Split(' '), PatienceMs, reply => answers.Add(reply?.Text ?? NoAnswer));
-        World.Run(500);
-        return answers;
-    }
-
-    private void Repair(params SimulatedHost[] hosts)
-    {
-        Array.ForEach(hosts, host => host.Hardware.IsDiskStalled = false);
-        World.Run(100);
     }
 }

@@ -26,9 +26,10 @@ internal static class AclFileCommands
             return;
         }
 
-        if (!context.Engine.Server.TryReadAclFile(path, out string text))
+        (string? error, string text) = context.Engine.DiskRequests.GetAclFile();
+        if (error is not null)
         {
-            context.Reply.Error($"ERR Error loading ACLs, opening file '{path}': {text}");
+            context.Reply.Error($"ERR Error loading ACLs, opening file '{path}': {error}");
         }
         else if (context.Engine.ReplaceUsers(path, text, context.Session) is { } errors)
         {
@@ -49,8 +50,10 @@ internal static class AclFileCommands
             return;
         }
 
-        if (context.Engine.Server.TryWriteAclFile(path, AclFile.Format(context.Engine.Access)))
+        string text = AclFile.Format(context.Engine.Access);
+        if (context.Engine.Server.TryWriteAclFile(path, text))
         {
+            context.Engine.DiskRequests.AclFileReplaced(text);
             context.Engine.ShardSettings.ForwardSave(context.Session, context.Row);
             context.Reply.Ok();
         }

@@ -99,10 +99,48 @@ internal sealed class NodeAof
         return IsRewriting ? SaveResult.Done : SaveResult.Scheduled;
     }
 
+    /// <summary>Checks that <c>appendonly</c> can be turned on, and calls back with an error or null. The files that are in use stay as they are.</summary>
+    public void PrepareTurnOn(Action<string?> done)
+    {
+        if (IsEnabled)
+        {
+            done(null);
+            return;
+        }
+
+        _context.DiskQueue.Add(Probe, error =>
+        {
+            if (error is not null)
+            {
+                LogCannotBegin(error);
+            }
+
+            done(error is null ? null : "Unable to turn on AOF. Check server logs.");
+        });
+
+        void Probe()
+        {
+            _directory.BeginFresh().Dispose();
+            _directory.DropFresh();
+        }
+    }
+
+    /// <summary>
+    /// Calls back when <c>appendonly</c> may be turned off. That releases the replies that wait for the file, so the writes that came before the command must
+    /// be in it first, or have failed.
+    /// </summary>
+    public void PrepareTurnOff(Action done)
+    {
+        if (!IsComplete || !TryBeginFlush(done))
+        {
+            done();
+        }
+    }
+
     /// <summary>Registers the CONFIG SET handlers of the append-only file's settings.</summary>
     public void AddEffects(SettingChangeHandlers effects)
     {
-        effects.OnOrRefuse(Setting.AppendOnly, isOn => _context.DiskQueue.IsFull ? "the disk does not respond" : isOn ? TurnOn() : TurnOff());
+        effects.On(Setting.AppendOnly, isOn => (isOn ? (Action)TurnOn : TurnOff)());
         effects.On(Setting.AppendFsync, _feed.SetPolicy);
         effects.On(Setting.AofTimestamps, _feed.SetTimestamps);
         effects.On(Setting.NoFsyncOnRewrite, isOn => _suspendsFsync = isOn);
@@ -241,11 +279,11 @@ internal sealed class NodeAof
 
     private long MonotonicMs => _context.Machine.Clock.MonotonicMs;
 
-    private string? TurnOn()
+    private void TurnOn()
     {
         if (_state != AofState.Off)
         {
-            return null;
+            return;
         }
 
         // Cancel any AOF rewrite that began while appendonly was off. When it finished, it would replace the new base file that is started here.
@@ -255,48 +293,32 @@ internal sealed class NodeAof
         {
             _schedule.IsScheduled = true;
             _log.Info("AOF was enabled but there is already another background operation. An AOF background was scheduled to start when possible.");
-            return null;
+            return;
         }
 
-        // All clients wait, because CONFIG SET is atomic: no other command may see a value that is then taken back.
-        _context.DiskQueue.Drain();
-        try
-        {
-            BeginFirstBase(_directory.BeginFresh());
-            return null;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            OnCannotBegin(e);
-            (_state, _schedule.IsScheduled) = (AofState.Off, false);
-            return "Unable to turn on AOF. Check server logs.";
-        }
+        BeginFresh();
     }
 
-    private string? TurnOff()
+    private void TurnOff()
     {
         if (_state == AofState.Off)
         {
-            return null;
+            return;
         }
 
-        // Closing the file releases the replies that wait for it, so their writes must be in it first, or have failed.
-        if (_state == AofState.On && Flush() is { } error)
+        if (_state == AofState.On && Stream?.Writer.Error is { } error)
         {
-            if (Stream is { Writer.Error: null })
-            {
-                return error;
-            }
-
+            // The replies that wait for the failed file get their errors now. Closing it would acknowledge their writes.
+            Commits.ReleaseReady();
             _log.Warning("The append-only file ends without the last commands: {0}", error);
         }
 
         CancelRewrite();
         _schedule.IsScheduled = false;
+        _feed.AppendPosition();
         _feed.Close();
         _context.DiskQueue.Add(_directory.DropFresh);
         _state = AofState.Off;
-        return null;
     }
 
     private void CancelRewrite()
@@ -361,9 +383,11 @@ internal sealed class NodeAof
         }
     }
 
+    private void LogCannotBegin(Exception error) => _log.Error("Cannot begin an append-only file in {0}: {1}", _directory.DirectoryPath, error.Message);
+
     private void OnCannotBegin(Exception error)
     {
-        _log.Error("Cannot begin an append-only file in {0}: {1}", _directory.DirectoryPath, error.Message);
+        LogCannotBegin(error);
         _schedule.Failed(MonotonicMs, _directory.Manifest.Increments.Count);
         _schedule.IsScheduled = true;
     }

@@ -148,9 +148,10 @@ internal sealed class FakeServer : IServerControl
 
     public void RequestTurn() => TurnsRequested++;
 
-    public string? KeepAsideError { get; set; }
+    /// <summary>Ends the last request to keep the files aside, with an error or null. Null if there was no such request.</summary>
+    public Action<string?>? EndKeepAside { get; private set; }
 
-    public string? KeepFilesAside() => KeepAsideError;
+    public void KeepFilesAside(Action<string?> done) => EndKeepAside = done;
 
     public void FillRandom(Span<byte> bytes) => Random.Shared.NextBytes(bytes);
 

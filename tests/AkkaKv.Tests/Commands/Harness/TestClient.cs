@@ -38,6 +38,8 @@ internal sealed class TestClient : ISessionHost
 
     public bool HasMoreInput { get; set; }
 
+    public bool CanAwaitDisk { get; set; }
+
     public ConnectionBufferSizes Buffers
     {
         get => _hasLeft ? default : _buffers;

@@ -36,7 +36,6 @@ public sealed class ForeignKeyRemovalTests
     {
         using TestNode node = NodeOf("a", First);
         node.Line("SET hello 1");
-        node.Server.KeepAsideError = "not needed";
         node.Learn(Begun, Completed, Returning);
         node.Settle();
         Assert.Equal(1, node.Store[0].Count);
@@ -44,6 +43,7 @@ public sealed class ForeignKeyRemovalTests
         Assert.StartsWith("(error) TRYAGAIN", node.Connect().Line("CLUSTER IMPORTSLOTS START m2"));
         node.Settle();
         node.StartImport("m2");
+        Assert.Null(node.Server.EndKeepAside);
     }
 
     [Fact]
@@ -152,15 +152,28 @@ public sealed class ForeignKeyRemovalTests
     public void Stray_keys_are_removed_only_after_the_files_were_kept_aside(string request, string reply)
     {
         using TestNode node = Loaded("b", request.EndsWith("m1", StringComparison.Ordinal) ? Begun : First);
-        node.Server.KeepAsideError = "No space left on device";
-        Assert.EndsWith("No space left on device", node.Line(request));
-        node.Settle();
+        Assert.EndsWith("No space left on device", KeepAside(node, request, () => node.Server.EndKeepAside!("No space left on device")));
         Assert.Equal(1, node.Store[0].Count);
 
-        node.Server.KeepAsideError = null;
-        Assert.StartsWith(reply, node.Line(request));
-        node.Settle();
+        Assert.StartsWith(reply, KeepAside(node, request, () =>
+        {
+            Assert.StartsWith("(error) TRYAGAIN", node.Line(request));
+            Assert.Equal(1, node.Store[0].Count);
+            node.Server.EndKeepAside!(null);
+        }));
         Assert.Equal(["UNLINK hello"], node.Propagated);
+    }
+
+    [Fact]
+    public void Stray_keys_stay_if_their_slots_may_have_changed_hands_while_the_files_were_kept_aside()
+    {
+        using TestNode node = Loaded("b", First);
+        Assert.StartsWith("(error) TRYAGAIN", KeepAside(node, "CLUSTER DELSTRAYKEYS", () =>
+        {
+            node.Learn(Begun);
+            node.Server.EndKeepAside!(null);
+        }));
+        Assert.Equal(1, node.Store[0].Count);
     }
 
     [Fact]
@@ -170,6 +183,18 @@ public sealed class ForeignKeyRemovalTests
         Assert.Equal("(integer) 0", node.Line("CLUSTER DELSTRAYKEYS"));
         node.Settle();
         Assert.Equal(1, node.Store[0].Count);
+    }
+
+    /// <summary>Sends a request that waits until the files are kept aside, and returns its reply.</summary>
+    private static string KeepAside(TestNode node, string request, Action meanwhile)
+    {
+        TestClient client = node.Connect();
+        client.CanAwaitDisk = true;
+        Assert.Empty(client.DoMany(request.Split(' ')));
+        node.Settle();
+        meanwhile();
+        node.Settle();
+        return Assert.Single(client.Received()).ToString();
     }
 
     /// <summary>Creates a master that already has the key "hello", as if loaded from its file, and then receives the given slot maps.</summary>
