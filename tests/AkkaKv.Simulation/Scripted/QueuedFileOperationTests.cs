@@ -35,14 +35,19 @@ public sealed class QueuedFileOperationTests(ITestOutputHelper output) : Stalled
         World.Run(1_000);
         var (master, member) = (Master, isMaster ? Master : Replicas[0]);
         Kill(Replicas[1]);
-        member.Hardware.IsDiskStalled = true;
+        member.Disk.Changed += StallAtRecord;
         Send(member, "CONFIG SET appendonly no");
+        member.Disk.Changed -= StallAtRecord;
+        Assert.Equal("0", Info(member, "persistence", "aof_enabled"));
 
         var answers = Send(master, "SET key value");
         World.Run(1_000);
         Assert.Empty(answers);
         Repair(member);
         Assert.Equal(["OK"], answers);
+
+        // The command itself needs the disk, so that stalls only when the next version of the file has been begun.
+        void StallAtRecord() => member.Hardware.IsDiskStalled |= member.Disk.Files.Any(file => file.Path.Contains("quorum.json.", StringComparison.Ordinal));
     }
 
     [Fact]
