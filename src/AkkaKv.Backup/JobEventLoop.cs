@@ -1,4 +1,5 @@
-using AkkaKv.Node;
+using AkkaKv.Network;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Backup;
 

@@ -1,8 +1,9 @@
 using AkkaKv.Actors.Composition;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration.State;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;
 

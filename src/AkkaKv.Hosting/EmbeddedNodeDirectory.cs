@@ -1,6 +1,7 @@
 using System.Globalization;
 using AkkaKv.Configuration;
 using AkkaKv.Configuration.State;
+using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
@@ -68,7 +69,7 @@ internal sealed class EmbeddedNodeDirectory : IDisposable
                 return new EmbeddedNodeDirectory(loaded, held: null, temporary);
             }
 
-            if (StateDirectory.Open(AkkaKv.Node.MachineServices.Real, settings) is not { } held)
+            if (StateDirectory.Open(MachineServices.Real, settings) is not { } held)
             {
                 continue;
             }

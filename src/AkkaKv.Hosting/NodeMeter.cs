@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Net;
 using AkkaKv.Actors.Operations;
-using AkkaKv.Node.Operations;
+using AkkaKv.Client;
 
 namespace AkkaKv.Hosting;
 

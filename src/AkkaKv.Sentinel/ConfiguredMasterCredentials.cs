@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Access;
 using AkkaKv.Platform;
+using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Sentinel;
 

@@ -1,5 +1,14 @@
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Detection;
+using AkkaKv.Sentinel.Election;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Fencing;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.State;
 
 namespace AkkaKv.Sentinel;
 

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
-using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;

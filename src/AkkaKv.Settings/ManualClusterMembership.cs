@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Slots;
 

@@ -1,7 +1,7 @@
+using AkkaKv.Commands.Table;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
 
 namespace AkkaKv.Settings;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using AkkaKv.Commands.Parameters;
-using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 

@@ -33,6 +33,12 @@ public sealed class ClusterView(SlotMap? map, IReadOnlyList<Shard> shards)
     /// <summary>Whether a shard has slots, or is the target of a move.</summary>
     public bool HasOrAwaitsSlots(string shardName) => map is not null && (map.RangesOf(shardName).Count > 0 || map.Moves.Any(move => move.To == shardName));
 
+    /// <summary>
+    /// Whether a shard no longer exists: the slot map lists it, but it has no slots left and the sentinels no longer watch its master. If one of its nodes
+    /// comes back, that node's shard assignment is removed.
+    /// </summary>
+    public bool IsDissolved(string shardName) => Map is { } map && map.Shards.Contains(shardName) && Find(shardName) is null && !HasOrAwaitsSlots(shardName);
+
     /// <summary>Returns a copy of this cluster view with the given slot map, or the view unchanged if that map is not newer.</summary>
     public ClusterView With(SlotMap next) => next.Version <= (map?.Version ?? 0) ? this : new ClusterView(next, shards);
 

@@ -7,6 +7,9 @@ namespace AkkaKv.Slots;
 /// <param name="Replicas">The shard's replicas, always in the same order.</param>
 public sealed record Shard(string Name, long Epoch, ShardNode Master, IReadOnlyList<ShardNode> Replicas)
 {
+    /// <summary>The fewest members that a shard keeps when it lends a replica to another shard, so that every write still has two copies.</summary>
+    public const int LenderMembersMin = 2;
+
     /// <summary>The shard's id for CLUSTER MYSHARDID: 40 hexadecimal digits.</summary>
     public string Id => IdOf(Name);
 

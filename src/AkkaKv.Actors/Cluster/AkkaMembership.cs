@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using AkkaKv.Actors.Remoting;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 

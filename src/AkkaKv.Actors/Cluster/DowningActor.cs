@@ -3,7 +3,7 @@ using Akka.Cluster;
 using Akka.Event;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 

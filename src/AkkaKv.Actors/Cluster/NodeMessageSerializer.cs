@@ -3,9 +3,8 @@ using System.IO.Compression;
 using System.Text;
 using Akka.Actor;
 using Akka.Serialization;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Cluster;

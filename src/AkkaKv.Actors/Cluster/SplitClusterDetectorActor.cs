@@ -4,7 +4,7 @@ using Akka.Event;
 using Akka.Remote;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 

@@ -4,7 +4,7 @@ using Akka.Remote;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Remoting;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 
 namespace AkkaKv.Actors.Cluster;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using AkkaKv.Actors.Cluster;
-using AkkaKv.Node;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 

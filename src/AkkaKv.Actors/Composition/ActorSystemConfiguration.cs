@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Akka.Configuration;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 

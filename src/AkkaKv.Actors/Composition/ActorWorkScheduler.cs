@@ -1,5 +1,5 @@
 using Akka.Actor;
-using AkkaKv.Node;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Composition;
 

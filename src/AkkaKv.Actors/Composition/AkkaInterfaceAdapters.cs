@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
 

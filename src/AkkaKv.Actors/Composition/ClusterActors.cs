@@ -5,16 +5,14 @@ using AkkaKv.Actors.Fencing;
 using AkkaKv.Actors.Node;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Cluster;
+using AkkaKv.DataNode.Fencing;
+using AkkaKv.DataNode.Placement;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Node.Fencing;
 using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
-using AkkaKv.Node.Placement;
-using AkkaKv.Node.SentinelNode;
 using AkkaKv.Settings;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Composition;
 
@@ -95,7 +93,7 @@ internal sealed class ClusterActors : IClusterActorSystem
     }
 
     /// <inheritdoc cref="INodeActors.StartHandoverRequest"/>
-    public void HandOver(Action done) => Requests.Send<Done>(_lease, AkkaKv.Node.Fencing.StartHandoverRequest.Instance, _ => done());
+    public void HandOver(Action done) => Requests.Send<Done>(_lease, StartHandoverRequest.Instance, _ => done());
 
     /// <inheritdoc cref="RejoinLoop.Stop"/>
     public void Stop(Action terminated) => _rejoining.Stop(terminated);

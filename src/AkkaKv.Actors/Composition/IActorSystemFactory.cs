@@ -1,6 +1,6 @@
 using Akka.Actor;
+using AkkaKv.Cluster;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node.Cluster;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
 

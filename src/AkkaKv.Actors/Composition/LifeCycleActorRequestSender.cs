@@ -1,7 +1,7 @@
 using System.Net;
 using Akka.Actor;
-using AkkaKv.Node;
-using AkkaKv.Node.Gateway;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Composition;
 

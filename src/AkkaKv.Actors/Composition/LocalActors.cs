@@ -1,5 +1,5 @@
 using Akka.Actor;
-using AkkaKv.Node.Durability;
+using AkkaKv.DataNode.Durability;
 
 namespace AkkaKv.Actors.Composition;
 

@@ -4,17 +4,17 @@ using AkkaKv.Actors.DataNode;
 using AkkaKv.Actors.Gateway;
 using AkkaKv.Actors.Router;
 using AkkaKv.Actors.SentinelNode;
+using AkkaKv.Cluster;
+using AkkaKv.DataNode;
+using AkkaKv.DataNode.Durability;
+using AkkaKv.DataNode.Gateway;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node;
 using AkkaKv.Node.Certificates;
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.Durability;
-using AkkaKv.Node.Gateway;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Secrets;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Actors.Composition;
 
@@ -113,7 +113,7 @@ internal sealed class NodeActors(NodeContext context) : INodeActors
             return;
         }
 
-        Requests.Send<object>(Keyspace, AkkaKv.Node.DataNode.AwaitDataLoaded.Instance, answer =>
+        Requests.Send<object>(Keyspace, AwaitDataLoaded.Instance, answer =>
         {
             if (answer is Status.Failure failure)
             {

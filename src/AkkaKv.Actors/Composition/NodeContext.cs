@@ -1,7 +1,8 @@
 using AkkaKv.Actors.Operations;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Secrets;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;

@@ -1,7 +1,7 @@
 using System.Net;
 using Akka.Configuration;
 using AkkaKv.Actors.Operations;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;

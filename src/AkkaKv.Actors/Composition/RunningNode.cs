@@ -1,7 +1,8 @@
 using System.Net;
 using AkkaKv.Actors.Operations;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Composition;

@@ -5,13 +5,13 @@ using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Actors.ReplicaLinks;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.DataNode;
+using AkkaKv.DataNode.Durability;
+using AkkaKv.DataNode.Gateway;
+using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node;
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.Durability;
-using AkkaKv.Node.Gateway;
-using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 

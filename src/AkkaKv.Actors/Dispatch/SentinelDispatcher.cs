@@ -3,7 +3,7 @@ using Akka.Configuration;
 using Akka.Dispatch;
 using Akka.Dispatch.SysMsg;
 using AkkaKv.Actors.Remoting;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Actors.Dispatch;
 

@@ -1,9 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
+using AkkaKv.Cluster;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.DataNode.Fencing;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Failover;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Fencing;

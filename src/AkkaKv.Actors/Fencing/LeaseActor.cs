@@ -3,10 +3,9 @@ using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Node.Durability;
-using AkkaKv.Node.Fencing;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
+using AkkaKv.DataNode.Durability;
+using AkkaKv.DataNode.Fencing;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Fencing;

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Serialization;
 using AkkaKv.Actors.Remoting;
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Fencing;
 

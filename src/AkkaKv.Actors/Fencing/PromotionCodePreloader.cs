@@ -1,12 +1,11 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using AkkaKv.Commands;
-using AkkaKv.Node.Durability;
-using AkkaKv.Node.Fencing;
-using AkkaKv.Node.Gateway;
-using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.DataNode.Durability;
+using AkkaKv.DataNode.Fencing;
+using AkkaKv.DataNode.Gateway;
+using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.Replication;
-using AkkaKv.Sentinel;
 
 namespace AkkaKv.Actors.Fencing;
 

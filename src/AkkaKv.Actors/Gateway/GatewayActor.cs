@@ -2,9 +2,10 @@ using Akka.Actor;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.DataNode.Gateway;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node.Gateway;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Gateway;

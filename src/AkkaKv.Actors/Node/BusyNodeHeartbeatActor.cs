@@ -2,11 +2,10 @@ using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Node;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.SentinelNode;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
+using AkkaKv.DataNode;
+using AkkaKv.Network;
+using AkkaKv.Sentinel.Host;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;

@@ -3,14 +3,15 @@ using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Operations;
-using AkkaKv.Node;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
+using AkkaKv.DataNode.Peers;
+using AkkaKv.DataNode.Placement;
+using AkkaKv.Network;
 using AkkaKv.Node.Identity;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;
 using AkkaKv.Node.Peers;
-using AkkaKv.Node.Placement;
-using AkkaKv.Node.SentinelNode;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 
@@ -62,7 +63,8 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
         _settings = local.Keyspace is null
             ? null
             : new ClusterSettingsExchange(local.Keyspace, _announcer, _members, _messenger, rejoin, _workScheduler, machine);
-        _topology = new TopologyUpdater(self, local, _memory, rejoin, _settings, machine.Network, new ForgottenFailoverDetector(CountSentinels, machine.Clock));
+        _topology = new TopologyUpdater(
+            self, local, _memory, rejoin, _settings is null ? null : _settings.Fetch, machine.Network, new ForgottenFailoverDetector(CountSentinels, machine.Clock));
         _addresses = new FailoverDnsPrefetcher(self, local, _members, rejoin, machine);
 
         // Akka's Identify serves as the acknowledgement request, because every actor answers it, also on nodes of earlier versions.

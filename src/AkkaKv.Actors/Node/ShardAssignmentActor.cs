@@ -2,10 +2,9 @@ using Akka.Actor;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Node.DataNode;
+using AkkaKv.Cluster;
+using AkkaKv.DataNode.Placement;
 using AkkaKv.Node.LifeCycle;
-using AkkaKv.Node.Placement;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Node;

@@ -1,4 +1,4 @@
-using AkkaKv.Node.DataNode;
+using AkkaKv.DataNode;
 using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Actors.Operations;

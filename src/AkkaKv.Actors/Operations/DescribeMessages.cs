@@ -16,7 +16,7 @@ internal sealed class DescribeSentinel
     public static readonly DescribeSentinel Instance = new();
 }
 
-/// <summary>Asks the monitor of a master for its <see cref="AkkaKv.Sentinel.MasterReport"/>.</summary>
+/// <summary>Asks the monitor of a master for its <see cref="MasterReport"/>.</summary>
 internal sealed class DescribeMaster
 {
     public static readonly DescribeMaster Instance = new();

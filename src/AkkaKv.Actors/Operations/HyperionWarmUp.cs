@@ -1,5 +1,4 @@
 using Akka.Actor;
-using AkkaKv.Node;
 using AkkaKv.Node.Operations;
 using AkkaKv.Platform;
 

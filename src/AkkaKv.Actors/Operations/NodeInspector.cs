@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Akka.Actor;
 using AkkaKv.Node.Operations;
-using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Operations;

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Actors.Operations;

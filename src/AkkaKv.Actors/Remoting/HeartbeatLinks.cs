@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
+using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Actors.Remoting;
 

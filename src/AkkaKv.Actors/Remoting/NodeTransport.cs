@@ -8,9 +8,9 @@ using Akka.Event;
 using Akka.Remote;
 using Akka.Remote.Transport;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Cluster;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node.Cluster;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.Remoting;

@@ -1,4 +1,4 @@
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Actors.Remoting;
 

@@ -1,5 +1,5 @@
 using Akka.Actor;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Actors.Remoting;

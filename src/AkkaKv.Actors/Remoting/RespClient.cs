@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Security.Authentication;
+using AkkaKv.Client;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;
@@ -8,7 +9,7 @@ using AkkaKv.Settings;
 namespace AkkaKv.Actors.Remoting;
 
 /// <summary>
-/// A small RESP client for the command-line tools, one request at a time. A node uses <see cref="AkkaKv.Node.Outbound.RespCall"/>, which needs no tasks.
+/// A small RESP client for the command-line tools, one request at a time. A node uses <see cref="RespCall"/>, which needs no tasks.
 /// </summary>
 public sealed class RespClient : RespClientConnection, IDisposable
 {

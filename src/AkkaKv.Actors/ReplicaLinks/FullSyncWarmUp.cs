@@ -3,13 +3,14 @@ using Akka.Event;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Commands;
+using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.DataNode;
+using AkkaKv.DataNode.ReplicaLinks;
+using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Keyspace;
-using AkkaKv.Node;
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.ReplicaLinks;
-using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Network;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 

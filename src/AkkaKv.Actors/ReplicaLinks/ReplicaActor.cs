@@ -1,4 +1,4 @@
-using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.DataNode.ReplicaLinks;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Node;
-using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.DataNode.ReplicaLinks;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 

@@ -2,8 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Node;
-using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.DataNode.ReplicaLinks;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Actors.ReplicaLinks;
 

@@ -3,12 +3,12 @@ using Akka.Actor;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Operations;
+using AkkaKv.Cluster;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Node.Gateway;
-using AkkaKv.Node.Router;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
+using AkkaKv.Router.Host;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 

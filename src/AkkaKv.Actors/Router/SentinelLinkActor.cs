@@ -1,10 +1,10 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
+using AkkaKv.Cluster;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Node.Router;
 using AkkaKv.Protocol;
+using AkkaKv.Router.Host;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Actors.Router;

@@ -4,8 +4,10 @@ using AkkaKv.Actors.Dispatch;
 using AkkaKv.Actors.Operations;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node.SentinelNode;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Host;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Reports;
 
 namespace AkkaKv.Actors.SentinelNode;
 
@@ -39,7 +41,7 @@ internal sealed class MonitorActor : LightweightReceiveActor, IWithTimers
                 _driver.Step(new InfoRefreshRequested());
             }
 
-            Sender.Tell(MasterReport.Of(monitor, machine.Clock.SentinelMs()));
+            Sender.Tell(MasterReportBuilder.Of(monitor, machine.Clock.SentinelMs()));
         });
     }
 

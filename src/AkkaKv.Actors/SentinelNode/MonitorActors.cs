@@ -2,10 +2,9 @@ using Akka.Actor;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node;
-using AkkaKv.Node.SentinelNode;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Host;
 
 namespace AkkaKv.Actors.SentinelNode;
 

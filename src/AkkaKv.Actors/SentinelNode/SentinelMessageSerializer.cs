@@ -2,7 +2,8 @@ using Akka.Actor;
 using Akka.Serialization;
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Fencing;
+using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Actors.SentinelNode;
 

@@ -1,10 +1,11 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Akka.Actor;
-using AkkaKv.Node;
-using AkkaKv.Node.SentinelNode;
 using AkkaKv.Platform;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Host;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Scripts;
 
 namespace AkkaKv.Actors.SentinelNode;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Serialization;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Consensus;
 
 namespace AkkaKv.Actors.SentinelNode;
 

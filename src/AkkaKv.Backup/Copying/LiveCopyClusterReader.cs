@@ -1,7 +1,7 @@
 using AkkaKv.Backup.Recording;
 using AkkaKv.Backup.Servers;
+using AkkaKv.Client;
 using AkkaKv.Commands.Search;
-using AkkaKv.Node.Operations;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 

@@ -1,5 +1,5 @@
 using AkkaKv.Backup.Servers;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
 
 namespace AkkaKv.Backup.Copying;
 

@@ -2,7 +2,7 @@ using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Archives.Format;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Backup.Stores;
-using AkkaKv.Node.Operations;
+using AkkaKv.Client;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;

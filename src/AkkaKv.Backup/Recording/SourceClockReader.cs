@@ -1,5 +1,5 @@
 using AkkaKv.Backup.Servers;
-using AkkaKv.Node.Operations;
+using AkkaKv.Client;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Recording;

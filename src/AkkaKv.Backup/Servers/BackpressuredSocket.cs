@@ -1,3 +1,4 @@
+using AkkaKv.Client;
 using AkkaKv.Network;
 using AkkaKv.Protocol;
 

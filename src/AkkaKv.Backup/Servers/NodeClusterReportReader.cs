@@ -1,4 +1,4 @@
-using AkkaKv.Node.Operations;
+using AkkaKv.Client;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Servers;

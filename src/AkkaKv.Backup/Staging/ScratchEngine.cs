@@ -1,9 +1,9 @@
 using AkkaKv.Commands;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Keyspace;
-using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;

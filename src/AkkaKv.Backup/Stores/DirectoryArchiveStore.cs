@@ -1,4 +1,3 @@
-using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Backup.Stores;

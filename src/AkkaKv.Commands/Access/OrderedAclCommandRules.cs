@@ -1,5 +1,3 @@
-using AkkaKv.Commands.Table;
-
 namespace AkkaKv.Commands.Access;
 
 /// <summary>

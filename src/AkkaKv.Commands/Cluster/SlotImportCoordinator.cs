@@ -1,5 +1,4 @@
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Commands.Cluster;
 

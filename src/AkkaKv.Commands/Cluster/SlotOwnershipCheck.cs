@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Table;

@@ -1,6 +1,5 @@
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Node.LifeCycle;
-using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 using Microsoft.Extensions.Logging;

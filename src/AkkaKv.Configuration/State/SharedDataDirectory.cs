@@ -1,6 +1,5 @@
 using System.Text;
 using AkkaKv.Commands.Parameters;
-using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 

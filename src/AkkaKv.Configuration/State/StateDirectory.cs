@@ -1,7 +1,6 @@
 using AkkaKv.Commands.Parameters;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
-using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 

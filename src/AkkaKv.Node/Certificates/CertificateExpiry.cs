@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Operations;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Certificates;
 

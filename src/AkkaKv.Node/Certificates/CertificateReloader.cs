@@ -1,3 +1,4 @@
+using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.Operations;
 using AkkaKv.Node.Secrets;

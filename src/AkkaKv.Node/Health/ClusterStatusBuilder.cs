@@ -1,5 +1,5 @@
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.Operations;
+using AkkaKv.Client;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Node.Health;
 
@@ -20,7 +20,7 @@ internal static class ClusterStatusBuilder
         ShardStatus[] shards = [.. cluster.Shards.Select(shard => shard.Describe(HealthOf(byShard[shard.Name]), zones))];
         var level = cluster.Views.Where(view => view.FeatureLevel > 0).MaxBy(view => (view.FeatureLevel, view.FeatureLevelObstacle is not null));
         return new ClusterStatus(
-            HealthOf(findings), Summarize(problems, shards, zones.Zones.Length), facts.Name, ProcessStatistics.ProductVersion, facts.NowUnixMs, problems,
+            HealthOf(findings), Summarize(problems, shards, zones.Zones.Length), facts.Name, Product.Version, facts.NowUnixMs, problems,
             cluster.Newest is null && facts.ExpectsSentinels
                 ? SizeAndLoadFigures.Unknown
                 : Sum([.. shards.Where((shard, index) => shard.Keys is not null || cluster.Shards[index].IsInUse)]),

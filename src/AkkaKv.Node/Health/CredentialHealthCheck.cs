@@ -1,3 +1,4 @@
+using AkkaKv.Client;
 using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Node.Health;

@@ -1,7 +1,8 @@
 using System.Collections.Frozen;
+using AkkaKv.Client;
+using AkkaKv.Cluster;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
 
 namespace AkkaKv.Node.Health;
 

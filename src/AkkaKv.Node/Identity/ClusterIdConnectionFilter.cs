@@ -1,3 +1,4 @@
+using AkkaKv.Platform;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Identity;

@@ -1,9 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
+using AkkaKv.Cluster;
 using AkkaKv.Node.LifeCycle;
-using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
-using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 

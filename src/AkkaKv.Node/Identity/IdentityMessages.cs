@@ -1,8 +1,5 @@
 using System.Collections.Immutable;
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.ReplicaLinks;
 using AkkaKv.Protocol;
-using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Identity;
 
@@ -30,19 +27,13 @@ internal sealed record NodesOfOtherClusters(ImmutableHashSet<HostPort> Addresses
 /// <param name="ClusterId">The cluster id that this node reports as its own; see <see cref="Slots.ClusterIds"/>.</param>
 /// <param name="DurableMapVersion">The version of the slot map on this node's disk.</param>
 /// <param name="Foreign">The nodes of other clusters, whose messages must be dropped.</param>
-internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, NodesOfOtherClusters Foreign) : IKeyspaceWorkItem
+internal sealed record ClusterRecordUpdate(string ClusterId, long DurableMapVersion, NodesOfOtherClusters Foreign)
 {
     /// <summary>The feature level on this node's disk.</summary>
     public int FeatureLevel { get; init; } = FeatureLevels.Initial;
-
-    /// <inheritdoc/>
-    public void Execute(KeyspaceWorkContext turn)
-    {
-        var replication = (ReplicationController)turn.Engine.Replication;
-        (replication.ClusterId, replication.Quorum.FeatureLevel) = (ClusterId, FeatureLevel);
-        if (turn.Engine.Cluster is { } cluster)
-        {
-            cluster.DurableMapVersion = DurableMapVersion;
-        }
-    }
 }
+
+/// <summary>A sentinel's message to its own node's actor, which announces and stores the feature level.</summary>
+/// <param name="Ready">The level for which this sentinel is ready.</param>
+/// <param name="Agreed">The level for which all sentinels are ready.</param>
+internal sealed record FeatureLevelVote(int Ready, int Agreed);

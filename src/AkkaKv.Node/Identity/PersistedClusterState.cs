@@ -1,9 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Node.SentinelNode;
+using AkkaKv.Cluster;
+using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 

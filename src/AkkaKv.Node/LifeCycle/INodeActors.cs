@@ -1,5 +1,5 @@
-using AkkaKv.Node.DataNode;
-using AkkaKv.Slots;
+using AkkaKv.Cluster;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Node.LifeCycle;
 

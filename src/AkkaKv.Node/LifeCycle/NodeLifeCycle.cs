@@ -1,6 +1,6 @@
-using AkkaKv.Node.DataNode;
+using AkkaKv.Cluster;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Node.LifeCycle;
 

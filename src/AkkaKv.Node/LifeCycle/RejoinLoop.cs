@@ -1,3 +1,5 @@
+using AkkaKv.Platform;
+
 namespace AkkaKv.Node.LifeCycle;
 
 /// <summary>

@@ -1,4 +1,5 @@
-using AkkaKv.Sentinel;
+using AkkaKv.Client;
+using AkkaKv.Cluster;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Node.Operations;

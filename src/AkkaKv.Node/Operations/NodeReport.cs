@@ -1,5 +1,4 @@
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 using AkkaKv.Slots;
 
@@ -76,8 +75,8 @@ public sealed record RouterReport(string MasterName, HostPort? Master, long Conf
     public bool IsReady { get; init; }
 
     /// <summary>The reported state of the masters that have slots.</summary>
-    public Routing.MasterHealthSummary Survey { get; init; }
+    public MasterHealthSummary Survey { get; init; }
 
     /// <summary>The router's errors, waiting requests and latencies.</summary>
-    public Routing.RouterStatistics Statistics { get; init; } = new();
+    public RouterStatistics Statistics { get; init; } = new();
 }

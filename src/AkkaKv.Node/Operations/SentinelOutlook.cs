@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Client;
+using AkkaKv.Cluster;
 using AkkaKv.Node.Health;
-using AkkaKv.Sentinel;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Node.Operations;

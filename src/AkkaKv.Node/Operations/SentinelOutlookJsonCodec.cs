@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 
 namespace AkkaKv.Node.Operations;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 
 namespace AkkaKv.Node.Operations;
 

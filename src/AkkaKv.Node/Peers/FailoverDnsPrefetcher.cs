@@ -1,4 +1,5 @@
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
+using AkkaKv.Network;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 using AkkaKv.Slots;

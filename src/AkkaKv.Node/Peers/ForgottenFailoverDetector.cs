@@ -1,6 +1,6 @@
+using AkkaKv.Cluster;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
-using AkkaKv.Routing;
 
 namespace AkkaKv.Node.Peers;
 
@@ -34,7 +34,7 @@ internal sealed class ForgottenFailoverDetector(Func<int> countSentinels, IClock
 
         _behind[sentinel] = (_behind.TryGetValue(sentinel, out var known) ? known.Since : now, now);
 
-        var lasting = _behind.Values.Count(entry => now - entry.Since >= MasterTracker.IgnoreOlderEpochsMs);
+        var lasting = _behind.Values.Count(entry => now - entry.Since >= MasterChanged.IgnoreOlderEpochsMs);
         if (countSentinels() is var all && (all == 0 || lasting <= all / 2))
         {
             return false;

@@ -1,3 +1,5 @@
+using AkkaKv.Platform;
+
 namespace AkkaKv.Node.Peers;
 
 /// <summary>The actors of this node's roles; null for a role that it does not have.</summary>

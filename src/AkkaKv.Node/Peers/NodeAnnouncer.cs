@@ -1,6 +1,5 @@
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 using AkkaKv.Node.Identity;
-using AkkaKv.Node.SentinelNode;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;

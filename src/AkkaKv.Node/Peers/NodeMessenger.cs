@@ -1,4 +1,4 @@
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 using AkkaKv.Node.Identity;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;

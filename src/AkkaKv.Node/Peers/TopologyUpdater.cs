@@ -1,7 +1,7 @@
+using AkkaKv.Cluster;
 using AkkaKv.Network;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Node.DataNode;
 using AkkaKv.Node.Identity;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Node.Peers;
@@ -11,7 +11,7 @@ namespace AkkaKv.Node.Peers;
 /// <param name="local">The actors of this node.</param>
 /// <param name="memory">The node's persisted cluster state, used to reject slot maps that contradict it; null on a router.</param>
 /// <param name="rejoin">Stores what this node currently knows about the shards and the slot map.</param>
-/// <param name="settings">
+/// <param name="fetchSettings">
 /// Fetches the cluster's users and settings from other data nodes when this node gets its first slot map; null if this is not a data node.
 /// </param>
 /// <param name="network">The network, used to compare host names.</param>
@@ -19,7 +19,7 @@ namespace AkkaKv.Node.Peers;
 /// Decides when this node accepts a master whose epoch is older than the one it knows, because the sentinels have forgotten a failover.
 /// </param>
 internal sealed class TopologyUpdater(
-    NodeAnnouncement self, LocalRoleMailboxes local, PersistedClusterState? memory, RejoinState rejoin, ClusterSettingsExchange? settings,
+    NodeAnnouncement self, LocalRoleMailboxes local, PersistedClusterState? memory, RejoinState rejoin, Action? fetchSettings,
     INetwork network, ForgottenFailoverDetector forgotten)
 {
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(5);
@@ -45,7 +45,7 @@ internal sealed class TopologyUpdater(
             local.Keyspace?.Post(view);
             if (known.Map is null && view.Map is not null)
             {
-                settings?.Fetch();
+                fetchSettings?.Invoke();
             }
 
             local.Router?.Post(view);

@@ -1,4 +1,4 @@
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Detection;
 
 /// <summary>
 /// The adaptive down timeout: down-after-milliseconds while replies are prompt, and longer while they are usually late because of overload or packet loss.

@@ -1,4 +1,7 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
+
+namespace AkkaKv.Sentinel.Detection;
 
 /// <summary>
 /// Detects ODOWN (objectively down): this sentinel and enough of its peers see the master down. Peers send their own verdict when it changes, and repeat it

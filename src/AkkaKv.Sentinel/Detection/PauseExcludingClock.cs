@@ -1,4 +1,4 @@
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Detection;
 
 /// <summary>
 /// A clock that follows the host's clock, but ignores backward jumps and the time during which this process was paused. Timers therefore keep their duration

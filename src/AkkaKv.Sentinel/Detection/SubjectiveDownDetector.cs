@@ -1,4 +1,10 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Election;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Roles;
+
+namespace AkkaKv.Sentinel.Detection;
 
 /// <summary>Detects SDOWN (subjectively down): this sentinel's own judgement that a master, a replica or another sentinel is down.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+
+namespace AkkaKv.Sentinel.Detection;
 
 /// <summary>
 /// Detects TILT: if the monitor runs much later than scheduled, or the time has gone backwards, this process was paused or its clock jumped. The sentinel then

@@ -1,4 +1,6 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Cluster.Consensus;
+
+namespace AkkaKv.Sentinel.Election;
 
 /// <summary>
 /// Voters as in Redis Sentinel: this sentinel and all others known to watch the same master. A known sentinel counts until SENTINEL RESET, even if it is dead.

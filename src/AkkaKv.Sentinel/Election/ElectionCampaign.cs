@@ -1,4 +1,7 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Messages;
+
+namespace AkkaKv.Sentinel.Election;
 
 /// <summary>
 /// Runs a failover election on the candidate sentinel (failover state wait_start): requests votes, counts them, and ends the election as soon as the outcome is

@@ -1,4 +1,4 @@
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Election;
 
 /// <summary>
 /// Adapts the timing of elections to slow disks and networks. Every vote is fsynced before it is sent. If that takes longer than the configured election

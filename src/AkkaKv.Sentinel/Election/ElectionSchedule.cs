@@ -1,4 +1,9 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Peers;
+
+namespace AkkaKv.Sentinel.Election;
 
 /// <summary>
 /// Decides when this sentinel stands for election as failover leader. To avoid split votes, live voters take turns in order of id, a fixed delay apart, where

@@ -1,4 +1,6 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Failover;
+
+namespace AkkaKv.Sentinel.Election;
 
 /// <summary>
 /// The back-off after failed failovers, whether this sentinel ran them or voted for them. The first few are retried quickly, because a split vote or a dying

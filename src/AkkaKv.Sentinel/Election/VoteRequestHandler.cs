@@ -1,4 +1,8 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Fencing;
+using AkkaKv.Sentinel.Messages;
+
+namespace AkkaKv.Sentinel.Election;
 
 /// <summary>Answers vote requests, which arrive as messages or as SENTINEL IS-MASTER-DOWN-BY-ADDR.</summary>
 internal sealed class VoteRequestHandler(

@@ -1,4 +1,6 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+
+namespace AkkaKv.Sentinel.Election;
 
 /// <summary>The voter's side of an election: epochs only grow, there is one vote per epoch, and a vote is durable before it is sent.</summary>
 /// <remarks>

@@ -1,4 +1,9 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Cluster;
+using AkkaKv.Sentinel.Fencing;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
+
+namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>Works out the outcome of <c>SENTINEL ACCEPT-DATA-LOSS</c>: which data node will be the master, and which writes may be lost.</summary>
 internal static class AcceptDataLossPlan

@@ -1,4 +1,4 @@
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>
 /// The states of a sentinel's failover, in order. Before ReconfigureReplicas, a failover can be aborted and return to None.

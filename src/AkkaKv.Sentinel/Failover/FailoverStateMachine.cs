@@ -1,4 +1,9 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Election;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Roles;
+
+namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>
 /// The state machine of the failover that this sentinel runs, if any. <see cref="ElectionCampaign"/>, <see cref="ReplicaPromotion"/> and

@@ -1,6 +1,6 @@
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>
 /// The time at which each phase of one failover was reached, in milliseconds on the sentinel's monotonic clock; null for a phase that was not reached, or that

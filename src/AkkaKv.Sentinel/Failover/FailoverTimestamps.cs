@@ -1,4 +1,4 @@
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>The times at which the running failover reached each of its phases. A <see cref="FailoverTimeline"/> is built from them.</summary>
 internal sealed class FailoverTimestamps

@@ -1,6 +1,8 @@
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Instances;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>
 /// Chooses the replica to promote in a shard with a quorum. The reports of a majority of the members show which nodes have every acknowledged write. Among

@@ -1,7 +1,9 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
 using AkkaKv.Slots;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>Implements the failover states that choose a replica and promote it to master: select_slave, send_slaveof_noone and wait_promotion.</summary>
 internal sealed class ReplicaPromotion(MasterMonitorState monitor, FailoverStateMachine failover)

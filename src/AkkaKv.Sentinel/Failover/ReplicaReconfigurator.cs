@@ -1,6 +1,8 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>
 /// State reconf_slaves: points the other replicas at the new master, not more than parallel-syncs of them at a time, until all that are

@@ -1,4 +1,7 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
+
+namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>
 /// Chooses the replica to promote. A replica is excluded if it is down, disconnected or silent for five ping periods; has priority 0 or a stale report; lost

@@ -1,6 +1,8 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>
 /// The commands with which a sentinel changes an instance's role, as in Redis Sentinel. One transaction sets the role, tries CONFIG REWRITE, and disconnects

@@ -1,6 +1,10 @@
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.State;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>
 /// Warms up the failover code by running a failover in memory, with two sentinel monitors and three simulated data nodes. A sentinel rarely runs more than one

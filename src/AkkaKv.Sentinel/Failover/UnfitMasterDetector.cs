@@ -1,4 +1,8 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Cluster;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
+
+namespace AkkaKv.Sentinel.Failover;
 
 /// <summary>
 /// Decides whether to treat a master as down although it answers PING. This happens if the master no longer belongs to its shard, if it cannot serve clients

@@ -1,14 +1,20 @@
+using AkkaKv.Cluster;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Election;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.State;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Fencing;
 
 /// <summary>
 /// The sentinel's side of a master's lease. It grants the lease to one node at a time: the current master, or the replica that the leader it voted for is
 /// promoting. While a grant is valid, it does not vote for a failover that replaces that node without the node's consent.
 /// </summary>
 /// <remarks>
-/// The single-writer guarantee rests on the grants alone (see <see cref="WriteLease"/>), not on elections: a promotion command may arrive late, when another
+/// The single-writer guarantee rests on the grants alone (see <c>WriteLease</c>), not on elections: a promotion command may arrive late, when another
 /// node is already the master. Grants are not persisted. After a restart, the possible holder is the configured master, unless the sentinel had voted in a
 /// failover whose outcome it does not know, or another node held the grant when the configuration was saved. No other node gets a grant until any such grant
 /// has expired.

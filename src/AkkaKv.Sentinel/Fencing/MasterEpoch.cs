@@ -1,4 +1,6 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Cluster;
+
+namespace AkkaKv.Sentinel.Fencing;
 
 /// <summary>
 /// The sequence number (epoch) of a master in a shard with a quorum. A sentinel grants each number only once, to one node for one term as master, and persists

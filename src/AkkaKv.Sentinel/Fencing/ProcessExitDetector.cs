@@ -1,6 +1,7 @@
+using AkkaKv.Cluster;
 using AkkaKv.Platform;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Fencing;
 
 /// <summary>Proves that a lease holder's process has exited, so that sentinels need not wait for the lease to expire.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using AkkaKv.Slots;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Fencing;
 
 /// <summary>Decides which version of the slot map a sentinel names in a shard's lease grants.</summary>
 /// <remarks>

@@ -1,4 +1,7 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Consensus;
+
+namespace AkkaKv.Sentinel.Fencing;
 
 /// <summary>
 /// Grants write leases to masters that this sentinel does not monitor, because they were removed by SENTINEL REMOVE or never configured. The sentinel never

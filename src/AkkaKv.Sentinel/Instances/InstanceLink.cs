@@ -1,7 +1,9 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Detection;
+using AkkaKv.Sentinel.Messages;
 using AkkaKv.Slots;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Instances;
 
 /// <summary>
 /// A RESP connection to an instance, which sends PING and INFO and reconnects. It records when replies arrived; <see cref="SubjectiveDownDetector"/> decides

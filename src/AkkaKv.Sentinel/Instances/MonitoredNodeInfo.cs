@@ -1,14 +1,17 @@
 using System.Globalization;
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Slots;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Instances;
 
 /// <summary>The facts a sentinel reads out of an instance's INFO, in Redis's field names. Unknown lines are skipped.</summary>
 internal sealed class MonitoredNodeInfo
 {
     public string? RunId { get; private set; }
 
-    /// <summary>An AkkaKv node's cluster id; see <see cref="Slots.ClusterIds"/>.</summary>
+    /// <summary>An AkkaKv node's cluster id; see <see cref="ClusterIds"/>.</summary>
     public string ClusterId { get; private set; } = "";
 
     /// <summary>The highest feature level that an AkkaKv node in a cluster supports.</summary>

@@ -1,6 +1,7 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Instances;
 
 /// <summary>Another sentinel that watches the same master. Its state is known from the messages that it sends.</summary>
 internal sealed class PeerSentinel

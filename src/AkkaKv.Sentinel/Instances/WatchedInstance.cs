@@ -1,6 +1,8 @@
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Instances;
 
 /// <summary>
 /// The state that a sentinel keeps for any monitored instance, master or replica: its connection, run id, reported role, and whether it is down.

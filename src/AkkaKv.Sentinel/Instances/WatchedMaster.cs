@@ -1,6 +1,8 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Instances;
 
 /// <summary>The instance that this sentinel considers the master.</summary>
 internal sealed class WatchedMaster : WatchedInstance

@@ -1,6 +1,7 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Instances;
 
 /// <summary>A replica's progress in switching to a new master.</summary>
 internal enum ReplicaReconfigurationState

@@ -1,6 +1,6 @@
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Messages;
 
 /// <summary>An unordered set of addresses with value equality, so that messages with the same addresses are equal.</summary>
 public sealed class AddressSet : IEquatable<AddressSet>

@@ -1,6 +1,7 @@
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Messages;
 
 /// <summary>The role that an instance reports.</summary>
 public enum InstanceRole

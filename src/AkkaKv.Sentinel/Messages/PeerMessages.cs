@@ -1,6 +1,7 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Fencing;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Messages;
 
 /// <summary>A message between sentinels about one master. Sent by remoting; delivered at most once and in any order.</summary>
 public abstract record PeerMessage(string MasterName, string SenderId);

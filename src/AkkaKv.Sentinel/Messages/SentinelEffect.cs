@@ -1,6 +1,10 @@
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Scripts;
+using AkkaKv.Sentinel.State;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Messages;
 
 /// <summary>An action that a master's monitor asks its host to perform. Effects are performed strictly in the order of the outbox.</summary>
 public abstract record SentinelEffect;

@@ -1,6 +1,7 @@
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Messages;
 
 /// <summary>An input to a <see cref="MasterMonitor"/>. All inputs go through <see cref="MasterMonitor.Step"/>.</summary>
 public abstract record SentinelInput;

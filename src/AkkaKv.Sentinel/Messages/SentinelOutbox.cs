@@ -1,6 +1,6 @@
 using System.Collections;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Messages;
 
 /// <summary>
 /// The ordered list of actions, such as sending messages, that the sentinel's state machine asks its caller to perform. The caller reuses the list; it is not

@@ -1,6 +1,12 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Election;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Fencing;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Roles;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Peers;
 
 /// <summary>
 /// Tracks the other sentinels: discovers them, processes their hellos (presence, epoch, configuration, down report), and sends its own hello on every change

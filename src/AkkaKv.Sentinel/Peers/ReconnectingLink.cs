@@ -1,6 +1,7 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Peers;
 
 /// <summary>
 /// A plain RESP connection that reconnects automatically. It is used to talk to a Redis Sentinel, or for a pub/sub subscription on a monitored node. Its owner

@@ -1,6 +1,8 @@
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Peers;
 
 /// <summary>The connection to one Redis Sentinel, which carries PINGs, hellos, down queries and vote requests.</summary>
 internal sealed class RedisSentinelConnection(MasterMonitorState monitor, string id, HostPort address)

@@ -1,6 +1,10 @@
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Peers;
 
 /// <summary>
 /// Speaks Redis Sentinel's protocol with the voters that are Redis Sentinels, or with all voters if no voter list is configured. It discovers them on the data

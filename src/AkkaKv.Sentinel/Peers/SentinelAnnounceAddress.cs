@@ -1,6 +1,6 @@
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Peers;
 
 /// <summary>
 /// The address that this sentinel announces to Redis Sentinels. If it listens on all interfaces and has no announce address, it uses the local address of its

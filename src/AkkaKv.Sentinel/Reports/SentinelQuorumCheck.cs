@@ -1,4 +1,6 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Failover;
+
+namespace AkkaKv.Sentinel.Reports;
 
 /// <summary>Whether the living sentinels could agree that a master is down and elect a leader: SENTINEL CKQUORUM.</summary>
 internal static class SentinelQuorumCheck

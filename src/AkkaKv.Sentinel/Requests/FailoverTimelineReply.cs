@@ -1,6 +1,8 @@
+using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Reports;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>
 /// Writes the reply to SENTINEL TIMELINE: the failovers that this sentinel ran, newest first, in the field-value format of SENTINEL MASTERS. Each stage that a
@@ -13,7 +15,7 @@ internal static class FailoverTimelineReply
         reply.Array(state.Timelines.Count);
         foreach (var timeline in Enumerable.Reverse(state.Timelines))
         {
-            Write(FailoverReport.Of(timeline, state.Now), reply);
+            Write(MasterReportBuilder.Of(timeline, state.Now), reply);
         }
     }
 

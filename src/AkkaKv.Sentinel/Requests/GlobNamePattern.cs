@@ -1,4 +1,4 @@
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>Redis's glob patterns over names of masters and channels: <c>*</c>, <c>?</c>, <c>[a-c]</c>, <c>[^x]</c>, <c>\</c> to escape.</summary>
 public static class GlobNamePattern

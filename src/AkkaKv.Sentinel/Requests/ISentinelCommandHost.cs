@@ -1,4 +1,8 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Scripts;
+using AkkaKv.Sentinel.State;
+
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>
 /// What the SENTINEL commands that concern the whole sentinel, rather than one master, need from the component that runs its master monitors.

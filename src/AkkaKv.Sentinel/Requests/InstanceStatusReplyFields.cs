@@ -1,7 +1,10 @@
 using System.Globalization;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>The fields that SENTINEL MASTERS, REPLICAS and SENTINELS show, in Redis's names and order.</summary>
 internal static class InstanceStatusReplyFields

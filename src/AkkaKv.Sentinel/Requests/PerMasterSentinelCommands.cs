@@ -1,6 +1,9 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Reports;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>The subcommands of SENTINEL that one monitor answers. Replies and error texts are Redis's.</summary>
 public static class PerMasterSentinelCommands

@@ -1,6 +1,6 @@
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>
 /// Checks script options in SENTINEL SET. Setting a script lets a client run a program, so it is denied unless deny-scripts-reconfig is off. The file must

@@ -1,8 +1,9 @@
 using System.Globalization;
 using System.Text;
+using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>
 /// The arguments of a request to the sentinel's RESP port, as strings. They are copied out of the receive buffer because they are passed between actors; such
@@ -59,4 +60,9 @@ public sealed class SentinelArguments
     public static bool TryParse(string text, out long number) =>
         long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out number)
         && number.ToString(CultureInfo.InvariantCulture) == text;
+
+    /// <summary>Whether the request has as many arguments (SENTINEL included) as the subcommand needs, with or without its optional final keyword.</summary>
+    public bool Fits(SentinelSubcommand row) => row.Arity < 0
+        ? Count >= -row.Arity
+        : Count == row.Arity || (Count == row.Arity + 1 && this[row.Arity].Equals(row.LastWord, StringComparison.OrdinalIgnoreCase));
 }

@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaKv.Commands.Access;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>
 /// Parses the filter arguments of a sentinel's CLIENT LIST and CLIENT KILL, which select client connections. Invalid arguments get the same errors as in Redis.

@@ -1,6 +1,8 @@
+using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Scripts;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>Executes the SENTINEL subcommands that the sentinel answers itself, and routes the others to the monitors.</summary>
 public static class SentinelCommands
@@ -23,7 +25,7 @@ public static class SentinelCommands
             reply.Error($"ERR unknown subcommand '{request[1]}'. Try SENTINEL HELP.");
             return null;
         }
-        if (!row.Accepts(request))
+        if (!request.Fits(row))
         {
             reply.Error($"ERR wrong number of arguments for 'sentinel|{row.Name}' command");
             return null;

@@ -1,4 +1,4 @@
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>The names by which SENTINEL DEBUG shows and changes <see cref="SentinelTimings"/>.</summary>
 internal static class SentinelDebugTimingNames

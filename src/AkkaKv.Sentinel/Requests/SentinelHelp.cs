@@ -1,7 +1,8 @@
 using System.Text;
+using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>Builds the reply to SENTINEL HELP from the table of subcommands.</summary>
 internal static class SentinelHelp

@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Commands;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Slots;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>The process statistics that a sentinel shows in INFO.</summary>
 /// <param name="RunId">The sentinel's run id: 40 hexadecimal digits, new at every start.</param>
@@ -41,7 +43,7 @@ public sealed record SentinelProcessStatistics(
     int RunningScripts,
     int QueuedScripts)
 {
-    /// <summary>The sentinel's cluster id; see <see cref="Slots.ClusterIds"/>.</summary>
+    /// <summary>The sentinel's cluster id; see <see cref="ClusterIds"/>.</summary>
     public string ClusterId { get; init; } = "";
 
     /// <summary>The AkkaKv version of the sentinel.</summary>

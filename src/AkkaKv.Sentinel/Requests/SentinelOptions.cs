@@ -1,4 +1,6 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.State;
+
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>The sentinel-wide options of SENTINEL CONFIG GET and SET.</summary>
 public sealed record SentinelOptions

@@ -1,10 +1,11 @@
 using System.Text;
+using AkkaKv.Cluster;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>What the caller must do after a sentinel's client session has handled a request.</summary>
 public enum SentinelRequestOutcome

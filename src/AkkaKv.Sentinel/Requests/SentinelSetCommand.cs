@@ -1,6 +1,7 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>SENTINEL SET: applies a master's options in order. As in Redis, options before an invalid one stay set.</summary>
 /// <remarks>The options that name notification or reconfiguration scripts are validated earlier, by <see cref="ScriptSettingValidator"/>.</remarks>

@@ -1,6 +1,6 @@
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>SENTINEL CONFIG and SENTINEL DEBUG: options and timings of the whole sentinel at run time.</summary>
 internal static class SentinelSettingsCommands

@@ -1,4 +1,6 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Commands.Table;
+
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>Says which of the sentinel's per-master monitors must answer a SENTINEL subcommand.</summary>
 /// <param name="Subcommand">The SENTINEL subcommand that is routed to the monitors.</param>

@@ -1,6 +1,6 @@
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Requests;
 
 /// <summary>The subscriptions of one client of the sentinel's port. Also writes the client's messages.</summary>
 internal sealed class SentinelSubscriptions(ReplyWriter reply)

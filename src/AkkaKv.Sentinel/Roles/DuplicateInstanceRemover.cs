@@ -1,4 +1,7 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
+
+namespace AkkaKv.Sentinel.Roles;
 
 /// <summary>
 /// Removes duplicate entries for a node that is watched under both its configured name and its reported address. Otherwise one entry would be ordered to follow

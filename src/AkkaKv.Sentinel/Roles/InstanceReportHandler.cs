@@ -1,6 +1,10 @@
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Roles;
 
 /// <summary>Processes an instance's reports about itself: INFO replies and pushed status messages.</summary>
 internal sealed class InstanceReportHandler(MasterMonitorState monitor, FailoverStateMachine failover)

@@ -1,6 +1,8 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Roles;
 
 /// <summary>
 /// Switches to a new master address, at the end of this sentinel's failover or on learning of a newer configuration. Links and their state are kept, so

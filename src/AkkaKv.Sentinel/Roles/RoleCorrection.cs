@@ -1,6 +1,9 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Instances;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Roles;
 
 /// <summary>
 /// Corrects instances whose role differs from the configuration: a former master that returns as a master (+convert-to-slave), a replica of the wrong master

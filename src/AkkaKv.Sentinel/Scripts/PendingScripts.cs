@@ -1,6 +1,6 @@
 using AkkaKv.Protocol;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Scripts;
 
 /// <summary>Writes the reply to SENTINEL PENDING-SCRIPTS.</summary>
 internal static class PendingScripts

@@ -1,4 +1,6 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+
+namespace AkkaKv.Sentinel.Scripts;
 
 /// <summary>Something that the host of a <see cref="ScriptQueue"/> must do.</summary>
 public abstract record ScriptEffect;

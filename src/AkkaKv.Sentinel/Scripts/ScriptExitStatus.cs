@@ -1,4 +1,4 @@
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Scripts;
 
 /// <summary>How the process of a script has ended.</summary>
 /// <param name="Code">The script's exit code; 0 if a signal ended the script.</param>

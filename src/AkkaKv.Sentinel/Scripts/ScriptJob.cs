@@ -1,4 +1,4 @@
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.Scripts;
 
 /// <summary>A job that runs a user's script on the sentinel. The job is queued, running, or waiting for a retry.</summary>
 /// <param name="Number">The job's sequence number, by which the sentinel's host code identifies the process that runs the script.</param>

@@ -1,4 +1,6 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+
+namespace AkkaKv.Sentinel.Scripts;
 
 /// <summary>
 /// Schedules notification-script and client-reconfig-script by Redis's rules: at most 16 running and 256 queued, dropping the oldest waiting one on overflow. A

@@ -1,6 +1,7 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Messages;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.State;
 
 /// <summary>One sentinel's part in raising the cluster to the feature level that this program supports.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Fencing;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.State;
 
 /// <summary>A known sentinel: its id and its client address.</summary>
 public sealed record KnownSentinel(string Id, HostPort Address);

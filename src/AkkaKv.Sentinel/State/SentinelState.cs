@@ -1,4 +1,7 @@
-namespace AkkaKv.Sentinel;
+using AkkaKv.Cluster.Consensus;
+using AkkaKv.Sentinel.Requests;
+
+namespace AkkaKv.Sentinel.State;
 
 /// <summary>Everything a sentinel keeps on disk: its id and one entry per watched master.</summary>
 /// <param name="MyId">The sentinel's id, 40 hexadecimal digits.</param>

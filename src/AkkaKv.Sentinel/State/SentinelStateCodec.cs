@@ -1,7 +1,10 @@
 using System.Text.Json;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Protocol;
+using AkkaKv.Sentinel.Fencing;
+using AkkaKv.Sentinel.Requests;
 
-namespace AkkaKv.Sentinel;
+namespace AkkaKv.Sentinel.State;
 
 /// <summary>
 /// The form of <see cref="SentinelState"/> on disk: readable JSON with a format number. Unknown properties are ignored, so that an older version can read a

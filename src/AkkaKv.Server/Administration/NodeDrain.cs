@@ -1,5 +1,5 @@
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Administration;

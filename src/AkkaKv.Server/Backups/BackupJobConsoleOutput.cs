@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using AkkaKv.Backup;
-using AkkaKv.Node;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Server.Backups;
 

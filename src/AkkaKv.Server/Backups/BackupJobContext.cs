@@ -1,7 +1,7 @@
 using System.CommandLine;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Servers;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Node.Certificates;
 using AkkaKv.Node.Operations;
 using AkkaKv.Node.Secrets;

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using AkkaKv.Node;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Server.Backups;
 

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using AkkaKv.Configuration;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Server.Local;
 
 namespace AkkaKv.Server.CommandLine;

@@ -1,8 +1,8 @@
 using AkkaKv.Actors.Remoting;
+using AkkaKv.Client;
 using AkkaKv.Commands.Host;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 using AkkaKv.Server.Administration;
 

@@ -1,5 +1,5 @@
+using AkkaKv.Client;
 using AkkaKv.Node.Operations;
-using AkkaKv.Sentinel;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Server.Metrics;

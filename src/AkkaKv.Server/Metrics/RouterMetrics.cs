@@ -1,7 +1,6 @@
 using System.Text.Json;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
-using AkkaKv.Routing;
 
 namespace AkkaKv.Server.Metrics;
 

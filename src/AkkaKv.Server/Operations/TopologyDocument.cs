@@ -1,4 +1,5 @@
 using System.Text.Json;
+using AkkaKv.Client;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;

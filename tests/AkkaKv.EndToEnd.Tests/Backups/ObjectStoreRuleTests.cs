@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Archives;
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Server.Backups;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;

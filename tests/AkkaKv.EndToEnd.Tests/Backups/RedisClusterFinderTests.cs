@@ -1,7 +1,7 @@
 using AkkaKv.Backup;
 using AkkaKv.Backup.Servers;
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;

@@ -3,7 +3,7 @@ using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Recording;
 using AkkaKv.Backup.Servers;
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Backups;
 

@@ -1,4 +1,4 @@
-using AkkaKv.Node;
+using AkkaKv.Platform;
 
 namespace AkkaKv.EndToEnd.Tests.Backups;
 

@@ -1,8 +1,8 @@
 using System.Collections;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
+using AkkaKv.DataNode;
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.Node.DataNode;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 

@@ -3,7 +3,7 @@ using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
 using AkkaKv.Configuration.State;
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
 using AkkaKv.Settings;

@@ -1,4 +1,7 @@
-namespace AkkaKv.EndToEnd.Tests.Harness;
+using AkkaKv.EndToEnd.Tests.Harness;
+
+// In the root namespace of the tests, because the namespace AkkaKv.DataNode would hide a type that a using directive imports.
+namespace AkkaKv.EndToEnd.Tests;
 
 /// <summary>A real <c>akkakv node</c> with the role data on a free port, with a state directory of its own.</summary>
 public sealed class DataNode : IDisposable

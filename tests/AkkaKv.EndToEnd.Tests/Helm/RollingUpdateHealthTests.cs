@@ -1,7 +1,7 @@
+using AkkaKv.Cluster;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
 
 namespace AkkaKv.EndToEnd.Tests.Helm;
 

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Cluster;
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.Node.Cluster;
 using AkkaKv.Node.Operations;
 
 namespace AkkaKv.EndToEnd.Tests.Operations;

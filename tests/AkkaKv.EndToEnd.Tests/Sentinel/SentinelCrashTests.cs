@@ -6,10 +6,9 @@ using AkkaKv.Configuration;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node;
-using AkkaKv.Node.Gateway;
+using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.EndToEnd.Tests.Sentinel;
 

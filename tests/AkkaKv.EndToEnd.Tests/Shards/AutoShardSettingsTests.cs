@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using AkkaKv.Cluster;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
 

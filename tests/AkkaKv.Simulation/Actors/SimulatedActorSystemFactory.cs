@@ -3,8 +3,8 @@ using Akka.Configuration;
 using Akka.Event;
 using AkkaKv.Actors.Cluster;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Cluster;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node.Cluster;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.Cluster;
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 using AkkaKv.Simulation.Machines;
 
 namespace AkkaKv.Simulation.Actors;

@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Runtime.ExceptionServices;
 using AkkaKv.Backup;
-using AkkaKv.Node;
+using AkkaKv.Network;
+using AkkaKv.Platform;
 using AkkaKv.Simulation.Disks;
 using AkkaKv.Simulation.Links;
 using AkkaKv.Simulation.Machines;

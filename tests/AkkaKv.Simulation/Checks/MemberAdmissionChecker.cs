@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
 using AkkaKv.Simulation.Actors;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;

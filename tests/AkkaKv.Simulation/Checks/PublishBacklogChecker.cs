@@ -1,4 +1,4 @@
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 using AkkaKv.Simulation.Actors;
 using AkkaKv.Simulation.Clusters;
 

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text.RegularExpressions;
-using AkkaKv.Node.Durability;
+using AkkaKv.DataNode.Durability;
 using AkkaKv.Replication;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Failures;

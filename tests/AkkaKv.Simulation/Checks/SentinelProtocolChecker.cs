@@ -1,5 +1,5 @@
-using AkkaKv.Node.Cluster;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
+using AkkaKv.Sentinel.Messages;
 using AkkaKv.Simulation.Actors;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Slots;

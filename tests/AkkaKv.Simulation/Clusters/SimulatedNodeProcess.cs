@@ -2,7 +2,7 @@ using System.Collections;
 using Akka.Event;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Configuration;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Settings;
 using AkkaKv.Simulation.Actors;
 using AkkaKv.Simulation.Links;

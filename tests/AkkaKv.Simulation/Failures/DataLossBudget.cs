@@ -1,4 +1,4 @@
-using AkkaKv.Node.Durability;
+using AkkaKv.DataNode.Durability;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Operators;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using AkkaKv.Persistence.Aof;
-using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Simulation.Clusters;
 

@@ -1,4 +1,4 @@
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
 using AkkaKv.Simulation.Checks;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Disks;

@@ -1,5 +1,4 @@
-using AkkaKv.Node.Cluster;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
 using AkkaKv.Simulation.Actors;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Slots;

@@ -1,5 +1,5 @@
+using AkkaKv.Cluster;
 using AkkaKv.Platform;
-using AkkaKv.Sentinel;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Disks;
 using AkkaKv.Simulation.Failures;

@@ -1,4 +1,4 @@
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 using AkkaKv.Simulation.Checks;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Links;

@@ -1,5 +1,4 @@
 using System.Text;
-using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Simulation.Disks;
 using AkkaKv.Simulation.Engine;

@@ -1,8 +1,8 @@
 using System.Collections;
 using AkkaKv.Configuration;
 using AkkaKv.Configuration.State;
-using AkkaKv.Node;
-using AkkaKv.Persistence.Files;
+using AkkaKv.Network;
+using AkkaKv.Platform;
 using AkkaKv.Simulation.Disks;
 using AkkaKv.Simulation.Engine;
 

@@ -1,11 +1,12 @@
 using System.Globalization;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.EndToEnd.Tests.Tls;
+using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node;
 using AkkaKv.Node.Certificates;
 using AkkaKv.Node.Operations;
 using AkkaKv.Node.Secrets;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 using AkkaKv.Tests.LifeCycle;
 using AkkaKv.Tests.Persistence.Aof;

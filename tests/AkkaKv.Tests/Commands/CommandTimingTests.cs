@@ -1,4 +1,4 @@
-using AkkaKv.Node.DataNode;
+using AkkaKv.DataNode;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;

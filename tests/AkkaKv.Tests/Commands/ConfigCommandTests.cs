@@ -1,5 +1,4 @@
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;

@@ -1,8 +1,8 @@
 using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Table;
+using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Keyspace;
-using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Settings;

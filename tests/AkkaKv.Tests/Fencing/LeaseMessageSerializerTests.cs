@@ -1,7 +1,7 @@
 using Akka.Actor;
 using AkkaKv.Actors.Fencing;
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Fencing;
 

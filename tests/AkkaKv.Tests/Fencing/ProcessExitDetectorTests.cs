@@ -1,6 +1,9 @@
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.State;
 using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Fencing;

@@ -1,4 +1,4 @@
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Fencing;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Fencing;

@@ -1,5 +1,7 @@
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Fencing;
 
 namespace AkkaKv.Tests.Fencing;
 

@@ -1,8 +1,10 @@
 using System.Reflection;
+using AkkaKv.Cluster;
 using AkkaKv.Network;
-using AkkaKv.Node;
-using AkkaKv.Node.SentinelNode;
-using AkkaKv.Sentinel;
+using AkkaKv.Platform;
+using AkkaKv.Sentinel.Host;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.State;
 using AkkaKv.Tests.Persistence.Aof;
 using AkkaKv.Tests.Sentinel.World;
 

@@ -1,5 +1,6 @@
+using AkkaKv.Cluster;
+using AkkaKv.DataNode.Fencing;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Fencing;
 

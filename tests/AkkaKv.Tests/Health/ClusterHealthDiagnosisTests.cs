@@ -1,7 +1,6 @@
 using AkkaKv.Node.Health;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
-using AkkaKv.Routing;
 
 namespace AkkaKv.Tests.Health;
 

@@ -1,7 +1,7 @@
-using AkkaKv.Node;
+using AkkaKv.Cluster;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
-using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.LifeCycle;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Node;
 using AkkaKv.Node.LifeCycle;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.LifeCycle;
 

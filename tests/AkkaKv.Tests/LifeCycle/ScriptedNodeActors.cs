@@ -1,8 +1,7 @@
 using System.Globalization;
-using AkkaKv.Node;
-using AkkaKv.Node.DataNode;
+using AkkaKv.Cluster;
 using AkkaKv.Node.LifeCycle;
-using AkkaKv.Slots;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.LifeCycle;
 

@@ -8,15 +8,25 @@ public sealed class ProjectDiagramTests
 {
     private static readonly Assembly Resources = typeof(ProjectDiagramTests).Assembly;
 
+    private static readonly Dictionary<string, string[]> References = Resources.GetManifestResourceNames()
+        .Where(name => name.EndsWith(".csproj", StringComparison.Ordinal))
+        .ToDictionary(name => ProjectName(name), name => ReferencesOf(name));
+
+    /// <summary>The layers, from the lowest. A project may reference only projects of its own layer and of lower ones.</summary>
+    private static readonly string[][] Layers =
+    [
+        ["Platform", "Protocol", "Network", "Client", "Hocon", "Slots"],
+        ["Keyspace", "Persistence", "Scripting", "Replication", "Search"],
+        ["Commands"],
+        ["Cluster", "Settings", "Node"],
+        ["DataNode", "Sentinel", "Router"],
+        ["Backup", "Actors", "Configuration", "Hosting", "Server"],
+    ];
+
     [Fact]
     public void The_diagram_shows_exactly_the_references_that_do_not_follow_from_others()
     {
-        Dictionary<string, string[]> references = Resources.GetManifestResourceNames()
-            .Where(name => name.EndsWith(".csproj", StringComparison.Ordinal))
-            .ToDictionary(name => ProjectName(name), name => ReferencesOf(name));
-        bool Reaches(string source, string target) => references[source].Any(next => next == target || Reaches(next, target));
-
-        IEnumerable<string> expected = references.SelectMany(project => project.Value
+        IEnumerable<string> expected = References.SelectMany(project => project.Value
             .Where(target => !project.Value.Any(other => Reaches(other, target)))
             .Select(target => $"{project.Key} --> {target}"));
         IEnumerable<string> drawn = Read("architecture.md").Split('\n', StringSplitOptions.TrimEntries)
@@ -24,9 +34,30 @@ public sealed class ProjectDiagramTests
             .Skip(1)
             .TakeWhile(line => line != "```");
 
-        Assert.NotEmpty(references);
+        Assert.NotEmpty(References);
         Assert.Equal(expected.Order(StringComparer.Ordinal).ToList(), drawn.Order(StringComparer.Ordinal).ToList());
     }
+
+    [Fact]
+    public void No_project_references_a_higher_layer()
+    {
+        static int LayerOf(string project) => Array.FindIndex(Layers, layer => layer.Contains(project));
+
+        Assert.Equal(References.Keys.Order(), Layers.SelectMany(layer => layer).Order());
+        Assert.Empty(References.SelectMany(project => project.Value
+            .Where(target => LayerOf(target) > LayerOf(project.Key))
+            .Select(target => $"{project.Key} --> {target}")));
+    }
+
+    [Theory]
+    [InlineData("DataNode")]
+    [InlineData("Sentinel")]
+    [InlineData("Router")]
+    [InlineData("Backup")]
+    public void A_role_or_the_backup_tool_depends_on_no_other_role(string project) =>
+        Assert.DoesNotContain(["DataNode", "Sentinel", "Router"], role => Reaches(project, role));
+
+    private static bool Reaches(string source, string target) => References[source].Any(next => next == target || Reaches(next, target));
 
     private static string[] ReferencesOf(string projectFile) =>
         [.. XDocument.Parse(Read(projectFile)).Descendants("ProjectReference").Select(reference => ProjectName(reference.Attribute("Include")!.Value))];

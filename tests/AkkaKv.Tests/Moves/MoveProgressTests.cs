@@ -1,4 +1,4 @@
-using AkkaKv.Node.Moves;
+using AkkaKv.DataNode.Moves;
 
 namespace AkkaKv.Tests.Moves;
 

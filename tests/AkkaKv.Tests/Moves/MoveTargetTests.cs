@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Node.Moves;
+using AkkaKv.DataNode.Moves;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

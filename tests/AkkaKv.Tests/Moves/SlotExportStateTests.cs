@@ -1,6 +1,6 @@
-using AkkaKv.Node.Moves;
+using AkkaKv.DataNode.Moves;
 using AkkaKv.Platform;
-using static AkkaKv.Node.Moves.SlotExportStage;
+using static AkkaKv.DataNode.Moves.SlotExportStage;
 
 namespace AkkaKv.Tests.Moves;
 

@@ -1,6 +1,6 @@
 using System.Net;
 using Akka.Actor;
-using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.DataNode.ReplicaLinks;
 
 namespace AkkaKv.Tests.Node;
 

@@ -1,11 +1,11 @@
+using AkkaKv.DataNode;
+using AkkaKv.DataNode.Durability;
+using AkkaKv.DataNode.Gateway;
+using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node;
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.Durability;
-using AkkaKv.Node.Gateway;
-using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.LifeCycle;
 using AkkaKv.Tests.Persistence.Aof;

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using AkkaKv.Commands;
+using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.DataNode;
 using AkkaKv.Keyspace;
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Node;

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using AkkaKv.Actors.Node;
-using AkkaKv.Node;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Node.DataNode;
+using AkkaKv.Cluster;
+using AkkaKv.Network;
+using AkkaKv.Node.Peers;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Support;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.Cluster;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Node;

@@ -1,5 +1,5 @@
 using System.Net;
-using AkkaKv.Node.Gateway;
+using AkkaKv.DataNode.Gateway;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Node;

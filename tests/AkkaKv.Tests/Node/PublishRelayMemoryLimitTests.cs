@@ -1,8 +1,8 @@
 using Akka.Actor;
 using AkkaKv.Actors.Node;
-using AkkaKv.Node;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Node.Peers;
+using AkkaKv.Cluster;
+using AkkaKv.DataNode.Peers;
+using AkkaKv.Network;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Node;

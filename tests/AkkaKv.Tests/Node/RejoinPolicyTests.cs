@@ -1,4 +1,4 @@
-using AkkaKv.Node.Cluster;
+using AkkaKv.Cluster;
 
 namespace AkkaKv.Tests.Node;
 

@@ -1,6 +1,6 @@
-using AkkaKv.Node;
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.Saving.Aof;
+using AkkaKv.DataNode;
+using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.Support;

@@ -1,9 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using AkkaKv.Client;
 using AkkaKv.Network;
-using AkkaKv.Node;
-using AkkaKv.Node.Outbound;
 
 namespace AkkaKv.Tests.Node;
 

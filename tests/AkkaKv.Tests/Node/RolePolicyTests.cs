@@ -1,5 +1,5 @@
-using AkkaKv.Node.Cluster;
-using AkkaKv.Node.DataNode;
+using AkkaKv.Cluster;
+using AkkaKv.DataNode;
 
 namespace AkkaKv.Tests.Node;
 

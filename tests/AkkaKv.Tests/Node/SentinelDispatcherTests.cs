@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.TestKit.Xunit2;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
 
 namespace AkkaKv.Tests.Node;
 

@@ -1,11 +1,11 @@
 using System.Text;
 using AkkaKv.Commands.Execution;
+using AkkaKv.DataNode;
+using AkkaKv.DataNode.Gateway;
+using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Network;
-using AkkaKv.Node;
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.Gateway;
-using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.LifeCycle;
 using AkkaKv.Tests.Persistence.Aof;

@@ -1,8 +1,8 @@
+using AkkaKv.DataNode;
+using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node;
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.Platform;
 using AkkaKv.Settings;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.LifeCycle;

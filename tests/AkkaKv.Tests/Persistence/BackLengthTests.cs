@@ -1,6 +1,6 @@
 using System.Text;
+using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.Keyspace.Values.Packed;
-using AkkaKv.Node.ReplicaLinks;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Replication;
 using AkkaKv.Tests.Commands.Harness;

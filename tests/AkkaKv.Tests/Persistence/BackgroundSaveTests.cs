@@ -1,9 +1,9 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Node;
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.Saving;
-using AkkaKv.Node.Saving.Aof;
+using AkkaKv.DataNode;
+using AkkaKv.DataNode.Saving;
+using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Network;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;

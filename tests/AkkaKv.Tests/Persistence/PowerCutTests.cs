@@ -1,5 +1,4 @@
 using AkkaKv.Persistence.Aof;
-using AkkaKv.Persistence.Files;
 using AkkaKv.Platform;
 using AkkaKv.Simulation.Disks;
 using AkkaKv.Simulation.Engine;

@@ -1,5 +1,5 @@
-using AkkaKv.Node.Saving;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
+using AkkaKv.DataNode.Saving;
 
 namespace AkkaKv.Tests.Persistence;
 

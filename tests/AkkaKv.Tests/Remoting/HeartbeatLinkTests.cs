@@ -4,7 +4,7 @@ using System.Text;
 using Akka.Actor;
 using Akka.Remote.Transport;
 using AkkaKv.Actors.Remoting;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Remoting;

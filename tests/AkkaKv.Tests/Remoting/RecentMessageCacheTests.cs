@@ -1,6 +1,6 @@
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Tests.Remoting;
 

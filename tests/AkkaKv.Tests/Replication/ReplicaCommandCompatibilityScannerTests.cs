@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Table;
-using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Tests.Replication;

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Node.ReplicaLinks;
+using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Replication;
 

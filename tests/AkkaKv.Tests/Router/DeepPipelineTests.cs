@@ -1,4 +1,4 @@
-using AkkaKv.Routing;
+using AkkaKv.Router;
 using AkkaKv.Tests.Router.Harness;
 
 namespace AkkaKv.Tests.Router;

@@ -1,4 +1,4 @@
-using AkkaKv.Routing.Merging;
+using AkkaKv.Router.Merging;
 
 namespace AkkaKv.Tests.Router;
 

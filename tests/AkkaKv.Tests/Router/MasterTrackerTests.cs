@@ -1,4 +1,5 @@
-using AkkaKv.Routing;
+using AkkaKv.Cluster;
+using AkkaKv.Router;
 
 namespace AkkaKv.Tests.Router;
 
@@ -27,8 +28,8 @@ public sealed class MasterTrackerTests
     {
         _choice.OnReport(Recent, 0);
 
-        Assert.False(_choice.OnReport(Old, MasterTracker.IgnoreOlderEpochsMs - 1));
-        Assert.True(_choice.OnReport(Old, MasterTracker.IgnoreOlderEpochsMs));
+        Assert.False(_choice.OnReport(Old, MasterChanged.IgnoreOlderEpochsMs - 1));
+        Assert.True(_choice.OnReport(Old, MasterChanged.IgnoreOlderEpochsMs));
 
         Assert.Equal(Old, _choice.Current);
     }

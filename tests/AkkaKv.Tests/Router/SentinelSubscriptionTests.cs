@@ -2,10 +2,10 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using System.Threading.Channels;
+using AkkaKv.Cluster;
 using AkkaKv.Network;
-using AkkaKv.Node;
-using AkkaKv.Node.Cluster;
-using AkkaKv.Node.Router;
+using AkkaKv.Platform;
+using AkkaKv.Router.Host;
 
 namespace AkkaKv.Tests.Router;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Node;
 using AkkaKv.Node.Secrets;
 using AkkaKv.Platform;
 using AkkaKv.Settings;

@@ -1,4 +1,4 @@
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
 using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;

@@ -1,4 +1,4 @@
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Sentinel;

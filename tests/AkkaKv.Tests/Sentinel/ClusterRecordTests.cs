@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Sentinel;

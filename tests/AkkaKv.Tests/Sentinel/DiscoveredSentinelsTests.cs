@@ -1,6 +1,9 @@
 using System.Text;
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Requests;
+using AkkaKv.Sentinel.State;
 using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;

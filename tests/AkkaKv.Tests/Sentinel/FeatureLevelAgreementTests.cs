@@ -1,6 +1,6 @@
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.State;
 
 namespace AkkaKv.Tests.Sentinel;
 

@@ -1,3 +1,4 @@
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Tests.Sentinel.World;

@@ -1,9 +1,9 @@
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
-using AkkaKv.Node;
-using AkkaKv.Node.SentinelNode;
+using AkkaKv.Platform;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Host;
+using AkkaKv.Sentinel.Messages;
 using AkkaKv.Tests.Support;
 
 namespace AkkaKv.Tests.Sentinel;

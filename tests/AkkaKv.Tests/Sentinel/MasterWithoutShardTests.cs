@@ -1,4 +1,7 @@
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
 using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;

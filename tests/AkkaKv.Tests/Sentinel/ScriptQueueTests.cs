@@ -1,4 +1,5 @@
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Scripts;
 
 namespace AkkaKv.Tests.Sentinel;
 

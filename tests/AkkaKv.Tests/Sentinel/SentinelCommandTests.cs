@@ -1,5 +1,8 @@
+using AkkaKv.Cluster.Consensus;
+using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Requests;
 using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;

@@ -1,5 +1,5 @@
 using AkkaKv.Actors.Fencing;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Failover;
 
 namespace AkkaKv.Tests.Sentinel;
 

@@ -1,7 +1,8 @@
 using Akka.Actor;
 using AkkaKv.Actors.SentinelNode;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Fencing;
+using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Tests.Sentinel;
 

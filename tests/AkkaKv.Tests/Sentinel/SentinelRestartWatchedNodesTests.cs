@@ -1,5 +1,6 @@
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.State;
 using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;

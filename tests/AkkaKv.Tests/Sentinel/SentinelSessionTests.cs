@@ -1,8 +1,10 @@
 using System.Text;
 using AkkaKv.Commands.Access;
+using AkkaKv.Commands.Table;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Requests;
 
 namespace AkkaKv.Tests.Sentinel;
 

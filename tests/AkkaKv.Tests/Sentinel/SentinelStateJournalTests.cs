@@ -1,9 +1,9 @@
 using Akka.Event;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Node.SentinelNode;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Host;
+using AkkaKv.Sentinel.State;
 
 namespace AkkaKv.Tests.Sentinel;
 

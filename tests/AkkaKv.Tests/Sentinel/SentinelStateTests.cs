@@ -1,6 +1,9 @@
 using System.Text;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Requests;
+using AkkaKv.Sentinel.State;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Sentinel;

@@ -1,4 +1,5 @@
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Sentinel;

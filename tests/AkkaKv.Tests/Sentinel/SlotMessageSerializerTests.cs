@@ -1,6 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.SentinelNode;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Sentinel;

@@ -1,4 +1,4 @@
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster.Consensus;
 
 namespace AkkaKv.Tests.Sentinel;
 

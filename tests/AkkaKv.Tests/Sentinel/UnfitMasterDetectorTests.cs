@@ -1,6 +1,9 @@
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
 using AkkaKv.Tests.Sentinel.World;
 
 namespace AkkaKv.Tests.Sentinel;

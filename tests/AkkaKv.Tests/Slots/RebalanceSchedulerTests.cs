@@ -1,3 +1,4 @@
+using AkkaKv.Sentinel.Assignments;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;

@@ -1,3 +1,5 @@
+using AkkaKv.Cluster;
+using AkkaKv.Sentinel.Assignments;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;

@@ -1,4 +1,4 @@
-using AkkaKv.Slots;
+using AkkaKv.DataNode.Placement;
 
 namespace AkkaKv.Tests.Slots;
 

@@ -1,3 +1,4 @@
+using AkkaKv.Sentinel.Assignments;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Slots;
@@ -23,7 +24,7 @@ public sealed class ZonePlannerTests
 
             var excess = Excess(after);
             Assert.True(after == before || excess < Excess(before));
-            if (excess > 0 && (spares > 0 || size > ZonePlanner.LenderMembersMin))
+            if (excess > 0 && (spares > 0 || size > Shard.LenderMembersMin))
             {
                 Assert.Empty(
                     Neighbours(after).Where(other => Excess(other) < excess).Select(other => $"{Show(before)} ends as {Show(after)}, not {Show(other)}"));

@@ -4,7 +4,6 @@ using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
-using AkkaKv.Commands.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;

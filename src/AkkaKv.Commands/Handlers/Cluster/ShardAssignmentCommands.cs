@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

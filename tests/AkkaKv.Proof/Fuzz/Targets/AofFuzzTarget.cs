@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Keyspace;
-using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;
 

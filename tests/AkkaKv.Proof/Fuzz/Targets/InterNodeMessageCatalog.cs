@@ -1,8 +1,9 @@
 using Akka.Actor;
 using Akka.Configuration;
 using AkkaKv.Actors.Composition;
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 

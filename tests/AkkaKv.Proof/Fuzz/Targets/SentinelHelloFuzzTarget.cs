@@ -1,7 +1,7 @@
 using System.Text;
 using Akka.Actor;
 using AkkaKv.Actors.SentinelNode;
-using AkkaKv.Sentinel;
+using AkkaKv.Cluster;
 
 namespace AkkaKv.Proof.Fuzz.Targets;
 

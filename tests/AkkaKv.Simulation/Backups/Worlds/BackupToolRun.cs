@@ -1,6 +1,6 @@
 using AkkaKv.Backup;
 using AkkaKv.Backup.Servers;
-using AkkaKv.Node.Operations;
+using AkkaKv.Client;
 using AkkaKv.Simulation.Clusters;
 using AkkaKv.Simulation.Engine;
 using AkkaKv.Simulation.Failures;

@@ -3,7 +3,7 @@ using AkkaKv.Backup;
 using AkkaKv.Backup.Archives;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Keyspace;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Persistence;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;

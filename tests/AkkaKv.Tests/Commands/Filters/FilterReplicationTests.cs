@@ -1,5 +1,4 @@
 using AkkaKv.Persistence;
-using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;

@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Text;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Json;
-using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;

@@ -1,9 +1,9 @@
 using System.Text;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Keyspace;
-using AkkaKv.Node;
-using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Network;
 using AkkaKv.Persistence;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;

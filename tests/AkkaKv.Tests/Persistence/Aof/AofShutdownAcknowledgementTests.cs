@@ -1,11 +1,12 @@
 using AkkaKv.Commands;
+using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.DataNode.Saving;
+using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Keyspace;
-using AkkaKv.Node;
-using AkkaKv.Node.Saving;
-using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 

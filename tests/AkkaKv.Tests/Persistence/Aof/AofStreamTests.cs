@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
-using AkkaKv.Node;
-using AkkaKv.Node.Saving.Aof;
+using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Network;
 using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;

@@ -1,4 +1,4 @@
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Persistence.Aof;

@@ -1,4 +1,4 @@
-using AkkaKv.Node.Saving.Aof;
+using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;

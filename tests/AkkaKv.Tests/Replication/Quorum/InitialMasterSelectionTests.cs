@@ -1,7 +1,8 @@
 using System.Text;
+using AkkaKv.Cluster;
+using AkkaKv.DataNode.Fencing;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
-using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Akka.Event;
-using AkkaKv.Node;
-using AkkaKv.Node.Durability;
-using AkkaKv.Node.Saving;
+using AkkaKv.DataNode.Durability;
+using AkkaKv.DataNode.Saving;
+using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Replication;
 using AkkaKv.Tests.LifeCycle;

@@ -1,7 +1,7 @@
 using System.Text;
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
-using AkkaKv.Sentinel;
 
 namespace AkkaKv.Tests.Replication.Quorum;
 

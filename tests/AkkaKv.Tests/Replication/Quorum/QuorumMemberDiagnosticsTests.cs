@@ -1,4 +1,4 @@
-using AkkaKv.Node.Durability;
+using AkkaKv.DataNode.Durability;
 using AkkaKv.Replication;
 
 namespace AkkaKv.Tests.Replication.Quorum;

@@ -1,6 +1,6 @@
 using Akka.Event;
+using AkkaKv.DataNode.Durability;
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.Node.Durability;
 using AkkaKv.Platform;
 using AkkaKv.Replication;
 

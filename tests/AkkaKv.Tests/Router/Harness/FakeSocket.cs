@@ -1,5 +1,5 @@
 using AkkaKv.Protocol;
-using AkkaKv.Routing;
+using AkkaKv.Router;
 
 namespace AkkaKv.Tests.Router.Harness;
 

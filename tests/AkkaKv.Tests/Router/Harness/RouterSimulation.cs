@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Commands.Host;
 using AkkaKv.Platform;
-using AkkaKv.Routing;
+using AkkaKv.Router;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Tests.Router.Harness;

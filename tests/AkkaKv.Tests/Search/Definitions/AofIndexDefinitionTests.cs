@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text;
 using AkkaKv.Commands.Parameters;
+using AkkaKv.DataNode.Saving.Aof;
 using AkkaKv.Keyspace;
-using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 

@@ -1,5 +1,6 @@
+using AkkaKv.Cluster;
 using AkkaKv.Protocol;
-using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Tests.Sentinel.World;
 

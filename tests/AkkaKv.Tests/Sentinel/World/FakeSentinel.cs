@@ -1,5 +1,11 @@
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Requests;
+using AkkaKv.Sentinel.State;
 
 namespace AkkaKv.Tests.Sentinel.World;
 

@@ -1,5 +1,8 @@
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.Requests;
+using AkkaKv.Sentinel.Scripts;
 
 namespace AkkaKv.Tests.Sentinel.World;
 

@@ -1,6 +1,10 @@
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.State;
 
 namespace AkkaKv.Tests.Sentinel.World;
 

@@ -1,5 +1,9 @@
+using AkkaKv.Cluster;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
+using AkkaKv.Sentinel.State;
 
 namespace AkkaKv.Tests.Sentinel.World;
 

@@ -1,6 +1,9 @@
 using System.Text;
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Failover;
+using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Tests.Sentinel.World;
 

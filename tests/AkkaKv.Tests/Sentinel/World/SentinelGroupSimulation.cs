@@ -1,5 +1,7 @@
+using AkkaKv.Cluster.Consensus;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
+using AkkaKv.Sentinel.Messages;
 
 namespace AkkaKv.Tests.Sentinel.World;
 

@@ -1,0 +1,256 @@
+using System.Text;
+using AkkaKv.Cluster;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Migrations;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.DataNode.Gateway;
+using AkkaKv.DataNode.Placement;
+using AkkaKv.DataNode.ReplicaLinks;
+using AkkaKv.DataNode.Saving;
+using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Platform;
+using AkkaKv.Slots;
+
+namespace AkkaKv.DataNode;
+
+/// <summary>Gives the command engine access to the data node, by delegating each call to the responsible component.</summary>
+/// <param name="context">The data node's shared settings and services.</param>
+/// <param name="persistence">Saves snapshots.</param>
+/// <param name="aof">The append-only file.</param>
+/// <param name="replication">Provides the credentials and TLS context for calls to other nodes.</param>
+/// <param name="desk">Answers clients during a long script.</param>
+/// <param name="tls">The node's TLS certificates.</param>
+/// <param name="parts">The data node's parts that are built after the engine.</param>
+internal sealed class DataNodeServerControl(DataNodeContext context, NodePersistence persistence, NodeAof aof, ReplicationController replication,
+    BusyScriptResponder desk, TlsContext tls, DataNodeCompositionRoot parts)
+    : IServerControl
+{
+    private readonly IClock _clock = context.Machine.Clock;
+    private readonly TrafficCounters _traffic = context.Traffic;
+    private readonly SnapshotBeforeFlush _beforeFlush = new(context.Machine, persistence.DiskQueue, context.Log);
+    private readonly ProcessStatistics _statistics = new(context.Settings, context.Machine, context.Traffic, tls);
+
+    /// <inheritdoc/>
+    public ServerProcessInfo Facts => _statistics.Facts;
+
+    /// <inheritdoc/>
+    public TlsCertificatesInfo Certificates => _statistics.GetCertificates();
+
+    /// <inheritdoc/>
+    public long TimestampNanoseconds => _clock.Nanoseconds;
+
+    /// <inheritdoc/>
+    public long UnixTimeMicroseconds => (_clock.UtcNow.UtcTicks - DateTime.UnixEpoch.Ticks) / TimeSpan.TicksPerMicrosecond;
+
+    /// <inheritdoc/>
+    public LoadingProgressInfo? Loading { get; set; }
+
+    /// <inheritdoc/>
+    public long ConnectionMemory => _traffic.Held;
+
+    /// <inheritdoc/>
+    public bool RefusesWrites => persistence.RefusesWrites;
+
+    /// <inheritdoc/>
+    public string? AofWriteError => aof.WriteError;
+
+    /// <inheritdoc/>
+    public bool CannotWrite => persistence.RefusesWrites || aof.IsFailingOrStalled;
+
+    /// <inheritdoc/>
+    public bool CanForwardToSuccessor => true;
+
+    /// <inheritdoc/>
+    public string? MoveRefusal => parts.Mover?.Refusal;
+
+    /// <inheritdoc/>
+    public ProcessCounters GetCounters() => _statistics.GetCounters();
+
+    /// <inheritdoc/>
+    public RdbSaveInfo GetPersistence() => persistence.Facts;
+
+    /// <inheritdoc/>
+    public SaveResult Save(SaveKind kind) => persistence.Save(kind);
+
+    /// <inheritdoc/>
+    public SaveResult CancelSave() => persistence.CancelSave();
+
+    /// <inheritdoc/>
+    public string? Reload(DebugReloadOptions options) => persistence.Reload(options);
+
+    /// <inheritdoc/>
+    public void KeepSnapshotBeforeFlush() => _beforeFlush.Keep(persistence.File.FilePath);
+
+    /// <inheritdoc/>
+    public void DataSetFlushed() => persistence.DataSetFlushed();
+
+    /// <inheritdoc/>
+    public string? KeepFilesAside()
+    {
+        parts.DiskQueue.Drain();
+        return persistence.BackUpFiles("keys of other shards' slots are about to be removed", keepsAppending: true);
+    }
+
+    /// <inheritdoc/>
+    public AofStatusInfo GetAof() => aof.Facts;
+
+    /// <inheritdoc/>
+    public SaveResult RewriteAof() => aof.Rewrite();
+
+    /// <inheritdoc/>
+    public void AwaitFsync() => aof.AwaitFsync();
+
+    /// <inheritdoc/>
+    public string? LoadAof()
+    {
+        parts.DiskQueue.Drain();
+        return parts.Startup.Reload();
+    }
+
+    /// <inheritdoc/>
+    public string? ApplySetting(ConfigParameter setting) => parts.Settings.Change(setting);
+
+    /// <inheritdoc/>
+    public string? EndSettings() => parts.Settings.EndChanges();
+
+    /// <inheritdoc/>
+    public string? RewriteConfiguration() => parts.Settings.Rewrite();
+
+    /// <inheritdoc/>
+    public string? Shutdown(ShutdownOptions options) => parts.Stop.Shutdown(options);
+
+    /// <inheritdoc/>
+    public void ServeWhileBusy() => desk.Serve(parts.Turn);
+
+    /// <inheritdoc/>
+    public void RequestTurn() => context.Shell.Keyspace.Post(ContinueBackgroundWork.Instance);
+
+    /// <inheritdoc/>
+    public void FreeInBackground(IDisposable memory) => context.Machine.Workers.Run(memory.Dispose);
+
+    /// <inheritdoc/>
+    public void FillRandom(Span<byte> bytes) => context.Machine.Random.Fill(bytes);
+
+    /// <inheritdoc/>
+    public void Sleep(TimeSpan time) => context.Machine.Workers.WaitUntil(static () => false, time);
+
+    /// <inheritdoc/>
+    public void PublishElsewhere(ReadOnlySpan<byte> channel, ReadOnlySpan<byte> message) => parts.Publishing.Send(channel, message);
+
+    /// <inheritdoc/>
+    public string? MoveSlots(IReadOnlyList<(IReadOnlyList<SlotRange> Slots, string ShardName)> moves, bool joinsWaiting) =>
+        parts.Mover?.Move(moves, joinsWaiting);
+
+    /// <inheritdoc/>
+    public bool IsMoving(int slot) => parts.Mover?.IsMoving(slot) ?? false;
+
+    /// <inheritdoc/>
+    public ICheckpointCommandHost Checkpoints => parts.Checkpoints;
+
+    /// <inheritdoc/>
+    public ISlotMigrationTasks? SlotTasks => parts.Mover?.Tasks;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<SlotMoveReport> GetSlotMoves() => parts.Mover?.Reports ?? [];
+
+    /// <inheritdoc/>
+    public void CancelSlotMoves() => parts.Mover?.Cancel();
+
+    /// <inheritdoc/>
+    public void CancelSlotMove(int slot) => parts.Mover?.Cancel(slot);
+
+    /// <inheritdoc/>
+    public void LeaveCluster(bool leaves) => parts.Mover?.Leave(leaves);
+
+    /// <inheritdoc/>
+    public void AskForRole(string masterHost, int masterPort) => parts.Mover?.AskForRole(new ShardNode(masterHost, masterPort));
+
+    /// <inheritdoc/>
+    public void ChangeAssignment(string shardName, IReadOnlyList<ShardNode> nodes) =>
+        context.Shell.Placement.Post(new ManualShardAssignment(new ShardAssignmentNotice(shardName, nodes)));
+
+    /// <inheritdoc/>
+    public void ForwardToSuccessor(ForwardedClientRequest late) =>
+        PostHandoverRequestForwarder.Begin(
+            context.Machine, late, replication.Upstream!, replication.Credentials, replication.OutgoingTls, context.Shell.Keyspace);
+
+    /// <inheritdoc/>
+    public bool BeginMigration(RunningKeyMigration migration)
+    {
+        MigrateCommandTransfer.Begin(context.Machine, migration, _traffic, context.Shell.Keyspace, replication.OutgoingTls);
+        return true;
+    }
+
+    /// <inheritdoc/>
+    public void Greet(ShardNode other)
+    {
+        if (parts.Engine.Cluster is { } cluster)
+        {
+            parts.Bootstrap?.Ask(other, cluster.DescribeNodes());
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Log(int level, string message)
+    {
+        switch (level)
+        {
+            case 0 or 1:
+                context.Log.Debug("{0}", message);
+                break;
+            case 2:
+                context.Log.Info("{0}", message);
+                break;
+            default:
+                context.Log.Warning("{0}", message);
+                break;
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool TryReadAclFile(string path, out string textOrError)
+    {
+        parts.DiskQueue.Drain();
+        try
+        {
+            textOrError = context.Machine.Disk.ReadAllText(path, Encoding.Latin1);
+            return true;
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            textOrError = exception.Message;
+            return false;
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool TryWriteAclFile(string path, string text)
+    {
+        if (parts.DiskQueue.IsFull)
+        {
+            context.Log.Warning("The ACL file cannot be written: the disk does not respond");
+            return false;
+        }
+
+        var (reply, recordPasswords) = (parts.Engine.DiskReplies.Delay(), parts.Passwords.PrepareRecord());
+        return parts.DiskQueue.Add(Write, error =>
+        {
+            if (error is not null)
+            {
+                context.Log.Warning("The ACL file cannot be written: {0}", error.Message);
+            }
+
+            reply(error is null ? null : "ERR There was an error trying to save the ACLs. Please check the server logs for more information");
+        });
+
+        void Write()
+        {
+            DurableFiles.Rewrite(context.Machine.Disk, path, Encoding.Latin1.GetBytes(text));
+            recordPasswords();
+        }
+    }
+}

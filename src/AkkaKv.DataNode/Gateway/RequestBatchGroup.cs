@@ -1,0 +1,161 @@
+using AkkaKv.Commands;
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Keyspace;
+using AkkaKv.Network;
+using AkkaKv.Platform;
+
+namespace AkkaKv.DataNode.Gateway;
+
+/// <summary>
+/// Groups request batches that several clients sent at the same time into one message to the keyspace actor. All batches are received, then all executed, then
+/// all answered, so that their keys can be prefetched together and no system call evicts the engine's code from the CPU caches between two commands.
+/// </summary>
+/// <remarks>
+/// Each request batch in a group is still executed as if it were a separate message to the keyspace actor, and its replies pass the same checks. A group never
+/// waits for more input: it includes only sockets that were already reported as readable.
+/// </remarks>
+internal sealed class RequestBatchGroup
+{
+    /// <summary>
+    /// The most request batches that are executed as one group. With more, the first buffers would drop out of the CPU caches before they are used.
+    /// </summary>
+    private const int BatchesMax = KeyPrefetch.KeysMax;
+
+    private const int RequestsMax = 512;
+
+    /// <summary>
+    /// The longest time for executing one group of request batches. After this time the replies are sent, and other keyspace messages run before the remaining
+    /// batches.
+    /// </summary>
+    private const long DurationMaxMs = 5;
+
+    private readonly INetwork _network;
+    private readonly IMailbox _keyspace;
+    private readonly Action _post;
+
+    // Guards the queue of arrived request batches, which the socket threads fill and the keyspace actor drains.
+    private readonly Lock _gate = new();
+    private readonly Queue<ClientConnection> _arrived = new();
+    private volatile int _unpostedRequests;
+
+    // The connections whose batches the keyspace has taken for execution. Only the keyspace uses this queue.
+    private readonly Queue<ClientConnection> _taken = new();
+
+    public RequestBatchGroup(INetwork network, IMailbox keyspace) => (_network, _keyspace, _post) = (network, keyspace, Post);
+
+    /// <summary>The replies that are held back until all request batches of the group have run. Only the keyspace actor uses them.</summary>
+    public DeferredReplies Replies { get; } = new();
+
+    /// <summary>
+    /// Whether a request batch that the calling thread has just parsed must be grouped with other clients' batches. It must not overtake batches that already
+    /// wait in a group.
+    /// </summary>
+    /// <param name="mayWait">Whether executing the request batch may be delayed until other clients' sockets have been read.</param>
+    public bool ShouldGroup(bool mayWait) => _unpostedRequests > 0 || (mayWait && _network.HasEventsLeft);
+
+    /// <summary>
+    /// Adds a connection's request batch to the group of batches that run together, from any thread. The batch may be executed before this method returns.
+    /// </summary>
+    public void Add(ClientConnection connection, int requests, bool mayWait)
+    {
+        lock (_gate)
+        {
+            _arrived.Enqueue(connection);
+            _unpostedRequests += Math.Max(requests, RequestsMax / BatchesMax);
+        }
+
+        // Each socket thread hands the grouped request batches to the keyspace by the end of its own event loop iteration, so that no thread has to wait for
+        // another.
+        if (!mayWait || _unpostedRequests >= RequestsMax || !_network.HasEventsLeft || !_network.TryAtEndOfRound(_post))
+        {
+            Post();
+        }
+    }
+
+    /// <summary>Executes and answers the grouped request batches. Called inside the keyspace actor, while no other work item is running.</summary>
+    public void Execute(KeyspaceWorkContext turn, IKeyspaceWorkRunner turns)
+    {
+        lock (_gate)
+        {
+            while (_taken.Count < BatchesMax && _arrived.TryDequeue(out var connection))
+            {
+                _taken.Enqueue(connection);
+            }
+        }
+
+        try
+        {
+            PrefetchKeys(turn.Engine);
+        }
+        catch (Exception e)
+        {
+            turns.ReportDefect(e, this);
+        }
+
+        long? begunAtMs = null;
+        while (_taken.TryDequeue(out var connection))
+        {
+            // Hold back replies only while more request batches of the group remain to be executed.
+            Replies.IsEnabled = _taken.Count > 0;
+            turns.Receive(connection);
+            if (turn.NowMs - (begunAtMs ??= turn.NowMs) >= DurationMaxMs)
+            {
+                break;
+            }
+        }
+
+        Replies.End(turns);
+        if (_taken.Count > 0 || HasPostedBatches())
+        {
+            _keyspace.Post(this);
+        }
+    }
+
+    /// <summary>
+    /// Whether request batches are waiting and the keyspace actor has already been notified of all of them. If false, either none is waiting or a socket thread
+    /// will still send a notification.
+    /// </summary>
+    private bool HasPostedBatches()
+    {
+        lock (_gate)
+        {
+            return _arrived.Count > 0 && _unpostedRequests == 0;
+        }
+    }
+
+    private void Post()
+    {
+        if (_unpostedRequests == 0)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            _unpostedRequests = 0;
+        }
+
+        _keyspace.Post(this);
+    }
+
+    /// <summary>Prefetches the keys of single-request batches. A longer batch prefetches its own keys.</summary>
+    private void PrefetchKeys(CommandEngine engine)
+    {
+        var requests = new RequestPrefetchBuffer();
+        var count = 0;
+        ClientSession? first = null;
+        foreach (var connection in _taken)
+        {
+            if (connection.TryPeekOnlyRequest(out var request) && connection.Session.DatabaseIndex == (first ??= connection.Session).DatabaseIndex)
+            {
+                requests[count++] = request;
+            }
+        }
+
+        if (first is not null)
+        {
+            engine.LookAhead(first, requests[..count]);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using AkkaKv.Network;
+
+namespace AkkaKv.DataNode.ReplicaLinks;
+
+/// <summary>A replica and the actor that sends it the replication stream. Used only inside the keyspace actor.</summary>
+internal sealed class AttachedReplica(SharedReplicaLinkState feed, IReplicaMailbox actor)
+{
+    /// <summary>
+    /// The most stream bytes that a socket thread sends to a replica itself, which takes about as long as waking the replica's actor. The actor sends larger
+    /// amounts, so that the socket thread can serve its clients.
+    /// </summary>
+    private const int InlineSendBytesMax = 16 * 1024;
+
+    private Action? _send;
+    private int _isSendPlanned;
+
+    public SharedReplicaLinkState Feed => feed;
+
+    public IReplicaMailbox Actor => actor;
+
+    /// <summary>Wakes the replica's actor to send the new bytes of the replication stream. Safe from any thread.</summary>
+    public void Wake()
+    {
+        if (feed.TryWake())
+        {
+            actor.Post(ReplicaActorMessage.ReplicationStreamAppended.Instance);
+        }
+    }
+
+    /// <summary>
+    /// Sends new bytes of the replication stream to a replica whose confirmation clients are waiting for. A small amount is sent directly by the socket thread,
+    /// once per event loop iteration; a larger one by the replica's actor.
+    /// </summary>
+    public void SendSoon(INetwork network, long endOffset)
+    {
+        if (feed.Cursor is not { } cursor || endOffset - cursor.Offset > InlineSendBytesMax)
+        {
+            Wake();
+        }
+        else if (Interlocked.Exchange(ref _isSendPlanned, 1) == 0 && !network.TryAtEndOfRound(_send ??= Send))
+        {
+            Volatile.Write(ref _isSendPlanned, 0);
+            Wake();
+        }
+    }
+
+    /// <summary>
+    /// Sends new replication stream bytes to the replica, outside the keyspace actor. The "send scheduled" flag is cleared first, so that bytes appended too
+    /// late for this send schedule another one.
+    /// </summary>
+    private void Send()
+    {
+        Interlocked.Exchange(ref _isSendPlanned, 0);
+        if (feed.Streamer?.TrySendInline(InlineSendBytesMax) != true)
+        {
+            Wake();
+        }
+    }
+}

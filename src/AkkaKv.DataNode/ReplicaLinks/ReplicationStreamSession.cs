@@ -1,0 +1,162 @@
+using System.Buffers;
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.DataNode.Durability;
+using AkkaKv.Replication;
+
+namespace AkkaKv.DataNode.ReplicaLinks;
+
+/// <summary>The session in which a replica executes its master's stream. Used only inside the keyspace actor.</summary>
+/// <param name="context">The data node's services that replication uses.</param>
+/// <param name="history">The node's replication history, to which the executed commands are appended.</param>
+/// <param name="quorum">Receives the commands in the replication stream with which a master announces its epoch and quorum members.</param>
+/// <param name="offsets">Is notified when the master asks this replica to confirm its replication offset (REPLCONF GETACK).</param>
+/// <param name="giveUp">Closes the connection to the master, for the given reason.</param>
+internal sealed class ReplicationStreamSession(
+    ReplicationContext context, ReplicationHistory history, ShardQuorum quorum, ConfirmableOffsets offsets, Action<string> giveUp) : ISessionHost
+{
+    private readonly ArrayBufferWriter<byte> _openTransaction = new();
+    private readonly FailedReplicatedCommandCounter _failed = new(context);
+
+    private ClientSession? _session;
+    private int _lastDatabase;
+    private bool _isExecuting;
+    private bool _ackRequested;
+    private bool _hasDiverged;
+
+    /// <summary>The database that the master's stream has selected.</summary>
+    public int Database => _session?.DatabaseIndex ?? _lastDatabase;
+
+    /// <summary>Whether the master is Redis 8, as detected from its snapshot. A change takes effect at the next <see cref="Renew"/>.</summary>
+    public bool IsFromRedis8 { get; set; }
+
+    /// <inheritdoc/>
+    public ConnectionBufferSizes Buffers => default;
+
+    /// <summary>Restores the database that the stream had selected when the loaded data were saved.</summary>
+    public void RestoreDatabase(int database)
+    {
+        _lastDatabase = database;
+        if (_session is not null)
+        {
+            _session.DatabaseIndex = database;
+        }
+    }
+
+    /// <summary>
+    /// Starts a new session for executing the master's replication stream. An unfinished transaction is dropped, because the master will send it again.
+    /// </summary>
+    public void Renew(string address, int database, long nowMs)
+    {
+        End();
+        _hasDiverged = false;
+        _session = context.Engine.Connect(this, address, "", nowMs);
+        _session.Kind = SessionKind.Master;
+        _session.IsFromRedis8 = IsFromRedis8;
+        _session.IsAuthenticated = true;
+        _session.DatabaseIndex = database;
+    }
+
+    /// <summary>
+    /// Ends the session that executes the master's replication stream, if there is one. The selected database is remembered, because if this node's promotion
+    /// is undone, the master's stream continues without a new SELECT.
+    /// </summary>
+    public void End()
+    {
+        _lastDatabase = Database;
+        _openTransaction.ResetWrittenCount();
+        if (_session is not null)
+        {
+            context.Engine.Disconnect(_session);
+        }
+
+        _session = null;
+    }
+
+    /// <summary>
+    /// Executes commands from the master's replication stream, and appends each to this node's own replication stream. A transaction is appended as a whole, so
+    /// that the replication offset never falls inside a transaction. Returns false if the link to the master must be closed.
+    /// </summary>
+    public bool Apply(MasterCommandBatch commands, long nowMs)
+    {
+        if (_session is not { } session)
+        {
+            return false;
+        }
+
+        commands.AckRequestedAt = -1;
+        var engine = context.Engine;
+        var batch = commands.Connection.Commands;
+        for (var index = 0; index < batch.Count; index++)
+        {
+            var request = batch[index];
+            if (request.Raw.IsEmpty)
+            {
+                giveUp("the master's stream contains an inline command");
+                return false;
+            }
+
+            _ackRequested = false;
+            _isExecuting = true;
+            var errors = session.Reply.ErrorCount;
+            engine.Execute(session, request, nowMs);
+            _isExecuting = false;
+            if (session.Reply.ErrorCount != errors)
+            {
+                _failed.Add(request, session.Reply, nowMs);
+            }
+
+            if (session.IsClosing || session != _session || _hasDiverged)
+            {
+                return false;
+            }
+
+            if (_ackRequested)
+            {
+                commands.AckRequestedAt = history.Offset;
+                offsets.AckRequested(history.Offset);
+            }
+
+            Pass(request.Raw, session.Transaction is not null);
+            quorum.ApplyPendingMark();
+        }
+
+        commands.Offset = history.Offset;
+        return true;
+    }
+
+    /// <summary>Stops applying the stream and closes the link, because a command ran out of memory and the data now differ from the master's.</summary>
+    public void Diverge()
+    {
+        _hasDiverged = true;
+        giveUp("a command from the master ran out of memory: this replica needs a full resynchronisation");
+    }
+
+    /// <summary>Records that the master has asked this replica to confirm its replication offset (REPLCONF GETACK).</summary>
+    public void RequestAck() => _ackRequested = _isExecuting;
+
+    void ISessionHost.OutputReady()
+    {
+        // A replica does not reply to its master's commands, so discard the output.
+        _session?.Output.Clear();
+    }
+
+    void ISessionHost.Close(string reason) => giveUp(reason);
+
+    private void Pass(ReadOnlySpan<byte> raw, bool insideTransaction)
+    {
+        if (insideTransaction)
+        {
+            _openTransaction.Write(raw);
+            return;
+        }
+
+        if (_openTransaction.WrittenCount > 0)
+        {
+            history.Buffer.Append(_openTransaction.WrittenSpan);
+            _openTransaction.ResetWrittenCount();
+        }
+
+        history.Buffer.Append(raw);
+    }
+}

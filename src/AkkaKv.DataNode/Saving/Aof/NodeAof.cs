@@ -1,0 +1,421 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Commands.Parameters;
+using AkkaKv.DataNode.Durability;
+using AkkaKv.Persistence.Aof;
+using AkkaKv.Platform;
+
+namespace AkkaKv.DataNode.Saving.Aof;
+
+/// <summary>
+/// Manages a node's append-only file: whether it is enabled, which file commands are appended to, and when it is rewritten. <see cref="AofState"/> lists the
+/// states. Used only inside the keyspace actor.
+/// </summary>
+internal sealed class NodeAof
+{
+    private readonly SaveAndLoadServices _context;
+    private readonly ILog _log;
+    private readonly AofDirectory _directory;
+    private readonly AofRewrite _rewrite;
+    private readonly RewriteSchedule _schedule;
+    private readonly AofCommitCoordinator _feed;
+
+    private AofState _state;
+    private bool _suspendsFsync;
+    private string? _errorOfTurn;
+    private long _otherFilesSize;
+    private long _baseSize;
+
+    /// <summary>Identifies the attempt whose first increment is being created; null if there is none.</summary>
+    private object? _opening;
+
+    public NodeAof(SaveAndLoadServices context, SettingValues settings, string directory, ReplyDurabilityGate commits)
+    {
+        (_context, _log, Commits, _suspendsFsync) = (context, context.Log, commits, settings.Get(Setting.NoFsyncOnRewrite));
+        _directory = new AofDirectory(context.Machine.Disk, directory, settings.Get(Setting.AppendDirName), settings.Get(Setting.AppendFileName));
+        _schedule = new RewriteSchedule { Percentage = settings.Get(Setting.AofRewritePercentage), MinSize = settings.Get(Setting.AofRewriteMinSize) };
+        _rewrite = new AofRewrite(context, _directory, _schedule, switched: () => _otherFilesSize = _directory.SizeWithoutLast, OnRewriteFinished);
+        _feed = new AofCommitCoordinator(context, settings.Get(Setting.AppendFsync), settings.Get(Setting.AofTimestamps), commits, ScheduleRepair);
+    }
+
+    /// <summary>Holds replies until their writes are in the append-only file.</summary>
+    public ReplyDurabilityGate Commits { get; }
+
+    /// <summary>The directory with the append-only file's manifest, base and increments.</summary>
+    public AofDirectory Directory => _directory;
+
+    /// <summary>Whether <c>appendonly</c> is on, even if the append-only file's first base snapshot is still being written.</summary>
+    public bool IsEnabled => _state != AofState.Off;
+
+    /// <summary>Whether the first base snapshot is being written. The append-only file cannot be loaded without it.</summary>
+    public bool IsWritingBase => _state == AofState.AwaitsBase && IsRewriting;
+
+    /// <summary>The error returned to write commands while the append-only file cannot be written; otherwise null.</summary>
+    public string? WriteError => Commits.AreWritesRefused ? $"MISCONF Errors writing to the AOF file: {_errorOfTurn}" : null;
+
+    /// <summary>The writer stream through which commands are appended to the append-only file; null if none is open.</summary>
+    public AofStream? Stream => _feed.Stream;
+
+    /// <summary>Whether the append-only files contain all of the node's data, so that appending a command to them makes it durable.</summary>
+    public bool IsComplete => _state == AofState.On;
+
+    /// <summary>Whether the disk would now make a client's write fail or wait.</summary>
+    public bool IsFailingOrStalled => Commits.AreWritesRefused || _feed.Stream is { IsStalled: true };
+
+    /// <summary>Whether the files can be loaded: they are complete and in use, or BGREWRITEAOF wrote them while <c>appendonly</c> is off.</summary>
+    public bool IsLoadable => IsComplete || (_state == AofState.Off && !_directory.Manifest.IsEmpty);
+
+    /// <summary>The replication offset up to which the append-only file is fsynced.</summary>
+    public long FsyncedReplicationOffset => _feed.FsyncedReplicationOffset;
+
+    /// <summary>
+    /// The replication offset up to which writes are in the append-only file, and how durable they are under the <c>appendfsync</c> setting. The offset is null
+    /// if there is no usable file.
+    /// </summary>
+    public (long? Offset, DurabilityLevel By) Durable => !IsComplete || _context.Host.GetAofPosition() is null ? (null, DurabilityLevel.Memory) : _feed.Durable;
+
+    /// <summary>Continues appending to the last incremental append-only file after the data were loaded.</summary>
+    public void Continue(IAofFile increment)
+    {
+        _state = AofState.On;
+        _otherFilesSize = _directory.SizeWithoutLast;
+        _baseSize = _otherFilesSize + increment.Length;
+        Open(increment);
+    }
+
+    /// <summary>Implements BGREWRITEAOF.</summary>
+    public SaveResult Rewrite()
+    {
+        if (IsRewriting)
+        {
+            return SaveResult.Failed("ERR Background append only file rewriting already in progress");
+        }
+
+        if (IsSaving || _context.Engine.Propagation.IsInGroup)
+        {
+            _schedule.IsScheduled = true;
+            return SaveResult.Scheduled;
+        }
+
+        BeginRewrite();
+        return IsRewriting ? SaveResult.Done : SaveResult.Scheduled;
+    }
+
+    /// <summary>Registers the CONFIG SET handlers of the append-only file's settings.</summary>
+    public void AddEffects(SettingChangeHandlers effects)
+    {
+        effects.OnOrRefuse(Setting.AppendOnly, isOn => _context.DiskQueue.IsFull ? "the disk does not respond" : isOn ? TurnOn() : TurnOff());
+        effects.On(Setting.AppendFsync, _feed.SetPolicy);
+        effects.On(Setting.AofTimestamps, _feed.SetTimestamps);
+        effects.On(Setting.NoFsyncOnRewrite, isOn => _suspendsFsync = isOn);
+        effects.On(Setting.AofRewritePercentage, percentage => _schedule.Percentage = percentage);
+        effects.On(Setting.AofRewriteMinSize, size => _schedule.MinSize = size);
+    }
+
+    /// <summary>
+    /// Called after a full resynchronisation has replaced the data. The append-only files hold the previous replication history until they are rewritten.
+    /// </summary>
+    public void DataReplaced()
+    {
+        if (_state == AofState.Off)
+        {
+            return;
+        }
+
+        CancelRewrite();
+        _feed.Close();
+        _state = AofState.AwaitsBase;
+        _schedule.IsScheduled = true;
+        if (!IsSaving)
+        {
+            BeginRewrite();
+        }
+    }
+
+    /// <summary>Starts an AOF rewrite when one is due, and checks the file's writer; call several times a second.</summary>
+    public void Cron(long nowMs)
+    {
+        _feed.Cron(nowMs, isFsyncSuspended: _suspendsFsync && (IsRewriting || IsSaving));
+        if (!IsRewriting && !IsSaving && _schedule.IsDue(MonotonicMs, _state == AofState.On ? CurrentSize : 0, _baseSize))
+        {
+            if (!_schedule.IsScheduled)
+            {
+                _log.Info("Starting automatic rewriting of AOF on {0}% growth", (CurrentSize - Math.Max(1, _baseSize)) * 100 / Math.Max(1, _baseSize));
+            }
+
+            BeginRewrite();
+        }
+    }
+
+    /// <summary>
+    /// Decides whether an append-only file error makes the node refuse writes, once before each message to the keyspace actor. If a disk error could change the
+    /// decision in the middle of a message, the reply to a write might be sent without waiting for the file.
+    /// </summary>
+    public void BeginTurn()
+    {
+        _errorOfTurn = _state == AofState.On ? Stream?.Writer.Error : null;
+        Commits.AreWritesRefused = _errorOfTurn is not null;
+    }
+
+    /// <summary>After each keyspace message, hands its commands to the append-only file's writer.</summary>
+    public void EndTurn(long replicationOffset) => _feed.EndTurn(replicationOffset, IsComplete);
+
+    /// <summary>Asks the append-only file's writer to report its progress, because a client is waiting for an fsync.</summary>
+    public void AwaitFsync() => Stream?.Writer.Await();
+
+    /// <inheritdoc cref="AofCommitCoordinator.Flush"/>
+    public string? Flush() => _feed.Flush();
+
+    /// <summary>Calls back in a later message when the commands so far are fsynced. Returns false instead if the file cannot be written.</summary>
+    public bool TryBeginFlush(Action done)
+    {
+        if (Stream is not { Writer.Error: null } stream)
+        {
+            return false;
+        }
+
+        _feed.AppendPosition();
+        stream.Writer.Add(new AofWriterAction.NotifyWhenFsynced(stream.EndOffset, () => _context.DiskQueue.Then(done)));
+        return true;
+    }
+
+    /// <summary>Flushes the append-only file at shutdown. Returns the reason why stopping now would lose data, or null if it is safe.</summary>
+    public string? FlushAtEnd()
+    {
+        // Do not cancel the rewrite that is writing the first AOF base file: the error returned here may abort the shutdown, and the node then still needs that
+        // file.
+        if (_state == AofState.AwaitsBase)
+        {
+            return "the append-only file is not written yet";
+        }
+
+        if (Stream is { HasUnrepairedFsyncFailure: true })
+        {
+            return "an fsync of the append-only file has failed, and the file is not rewritten yet";
+        }
+
+        CancelRewrite();
+        if (Stream is not null)
+        {
+            _log.Info("Calling fsync() on the AOF file.");
+        }
+
+        return Flush();
+    }
+
+    /// <summary>Closes the append-only file without waiting for unflushed bytes.</summary>
+    public void Dispose()
+    {
+        CancelRewrite();
+        _feed.Abandon();
+    }
+
+    /// <summary>The state of the append-only file, for INFO.</summary>
+    public AofStatusInfo Facts => new()
+    {
+        IsEnabled = _state != AofState.Off,
+        RewriteInProgress = IsRewriting,
+        RewriteScheduled = _schedule.IsScheduled,
+        LastRewriteSeconds = _rewrite.LastSeconds,
+        CurrentRewriteSeconds = _rewrite.CurrentSeconds,
+        LastRewriteOk = _rewrite.LastOk,
+        Rewrites = _rewrite.Count,
+        ConsecutiveFailures = _schedule.ConsecutiveFailures,
+        LastWriteOk = Stream?.Writer.Error is null,
+        CurrentSize = CurrentSize,
+        BaseSize = _baseSize,
+        BufferLength = Stream?.WaitingBytes ?? 0,
+        BufferMemory = Stream is { WaitingBytes: > 0 } stream ? stream.MemoryUsage : 0,
+        PendingFsyncs = Stream is { Writer.IsIoInProgress: true } ? 1 : 0,
+        DelayedFsyncs = _feed.Delays,
+        CurrentRewriteKeys = _rewrite.KeyCount,
+        CurrentRewriteKeysTotal = _rewrite.KeysTotal,
+        IsComplete = _state == AofState.On,
+        EndOffset = Stream?.EndOffset ?? 0,
+        FsyncedOffset = _state == AofState.On && Stream is { } open ? open.DurableOffset : 0,
+    };
+
+    private long CurrentSize => _otherFilesSize + (Stream?.Writer.FileLength ?? 0);
+
+    private bool IsRewriting => _rewrite.IsRunning || _opening is not null;
+
+    private bool IsSaving => _context.Running.Rdb is not null;
+
+    private long MonotonicMs => _context.Machine.Clock.MonotonicMs;
+
+    private string? TurnOn()
+    {
+        if (_state != AofState.Off)
+        {
+            return null;
+        }
+
+        // Cancel any AOF rewrite that began while appendonly was off. When it finished, it would replace the new base file that is started here.
+        CancelRewrite();
+        _state = AofState.AwaitsBase;
+        if (IsSaving || _context.Engine.Propagation.IsInGroup)
+        {
+            _schedule.IsScheduled = true;
+            _log.Info("AOF was enabled but there is already another background operation. An AOF background was scheduled to start when possible.");
+            return null;
+        }
+
+        // All clients wait, because CONFIG SET is atomic: no other command may see a value that is then taken back.
+        _context.DiskQueue.Drain();
+        try
+        {
+            BeginFirstBase(_directory.BeginFresh());
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            OnCannotBegin(e);
+            (_state, _schedule.IsScheduled) = (AofState.Off, false);
+            return "Unable to turn on AOF. Check server logs.";
+        }
+    }
+
+    private string? TurnOff()
+    {
+        if (_state == AofState.Off)
+        {
+            return null;
+        }
+
+        // Closing the file releases the replies that wait for it, so their writes must be in it first, or have failed.
+        if (_state == AofState.On && Flush() is { } error)
+        {
+            if (Stream is { Writer.Error: null })
+            {
+                return error;
+            }
+
+            _log.Warning("The append-only file ends without the last commands: {0}", error);
+        }
+
+        CancelRewrite();
+        _schedule.IsScheduled = false;
+        _feed.Close();
+        _context.DiskQueue.Add(_directory.DropFresh);
+        _state = AofState.Off;
+        return null;
+    }
+
+    private void CancelRewrite()
+    {
+        _opening = null;
+        _rewrite.Cancel();
+    }
+
+    /// <summary>Begins an AOF rewrite, or schedules it for when a snapshot can be taken.</summary>
+    private void BeginRewrite()
+    {
+        if (_state == AofState.AwaitsBase)
+        {
+            BeginFresh();
+            return;
+        }
+
+        // Record the replication position at the end of the current incremental append-only file, before the rewrite switches to a new one.
+        _feed.AppendPosition();
+        if (_rewrite.TryBegin(_state == AofState.On ? AofRewriteKind.Continued : AofRewriteKind.BaseOnly, Stream))
+        {
+            // Make the next propagated command start with SELECT, because the new incremental append-only file has no database selected yet.
+            _context.Engine.Propagation.ForgetSelectedDatabase();
+        }
+    }
+
+    /// <summary>Creates the first increment, and then begins the snapshot that it follows.</summary>
+    private void BeginFresh()
+    {
+        var attempt = _opening = new object();
+        IAofFile? fresh = null;
+        _schedule.IsScheduled = false;
+        _context.DiskQueue.Add(() => fresh = _directory.BeginFresh(), error =>
+        {
+            if (_opening != attempt)
+            {
+                _context.DiskQueue.Add(() => fresh?.Dispose());
+                return;
+            }
+
+            _opening = null;
+            if (error is null)
+            {
+                BeginFirstBase(fresh!);
+            }
+            else
+            {
+                OnCannotBegin(error);
+            }
+        });
+    }
+
+    private void BeginFirstBase(IAofFile increment)
+    {
+        if (_rewrite.TryBegin(AofRewriteKind.Fresh, stream: null))
+        {
+            Open(increment);
+        }
+        else
+        {
+            _context.DiskQueue.Add(increment.Dispose);
+        }
+    }
+
+    private void OnCannotBegin(Exception error)
+    {
+        _log.Error("Cannot begin an append-only file in {0}: {1}", _directory.DirectoryPath, error.Message);
+        _schedule.Failed(MonotonicMs, _directory.Manifest.Increments.Count);
+        _schedule.IsScheduled = true;
+    }
+
+    private void Open(IAofFile file)
+    {
+        _feed.Open(file);
+        if (_state == AofState.On)
+        {
+            Commits.Use(Stream);
+        }
+    }
+
+    private void OnRewriteFinished(AofRewriteKind kind, bool succeeded)
+    {
+        if (succeeded && kind == AofRewriteKind.Fresh)
+        {
+            _state = AofState.On;
+            Commits.Use(Stream);
+            _context.Engine.Events.FsyncProgressed(_context.UnixMs);
+        }
+
+        if (succeeded && kind == AofRewriteKind.Continued)
+        {
+            Stream?.Rewritten();
+        }
+
+        if (!succeeded && kind == AofRewriteKind.Fresh)
+        {
+            // The new base file could not be written, and its incremental append-only file is useless without it, so discard that file. The next attempt starts
+            // a new one.
+            _feed.Close();
+            _context.DiskQueue.Add(_directory.DropFresh);
+            _schedule.IsScheduled = _state == AofState.AwaitsBase;
+        }
+
+        _otherFilesSize = _state == AofState.Off ? 0 : _directory.SizeWithoutLast;
+        if (succeeded)
+        {
+            _baseSize = CurrentSize;
+        }
+    }
+
+    private void ScheduleRepair()
+    {
+        if (_schedule.IsScheduled || IsRewriting)
+        {
+            return;
+        }
+
+        _schedule.IsScheduled = true;
+        _log.Warning("An fsync of already acknowledged writes in the AOF file has failed, so the file is rewritten. Check the disk");
+    }
+}

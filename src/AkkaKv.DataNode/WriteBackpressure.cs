@@ -1,0 +1,85 @@
+using AkkaKv.Commands;
+using AkkaKv.DataNode.ReplicaLinks;
+using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Replication;
+
+namespace AkkaKv.DataNode;
+
+/// <summary>
+/// Bounds the writes that wait for the disk or for a majority: a master holds its writers back, and a replica stops reading from its master. Only the
+/// majority's offset counts, so a dead or slow replica that is not needed slows nobody. Used only inside the keyspace actor.
+/// </summary>
+internal sealed class WriteBackpressure(DataNodeContext context, CommandEngine engine, ReplicationController replication, NodeAof aof) : IKeyspaceWorkItem
+{
+    /// <summary>When writers have waited this long for a stalled disk, the sentinels' <c>down-after</c> begins.</summary>
+    private const long BlockingStallMaxMs = 500;
+
+    /// <summary>The same while the replicas commit without this node's disk, which costs only redundancy.</summary>
+    private const long StallMaxMs = 10_000;
+
+    private static readonly byte[] MajorityIsBehind = "NOREPLICAS No majority of the data nodes is confirming writes. Nothing was executed."u8.ToArray();
+    private static readonly byte[] DiskIsBehind = "MISCONF Too many writes are waiting for the AOF file. Nothing was executed."u8.ToArray();
+
+    private readonly UnconfirmedWindow _window = new();
+    private bool _isPosted;
+
+    private long FileRoom => aof.Stream?.Room ?? long.MaxValue;
+
+    /// <summary>Further writes would most likely end with an unknown outcome, which is worse for a client than a refusal.</summary>
+    private bool IsMajoritySilent => replication.Quorum.IsOn && _window.SilentMs >= replication.Quorum.ReplyTimeout.TotalMilliseconds;
+
+    /// <summary>Updates the room for writes after each keyspace message.</summary>
+    public void EndTurn()
+    {
+        if (replication.Quorum.IsOn)
+        {
+            var leads = replication is { IsReplica: false, MayServe: true };
+            _window.Update(replication.Offset, leads ? replication.Quorum.AnswerableOffset : replication.Offset);
+            replication.KeepStreamAfter(leads ? _window.ConfirmedOffset : long.MaxValue);
+        }
+
+        replication.PauseMasterStream(FileRoom <= 0);
+        if (!engine.Throttle.IsOn)
+        {
+            engine.Throttle.RoomBytes = CountRoom();
+        }
+        else if (!_isPosted && CountRoom() > 0)
+        {
+            // The held writes need a message of their own, at whose end they go to the replicas and the file. No new write overtakes them meanwhile.
+            _isPosted = true;
+            context.Shell.Keyspace.Post(this);
+        }
+    }
+
+    /// <summary>Checks the deadlines of writers and of the disk; call several times a second.</summary>
+    public void Cron()
+    {
+        _window.Tick(context.MonotonicMs);
+        engine.Throttle.Refusal = !engine.Throttle.IsOn ? null
+            : FileRoom <= 0 && aof.Stream?.Writer.Error is not null ? DiskIsBehind
+            : IsMajoritySilent ? MajorityIsBehind
+            : null;
+
+        var blocksWriters = FileRoom <= 0 || (!replication.Quorum.IsOn && aof.IsComplete);
+        var isUnfit = aof.Stream?.StalledMs >= (blocksWriters ? BlockingStallMaxMs : StallMaxMs) && replication.HasSuccessor;
+        if (isUnfit && !engine.Throttle.FailsSentinelPings)
+        {
+            context.Log.Warning("The disk of the append-only file does not respond. If that lasts, sentinels replace this master. Check the disk");
+        }
+
+        engine.Throttle.FailsSentinelPings = isUnfit;
+    }
+
+    /// <inheritdoc/>
+    public void Execute(KeyspaceWorkContext turn)
+    {
+        _isPosted = false;
+        (engine.Throttle.RoomBytes, engine.Throttle.Refusal) = (CountRoom(), null);
+        engine.Events.WritePermissionChanged(turn.NowMs);
+    }
+
+    private long CountRoom() => replication.IsReplica ? long.MaxValue
+        : !replication.Quorum.IsOn ? FileRoom
+        : IsMajoritySilent ? 0
+        : Math.Min(FileRoom, _window.CountRoom(replication.LinkSettings));
+}

@@ -1,0 +1,199 @@
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+using AkkaKv.Router.Requests;
+
+namespace AkkaKv.Router.Clients;
+
+/// <summary>Bounds the memory that the router holds for a client: first by backpressure, and past the hard limits by closing the connection.</summary>
+/// <remarks>
+/// A shared connection to a master cannot be paused for one client. So a client may have only a limited number of requests on shared connections. For a
+/// deeper pipeline, and after a large reply, it uses a dedicated connection for a while.
+/// </remarks>
+internal sealed class ClientLimits(RoutedClient client)
+{
+    /// <summary>The largest request or reply for a shared connection, in bytes; a larger one would delay the other clients.</summary>
+    public const int SharedBytesMax = 32 * 1024;
+
+    /// <summary>The lower bound of a client's limit on in-flight requests over the connections to masters that all clients share.</summary>
+    public const int WindowMin = 16;
+
+    private const int WindowMax = 256;
+
+    /// <summary>How long a client keeps its dedicated connections after a deep pipeline. Changing in the middle of the next one costs a round trip.</summary>
+    private const long DeepForMs = 1_000;
+
+    /// <summary>Input of this size is probably the start of a pipeline that a new client's window is too small for.</summary>
+    private const int BurstBytes = 8_000;
+
+    /// <summary>While all clients together hold more than this, each may have only <see cref="CrowdedRequestBytesMax"/> of unanswered requests.</summary>
+    private const long CrowdedBytes = 64 * 1024 * 1024;
+
+    private const long CrowdedRequestBytesMax = 256 * 1024;
+
+    /// <summary>Consecutive small replies needed before a client returns to shared connections.</summary>
+    private const int SmallRepliesToShare = 100;
+
+    /// <summary>When this many bytes of replies wait for a client, reading from its dedicated connections is paused.</summary>
+    private const long PauseBytes = 1024 * 1024;
+
+    /// <summary>A client's memory is added to the router's total in multiples of this size, so clients that use less never touch the shared counter.</summary>
+    private const long CountedStep = 64 * 1024;
+
+    /// <summary>When this many bytes of requests wait for a client that has not logged in, reading from it is paused.</summary>
+    private const long UnauthenticatedRequestBytesMax = 4 * 1024;
+
+    private OutputBufferLimitEnforcer _output;
+    private int _window = WindowMin;
+    private int _smallRepliesDue;
+    private long _countedBytes;
+    private long _deepUntilMs = long.MinValue;
+
+    public bool MayShare => _smallRepliesDue == 0;
+
+    /// <summary>Whether the client's pipeline would need several round trips on shared connections.</summary>
+    public bool ExceedsWindow => client.Queue.Count > _window || Loop.NowMs < _deepUntilMs;
+
+    /// <summary>Whether the client's pipeline is worth opening a connection for.</summary>
+    public bool NeedsOwnConnections => ExceedsWindow && client.Queue.Count > 4 * WindowMin;
+
+    /// <summary>
+    /// As in Redis, the router keeps reading from a client that does not read its replies: many libraries send a whole pipeline first. It also keeps reading
+    /// from a blocked client, to detect a disconnect.
+    /// </summary>
+    public bool WantsRequests => client.IsUnauthenticated
+        ? client.Queue.RequestBytes < UnauthenticatedRequestBytesMax
+        : HasRoomForRequests || client.UnsentBytes > 0 || client.Queue.Head is { Blocks: true };
+
+    private RouterLoop Loop => client.Loop;
+
+    private bool HasRoomForRequests => client.Queue.RequestBytes < Loop.Limits.ParkBytesMax
+        && (client.Queue.RequestBytes < CrowdedRequestBytesMax || Loop.Common.HeldBytes < Math.Min(CrowdedBytes, Loop.Limits.TotalBytesMax / 2));
+
+    /// <summary>Of all clients of one router event loop, disconnects the client that uses the most memory.</summary>
+    public static void CloseLargest(RouterLoop loop)
+    {
+        if (loop.Clients.MaxBy(client => client.Limits._countedBytes) is { Limits._countedBytes: > 0 } largest)
+        {
+            largest.Limits.CloseFor(RouterErrorKind.MemoryLimit, "all clients together exceed akkakv.router.max-bytes, and it uses the most memory");
+        }
+    }
+
+    public void OnInput(int bytes)
+    {
+        if (client.Queue.Count > WindowMax || (bytes >= BurstBytes && _window < WindowMax))
+        {
+            PreferOwnConnections();
+        }
+    }
+
+    public void PreferOwnConnections() => _deepUntilMs = Loop.NowMs + DeepForMs;
+
+    public bool HasRoomOnShared(RoutedRequest request) => client.Routes.InFlight + request.Count <= _window;
+
+    /// <summary>
+    /// Adjusts the client's use of shared connections to masters according to the length of a reply. For a group of requests, the length is that of the longest
+    /// reply.
+    /// </summary>
+    public void OnReply(int length, int count)
+    {
+        if (length > SharedBytesMax)
+        {
+            (_window, _smallRepliesDue) = (WindowMin, SmallRepliesToShare);
+        }
+        else if (_smallRepliesDue > 0)
+        {
+            _smallRepliesDue = Math.Max(0, _smallRepliesDue - count);
+        }
+        else
+        {
+            _window = Math.Min(WindowMax, _window + count);
+        }
+    }
+
+    /// <summary>
+    /// Whether the router should stop reading a master's replies on a client's dedicated connection. It keeps reading as long as the replies are smaller than
+    /// their requests, because each reply lets it free a request.
+    /// </summary>
+    public bool MustPause(DedicatedConnection connection)
+    {
+        // Do not pause reading replies for a client that is changing search index definitions on all shards. The reply is short, and other clients are waiting
+        // for the change to finish.
+        if (client.IndexChangeEntry.IsQueued)
+        {
+            return false;
+        }
+
+        var allowed = PauseBytes + client.Queue.RequestBytes;
+        if (client.UnsentBytes > allowed && !client.State.Listens)
+        {
+            return true;
+        }
+
+        return client.Queue.ReplyBytes > allowed && connection.NextAwaited is { } next && next.Root != client.Queue.Head && !client.Forwarder.NeedsRecovery;
+    }
+
+    /// <summary>Disconnects the client if it exceeds a hard memory limit.</summary>
+    public void Check()
+    {
+        var held = client.HeldBytes;
+        if (held < CountedStep && _countedBytes == 0)
+        {
+            return;
+        }
+
+        Count(held - (held % CountedStep));
+        if (held > Loop.Limits.ClientBytesMax)
+        {
+            CloseFor(RouterErrorKind.MemoryLimit, "its requests and replies take more than akkakv.router.client-bytes");
+        }
+        else if (client.IsUnauthenticated && client.UnsentBytes > RequestLimits.UnauthenticatedOutputMax)
+        {
+            CloseFor(RouterErrorKind.OutputLimit, "it has not logged in, and does not read its output");
+        }
+        else
+        {
+            CheckOutput();
+        }
+    }
+
+    /// <summary>Applies the client limits that depend on elapsed time.</summary>
+    public void Cron()
+    {
+        var timeoutMs = Loop.Settings.IdleTimeoutSeconds * 1000;
+        if (timeoutMs > 0 && Loop.NowMs - client.ActiveAtMs > timeoutMs && client.Queue.Head is null
+            && client.State is { IsSubscribed: false, IsMonitor: false })
+        {
+            Loop.Statistics.Count(RouterErrorKind.IdleTimeout);
+            client.Abort();
+            return;
+        }
+
+        CheckOutput();
+    }
+
+    /// <summary>Releases the memory counted for a disconnected client.</summary>
+    public void Release() => Count(0);
+
+    private void Count(long bytes)
+    {
+        Loop.Common.Hold(bytes - _countedBytes);
+        _countedBytes = bytes;
+    }
+
+    private void CheckOutput()
+    {
+        var limit = client.State.IsSubscribed ? Loop.Settings.PubSub : Loop.Settings.Normal;
+        if (_output.MustDisconnect(limit, client.UnsentBytes + client.Queue.ReplyBytes, Loop.NowMs))
+        {
+            CloseFor(RouterErrorKind.OutputLimit, "it does not read its output, which is more than client-output-buffer-limit allows");
+        }
+    }
+
+    private void CloseFor(RouterErrorKind kind, string reason)
+    {
+        Loop.Host.Warn($"Client {client.Id} ({client.Address}) is disconnected: {reason}");
+        Loop.Statistics.Count(kind);
+        client.Abort();
+    }
+}

@@ -1,0 +1,321 @@
+using AkkaKv.Node.Operations;
+using AkkaKv.Router.Masters;
+using AkkaKv.Router.Requests;
+
+namespace AkkaKv.Router.Clients;
+
+/// <summary>One client's route to one shard. Its requests to that shard are on one connection at a time, which keeps their order.</summary>
+internal sealed class ClientShardRoute(RoutedClient client, RoutedShard shard)
+{
+    /// <summary>After a master has refused a client's connection, the router answers that client's requests with the master's error for this long.</summary>
+    private const long RefusalMs = 100;
+
+    private SharedConnection? _shared;
+    private ConnectionSharingKey? _sharedIdentity;
+    private long _reconnectAtMs = long.MinValue;
+    private MasterAddress? _failedMaster;
+    private string? _refusal;
+    private bool _isResubscribing;
+    private bool _isAtReplica;
+
+    /// <summary>The socket of an idle client's last connection, until the <see cref="IdleClientPacer"/> has time to close it.</summary>
+    private IRouterSocket? _formerSocket;
+
+    /// <summary>
+    /// The run id of the master that the client was connected to when it last lost an established connection; empty if that master reported no run id.
+    /// </summary>
+    private string? _lostRunId;
+
+    /// <summary>The connection of the client's last write to this shard.</summary>
+    private MasterConnection? _writtenOn;
+    private bool _hasWritesElsewhere;
+    private long _readsSinceHeld;
+
+    public RoutedClient Client => client;
+
+    public RoutedShard Shard => shard;
+
+    public bool IsHome => client.Routes.Home == this;
+
+    public DedicatedConnection? Own { get; private set; }
+
+    /// <summary>The connection that carries the client's in-flight requests to this shard.</summary>
+    public MasterConnection? Current { get; private set; }
+
+    public int InFlight { get; private set; }
+
+    /// <summary>When the client's next request started waiting for a connection to this shard.</summary>
+    public long? WaitingSinceMs { get; set; }
+
+    /// <summary>Whether the last attempt to connect to this master failed.</summary>
+    public bool HasFailed { get; private set; }
+
+    public bool HasWrites => _writtenOn is not null;
+
+    /// <summary>The error with which the master has just refused the client's connection.</summary>
+    public string? Refusal => IsBackingOff ? _refusal : null;
+
+    /// <summary>Whether the client's pipeline should move to its dedicated connection, on which the number of requests in flight is not limited.</summary>
+    public bool PrefersOwn => client.Limits.ExceedsWindow && Own is { IsUsable: true };
+
+    private RouterLoop Loop => shard.Loop;
+
+    /// <summary>Whether the back-off after a failed connection attempt is still running. It does not apply to a new master.</summary>
+    private bool IsBackingOff => Loop.NowMs < _reconnectAtMs && shard.Master == _failedMaster;
+
+    /// <summary>
+    /// Whether the client's next request to this shard must wait for the replies to requests in flight: either the client's own requests, or those that the
+    /// router sent to restore the client's connection state on the master.
+    /// </summary>
+    public bool MustDrain(RoutedRequest request, bool mayShare) => Own is { HasPendingStateChange: true } || (InFlight > 0 && Current switch
+    {
+        { IsUsable: false } => true,
+        SharedConnection shared => !mayShare || !Suits(shared, request) || !client.Limits.HasRoomOnShared(request),
+        _ => false,
+    });
+
+    /// <summary>
+    /// Chooses the connection for the client's next request to this shard; null if no connection is ready yet. Call it only when <see cref="MustDrain"/> is
+    /// false.
+    /// </summary>
+    public MasterConnection? FindConnection(bool mayShare, bool writes)
+    {
+        if (!shard.TakesRequests)
+        {
+            return null;
+        }
+
+        if (Own is null && client.Limits.NeedsOwnConnections)
+        {
+            Connect();
+        }
+
+        if (InFlight > 0)
+        {
+            return Current;
+        }
+
+        if (mayShare && FindShared(writes || client.HasWritesInInput) is { } shared)
+        {
+            if (shared.IsUsable)
+            {
+                return shared;
+            }
+
+            shard.AddWaiter(client);
+            return Own is { IsUsable: true } ? Own : null;
+        }
+
+        Connect();
+        return Own is { IsUsable: true } ? Own : null;
+    }
+
+    /// <summary>Opens the client's dedicated connection to the shard's master, unless one exists or the reconnect back-off is running.</summary>
+    public void Connect()
+    {
+        if (Own is { RetiredUntilMs: null } || !shard.MayConnect)
+        {
+            return;
+        }
+
+        if (IsBackingOff)
+        {
+            Loop.ReviewAtTick(client);
+            return;
+        }
+
+        if (client.Routes.MayWait && !shard.Pacer.TryStart(this))
+        {
+            client.Routes.OnPostponed(this);
+            return;
+        }
+
+        LeavePacer();
+        if (Own is { } retired)
+        {
+            OnEnded(retired);
+        }
+
+        SetResubscribing(client.State.Listens);
+        Own = new DedicatedConnection(this, shard.Master!);
+        Own.Open();
+    }
+
+    /// <summary>Takes over the socket of a connection that is ending, if the client is idle.</summary>
+    public bool TryCloseLater(DedicatedConnection connection)
+    {
+        if (connection != Own || connection is not { WasReady: true, IsIdle: true } || !client.Routes.MayWait)
+        {
+            return false;
+        }
+
+        _formerSocket = connection.Socket;
+        shard.Pacer.Add(this);
+        return true;
+    }
+
+    public void OnTurn()
+    {
+        LeavePacer();
+        client.Review();
+    }
+
+    public void OnSent(MasterConnection connection, RoutedRequest request)
+    {
+        (Current, WaitingSinceMs, request.ShardRoute, request.State) = (connection, null, this, RequestState.Sent);
+        InFlight += request.Count;
+        client.Routes.InFlight += request.Count;
+        _readsSinceHeld = request.MayBeHeld ? 0 : _readsSinceHeld + request.Count;
+        if (connection is SharedConnection shared)
+        {
+            shared.UsedAtMs = Loop.NowMs;
+        }
+
+        connection.Await(request);
+    }
+
+    /// <summary>Records that an in-flight request to this shard was answered or lost.</summary>
+    public void OnSettled(RoutedRequest request)
+    {
+        InFlight -= request.Count;
+        client.Routes.InFlight -= request.Count;
+    }
+
+    /// <summary>Records that a master has executed a write, which a later WAIT must cover.</summary>
+    public void OnWritten(MasterConnection connection)
+    {
+        if (connection == _writtenOn)
+        {
+            return;
+        }
+
+        _hasWritesElsewhere |= _writtenOn is not null && !IsSameMaster(_writtenOn, connection);
+        _writtenOn = connection;
+    }
+
+    /// <summary>
+    /// Whether the master on this connection has executed all of the client's writes to the shard. If some writes went to a previous master, returns false once
+    /// and stops tracking those writes.
+    /// </summary>
+    public bool ConfirmHasAllWrites(MasterConnection connection)
+    {
+        var vouches = !_hasWritesElsewhere && (_writtenOn is null || IsSameMaster(_writtenOn, connection));
+        if (!vouches)
+        {
+            (_hasWritesElsewhere, _writtenOn) = (false, null);
+        }
+
+        return vouches;
+    }
+
+    public void OnTrusted(DedicatedConnection connection, bool wasDismissed, bool isReplica)
+    {
+        _isAtReplica = isReplica;
+
+        // If the router's lost connection went to a node that is still the master, a client that listens for pushed messages has missed some, and disconnecting
+        // it is the only way to tell it. If the node is now a replica, it closed the connection during a planned failover, so the client stays connected.
+        if (wasDismissed)
+        {
+            client.Dismiss(null);
+        }
+        else if (connection.RunId == _lostRunId && !isReplica && client.State.Listens)
+        {
+            client.Dismiss(RouterErrorKind.StateLost);
+        }
+    }
+
+    public void OnReady(DedicatedConnection connection)
+    {
+        // Disconnect a subscriber that reconnected to the master too late, when the router had already stopped delaying requests to wait for subscribers. It
+        // may have missed published messages.
+        if (_lostRunId is not null && client.State.IsSubscribed && connection.IsTrusted && !shard.AwaitsSubscribers && !_isAtReplica)
+        {
+            client.Dismiss(RouterErrorKind.StateLost);
+        }
+
+        SetResubscribing(false);
+        if (_lostRunId is not null)
+        {
+            client.Notices.FlushCache();
+        }
+
+        _lostRunId = null;
+        if (client.State.KnowsId && !connection.HasItsId && client.Routes.WasAdmitted)
+        {
+            client.Dismiss(RouterErrorKind.StateLost);
+        }
+
+        client.Review();
+    }
+
+    public void OnEnded(DedicatedConnection connection)
+    {
+        if (connection != Own)
+        {
+            return;
+        }
+
+        Own = null;
+        SetResubscribing(false);
+        _refusal = connection.Refusal;
+        HasFailed = !connection.WasReady && connection.RetiredUntilMs is null;
+        if (HasFailed)
+        {
+            (_failedMaster, _reconnectAtMs) = (connection.Address, Loop.NowMs + (_refusal is null ? RoutedShard.ReconnectMs : RefusalMs));
+        }
+
+        if (connection.WasReady)
+        {
+            _lostRunId = connection.RetiredUntilMs is null ? connection.RunId ?? "" : "";
+        }
+
+        client.Routes.OnEnded(connection);
+    }
+
+    /// <summary>Closes the client's dedicated connection to this shard, whose state is not needed any more.</summary>
+    public void Disconnect()
+    {
+        var own = Own;
+        (Own, _lostRunId) = (null, null);
+        SetResubscribing(false);
+        LeavePacer();
+        own?.Close();
+    }
+
+    private static bool IsSameMaster(MasterConnection a, MasterConnection b) => a == b || (a.IsTrusted && a.RunId == b.RunId && a.Address == b.Address);
+
+    /// <summary>
+    /// Reads follow the client's writes on their connection, but only until those are answered. Otherwise a client that always has a read in flight would stay
+    /// behind other clients' writes for ever.
+    /// </summary>
+    private bool Suits(SharedConnection shared, RoutedRequest request) =>
+        shared.CarriesWrites ? request.MayBeHeld || client.HasWritesInInput || InFlight > _readsSinceHeld : !request.MayBeHeld;
+
+    private void LeavePacer()
+    {
+        shard.Pacer.Remove(this);
+        _formerSocket?.Close();
+        _formerSocket = null;
+    }
+
+    private SharedConnection? FindShared(bool carriesWrites)
+    {
+        var identity = client.State.Identity!;
+        if (!ReferenceEquals(identity, _sharedIdentity) || _shared is not { IsUsable: true } || _shared.CarriesWrites != carriesWrites)
+        {
+            (_shared, _sharedIdentity) = (shard.FindShared(identity, carriesWrites), identity);
+        }
+
+        return _shared;
+    }
+
+    private void SetResubscribing(bool isResubscribing)
+    {
+        if (isResubscribing != _isResubscribing)
+        {
+            Loop.Common.CountResubscribing(isResubscribing ? 1 : -1);
+        }
+
+        _isResubscribing = isResubscribing;
+    }
+}

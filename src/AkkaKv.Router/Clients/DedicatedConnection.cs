@@ -1,0 +1,319 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+using AkkaKv.Router.Forwarding;
+using AkkaKv.Router.Masters;
+using AkkaKv.Router.Requests;
+
+namespace AkkaKv.Router.Clients;
+
+/// <summary>
+/// One client's dedicated connection to a master. It has the client's state, carries the requests that cannot use a shared connection, and receives the
+/// client's push messages.
+/// </summary>
+internal sealed class DedicatedConnection(ClientShardRoute lane, MasterAddress address) : MasterConnection(lane.Shard, address)
+{
+    private const int LoadedScriptsMax = 1_000;
+
+    private HashSet<CachedLuaScript>? _scripts;
+    private (RoutedRequest Request, int Generation)? _lastAnswered;
+    private bool _isHome;
+    private int _requiredCount;
+
+    public ClientShardRoute ShardRoute => lane;
+
+    /// <summary>
+    /// The client's transaction that is open on this connection to the master, and how many bytes of its commands were already sent to the master.
+    /// </summary>
+    public (RoutedTransaction Transaction, int Length)? OpenTransaction { get; set; }
+
+    /// <summary>Whether the master applies CLIENT CACHING to the next command.</summary>
+    public bool HasCaching { get; set; }
+
+    /// <summary>After PSYNC the master sends a snapshot and a replication stream, which are passed through unparsed.</summary>
+    public bool IsTunnel { get; set; }
+
+    /// <summary>The request that the master answered most recently on this connection; null once the router has passed the reply on to the client.</summary>
+    public RoutedRequest? LastAnswered
+    {
+        get => _lastAnswered is var (request, generation) && request.Generation == generation ? request : null;
+        set => _lastAnswered = value is null ? null : (value, value.Generation);
+    }
+
+    public bool IsPaused { get; private set; }
+
+    /// <summary>
+    /// Whether the master has not yet answered a change of the connection's state, or a <see cref="Probe"/>. The client's later requests must wait, because if
+    /// sent now they would run even if the master refuses the change.
+    /// </summary>
+    public bool HasPendingStateChange => _requiredCount > 0 && IsUsable;
+
+    public override bool WantsInput => !IsPaused;
+
+    protected override long Id => Client.Id;
+
+    protected override string[] Origin => [Client.Address, Client.LocalAddress, RouterRequestBuilder.Number(Loop.NowMs - Client.ConnectedAtMs)];
+
+    private RoutedClient Client => lane.Client;
+
+    /// <summary>
+    /// Whether the client's connection state has already been replayed to the master on this connection. From then on, every change of that state must be
+    /// forwarded too.
+    /// </summary>
+    public bool IsStateReplayed => State is ConnectionState.Introducing or ConnectionState.Ready;
+
+    public override int OnInput(byte[] buffer, int start, int end)
+    {
+        var position = end;
+        if (IsTunnel)
+        {
+            Client.Replies.OnPush(this, buffer.AsSpan(start, end - start));
+        }
+        else
+        {
+            position = base.OnInput(buffer, start, end);
+        }
+
+        IsPaused = Client.Limits.MustPause(this);
+        return position;
+    }
+
+    public void ResumeIfPossible()
+    {
+        if (!IsPaused || Client.Limits.MustPause(this))
+        {
+            return;
+        }
+
+        IsPaused = false;
+        Socket?.ResumeInput();
+    }
+
+    /// <summary>Tells the master whether this connection is the one that represents the router's client in CLIENT LIST and CLIENT KILL.</summary>
+    public void SetHome(bool isHome)
+    {
+        if (isHome == _isHome || !IsStateReplayed || !IsTrusted)
+        {
+            return;
+        }
+
+        _isHome = isHome;
+        Ask(RouterRequestBuilder.Routed("HOME", isHome ? "YES" : "NO").View);
+    }
+
+    /// <summary>Asks the master for the client's current user.</summary>
+    public void AskForUser(Action then)
+    {
+        var logins = Client.State.LoginCount;
+        Require(RouterRequestBuilder.Routed("WHOAMI"), frames: 1, reply =>
+        {
+            // Ignore this master's answer about the client's user if the client has logged in again in the meantime, through another master.
+            if (logins == Client.State.LoginCount)
+            {
+                Client.State.SetUser(reply.IsNull ? null : Encoding.Latin1.GetString(reply[0].Bytes), !reply.IsNull && reply[1].Integer != 0, Loop.NowMs);
+            }
+
+            then();
+        });
+    }
+
+    /// <summary>
+    /// Checks that this connection is alive, by delaying the client's next request until the master has answered a test request. A killed master's sockets
+    /// close one by one, so a write sent just after one connection broke could otherwise be lost on another.
+    /// </summary>
+    public void Probe()
+    {
+        if (IsUsable && IsTrusted && !HasPendingStateChange)
+        {
+            Require(RouterRequestBuilder.Routed("WHOAMI"));
+        }
+    }
+
+    public void RepeatLogin()
+    {
+        if (IsTrusted && Client.State.User is { } user)
+        {
+            Require(RouterRequestBuilder.LogIn(user, Client.State.HasPassword, Loop.NowMs - Client.State.LoggedInAtMs));
+        }
+        else if (Client.State.Auth is { } auth)
+        {
+            Require(auth);
+        }
+    }
+
+    /// <summary>
+    /// Replays to the master a client's earlier request that sets connection state. If the master trusts the router, the ACL check is skipped, except for
+    /// subscriptions and MONITOR, for which the user may since have lost permission.
+    /// </summary>
+    public void Repeat(OwnedRequestArguments request, int frames = 1)
+    {
+        var command = RoutedCommand.Of(request.View);
+        var needsRights = command.Action == RouterAction.Subscription || command.Name == "monitor";
+        Require(IsTrusted && !needsRights ? RouterRequestBuilder.Routed("DO", request.View) : request, frames);
+    }
+
+    /// <summary>
+    /// Loads a Lua script on the master, unless this connection has already done so, ahead of a request that refers to the script by its SHA1.
+    /// </summary>
+    public void Load(CachedLuaScript script)
+    {
+        if (!IsTrusted || !(_scripts ??= []).Add(script))
+        {
+            return;
+        }
+
+        if (_scripts.Count > LoadedScriptsMax)
+        {
+            _scripts = [script];
+        }
+
+        Ask(RouterRequestBuilder.Routed("SCRIPT", new OwnedRequestArguments(script.Text).View).View, reply =>
+        {
+            if (reply.IsError)
+            {
+                _scripts.Remove(script);
+            }
+        });
+        if (script.Use is null)
+        {
+            // An older master refuses this, but evicts no script.
+            Ask(RouterRequestBuilder.Routed("KEEPSCRIPT", script.Digest).View, static _ => { });
+        }
+    }
+
+    protected override void SendSetup()
+    {
+        var state = Client.State;
+        RepeatLogin();
+        foreach (var setting in state.Settings)
+        {
+            Repeat(setting);
+        }
+
+        if (!IsTrusted && lane.IsHome)
+        {
+            state.ForgetUser();
+            if (!Client.Routes.WasAdmitted)
+            {
+                // HELLO without arguments changes nothing and needs no permission, but is refused before the login.
+                Ask(RouterRequestBuilder.Of("HELLO").View,
+                    reply => state.NeedsPassword = reply.IsError && reply.Text.StartsWith("NOAUTH", StringComparison.Ordinal));
+            }
+        }
+        else if (IsTrusted && !state.IsUserKnown)
+        {
+            AskForUser(Client.Schedule);
+        }
+
+        SetHome(lane.IsHome);
+        foreach (var subscription in state.Subscriptions)
+        {
+            Repeat(subscription, frames: subscription.View.Count - 1);
+        }
+
+        if (IsTrusted && lane.IsHome && Client.Routes.UnlistedSinceMs is { } sinceMs)
+        {
+            AskWhetherKilled(Loop.NowMs - sinceMs);
+        }
+
+        if (state.IsMonitor)
+        {
+            Repeat(RouterRequestBuilder.Of("MONITOR"));
+        }
+    }
+
+    protected override void OnTrusted(bool wasDismissed, bool isReplica) => lane.OnTrusted(this, wasDismissed, isReplica);
+
+    protected override void CloseSocket()
+    {
+        if (!lane.TryCloseLater(this))
+        {
+            base.CloseSocket();
+        }
+    }
+
+    protected override void OnReady() => lane.OnReady(this);
+
+    protected override void OnEnded() => lane.OnEnded(this);
+
+    /// <summary>In RESP2, only the connection's state distinguishes a push message from a reply.</summary>
+    protected override bool MayBePush(byte type) => type switch
+    {
+        (byte)'>' => true,
+        (byte)'*' =>
+            Client.State is { IsSubscribed: true, IsResp3: false } || NextAwaited is null or { Command.Action: RouterAction.Subscription, Transaction: null },
+        (byte)'+' => Client.State.IsMonitor,
+        _ => false,
+    };
+
+    protected override bool TryTakePush(ReadOnlySpan<byte> frame)
+    {
+        if (!MayBePush(frame[0]))
+        {
+            return false;
+        }
+
+        var word = FirstWord(frame);
+        var isPush = frame[0] switch
+        {
+            (byte)'+' => char.IsAsciiDigit((char)frame[1]),
+            _ when word.EndsWith("subscribe"u8) => IsIdle || NextAwaited is { Command.Action: not RouterAction.Subscription },
+            _ => frame[0] == '>' || word.EndsWith("message"u8),
+        };
+        if (isPush)
+        {
+            Client.Replies.OnPush(this, frame);
+        }
+
+        return isPush;
+    }
+
+    /// <summary>The first element of a RESP array frame, if that element is a string.</summary>
+    private static ReadOnlySpan<byte> FirstWord(ReadOnlySpan<byte> frame)
+    {
+        var rest = frame[(frame.IndexOf((byte)'\n') + 1)..];
+        if (rest is not [(byte)'$', not (byte)'-', ..])
+        {
+            return default;
+        }
+
+        rest = rest[(rest.IndexOf((byte)'\n') + 1)..];
+        return rest[..rest.IndexOf((byte)'\r')];
+    }
+
+    /// <summary>Disconnects a client that a CLIENT KILL missed only because no master listed it. Earlier releases answer with an error.</summary>
+    private void AskWhetherKilled(long unlistedMs) => Ask(RouterRequestBuilder.Routed("KILLED", RouterRequestBuilder.Number(unlistedMs)).View, reply =>
+    {
+        if (reply is { IsError: false, Integer: 1 })
+        {
+            Client.Dismiss(null);
+        }
+    });
+
+    /// <summary>
+    /// Sends the master a connection setup request, and closes the connection if it fails. Otherwise the client's requests would run with the wrong permissions
+    /// or in the wrong database.
+    /// </summary>
+    private void Require(OwnedRequestArguments request, int frames = 1, Action<RespValue>? then = null)
+    {
+        _requiredCount++;
+        Ask(request.View, frames: frames, onReply: reply =>
+        {
+            _requiredCount--;
+            Client.Schedule();
+            if (!reply.IsError)
+            {
+                then?.Invoke(reply);
+                return;
+            }
+
+            if (!RouterErrors.IsTransient(reply.Text))
+            {
+                Client.Dismiss(RouterErrorKind.StateLost);
+            }
+
+            Close();
+        });
+    }
+}

@@ -1,0 +1,73 @@
+using AkkaKv.Router.Masters;
+
+namespace AkkaKv.Router.Clients;
+
+/// <summary>
+/// Moves idle clients to a shard's new master a few at a time. Closing and opening thousands of connections takes seconds, for which clients with requests must
+/// not wait.
+/// </summary>
+internal sealed class IdleClientPacer(RoutedShard shard)
+{
+    /// <summary>The most clients that start in one tick. Unfinished handshakes count too, so a slow master slows the pace.</summary>
+    private const int TurnsMax = 32;
+
+    private readonly HashSet<ClientShardRoute> _waiting = [];
+    private readonly List<ClientShardRoute> _started = [];
+    private bool _isBehind;
+
+    /// <summary>Whether an idle client may connect now. If not, it gets <see cref="ClientShardRoute.OnTurn"/> later.</summary>
+    public bool TryStart(ClientShardRoute lane)
+    {
+        if (_started.Contains(lane))
+        {
+            return true;
+        }
+
+        Add(lane);
+        if (_started.Count >= TurnsMax || shard.Control is not { IsUsable: true })
+        {
+            SetBehind(shard.IsUp);
+            return false;
+        }
+
+        _waiting.Remove(lane);
+        _started.Add(lane);
+        return true;
+    }
+
+    public void Add(ClientShardRoute lane)
+    {
+        _waiting.Add(lane);
+        shard.Loop.Host.RequestTicks();
+    }
+
+    public void Remove(ClientShardRoute lane) => _waiting.Remove(lane);
+
+    /// <summary>Gives the next clients their turn. Returns whether more ticks are needed.</summary>
+    public bool Tick()
+    {
+        _started.RemoveAll(lane => lane.Own is null or { WasReady: true });
+        if (_waiting.Count > 0)
+        {
+            foreach (var lane in _waiting.Take(TurnsMax - _started.Count).ToArray())
+            {
+                _waiting.Remove(lane);
+                _started.Add(lane);
+                lane.OnTurn();
+            }
+        }
+
+        SetBehind(_isBehind && _started.Count > 0 && shard.IsUp);
+        return _started.Count > 0;
+    }
+
+    private void SetBehind(bool isBehind)
+    {
+        if (isBehind != _isBehind)
+        {
+            shard.Loop.Common.CountPacers(isBehind ? 1 : -1);
+        }
+
+        _isBehind = isBehind;
+    }
+}

@@ -1,0 +1,432 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+using AkkaKv.Router.Forwarding;
+using AkkaKv.Router.Requests;
+using AkkaKv.Router.Searching;
+
+namespace AkkaKv.Router.Clients;
+
+/// <summary>A client's connection to the router: reads its requests into the queue, sends its output, and decides when the connection ends.</summary>
+internal sealed class RoutedClient : RouterEndpoint
+{
+    /// <summary>How long a client that is being disconnected waits for outstanding replies, such as the reply to its own CLIENT KILL.</summary>
+    private const long DismissalMs = 250;
+
+    private readonly RequestParser _parser = new();
+    private readonly RequestBatch _batch = new();
+    private IRouterSocket? _socket;
+    private RoutedCommand? _unreportedCommand;
+    private long? _dismissedUntilMs;
+    private long _socketBytes;
+    private int _unparsedBytes;
+    private bool _isScheduled;
+    private bool _needsReview;
+    private bool _isPaused;
+    private bool _waitsForLogin;
+    private bool _takesNoRequests;
+    private bool _isInTransaction;
+
+    public RoutedClient(RouterLoop loop, long id, string address, string localAddress)
+    {
+        (Loop, Id, Address, LocalAddress) = (loop, id, address, localAddress);
+        ConnectedAtMs = ActiveAtMs = loop.NowMs;
+        Queue = new RequestQueue(loop.Requests);
+        Routes = new ClientShardRoutes(this);
+        Limits = new ClientLimits(this);
+        Notices = new ClientFailoverNotifier(this);
+        Replies = new OrderedClientReplyWriter(this);
+        Forwarder = new ClientRequestForwarder(this);
+        IndexChangeEntry = new IndexChangeQueueEntry(this);
+    }
+
+    public RouterLoop Loop { get; }
+
+    public long Id { get; }
+
+    public string Address { get; }
+
+    public string LocalAddress { get; }
+
+    public long ConnectedAtMs { get; }
+
+    public long ActiveAtMs { get; set; }
+
+    public ClientState State { get; } = new();
+
+    public RequestQueue Queue { get; }
+
+    public ClientShardRoutes Routes { get; }
+
+    public ClientLimits Limits { get; }
+
+    public ClientFailoverNotifier Notices { get; }
+
+    public OrderedClientReplyWriter Replies { get; }
+
+    public ClientRequestForwarder Forwarder { get; }
+
+    public IndexChangeQueueEntry IndexChangeEntry { get; }
+
+    public OutputBuffer Output { get; } = new();
+
+    /// <summary>
+    /// Whether the requests most recently read from the client include a write. If so, they are all sent to the master over the same shared connection.
+    /// </summary>
+    public bool HasWritesInInput { get; private set; }
+
+    /// <summary>Whether the client has ended its input, or the router is stopping. A blocking command is then cancelled.</summary>
+    public bool IsLeaving { get; private set; }
+
+    public bool IsDismissed => _dismissedUntilMs is not null;
+
+    /// <summary>Whether the router loop has removed the client. Replies that still arrive for the client are dropped.</summary>
+    public bool IsRemoved { get; private set; }
+
+    public long UnsentBytes => _socketBytes + Output.Length;
+
+    public long HeldBytes => _unparsedBytes + Queue.RequestBytes + Queue.ReplyBytes + UnsentBytes + State.Bytes + Forwarder.Transactions.Bytes;
+
+    public override bool WantsInput => !_isPaused;
+
+    /// <summary>
+    /// Whether the limits before the login apply. If no master answers for a new client in time, they are lifted only where the masters are known to need no
+    /// login.
+    /// </summary>
+    public bool IsUnauthenticated => State.MustLogIn || (!Routes.WasAdmitted && (IsLoginPending || !Loop.Shards.AllowsUnauthenticated));
+
+    /// <summary>Whether a request that exceeds the limits before the login must wait, because the client may yet be logged in.</summary>
+    private bool MayYetLogIn => IsUnauthenticated && (Routes.WasAdmitted ? Queue.Head is not null : IsLoginPending);
+
+    /// <summary>Whether the router is still waiting to learn from a master if a new client must log in.</summary>
+    private bool IsLoginPending => !Routes.WasAdmitted && !Forwarder.HasWaitedTooLong(ConnectedAtMs);
+
+    public override void OnConnected(IRouterSocket socket)
+    {
+        _socket = socket;
+        Review();
+    }
+
+    public override int OnInput(byte[] buffer, int start, int end)
+    {
+        if (_takesNoRequests || IsRemoved)
+        {
+            return end;
+        }
+
+        _parser.Unauthenticated = IsUnauthenticated;
+        _parser.BulkLengthMax = Loop.Settings.BulkLengthMax;
+        _parser.MultibulkMax = Loop.Settings.InputBytesMax / RequestLimits.ItemBytesMin;
+        var received = end - start;
+        (ActiveAtMs, HasWritesInInput) = (Loop.NowMs, false);
+        if (!Loop.Shards.HasSlots && !_parser.Unauthenticated)
+        {
+            start += TakeGroups(buffer.AsSpan(start..end));
+        }
+
+        var status = _parser.Parse(buffer, start, end, _batch, out var consumed);
+        for (var i = 0; i < _batch.Count && !_takesNoRequests; i++)
+        {
+            Take(_batch[i]);
+        }
+
+        _batch.Clear();
+        _unparsedBytes = end - consumed;
+        if (status == ParseStatus.Error && !_takesNoRequests)
+        {
+            OnProtocolError();
+        }
+        else if (_unparsedBytes > Loop.Settings.InputBytesMax)
+        {
+            _takesNoRequests = true;
+        }
+
+        Limits.OnInput(received);
+        _needsReview |= Routes.IsPostponed;
+        _isPaused = _waitsForLogin || !Limits.WantsRequests;
+        Schedule();
+        return consumed;
+    }
+
+    /// <summary>As in Redis, requests received before the end of input are still executed and answered.</summary>
+    public override void OnEndOfInput()
+    {
+        _takesNoRequests = IsLeaving = true;
+        Review();
+    }
+
+    public override void OnClosed()
+    {
+        (_socket, _socketBytes) = (null, 0);
+        OnEndOfInput();
+    }
+
+    public override void OnDrained() => Schedule();
+
+    /// <summary>Schedules a call of <see cref="Advance"/> for this client at the next flush of the router's event loop.</summary>
+    public void Schedule()
+    {
+        if (_isScheduled)
+        {
+            return;
+        }
+
+        _isScheduled = true;
+        Loop.Schedule(this);
+    }
+
+    /// <summary>Like <see cref="Schedule"/>, and also rechecks the client's connections. Call it when a master or connection changes, or on a timer.</summary>
+    public void Review()
+    {
+        _needsReview = true;
+        Schedule();
+    }
+
+    /// <summary>
+    /// Makes progress for one client of the router: forwards its requests that need not wait, and writes the replies that are ready, in request order.
+    /// </summary>
+    public void Advance()
+    {
+        if (IsRemoved)
+        {
+            return;
+        }
+
+        _socketBytes = _socket?.UnsentBytes ?? 0;
+        do
+        {
+            if (_needsReview)
+            {
+                ReviewNow();
+            }
+
+            Forwarder.Advance();
+            Replies.Emit();
+        }
+        while (_needsReview && !IsRemoved);
+        IndexChangeEntry.LeaveIfDone();
+    }
+
+    public void Flush()
+    {
+        _isScheduled = false;
+        Limits.Check();
+        if (IsRemoved)
+        {
+            return;
+        }
+
+        if (_needsReview)
+        {
+            Schedule();
+        }
+
+        // A finished client with much unsent output is not removed yet, so that its output limits still apply until the output is sent.
+        var isAnswered = _takesNoRequests && Queue.Head is null;
+        if (IsDismissed ? Routes.InFlight == 0 || Loop.NowMs >= _dismissedUntilMs : isAnswered && UnsentBytes <= ClientLimits.SharedBytesMax)
+        {
+            End();
+            return;
+        }
+
+        if (_socket is null)
+        {
+            Output.Clear();
+        }
+
+        _socket?.Send(Output);
+        _socketBytes = _socket?.UnsentBytes ?? 0;
+        if (isAnswered && _socketBytes == 0)
+        {
+            Schedule();
+        }
+
+        if (IsDismissed)
+        {
+            Loop.ReviewAtTick(this);
+        }
+
+        Resume();
+    }
+
+    public void Cron()
+    {
+        if (_unreportedCommand is { } command)
+        {
+            Routes.Home?.Shard.Control?.NoteActivity(Id, command.Name);
+        }
+
+        _unreportedCommand = null;
+        _socketBytes = _socket?.UnsentBytes ?? 0;
+        Limits.Cron();
+    }
+
+    /// <summary>
+    /// Drops the given request and everything that the client sends after it. The connection closes once the earlier requests have been answered.
+    /// </summary>
+    public void EndAt(RoutedRequest? request)
+    {
+        Queue.RemoveFrom(request);
+        _takesNoRequests = true;
+        Schedule();
+    }
+
+    /// <summary>Stops forwarding requests, and closes the connection after the outstanding replies.</summary>
+    /// <param name="reason">The error kind for the statistics; null if an operator's command is the reason.</param>
+    public void Dismiss(RouterErrorKind? reason)
+    {
+        if (IsDismissed)
+        {
+            return;
+        }
+
+        if (reason is { } kind)
+        {
+            Loop.Statistics.Count(kind);
+        }
+
+        (_dismissedUntilMs, _takesNoRequests) = (Loop.NowMs + DismissalMs, true);
+        Review();
+    }
+
+    /// <summary>Closes the client's connection without sending pending replies.</summary>
+    public void Abort()
+    {
+        _socket?.Close();
+        Forget();
+    }
+
+    /// <summary>
+    /// Splits the pipelined requests at the start of the client's input into groups, and queues each group to be routed like a single request. Returns the
+    /// number of input bytes consumed.
+    /// </summary>
+    private int TakeGroups(ReadOnlySpan<byte> input)
+    {
+        var taken = 0;
+        for (; PipelinedRequestGroup.TryFind(input[taken..], out var group); taken += group.Length)
+        {
+            _parser.SkipPending();
+            Add(Loop.Requests.Take(group, input[taken..]));
+            _unreportedCommand = group.Last;
+        }
+
+        return taken;
+    }
+
+    private void Add(RoutedRequest request)
+    {
+        request.ArrivedAtNanoseconds = Loop.NowNanoseconds;
+        Queue.Add(request);
+        HasWritesInInput |= request.Command.MayWrite;
+    }
+
+    private void Take(in RequestArguments arguments)
+    {
+        // Detect HTTP requests, so that a web page that posts to the router's port cannot execute commands.
+        if (HttpRequestDetector.IsHttpLine(arguments[0]))
+        {
+            _takesNoRequests = true;
+            return;
+        }
+
+        var request = Loop.Requests.Take(arguments, Loop.Shards.HasSlots);
+        Add(request);
+        var command = _unreportedCommand = request.Command;
+        if (command.Rule.To != RoutingTarget.Router)
+        {
+            return;
+        }
+
+        _isInTransaction = command.Action is RouterAction.Multi or RouterAction.Watch
+            || (_isInTransaction && command.Action is not (RouterAction.Exec or RouterAction.Discard or RouterAction.Reset or RouterAction.Unwatch));
+        _takesNoRequests = command.Action == RouterAction.Quit || (Loop.IsDraining && !_isInTransaction);
+    }
+
+    private void OnProtocolError()
+    {
+        _waitsForLogin = _parser.IsErrorOfUnauthenticated && MayYetLogIn;
+        if (_waitsForLogin)
+        {
+            return;
+        }
+
+        var error = Loop.Requests.TakeEmpty();
+        (error.State, error.ArrivedAtNanoseconds) = (RequestState.Answered, Loop.NowNanoseconds);
+        Queue.Add(error);
+        var cause = _parser.IsErrorOfUnauthenticated && !Routes.WasAdmitted
+            ? RouterErrors.NoMaster
+            : new RouterError(RouterErrorKind.Protocol, _parser.ErrorMessage);
+        Queue.AddReply(error, cause.Reply);
+        Loop.Statistics.Count(cause.Kind);
+        _takesNoRequests = true;
+    }
+
+    private void ReviewNow()
+    {
+        _needsReview = false;
+        if (Loop.IsDraining && !_isInTransaction)
+        {
+            _takesNoRequests = IsLeaving = true;
+        }
+
+        if (IsDismissed)
+        {
+            return;
+        }
+
+        Routes.Maintain();
+        Notices.Review();
+        Forwarder.Transactions.Review();
+    }
+
+    private void Resume()
+    {
+        foreach (var lane in Routes.All)
+        {
+            lane.Own?.ResumeIfPossible();
+        }
+
+        _waitsForLogin &= MayYetLogIn;
+        if (_waitsForLogin && IsLoginPending)
+        {
+            Loop.ReviewAtTick(this);
+        }
+
+        if (!_isPaused || _waitsForLogin || !Limits.WantsRequests)
+        {
+            return;
+        }
+
+        _isPaused = false;
+        _socket?.ResumeInput();
+    }
+
+    private void End()
+    {
+        if (IsDismissed && _socketBytes > 0)
+        {
+            _socket?.Close();
+        }
+        else
+        {
+            _socket?.SendAndClose(Output);
+        }
+
+        Forget();
+    }
+
+    private void Forget()
+    {
+        if (IsRemoved)
+        {
+            return;
+        }
+
+        IsRemoved = true;
+        Output.Clear();
+        Routes.Disconnect();
+        Limits.Release();
+        IndexChangeEntry.LeaveIfDone();
+        Loop.Remove(this);
+    }
+}

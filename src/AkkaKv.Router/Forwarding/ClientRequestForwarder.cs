@@ -1,0 +1,530 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Router.Clients;
+using AkkaKv.Router.Masters;
+using AkkaKv.Router.Requests;
+
+namespace AkkaKv.Router.Forwarding;
+
+/// <summary>
+/// Forwards one client's requests to the masters, in order, as soon as each can be sent. The router uses it for every request, whether the cluster has one
+/// shard or many.
+/// </summary>
+/// <remarks>
+/// Requests for different shards can overtake each other. A request that changes the client's state, blocks, or goes to all shards runs alone instead: earlier
+/// requests are answered before it is sent, and it is answered before the next is sent.
+/// </remarks>
+internal sealed class ClientRequestForwarder
+{
+    /// <summary>
+    /// The minimum timeout in milliseconds for a request that waits for a connection to its master. It applies even if the router is configured not to wait at
+    /// all.
+    /// </summary>
+    private const long ConnectMinMs = 100;
+
+    /// <summary>The pause before resending a request that was refused twice.</summary>
+    private const long RetryPauseMs = 20;
+
+    private readonly RoutedClient _client;
+    private readonly RouterLoop _loop;
+    private readonly RequestPlanner _planner;
+    private readonly RequestSender _sender;
+
+    /// <summary>The client's in-flight request whose reply must arrive before the router forwards any more of that client's requests.</summary>
+    private RoutedRequest? _barrier;
+    private DedicatedConnection? _aclCheckConnection;
+    private long _sentByVersion;
+
+    /// <summary>Whether the client may have a write with keys in flight.</summary>
+    private bool _hasSentKeys;
+    private long _pausedUntilMs = long.MinValue;
+    private long _unblockAtMs = long.MinValue;
+
+    public ClientRequestForwarder(RoutedClient client)
+    {
+        (_client, _loop) = (client, client.Loop);
+        Transactions = new ClientTransactionState(client);
+        Scripts = new ClientScriptLoader(client);
+        Sync = new ClientStateSync(client);
+        FanOut = new ShardRequestFanOut(client);
+        _planner = new RequestPlanner(client, Transactions);
+        _sender = new RequestSender(client);
+    }
+
+    public ClientTransactionState Transactions { get; }
+
+    public ClientScriptLoader Scripts { get; }
+
+    public ClientStateSync Sync { get; }
+
+    public ShardRequestFanOut FanOut { get; }
+
+    /// <summary>
+    /// Whether one of the client's requests was refused by a master or lost. If so, the router forwards no more of that client's requests until
+    /// <see cref="RequestRetryHandler"/> has run.
+    /// </summary>
+    public bool NeedsRecovery { get; set; }
+
+    private ClientShardRoutes Routes => _client.Routes;
+
+    private RequestQueue Queue => _client.Queue;
+
+    public bool HasWaitedTooLong(long sinceMs) => _loop.NowMs - sinceMs >= Math.Max(_loop.Limits.ParkTimeoutMs, ConnectMinMs);
+
+    public void ForgetCaching() => _planner.ForgetCaching();
+
+    public void OnRemoved(RoutedRequest request)
+    {
+        if (_barrier == request)
+        {
+            _barrier = null;
+        }
+    }
+
+    /// <summary>Sends the client's latest request again, or its next sub-requests if it needs several round trips.</summary>
+    public void SendAgain(RoutedRequest request, long pauseMs)
+    {
+        (request.State, Queue.NextToSend, _barrier) = (RequestState.Unsent, request, null);
+        _pausedUntilMs = _loop.NowMs + pauseMs;
+    }
+
+    public void Advance()
+    {
+        if (NeedsRecovery && !TryRecover())
+        {
+            return;
+        }
+
+        Sync.Advance();
+        while (_barrier is null or { State: RequestState.Answered } && Queue.NextToSend is { } request && !_client.IsDismissed && !_client.IsRemoved)
+        {
+            _barrier = null;
+            if (request.State == RequestState.Unsent && !TrySend(request))
+            {
+                break;
+            }
+
+            // Advance only if the request is still next in the queue, because sending it may have dropped the client's later requests.
+            if (Queue.NextToSend == request)
+            {
+                Queue.NextToSend = request.Next;
+            }
+        }
+
+        if (_client.IsLeaving && _barrier is { Blocks: true, State: RequestState.Sent } blocked)
+        {
+            EndWait(blocked);
+        }
+    }
+
+    private bool TryRecover()
+    {
+        if (Routes.InFlight > 0)
+        {
+            return false;
+        }
+
+        NeedsRecovery = false;
+        if (new RequestRetryHandler(_client).Run())
+        {
+            _pausedUntilMs = _loop.NowMs + RetryPauseMs;
+        }
+
+        _barrier = Sync.Pending;
+        return true;
+    }
+
+    private void EndWait(RoutedRequest blocked)
+    {
+        // Repeat the command that unblocks the client at intervals, because the blocking request may not yet have reached its master when that command was
+        // first sent.
+        if (_loop.NowMs >= _unblockAtMs)
+        {
+            _unblockAtMs = _loop.NowMs + RetryPauseMs;
+            BlockingRequests.End(_client, blocked);
+        }
+
+        _loop.ReviewAtTick(_client);
+    }
+
+    /// <summary>Tries to send a request to its master. Returns false if the request must wait, and all later requests with it.</summary>
+    private bool TrySend(RoutedRequest request)
+    {
+        // After the slot map has changed, wait for the client's in-flight requests. Otherwise this request could reach a slot's new owner ahead of an earlier
+        // request that the former owner is about to refuse.
+        if (Routes.InFlight > 0 && _sentByVersion != _loop.Shards.Version)
+        {
+            return false;
+        }
+
+        _sentByVersion = _loop.Shards.Version;
+        if (_loop.NowMs < _pausedUntilMs || (!request.Command.IsPlain && AwaitsUnlistedClients(request)))
+        {
+            _loop.ReviewAtTick(_client);
+            return false;
+        }
+
+        if (request.Command.Action == RouterAction.Quit)
+        {
+            _planner.Plan(request);
+            _client.Replies.Answer(request, "+OK\r\n"u8);
+            return true;
+        }
+
+        if (!request.Command.IsPlain && StatusInfoResponder.Is(_client, request))
+        {
+            return TryAnswerStatus(request);
+        }
+
+        if (!Routes.IsAdmitted)
+        {
+            return Routes.InFlight == 0 && WaitOrGiveUp(request, Routes.Home);
+        }
+
+        // A pipeline that is cut after MULTI has not named the transaction's shard yet, and a wrong guess would stall it for a round trip.
+        if (request is { Command.Action: RouterAction.Multi, Next: null } && Routes.InFlight > 0 && _loop.Shards.HasSlots)
+        {
+            return false;
+        }
+
+        if (!request.IsPlanned)
+        {
+            _planner.Plan(request);
+        }
+
+        if (request.State != RequestState.Unsent)
+        {
+            return true;
+        }
+
+        if (_sender.TryTunnel(request))
+        {
+            return true;
+        }
+
+        var runsAlone = RunsAlone(request);
+        if (runsAlone && Routes.InFlight > 0)
+        {
+            return false;
+        }
+
+        _hasSentKeys &= Routes.InFlight > 0;
+        var isSent = request.Transaction is null && FanOut.Applies(request) ? TrySendParts(request) : TrySendWhole(request);
+        if (isSent && request.State == RequestState.Sent && (runsAlone || IsBarrier(request) || MayRaceSlotMove(request)))
+        {
+            _barrier = request;
+        }
+
+        _hasSentKeys |= isSent && request is { Slot: not RoutedRequest.NoSlot, Command: { MayWrite: true, Action: not RouterAction.Publish } };
+        return isSent;
+    }
+
+    private bool AwaitsUnlistedClients(RoutedRequest request) =>
+        _loop.Common.HasUnlistedClients && request.Command.Name is "client|list" or "client|kill"
+            && !HasWaitedTooLong(request.ArrivedAtNanoseconds / 1_000_000);
+
+    private bool TryAnswerStatus(RoutedRequest request)
+    {
+        if (!Routes.IsAdmitted && !StatusInfoResponder.HasWaitedForMaster(_client))
+        {
+            _loop.ReviewAtTick(_client);
+            return false;
+        }
+
+        if (!request.IsPlanned)
+        {
+            _planner.Plan(request);
+        }
+
+        if (Routes.IsAdmitted && !TryCheckAcl(request))
+        {
+            return false;
+        }
+
+        StatusInfoResponder.Answer(_client, request, isChecked: request.Details is { IsChecked: true });
+        return true;
+    }
+
+    private bool RunsAlone(RoutedRequest request)
+    {
+        var (action, to) = (request.Command.Action, request.Command.Rule.To);
+        if (request.Transaction is { } transaction)
+        {
+            return action == RouterAction.Discard || (!request.IsQueued && transaction.StateChanges is not null);
+        }
+
+        if (request.Blocks)
+        {
+            return true;
+        }
+
+        if (to == RoutingTarget.Router)
+        {
+            return action != RouterAction.Caching;
+        }
+
+        return action is RouterAction.Replication or RouterAction.FlushScripts || (to != RoutingTarget.SplitKeys && FanOut.Applies(request));
+    }
+
+    /// <summary>
+    /// Whether the client's later requests must wait for this request's reply. A multi-slot request needs this while slots are moving: it is refused as a whole
+    /// if one of its slots moves, and later requests for its other slots could then overtake it.
+    /// </summary>
+    private bool IsBarrier(RoutedRequest request) => request.Transaction is not null
+        ? request.TransactionOffset == 0 && !Transactions.MayPipeline
+        : request.Slot == RoutedRequest.SeveralSlots && _loop.Shards.AreSlotsMoving;
+
+    /// <summary>
+    /// Whether a request's hash slot has just moved to another shard, which may not know of the move yet. That shard could refuse this request and then execute
+    /// the client's next one, so this request could not be retried in order.
+    /// </summary>
+    private bool MayRaceSlotMove(RoutedRequest request) => !request.IsQueued && _loop.Shards.HasJustMoved(request.Transaction?.Slot ?? request.Slot);
+
+    private bool TrySendWhole(RoutedRequest request)
+    {
+        if (request is { Command.Action: RouterAction.ReplyMode, Transaction: null })
+        {
+            if (!TryCheckAcl(request))
+            {
+                return false;
+            }
+
+            if (request.State == RequestState.Unsent)
+            {
+                _planner.ApplyReplyMode(request);
+            }
+
+            return true;
+        }
+
+        var lane = ChooseRoute(request);
+        if (MustFollowOtherShards(request, lane) || _sender.MustDrain(request, lane))
+        {
+            return false;
+        }
+
+        if (_sender.FindConnection(request, lane) is not { } connection)
+        {
+            return WaitOrGiveUp(request, lane);
+        }
+
+        // A master ends the connection of a transaction that its quorum has not confirmed in time, and would hold a second attempt just as long.
+        if (request.Details?.LostAtRunId is { } runId && runId == connection.RunId && Routes.InFlight == 0
+            && _loop.NowMs - (request.ArrivedAtNanoseconds / 1_000_000) >= _loop.Limits.RetryTimeoutMs)
+        {
+            GiveUp(request, RouterErrors.ReadUnanswered);
+            return true;
+        }
+
+        return _sender.TrySend(request, lane, connection);
+    }
+
+    /// <summary>
+    /// Tries to send a request's sub-requests to several shards. None is sent until all can be, so a shard that is down leaves the others unchanged.
+    /// </summary>
+    private bool TrySendParts(RoutedRequest request)
+    {
+        var parts = FanOut.MakeParts(request);
+        var mayBeDeniedInPart = request.Command is { MayWrite: true, Rule.To: RoutingTarget.SplitKeys } && parts.Count > 1 && !_client.State.MustLogIn
+            && (_loop.Settings.HasKeyRules || _loop.NowMs < _loop.Common.UsersChangeUntilMs);
+        if (mayBeDeniedInPart && !TryCheckAcl(request))
+        {
+            return false;
+        }
+
+        if (request.State != RequestState.Unsent)
+        {
+            return true;
+        }
+
+        if (request.Details!.Rounds?.AwaitedShard is { } awaited)
+        {
+            return WaitOrGiveUp(request, Routes.Of(awaited));
+        }
+
+        var unsent = parts.FindAll(part => part.State == RequestState.Unsent);
+        if (unsent.Exists(part => _sender.MustDrain(part, part.ShardRoute!)))
+        {
+            return false;
+        }
+
+        var connections = unsent.ConvertAll(part => _sender.FindConnection(part, part.ShardRoute!));
+        if (connections.Contains(null))
+        {
+            return unsent.Where((_, i) => connections[i] is null).Select(part => part.ShardRoute).ToList().Exists(lane => WaitOrGiveUp(request, lane));
+        }
+
+        if (!_client.IndexChangeEntry.TryTake(request))
+        {
+            return request.State != RequestState.Unsent;
+        }
+
+        request.State = RequestState.Sent;
+        for (var i = 0; i < unsent.Count; i++)
+        {
+            _sender.TrySend(unsent[i], unsent[i].ShardRoute!, connections[i]!);
+        }
+
+        if (unsent.Count == 0)
+        {
+            FanOut.OnPartAnswered(request);
+        }
+
+        return true;
+    }
+
+    private ClientShardRoute ChooseRoute(RoutedRequest request)
+    {
+        if (request.Transaction is { } transaction)
+        {
+            return Transactions.RouteOf(transaction);
+        }
+
+        var slot = request is { Command.Action: RouterAction.Caching, Next: { } next } ? ClientTransactionState.FindNextSlot(next) : request.Slot;
+        if (slot >= 0)
+        {
+            return Routes.Of(_loop.Shards.OwnerOf(slot));
+        }
+
+        if (request.Command.Action == RouterAction.Unwatch && Transactions.Watch?.Connection is { IsUsable: true } watching)
+        {
+            return watching.ShardRoute;
+        }
+
+        // Send a script without keys to the first live shard, so that it runs on the same shard for every client.
+        return request.Command.Rule.To == RoutingTarget.Keys && _loop.Shards.HasSlots && _loop.Shards.PickLive(0) is { } first
+            ? Routes.Of(first)
+            : Routes.Home!;
+    }
+
+    private bool MustFollowOtherShards(RoutedRequest request, ClientShardRoute lane) => request.Command.Action switch
+    {
+        // While slots are moving, PUBLISH waits for the client's earlier writes even on the same shard, because the shard may refuse such a write, which is
+        // then resent to another shard.
+        RouterAction.Publish => Routes.InFlight > lane.InFlight || (_hasSentKeys && _loop.Shards.AreSlotsMoving),
+        RouterAction.DefineScript or RouterAction.NameScript => Scripts.MustWait(request, lane),
+        _ => false,
+    };
+
+    /// <summary>
+    /// Asks a master to check the ACL permissions for a request that the router will not forward unchanged to one master. Returns false until the master has
+    /// answered. If permission is denied, the master's error becomes the request's reply.
+    /// </summary>
+    private bool TryCheckAcl(RoutedRequest request)
+    {
+        if (request.Details is { IsChecked: true })
+        {
+            return true;
+        }
+
+        if (_aclCheckConnection is { State: ConnectionState.Ready })
+        {
+            return false;
+        }
+
+        if (Routes.Home!.Own is not { IsUsable: true } home)
+        {
+            return WaitOrGiveUp(request, Routes.Home);
+        }
+
+        if (!home.IsTrusted)
+        {
+            return true;
+        }
+
+        var (details, generation) = (request.EnsureDetails(), request.Generation);
+        (_aclCheckConnection = home).Ask(RouterRequestBuilder.Routed("CHECK", _loop.Requests.Parse(request)).View, reply =>
+        {
+            (_aclCheckConnection, details.IsChecked) = (null, true);
+            if (reply.IsError && request.Generation == generation)
+            {
+                _client.Replies.Answer(request, [(byte)'-', .. reply.Bytes, .. "\r\n"u8]);
+            }
+
+            _client.Schedule();
+        });
+        return false;
+    }
+
+    /// <summary>Handles a request for which no connection to a master is available. Returns true if the request has timed out and been answered.</summary>
+    private bool WaitOrGiveUp(RoutedRequest request, ClientShardRoute? lane)
+    {
+        var sinceMs = Math.Max(
+            request.ArrivedAtNanoseconds / 1_000_000, lane is null ? long.MinValue : lane.Shard.SilentSinceMs ?? (lane.WaitingSinceMs ??= _loop.NowMs));
+
+        // If this shard is down while another is up, count the request's timeout from when the shard went down. Otherwise a shard that stays down would keep
+        // delaying the client's requests to the other shards.
+        if (lane is { Shard.IsUp: false } && _loop.Shards.PickLive(0) is not null)
+        {
+            sinceMs = Math.Min(sinceMs, lane.Shard.DownSinceMs);
+        }
+
+        // Do not time the request out if the master has accepted the connection but not finished the handshake: that master is busy or paused, not down.
+        var isBusy = lane is { Shard.IsUp: true, Own.State: ConnectionState.Greeting or ConnectionState.Introducing, HasFailed: false };
+        if (lane?.Refusal is null && (isBusy || !HasWaitedTooLong(sinceMs)))
+        {
+            _loop.ReviewAtTick(_client);
+            return false;
+        }
+
+        // Wait for the in-flight requests before failing a request that the router handles itself, because failing it may also drop the client's later
+        // requests.
+        if (Routes.InFlight > 0 && request.Command.Rule.To == RoutingTarget.Router)
+        {
+            return false;
+        }
+
+        GiveUp(request, lane?.Refusal is { } refusal ? RouterErrors.ConnectionRefused(refusal) : RouterErrors.NoMaster);
+        return true;
+    }
+
+    private void GiveUp(RoutedRequest request, RouterError error)
+    {
+        Queue.Split(request);
+        if (!request.IsPlanned)
+        {
+            _planner.Plan(request);
+        }
+
+        if (request.State != RequestState.Unsent)
+        {
+            return;
+        }
+
+        if (request.Details?.Rounds is { IsRoundOver: true })
+        {
+            FanOut.MakeParts(request);
+        }
+
+        if (request.Details?.Parts is { Count: > 0 } parts)
+        {
+            parts.FindAll(part => part.State == RequestState.Unsent).ForEach(part => _client.Replies.Fail(part, error));
+            return;
+        }
+
+        // Reply OK to DISCARD even though no master is available. After an error reply, the client would assume that it had left the transaction, while its
+        // next commands were only being queued.
+        if (request is { Transaction: not null, Command.Action: RouterAction.Discard })
+        {
+            _client.Replies.Answer(request, "+OK\r\n"u8);
+            return;
+        }
+
+        // Reply to a blocking command as if it had timed out, because job queue clients treat an error from a blocking command as fatal.
+        if (request is { Blocks: true, Details.WaitsUntilMs: not null, Command.Rule.To: not RoutingTarget.WrittenShards })
+        {
+            _client.Replies.Answer(request, _client.Replies.NullArray);
+            return;
+        }
+
+        _client.Replies.Fail(request, error);
+
+        // Close the connection after a failed request that would have changed the client's state. Otherwise the client's later requests would run as the wrong
+        // user, in the wrong database or outside their transaction.
+        var isMulti = request is { Transaction: not null, TransactionOffset: 0 };
+        if (isMulti || (request.Transaction is null && (request.Command.Action is RouterAction.Login or RouterAction.Reset or RouterAction.Watch
+            || request.Command.Name is "select" or "client|tracking")))
+        {
+            _client.EndAt(request.Next);
+        }
+    }
+}

@@ -1,0 +1,166 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+using AkkaKv.Router.Clients;
+using AkkaKv.Router.Masters;
+using AkkaKv.Router.Merging;
+using AkkaKv.Router.Requests;
+
+namespace AkkaKv.Router.Forwarding;
+
+/// <summary>
+/// Records a client state change that a master has accepted, and replays it on the client's other connections. If push messages depend on the change, the reply
+/// waits until every shard that is up has it.
+/// </summary>
+internal sealed class ClientStateSync(RoutedClient client)
+{
+    /// <summary>The longest time that the reply to CLIENT ID waits for a slow shard.</summary>
+    private const long IdWaitMaxMs = 500;
+
+    private DedicatedConnection? _userQueryConnection;
+    private long _sinceMs;
+    private bool _affectsMessages;
+
+    /// <summary>
+    /// The request that changed the client's connection state, and whose reply is delayed until the change has been replayed on the client's other shards.
+    /// </summary>
+    public RoutedRequest? Pending { get; private set; }
+
+    /// <summary>
+    /// Whether new push messages are delayed until the client has the reply to a command that changed its connection state, such as SUBSCRIBE. False when
+    /// unsubscribing, because a subscription's last messages must precede that reply.
+    /// </summary>
+    public bool HoldsMessages { get; private set; }
+
+    /// <summary>Handles the reply to a request that may have changed the client's connection state, or to the EXEC of such requests.</summary>
+    public void OnAnswered(RoutedRequest request, DedicatedConnection origin)
+    {
+        (Pending, request.State, _sinceMs, _affectsMessages, HoldsMessages) = (request, RequestState.Syncing, client.Loop.NowMs, client.State.Listens, false);
+        var changes = new List<(OwnedRequestArguments Request, int Frames)>();
+        var mayLogIn = false;
+        foreach (var (arguments, isAccepted) in FindOutcomes(request))
+        {
+            var command = RoutedCommand.Of(arguments.View);
+
+            // A HELLO with AUTH may change the user even if it then returns an error.
+            mayLogIn |= command.Name == "reset" || (command.Action == RouterAction.Login && (isAccepted || arguments.View.Count > 4));
+            if (!isAccepted && !origin.IsTrusted && command.Name == "hello" && arguments.View.Count > 5 && request.Reply.Span.StartsWith("-ERR "u8))
+            {
+                client.Dismiss(RouterErrorKind.StateLost);
+            }
+
+            if (isAccepted)
+            {
+                Apply(command, arguments.View, origin, changes);
+            }
+        }
+
+        client.Forwarder.Transactions.MayPipeline &= !mayLogIn;
+        client.State.LoginCount += mayLogIn ? 1 : 0;
+        _affectsMessages |= client.State.Listens;
+
+        // The client may have logged in as another user, but this master does not trust the router and so will not say which. Forget the user name that another
+        // master reported earlier.
+        if (mayLogIn && !origin.IsTrusted)
+        {
+            client.State.ForgetUser();
+        }
+
+        if (mayLogIn && origin.IsTrusted)
+        {
+            (_userQueryConnection = origin).AskForUser(() => Repeat(origin, changes, withLogin: true));
+        }
+        else
+        {
+            Repeat(origin, changes, mayLogIn);
+        }
+    }
+
+    /// <summary>
+    /// Releases the delayed reply to a command that changed the client's connection state, once the reply no longer has to wait for other shards.
+    /// </summary>
+    public void Advance()
+    {
+        if (Pending is not { } request)
+        {
+            return;
+        }
+
+        if (_userQueryConnection is { State: ConnectionState.Closed })
+        {
+            // Disconnect the client: the connection to the master closed before the router could learn which user the client is now logged in as.
+            client.Dismiss(RouterErrorKind.StateLost);
+        }
+        else if (_userQueryConnection is not null || (MustWaitForShards(request) && client.Routes.All.Exists(IsBehind)))
+        {
+            client.Loop.ReviewAtTick(client);
+            return;
+        }
+
+        (Pending, _userQueryConnection, request.State) = (null, null, RequestState.Answered);
+    }
+
+    private static bool IsBehind(ClientShardRoute lane) => lane.Shard.IsUp
+        && (lane.Own is { IsStateReplayed: true } own ? own.HasOwnRequests : lane.Client.State.NeedsAllShards && lane.Shard.IsInUse && lane.Refusal is null);
+
+    private bool MustWaitForShards(RoutedRequest request) =>
+        _affectsMessages || (request.Command.Name == "client|id" && client.Loop.NowMs - _sinceMs < IdWaitMaxMs);
+
+    private List<(OwnedRequestArguments Request, bool IsAccepted)> FindOutcomes(RoutedRequest request)
+    {
+        if (request.Transaction?.StateChanges is not { } queued)
+        {
+            return [(new OwnedRequestArguments(client.Loop.Requests.Parse(request)), !RouterErrors.IsError(request.Reply.Span))];
+        }
+
+        var replies = request.Reply.Span[0] == '*' ? ReplyMerge.Elements(request.Reply.Span) : [];
+        return [.. queued.Where(change => change.Index < replies.Count)
+            .Select(change => (change.Request, !RouterErrors.IsError(request.Reply.Span[replies[change.Index]])))];
+    }
+
+    private void Apply(RoutedCommand command, in RequestArguments arguments, DedicatedConnection origin, List<(OwnedRequestArguments, int)> changes)
+    {
+        var frames = command.Action == RouterAction.Subscription ? client.State.CountConfirmations(command, arguments) : 1;
+        changes.AddRange(client.State.Apply(command, arguments).Select(change => (change, frames)));
+        HoldsMessages |= !command.Name.EndsWith("unsubscribe", StringComparison.Ordinal);
+        if (command.Name is "client|tracking" or "reset")
+        {
+            client.Forwarder.ForgetCaching();
+            client.Routes.All.ForEach(lane => lane.Own?.HasCaching = false);
+        }
+
+        if (command.Action == RouterAction.Reset)
+        {
+            client.Routes.Disconnect(except: origin);
+        }
+    }
+
+    private void Repeat(DedicatedConnection origin, List<(OwnedRequestArguments Request, int Frames)> changes, bool withLogin)
+    {
+        _userQueryConnection = null;
+        foreach (var lane in client.Routes.All)
+        {
+            if (lane.Own is not { IsStateReplayed: true } own || own == origin)
+            {
+                continue;
+            }
+
+            // Close the client's connection to a node that is down or no longer the master, instead of replaying the state change there. A node that does not
+            // answer would keep the client's old connection state.
+            if (!lane.Shard.IsUp || own.RetiredUntilMs is not null)
+            {
+                own.Close();
+                continue;
+            }
+
+            if (withLogin)
+            {
+                own.RepeatLogin();
+            }
+
+            changes.ForEach(change => own.Repeat(change.Request, change.Frames));
+        }
+
+        client.Review();
+    }
+}

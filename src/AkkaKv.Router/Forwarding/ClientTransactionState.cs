@@ -1,0 +1,340 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+using AkkaKv.Router.Clients;
+using AkkaKv.Router.Masters;
+using AkkaKv.Router.Requests;
+
+namespace AkkaKv.Router.Forwarding;
+
+/// <summary>A client's WATCH, MULTI and EXEC state. Commands are queued at a master as they arrive, so that the client gets the master's own errors.</summary>
+internal sealed class ClientTransactionState(RoutedClient client)
+{
+    /// <summary>The client's open MULTI transaction, to which its next request would belong; null if there is none.</summary>
+    public RoutedTransaction? Open { get; private set; }
+
+    public WatchedKeysConnection? Watch { get; private set; }
+
+    /// <summary>
+    /// Whether a master has accepted a MULTI from this client since it logged in. Until then, the router waits for MULTI's reply before it sends more, because
+    /// it must know whether the following commands will be queued or executed.
+    /// </summary>
+    public bool MayPipeline { get; set; }
+
+    public long Bytes => Open?.Log.Length ?? 0;
+
+    /// <summary>
+    /// Updates the client's transaction state for its next request; requests must be passed in the order in which the client sent them. Returns an error if the
+    /// request is not allowed in the open transaction.
+    /// </summary>
+    public RouterError? Plan(RoutedRequest request)
+    {
+        var action = request.Command.Action;
+        if (Open is not { } open)
+        {
+            if (action == RouterAction.Multi)
+            {
+                Add(request, Open = new RoutedTransaction(Watch) { ExpectedSlot = FindNextSlot(request) });
+            }
+
+            return action == RouterAction.Watch && IsCrossSlot(Watch?.Slot ?? RoutedRequest.NoSlot, request.Slot) ? RouterErrors.CrossSlot : null;
+        }
+
+        if (action is RouterAction.Reset or RouterAction.Quit)
+        {
+            return null;
+        }
+
+        (request.Transaction, request.TransactionOffset) = (open, open.Log.Length);
+        if (action == RouterAction.Exec)
+        {
+            (Open, Watch) = (null, null);
+        }
+
+        if (action is RouterAction.Exec or RouterAction.Discard or RouterAction.Multi or RouterAction.Watch)
+        {
+            return null;
+        }
+
+        var arguments = client.Loop.Requests.Parse(request);
+        if (FindRefusal(open, request, arguments) is { } refusal)
+        {
+            return refusal;
+        }
+
+        open.Slot = request.Slot >= 0 ? request.Slot : open.Slot;
+        open.Effects |= request.Command.MayWrite ? request.Command.Repeat.EffectsOf(arguments) : RequestRetrySafety.Reads;
+        if (request.Command.ChangesState)
+        {
+            (open.StateChanges ??= []).Add((open.CommandCount, new OwnedRequestArguments(arguments)));
+        }
+
+        open.CommandCount++;
+        Add(request, open);
+        return null;
+    }
+
+    /// <summary>The slot of a request's first key or, for MULTI, of the first key among the transaction's commands that have arrived.</summary>
+    public static int FindNextSlot(RoutedRequest request)
+    {
+        var isInTransaction = request.Command.Action == RouterAction.Multi;
+        for (var next = request; next is { Command.Action: not (RouterAction.Exec or RouterAction.Discard) }; next = next.Next)
+        {
+            if (next.Slot >= 0 || !isInTransaction)
+            {
+                return next.Slot;
+            }
+        }
+
+        return RoutedRequest.NoSlot;
+    }
+
+    public ClientShardRoute RouteOf(RoutedTransaction transaction) => (transaction.Slot >= 0 ? transaction.Slot : transaction.ExpectedSlot) is >= 0 and var slot
+        ? client.Routes.Of(client.Loop.Shards.OwnerOf(slot))
+        : transaction.Connection is { IsUsable: true } connection ? connection.ShardRoute : client.Routes.Home!;
+
+    /// <summary>
+    /// Whether a connection to a master is in the right transaction state for a request: it has queued exactly the earlier commands of the request's
+    /// transaction, or has no open transaction if there are none.
+    /// </summary>
+    public static bool Continues(RoutedRequest request, DedicatedConnection connection) => connection.OpenTransaction is var (open, length)
+        ? open == request.Transaction && length == request.TransactionOffset
+        : request.TransactionOffset == 0 || request.Transaction is null;
+
+    /// <summary>Discards the open transaction on a connection to a master, unless the request is that transaction's next command.</summary>
+    public void DiscardOther(RoutedRequest request, DedicatedConnection connection)
+    {
+        if (!Continues(request, connection) && request.Command.Action != RouterAction.Reset)
+        {
+            Discard(connection);
+        }
+    }
+
+    /// <summary>
+    /// Before a request that is part of a transaction is sent to a master, replays the transaction's earlier commands on that connection, unless they are
+    /// already queued there.
+    /// </summary>
+    public void Prepare(RoutedRequest request, DedicatedConnection connection)
+    {
+        if (request.Transaction is not { } transaction || Continues(request, connection))
+        {
+            return;
+        }
+
+        if (transaction.Connection is { } former && former.OpenTransaction?.Transaction == transaction)
+        {
+            Discard(former);
+        }
+
+        transaction.Watch?.IsLost = true;
+        transaction.IsBrokenElsewhere |= transaction.IsBroken;
+        var earlier = new RequestBatch();
+        new RequestParser { BulkLengthMax = int.MaxValue }.Parse(transaction.Log.Array, 0, request.TransactionOffset, earlier, out _);
+        connection.Repeat(new OwnedRequestArguments(earlier[0]));
+        for (var i = 1; i < earlier.Count; i++)
+        {
+            client.Forwarder.Scripts.Prepare(connection, RoutedCommand.Of(earlier[i]), earlier[i]);
+            connection.Ask(earlier[i]);
+        }
+    }
+
+    public static void OnSent(RoutedRequest request, DedicatedConnection connection)
+    {
+        if (request.Transaction is not { } transaction)
+        {
+            return;
+        }
+
+        var action = request.Command.Action;
+        var isLogged = request.TransactionOffset == 0 || action is not (RouterAction.Discard or RouterAction.Multi or RouterAction.Watch);
+        transaction.Connection = connection;
+        connection.OpenTransaction = action == RouterAction.Exec ? null : (transaction, request.TransactionOffset + (isLogged ? request.Bytes.Length : 0));
+    }
+
+    /// <summary>
+    /// Answers EXEC in the router if the transaction must not run, because a queued command failed or its WATCH was lost. Returns false if EXEC can be sent to
+    /// the master.
+    /// </summary>
+    public bool TryFailExec(RoutedRequest exec, DedicatedConnection connection)
+    {
+        var transaction = exec.Transaction!;
+        var continues = Continues(exec, connection);
+        var isBroken = transaction.IsBrokenElsewhere || (transaction.IsBroken && !continues);
+        if (!isBroken && (transaction.Watch is not { } watch || (continues && !watch.IsLost && watch.Connection == connection)))
+        {
+            return false;
+        }
+
+        if (isBroken || transaction.IsBroken)
+        {
+            client.Replies.Fail(exec, RouterErrors.ExecAbort);
+        }
+        else
+        {
+            client.Replies.Answer(exec, client.Replies.NullArray);
+        }
+
+        return true;
+    }
+
+    public void OnAnswered(RoutedRequest request, bool isError)
+    {
+        var (action, transaction) = (request.Command.Action, request.Transaction);
+        if (transaction is null)
+        {
+            OnAnsweredOutside(request, isError);
+        }
+        else if (request.TransactionOffset == 0)
+        {
+            OnMultiAnswered(transaction, isError);
+        }
+        else if (action == RouterAction.Exec || (action == RouterAction.Discard && !isError))
+        {
+            End(transaction, isOverAtMaster: request.ShardRoute is not null);
+        }
+        else if (isError && action is not (RouterAction.Multi or RouterAction.Watch))
+        {
+            (transaction.IsBroken, transaction.IsBrokenElsewhere) = (true, transaction.IsBrokenElsewhere || request.ShardRoute is null);
+        }
+    }
+
+    /// <summary>Checks whether the client's WATCH is still valid. A watch is lost when its slot moves, even if the slot comes back.</summary>
+    public void Review()
+    {
+        if (Watch is { Slot: >= 0 } watch && client.Loop.Shards.OwnerOf(watch.Slot) != watch.Connection.Shard)
+        {
+            watch.IsLost = true;
+        }
+    }
+
+    private static bool IsCrossSlot(int slot, int next) => next == RoutedRequest.SeveralSlots || (slot >= 0 && next >= 0 && slot != next);
+
+    private static void Add(RoutedRequest request, RoutedTransaction transaction)
+    {
+        request.Transaction = transaction;
+        request.TransactionOffset = transaction.Log.Length;
+        transaction.Log.Write(request.Bytes.Span);
+    }
+
+    private RouterError? FindRefusal(RoutedTransaction open, RoutedRequest request, in RequestArguments arguments)
+    {
+        // Inside a transaction, the router accepts a subscription command only if it names exactly one channel or pattern. Several would each get a
+        // confirmation, which makes the reply to EXEC invalid RESP even in Redis.
+        var action = request.Command.Action;
+        if (action is RouterAction.ReplyMode or RouterAction.Replication || (action == RouterAction.Subscription && arguments.Count != 2))
+        {
+            return RouterErrors.NotInTransaction;
+        }
+
+        if (client.Loop.Shards.HasSlots
+            && request.Command.Rule.To is RoutingTarget.AllShards or RoutingTarget.LiveShards or RoutingTarget.Cursor or RoutingTarget.Owners
+            or RoutingTarget.Query or RoutingTarget.IndexDefinitions)
+        {
+            return RouterErrors.SeveralShardsInTransaction;
+        }
+
+        return IsCrossSlot(open.Slot, request.Slot) ? RouterErrors.CrossSlot : null;
+    }
+
+    private void OnMultiAnswered(RoutedTransaction transaction, bool isError)
+    {
+        MayPipeline = !isError;
+        if (!isError)
+        {
+            return;
+        }
+
+        transaction.Connection?.OpenTransaction = null;
+        Open = Open == transaction ? null : Open;
+
+        // MULTI was refused because the user has just lost permission for it. If the router had already sent further commands, the master executed them instead
+        // of queueing them, so disconnect the client.
+        if (transaction.CommandCount > 0)
+        {
+            client.Dismiss(RouterErrorKind.StateLost);
+        }
+    }
+
+    private void OnAnsweredOutside(RoutedRequest request, bool isError)
+    {
+        if (isError)
+        {
+            return;
+        }
+
+        switch (request.Command.Action)
+        {
+            case RouterAction.Watch when request.ShardRoute?.Current is DedicatedConnection connection:
+                if (Watch?.Connection != connection)
+                {
+                    Watch = new WatchedKeysConnection(connection, request.Slot) { IsLost = Unwatch(Watch) };
+                }
+
+                break;
+            case RouterAction.Unwatch:
+                Watch = null;
+                break;
+            case RouterAction.Reset:
+                (request.ShardRoute?.Current as DedicatedConnection)?.OpenTransaction = null;
+                (Open, Watch) = (null, null);
+                break;
+        }
+    }
+
+    private void End(RoutedTransaction transaction, bool isOverAtMaster)
+    {
+        if (Open == transaction)
+        {
+            (Open, Watch) = (null, null);
+        }
+
+        if (transaction.Connection is { } connection && connection.OpenTransaction?.Transaction == transaction)
+        {
+            if (isOverAtMaster)
+            {
+                connection.OpenTransaction = null;
+            }
+            else
+            {
+                Discard(connection);
+            }
+        }
+
+        // A leftover WATCH would abort a later transaction on the same connection to the master.
+        if (transaction.Watch is { } watch && (!isOverAtMaster || watch.Connection != transaction.Connection))
+        {
+            Unwatch(watch);
+        }
+    }
+
+    /// <summary>Ends a client's WATCH. Returns whether there was a watch to end.</summary>
+    private static bool Unwatch(WatchedKeysConnection? watch)
+    {
+        if (watch?.Connection is { State: ConnectionState.Ready, OpenTransaction: null } connection)
+        {
+            connection.Repeat(RouterRequestBuilder.Of("UNWATCH"));
+        }
+
+        return watch is not null;
+    }
+
+    private void Discard(DedicatedConnection connection)
+    {
+        if (connection.OpenTransaction is not var (open, _))
+        {
+            return;
+        }
+
+        connection.OpenTransaction = null;
+        open.Watch?.IsLost = true;
+        if (Watch?.Connection == connection)
+        {
+            Watch.IsLost = true;
+        }
+
+        if (connection.State == ConnectionState.Ready)
+        {
+            connection.Repeat(RouterRequestBuilder.Of("DISCARD"));
+        }
+    }
+}

@@ -1,0 +1,343 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Node.Operations;
+using AkkaKv.Router.Clients;
+using AkkaKv.Router.Masters;
+using AkkaKv.Router.Requests;
+
+namespace AkkaKv.Router.Forwarding;
+
+/// <summary>Receives the masters' replies and push messages for one client, and writes them in the order of its requests.</summary>
+internal sealed class OrderedClientReplyWriter(RoutedClient client)
+{
+    /// <summary>
+    /// A reply up to this size is forwarded to the client only once it has fully arrived, so that losing the connection to the master cannot leave the client
+    /// with a partial reply.
+    /// </summary>
+    private const int WholeReplyMax = 64 * 1024;
+
+    /// <summary>The maximum size of a buffered reply in bytes, which must fit into one array.</summary>
+    private const int BufferedMax = 2_000_000_000;
+
+    public ReadOnlySpan<byte> NullArray => client.State.IsResp3 ? "_\r\n"u8 : "*-1\r\n"u8;
+
+    private RequestQueue Queue => client.Queue;
+
+    /// <summary>Handles a piece of a master's reply to a request.</summary>
+    public void OnReply(MasterConnection connection, RoutedRequest request, ReadOnlySpan<byte> piece, bool isComplete)
+    {
+        if (client.IsRemoved)
+        {
+            return;
+        }
+
+        client.Schedule();
+        if (isComplete)
+        {
+            request.ShardRoute!.OnSettled(request);
+        }
+
+        var isPassedOn = request == Queue.Head && request is { Command.Action: RouterAction.None, Transaction: null, IsMuted: false };
+        if (isPassedOn && isComplete && request.Reply.Length == 0 && (request.IsStreaming || piece[0] != '-'))
+        {
+            // In the usual case the reply is written straight to the client's output, without buffering.
+            client.Output.Write(piece);
+            OnExecuted(connection, request, request.IsStreaming ? int.MaxValue : piece.Length);
+            request.State = RequestState.Answered;
+            RemoveHead();
+            return;
+        }
+
+        if ((long)request.Reply.Length + piece.Length > BufferedMax)
+        {
+            client.Abort();
+            return;
+        }
+
+        Queue.AddReply(request, piece);
+        if (isComplete)
+        {
+            OnComplete(connection, request);
+        }
+        else if (isPassedOn && (request.IsStreaming || request.Reply.Length > WholeReplyMax))
+        {
+            request.IsStreaming = true;
+            client.Output.Write(request.Reply.Span);
+            Queue.ClearReply(request);
+        }
+    }
+
+    /// <summary>
+    /// Passes the client the replies to the group of pipelined requests at the head of its queue. The caller guarantees that no reply is an error or longer
+    /// than <paramref name="longest"/>.
+    /// </summary>
+    public void OnGroupReplies(MasterConnection connection, RoutedRequest group, ReadOnlySpan<byte> replies, int longest)
+    {
+        if (client.IsRemoved)
+        {
+            return;
+        }
+
+        client.Schedule();
+        group.ShardRoute!.OnSettled(group);
+        client.Output.Write(replies);
+        OnExecuted(connection, group, longest);
+        RemoveHead();
+    }
+
+    /// <summary>Handles a request whose connection to the master ended before the whole reply arrived.</summary>
+    public void OnLost(RoutedRequest request)
+    {
+        if (client.IsRemoved)
+        {
+            return;
+        }
+
+        request.ShardRoute!.OnSettled(request);
+        request.ShardRoute.Own?.Probe();
+        request.State = RequestState.Lost;
+        Queue.ClearReply(request);
+        client.Forwarder.NeedsRecovery = true;
+        client.Schedule();
+        if (request.IsStreaming)
+        {
+            client.Dismiss(RouterErrorKind.StateLost);
+        }
+    }
+
+    /// <summary>
+    /// Queues a complete push message. It must not overtake a reply from the same connection, or an invalidation could arrive before the value that it
+    /// invalidates.
+    /// </summary>
+    public void OnPush(DedicatedConnection? connection, ReadOnlySpan<byte> message)
+    {
+        var sync = client.Forwarder.Sync;
+        Push(message, behind: sync is { Pending: { } pending, HoldsMessages: true } ? pending : connection?.LastAnswered);
+    }
+
+    /// <summary>Queues a push message after all replies received so far.</summary>
+    public void PushLast(ReadOnlySpan<byte> message)
+    {
+        RoutedRequest? last = null;
+        for (var request = Queue.Head; request is not null && request != Queue.NextToSend; request = request.Next)
+        {
+            last = request.State != RequestState.Sent || !request.Blocks ? request : last;
+        }
+
+        Push(message, last);
+    }
+
+    /// <summary>Answers a request with a reply that the router has generated itself.</summary>
+    public void Answer(RoutedRequest request, ReadOnlySpan<byte> reply)
+    {
+        Queue.ClearReply(request);
+        Queue.AddReply(request, reply);
+        request.ShardRoute = null;
+        Finish(request, origin: null);
+    }
+
+    public void Fail(RoutedRequest request, RouterError error)
+    {
+        client.Loop.Statistics.Count(error.Kind);
+        Answer(request, error.Reply);
+    }
+
+    /// <summary>Completes a request whose reply is final.</summary>
+    public void Finish(RoutedRequest request, DedicatedConnection? origin)
+    {
+        request.State = RequestState.Answered;
+        if (request.Root != request)
+        {
+            client.Forwarder.FanOut.OnPartAnswered(request.Root);
+            return;
+        }
+
+        var action = request.Command.Action;
+        if (request.Transaction is not null || action is RouterAction.Watch or RouterAction.Unwatch or RouterAction.Reset)
+        {
+            client.Forwarder.Transactions.OnAnswered(request, RouterErrors.IsError(request.Reply.Span));
+        }
+
+        if (action is RouterAction.DefineScript or RouterAction.NameScript or RouterAction.FlushScripts)
+        {
+            client.Forwarder.Scripts.OnAnswered(request);
+        }
+        else if (action == RouterAction.Configure)
+        {
+            OnConfigured();
+        }
+        else if (origin is not null
+            && (request.Transaction is { } transaction ? action == RouterAction.Exec && transaction.StateChanges is not null : request.Command.ChangesState))
+        {
+            client.Forwarder.Sync.OnAnswered(request, origin);
+        }
+    }
+
+    /// <summary>Sends the client the replies that are ready, in request order, stopping at the first unanswered request.</summary>
+    public void Emit()
+    {
+        while (Queue.Head is { State: RequestState.Answered } head && !client.IsRemoved)
+        {
+            // Send subscription confirmations even if CLIENT REPLY has turned replies off, because they count as pub/sub messages.
+            if (!head.IsMuted || (head is { Command.Action: RouterAction.Subscription, Transaction: null } && !RouterErrors.IsError(head.Reply.Span)))
+            {
+                client.Output.Write(head.Reply.Span);
+            }
+
+            RemoveHead();
+        }
+    }
+
+    private static bool ConcernsConnection(RoutedRequest request) =>
+        request.Transaction is { } transaction ? request.IsQueued || transaction.StateChanges is not null : request.Command.Rule.To == RoutingTarget.Router;
+
+    private void Push(ReadOnlySpan<byte> message, RoutedRequest? behind)
+    {
+        if (client.IsRemoved)
+        {
+            return;
+        }
+
+        if ((behind ?? (Queue.Head is { IsStreaming: true } streaming ? streaming : null)) is { } earlier)
+        {
+            Queue.AddPush(earlier, message);
+        }
+        else
+        {
+            client.Output.Write(message);
+        }
+
+        client.Schedule();
+    }
+
+    private void RemoveHead()
+    {
+        var head = Queue.Head!;
+        if (head.Details?.Pushes is { } pushes)
+        {
+            client.Output.Write(pushes.Span);
+        }
+
+        if (!head.Blocks)
+        {
+            client.Loop.Statistics.RecordLatency(client.Loop.NowNanoseconds - head.ArrivedAtNanoseconds, head.Count);
+        }
+
+        client.ActiveAtMs = client.Loop.NowMs;
+        client.Forwarder.OnRemoved(head);
+        Queue.RemoveHead();
+    }
+
+    private void OnComplete(MasterConnection connection, RoutedRequest request)
+    {
+        var reply = request.IsStreaming ? default : request.Reply.Span;
+        if (connection is SharedConnection && RouterErrors.IsDeclined(reply))
+        {
+            OnDeclined(request);
+            return;
+        }
+
+        var own = connection as DedicatedConnection;
+        own?.LastAnswered = request.Root;
+        if (RouterErrors.IsError(reply) && (RouterErrors.IsFromNonMaster(reply) || (client.Loop.Shards.HasSlots && RouterErrors.IsRedirection(reply))))
+        {
+            OnRefused(connection, request, lacksMajority: RouterErrors.IsFenced(reply));
+            return;
+        }
+
+        // The master replied with an error that hides whether the request changed the connection's state. The router no longer knows that state, so it closes
+        // its connection to the master and starts recovery.
+        if (own is not null && RouterErrors.HidesReply(reply) && ConcernsConnection(request))
+        {
+            request.State = RequestState.Lost;
+            Queue.ClearReply(request);
+            client.Forwarder.NeedsRecovery = true;
+            own.Close();
+            return;
+        }
+
+        // A master that loses its quorum may fail reads together with the writes before them. The next master can answer the reads.
+        if (RouterErrors.IsUnconfirmed(reply) && !request.Blocks && !RequestRetryHandler.MayWrite(request))
+        {
+            Queue.ClearReply(request);
+            Queue.AddReply(request, RouterErrors.ReadUnanswered.Reply);
+            OnRefused(connection, request, lacksMajority: true);
+            return;
+        }
+
+        if (request.Blocks && client.IsLeaving && reply.StartsWith("-UNBLOCKED "u8))
+        {
+            // The router itself sent the CLIENT UNBLOCK that caused this error, so the error is not passed on to the client.
+            request.State = RequestState.Lost;
+            client.Forwarder.NeedsRecovery = true;
+            return;
+        }
+
+        if (!RouterErrors.IsError(reply) || !RouterErrors.SaysNotExecuted(reply))
+        {
+            OnExecuted(connection, request, request.IsStreaming ? int.MaxValue : reply.Length);
+        }
+
+        // If the router is about to recover this client's connections to the masters, do not complete a request that is part of a transaction: recovery may
+        // discard the reply and retry the request.
+        if (client.Forwarder.NeedsRecovery && request.Transaction is not null)
+        {
+            request.State = RequestState.Syncing;
+        }
+        else
+        {
+            Finish(request, own);
+        }
+    }
+
+    private void OnRefused(MasterConnection connection, RoutedRequest request, bool lacksMajority)
+    {
+        // Such a master may have held the reply for seconds. Unless it has a successor, that time counts as waiting for a master.
+        if (lacksMajority && !request.Blocks && connection is { IsUsable: true, Shard.IsHandingOver: false })
+        {
+            var arrivedAtMs = request.Root.ArrivedAtNanoseconds / 1_000_000;
+            request.EnsureDetails().FirstRefusedAtMs = arrivedAtMs;
+
+            // Recovery would first wait for the client's later requests, which are held just as long.
+            if (request.Transaction is null && !client.Forwarder.NeedsRecovery && client.Loop.NowMs - arrivedAtMs >= client.Loop.Limits.RetryTimeoutMs)
+            {
+                Finish(request, origin: null);
+                return;
+            }
+        }
+
+        request.State = RequestState.Refused;
+        client.Forwarder.NeedsRecovery = true;
+    }
+
+    private void OnDeclined(RoutedRequest request)
+    {
+        request.WasDeclined = true;
+        if (request == Queue.Head && request.Next is null)
+        {
+            Queue.ClearReply(request);
+            client.Forwarder.SendAgain(request, pauseMs: 0);
+            return;
+        }
+
+        // The client's later reads have overtaken this one, and must be repeated too. On its own connection that cannot recur.
+        request.State = RequestState.Refused;
+        client.Forwarder.NeedsRecovery = true;
+        client.Limits.PreferOwnConnections();
+    }
+
+    private void OnExecuted(MasterConnection connection, RoutedRequest request, int replyLength)
+    {
+        client.Limits.OnReply(replyLength, request.Count);
+        if (RequestRetryHandler.MayWrite(request))
+        {
+            request.ShardRoute!.OnWritten(connection);
+        }
+    }
+
+    private void OnConfigured()
+    {
+        const long ReportedWithinMs = 2_000;
+        client.Loop.Common.UsersChangeUntilMs = client.Loop.NowMs + ReportedWithinMs;
+        client.Loop.Shards.AskForSettings();
+    }
+}

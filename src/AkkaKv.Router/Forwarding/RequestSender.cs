@@ -1,0 +1,170 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Router.Clients;
+using AkkaKv.Router.Masters;
+using AkkaKv.Router.Requests;
+
+namespace AkkaKv.Router.Forwarding;
+
+/// <summary>Chooses the connection for a request whose shard is known, and writes the request with any setup commands that it needs.</summary>
+internal sealed class RequestSender(RoutedClient client)
+{
+    private DedicatedConnection? _tunnel;
+
+    private ClientTransactionState Transactions => client.Forwarder.Transactions;
+
+    public bool MustDrain(RoutedRequest request, ClientShardRoute lane) => lane.MustDrain(request, MayShare(request, lane));
+
+    public MasterConnection? FindConnection(RoutedRequest request, ClientShardRoute lane) =>
+        lane.FindConnection(MayShare(request, lane), request.MayBeHeld);
+
+    /// <summary>If the client has sent PSYNC, forwards its request to the master without expecting a reply. Otherwise does nothing and returns false.</summary>
+    public bool TryTunnel(RoutedRequest request)
+    {
+        if (_tunnel is null)
+        {
+            return false;
+        }
+
+        SendWithoutReply(request, _tunnel);
+        return true;
+    }
+
+    /// <summary>Sends a request on a connection to its master. Returns false if the client's in-flight requests must be answered first.</summary>
+    public bool TrySend(RoutedRequest request, ClientShardRoute lane, MasterConnection connection)
+    {
+        request.FramesLeft = 1;
+        if (connection is DedicatedConnection own)
+        {
+            return TrySendOnDedicated(request, lane, own);
+        }
+
+        connection.Output.Write(request.Bytes.Span);
+        lane.OnSent(connection, request);
+        return true;
+    }
+
+    private bool MayShare(RoutedRequest request, ClientShardRoute lane) =>
+        request is { Command.IsPlain: true, Transaction: null, Bytes.Length: <= ClientLimits.SharedBytesMax } && client.Limits.MayShare
+            && client.State.Identity is not null && !lane.PrefersOwn;
+
+    private bool TrySendOnDedicated(RoutedRequest request, ClientShardRoute lane, DedicatedConnection own)
+    {
+        if (client.State.Identity is null)
+        {
+            client.Queue.Split(request);
+        }
+
+        var command = request.Command;
+
+        // Before resending a transaction's queued commands to a master, wait for the outstanding replies, because they show whether the transaction has already
+        // failed.
+        if (request.Transaction is not null && client.Routes.InFlight > 0
+            && (!ClientTransactionState.Continues(request, own) || request is { IsQueued: false, Transaction.IsBrokenElsewhere: true }))
+        {
+            return false;
+        }
+
+        if (request is { Transaction: not null, IsQueued: false } && Transactions.TryFailExec(request, own))
+        {
+            return true;
+        }
+
+        if (request.Blocks && command.Rule.To == RoutingTarget.WrittenShards && !lane.ConfirmHasAllWrites(own))
+        {
+            client.Replies.Fail(request, RouterErrors.WaitAfterMasterChange);
+            return true;
+        }
+
+        if (request is { Blocks: true, Details.WaitsUntilMs: not null } && !own.IsTrusted && !BlockingRequests.CanRepeat(client, request))
+        {
+            client.Replies.Fail(request, RouterErrors.Overtaken);
+            return true;
+        }
+
+        if (command.Action == RouterAction.Replication && ExpectsNoReply(request))
+        {
+            if (command.Name != "replconf")
+            {
+                (_tunnel = own).IsTunnel = true;
+            }
+
+            SendWithoutReply(request, own);
+            return true;
+        }
+
+        Transactions.DiscardOther(request, own);
+        SetCaching(request, own);
+        Transactions.Prepare(request, own);
+        if (command.Action == RouterAction.NameScript)
+        {
+            client.Forwarder.Scripts.Prepare(own, command, client.Loop.Requests.Parse(request));
+        }
+
+        if (command.Action == RouterAction.Subscription && request.Transaction is null)
+        {
+            request.FramesLeft = client.State.CountConfirmations(command, client.Loop.Requests.Parse(request));
+        }
+
+        if (request.Blocks)
+        {
+            BlockingRequests.Write(client, request, own);
+        }
+        else
+        {
+            own.Output.Write(request.Bytes.Span);
+        }
+
+        ClientTransactionState.OnSent(request, own);
+        lane.OnSent(own, request);
+        return true;
+    }
+
+    private bool ExpectsNoReply(RoutedRequest request) =>
+        request.Command.Name != "replconf"
+            || (client.Loop.Requests.Parse(request) is var arguments && (arguments.Is(1, "ack"u8) || arguments.Is(1, "getack"u8)));
+
+    private void SendWithoutReply(RoutedRequest request, DedicatedConnection own)
+    {
+        own.Output.Write(request.Bytes.Span);
+        own.Schedule();
+        client.Replies.Answer(request, default);
+    }
+
+    /// <summary>
+    /// Sets or clears CLIENT CACHING on a master connection before a request is sent. The flag must apply to the client's next command, whichever shard gets
+    /// it, and must not stay set for a later command.
+    /// </summary>
+    private void SetCaching(RoutedRequest request, DedicatedConnection own)
+    {
+        if (client.State.CachingArgument is not { } word)
+        {
+            return;
+        }
+
+        if (request.Command.Action == RouterAction.Caching)
+        {
+            own.HasCaching |= client.Loop.Requests.Parse(request).Text(2).Equals(word, StringComparison.OrdinalIgnoreCase);
+            return;
+        }
+
+        var opensTransaction = request.Transaction is not null && !ClientTransactionState.Continues(request, own);
+        if (request.Transaction is { } transaction)
+        {
+            transaction.HasCaching |= request.HasCaching;
+            if (request.TransactionOffset > 0 && !opensTransaction)
+            {
+                own.HasCaching &= request.IsQueued && request.Command.Action != RouterAction.Discard;
+                return;
+            }
+        }
+
+        // To clear the connection's CLIENT CACHING flag, send HELLO: any command except CLIENT clears the flag, and ACLs allow HELLO for every user.
+        var wanted = request.Transaction?.HasCaching ?? request.HasCaching;
+        if (wanted != own.HasCaching)
+        {
+            own.Ask((wanted ? RouterRequestBuilder.Of("CLIENT", "CACHING", word) : RouterRequestBuilder.Of("HELLO")).View);
+        }
+
+        own.HasCaching = wanted && (request.IsQueued || request.Command.Row?.Parent?.Name == "client");
+    }
+}

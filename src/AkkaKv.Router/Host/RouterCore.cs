@@ -1,0 +1,251 @@
+using System.Net.Sockets;
+using AkkaKv.Cluster;
+using AkkaKv.Commands.Host;
+using AkkaKv.Network;
+using AkkaKv.Network.Tls;
+using AkkaKv.Node.LifeCycle;
+using AkkaKv.Node.Operations;
+using AkkaKv.Platform;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Router.Host;
+
+/// <summary>
+/// Accepts a router's client connections, and passes the masters' addresses to the router's per-thread event loops. Its public members run on the router's
+/// actor.
+/// </summary>
+internal sealed class RouterCore
+{
+    private const int Backlog = 511;
+
+    private readonly RouterSettings _settings;
+    private readonly TlsContext _tls;
+    private readonly IMailbox _self;
+    private readonly ILog _log;
+    private readonly RouterContext _context;
+    private readonly RouterLoopHost[] _loops;
+    private readonly MasterTracker _masterTracker = new();
+    private ClusterView _shards = ClusterView.Unknown;
+    private IListener? _listener;
+    private int _clientCount;
+    private uint _accepted;
+
+    /// <summary>Creates a router whose ports are still closed.</summary>
+    /// <param name="settings">The router's settings.</param>
+    /// <param name="tls">The TLS certificates for the router's client port and for its outgoing connections.</param>
+    /// <param name="hasShards">Whether several masters share the keys.</param>
+    /// <param name="secret">The cluster's secret; empty if it has none.</param>
+    /// <param name="machine">The router's clock and network.</param>
+    /// <param name="self">The router's actor, which receives <see cref="StartOnDemandTimer"/> and <see cref="MasterAddressComparisonResult"/>.</param>
+    /// <param name="log">The router's log.</param>
+    /// <param name="status">Provides the cluster's status for operators.</param>
+    public RouterCore(
+        RouterSettings settings, TlsContext tls, bool hasShards, RotatingSecret secret, MachineServices machine, IMailbox self, ILog log,
+        IClusterStatusSource? status)
+    {
+        (_settings, _tls, HasShards, _self, _log) = (settings, tls, hasShards, self, log);
+        _context = new RouterContext(machine, self, settings.TlsLinks ? tls : null, log);
+        var limits = new RouterLimits
+        {
+            ParkTimeoutMs = (long)settings.ParkTimeout.TotalMilliseconds,
+            ParkBytesMax = settings.ParkBytes,
+            ClientBytesMax = settings.ClientBytes,
+            TotalBytesMax = settings.MaxBytes,
+        };
+        var common = new RouterSharedState(limits, secret) { Status = status };
+        _loops = [.. Enumerable.Range(0, machine.Network.SocketThreads).Select(thread => new RouterLoopHost(_context, common, hasShards, thread))];
+    }
+
+    /// <summary>
+    /// The sentinels that the router asks for the master's address. Empty in a sharded cluster, where the router learns the masters from the cluster instead.
+    /// </summary>
+    public IEnumerable<HostPort> Sentinels => HasShards ? [] : _settings.Sentinels;
+
+    /// <summary>The certificates for connections to sentinels and masters; null: without TLS.</summary>
+    public TlsContext? LinkTls => _context.LinkTls;
+
+    private bool HasShards { get; }
+
+    /// <summary>Opens the router's client ports.</summary>
+    /// <exception cref="PortOpenFailedException">A port cannot be opened.</exception>
+    public PortsOpened Open()
+    {
+        _listener = _context.Machine.Network.Listen(_settings.Host, _settings.Port, _settings.TlsPort, Backlog, _tls, Accept);
+        _listener.Start();
+        foreach (var endPoint in _listener.EndPoints)
+        {
+            _log.Info("Router for {0} listens on {1}", HasShards ? "all shards" : _settings.MasterName, endPoint);
+        }
+
+        return new PortsOpened(_listener.EndPoints[0]);
+    }
+
+    /// <summary>
+    /// Closes the ports, and each client's connection when its requests are answered. Calls back on the actor when no client is left, or after
+    /// <c>drain-timeout</c>.
+    /// </summary>
+    public void Drain(Action done)
+    {
+        _listener?.Dispose();
+        OnEachLoop(loop => loop.Drain());
+        var (clock, isDone) = (_context.Machine.Clock, false);
+        var deadlineMs = clock.MonotonicMs + (long)_settings.DrainTimeout.TotalMilliseconds;
+        new OnDemandTimer(_self, RouterLoop.TickInterval, IsWaiting).Request();
+
+        bool IsWaiting()
+        {
+            foreach (var host in _loops)
+            {
+                host.Run(host.Lingering.CloseDelivered);
+            }
+
+            if (!isDone && (clock.MonotonicMs >= deadlineMs
+                || (Volatile.Read(ref _clientCount) == 0 && _loops.All(host => host.Ask(() => host.Loop.ClientCount) == 0))))
+            {
+                isDone = true;
+                done();
+            }
+
+            return !isDone;
+        }
+    }
+
+    /// <summary>Closes the router's ports and all its connections.</summary>
+    public void Close()
+    {
+        _listener?.Dispose();
+        OnEachLoop(loop => loop.Close());
+        foreach (var host in _loops)
+        {
+            host.Run(host.Lingering.Close);
+        }
+    }
+
+    /// <summary>Handles a change of the shards or their masters.</summary>
+    public void OnShards(ClusterView view)
+    {
+        if (!HasShards)
+        {
+            return;
+        }
+
+        foreach (var shard in view.Shards)
+        {
+            if (_shards.Find(shard.Name)?.Master.Id != shard.Master.Id)
+            {
+                _log.Info("Forwarding for {0} to the master {1}, epoch {2}", shard.Name, shard.Master, shard.Epoch);
+            }
+        }
+
+        _shards = view;
+        OnEachLoop(loop => loop.SetShards(view));
+    }
+
+    /// <summary>Handles a sentinel's notice that names a master.</summary>
+    public void OnMasterChanged(MasterChanged change)
+    {
+        if (HasShards || change.MasterName != _settings.MasterName)
+        {
+            return;
+        }
+
+        var named = new MasterAddress(change.Host, change.Port, change.ConfigEpoch);
+
+        // The same master may be reported by host name (over Akka.Cluster) and by IP address (over RESP). If only the host differs from the known master's
+        // address, check whether both refer to the same host.
+        if (_masterTracker.Current is { } known && known != named && known with { Host = named.Host } == named)
+        {
+            _context.Machine.Network.AreSameHost(
+                known.Host, named.Host, retryFor: TimeSpan.Zero, areSame => _self.Post(new MasterAddressComparisonResult(known, named, areSame)));
+        }
+        else
+        {
+            OnMasterReport(named);
+        }
+    }
+
+    /// <summary>Handles the result of the host name lookup that <see cref="OnMasterChanged"/> began.</summary>
+    public void OnHostsCompared(MasterAddressComparisonResult compared) => OnMasterReport(compared.AreSame ? compared.Known : compared.Heard);
+
+    /// <summary>Handles a sentinel's notice that a master is about to give up its role.</summary>
+    public void OnMasterLeaves(UpcomingHandoverAnnouncement leaves)
+    {
+        if (HasShards || leaves.MasterName == _settings.MasterName)
+        {
+            OnEachLoop(loop => loop.OnHandoverAnnounced(leaves.MasterName));
+        }
+    }
+
+    /// <summary>The router's state, for operators.</summary>
+    public RouterReport Describe()
+    {
+        HostPort? address = _masterTracker.Current is { } master ? new HostPort(master.Host, master.Port) : null;
+        var (traffic, statistics) = (_context.Traffic, new RouterStatistics());
+        OnEachLoop(loop => loop.AddStatisticsTo(statistics));
+        return new(_settings.MasterName, address, _masterTracker.Current?.ConfigEpoch ?? 0, Volatile.Read(ref _clientCount), _settings.MaxClients,
+            traffic.Received, traffic.Sent)
+        {
+            Masters = HasShards ? MastersOf(_shards) : [(_settings.MasterName, address)],
+            IsReady = _loops.All(host => host.Ask(() => host.Loop.IsReady)),
+            Statistics = statistics,
+            Survey = _loops[0].Ask(_loops[0].Loop.SurveyMasters),
+        };
+    }
+
+    /// <summary>
+    /// Lists each shard's master. Shards that have left the cluster are skipped: the slot map still names them, but their nodes are no longer known.
+    /// </summary>
+    private static List<(string, HostPort?)> MastersOf(ClusterView view) => view is { IsComplete: true, Map: { } map }
+        ? [.. map.Shards.Select(view.Find).OfType<Shard>().Select(shard => (shard.Name, (HostPort?)shard.Master.Address))]
+        : [("of all shards", null)];
+
+    /// <summary>Accepts a router's client. Runs on the accepting thread, which any exception other than a lost connection would end.</summary>
+    private void Accept(ConnectedSocket socket)
+    {
+        try
+        {
+            Admit(socket);
+        }
+        catch (Exception defect) when (defect is not (SocketException or ObjectDisposedException))
+        {
+            _log.Error(defect, "An internal error occurred while handling a new client. The router continues. Please report this as a bug");
+            socket.Dispose();
+        }
+    }
+
+    private void Admit(ConnectedSocket socket)
+    {
+        if (Volatile.Read(ref _clientCount) >= _settings.MaxClients)
+        {
+            socket.Refuse("-ERR max number of clients reached\r\n"u8);
+            return;
+        }
+
+        _loops[Interlocked.Increment(ref _accepted) % _loops.Length].Accept(socket, ended: () => Interlocked.Decrement(ref _clientCount));
+        Interlocked.Increment(ref _clientCount);
+    }
+
+    private void OnMasterReport(MasterAddress named)
+    {
+        if (!_masterTracker.OnReport(named, _context.Machine.Clock.MonotonicMs))
+        {
+            return;
+        }
+
+        _log.Info("Forwarding to the master {0}, epoch {1}", new HostPort(named.Host, named.Port), named.ConfigEpoch);
+        OnEachLoop(loop => loop.SetMaster(named));
+    }
+
+    private void OnEachLoop(Action<RouterLoop> work)
+    {
+        foreach (var host in _loops)
+        {
+            host.Run(() => work(host.Loop));
+        }
+    }
+}
+
+/// <summary>Notifies the router whether a newly reported master is the known master under another host name.</summary>
+internal sealed record MasterAddressComparisonResult(MasterAddress Known, MasterAddress Heard, bool AreSame);

@@ -1,0 +1,88 @@
+using AkkaKv.Network;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Router.Host;
+
+/// <summary>A router's TCP connection to a client or a master. It passes socket events to its <c>RouterEndpoint</c> on the router's event loop.</summary>
+internal sealed class RouterSocket(ConnectedSocket socket, TrafficCounters traffic, RouterLoopHost host, RouterEndpoint endpoint)
+    : TcpConnection(socket, traffic), IRouterSocket
+{
+    private volatile bool _wantsDrained;
+
+    /// <summary>Called once, when the connection has ended.</summary>
+    public Action? Ended { get; init; }
+
+    void IRouterSocket.Send(OutputBuffer bytes)
+    {
+        Send(bytes);
+        if (UnsentBytes == 0)
+        {
+            return;
+        }
+
+        // Check for unsent bytes again after asking to be notified when they are sent, because the send may have finished in between.
+        _wantsDrained = true;
+        if (UnsentBytes == 0)
+        {
+            OnDrained();
+        }
+    }
+
+    void IRouterSocket.ResumeInput()
+    {
+        HasInputLeft = InputEnd > InputStart;
+        ContinueReceivingLater();
+    }
+
+    void IRouterSocket.SendAndClose(OutputBuffer bytes)
+    {
+        if (host.Loop.IsDraining && host.Lingering.TryAdd(this, bytes.Length))
+        {
+            Send(bytes);
+            return;
+        }
+
+        HoldOutputUntilClose();
+        Send(bytes);
+        CloseWhenSent();
+    }
+
+    /// <inheritdoc/>
+    protected override bool OnInput()
+    {
+        using var turn = host.Enter();
+        try
+        {
+            InputStart = endpoint.OnInput(Buffer, InputStart, InputEnd);
+            return endpoint.WantsInput;
+        }
+        catch (Exception defect)
+        {
+            host.OnDefect(defect);
+            Close();
+            return false;
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override void OnEndOfInput() => host.Run(endpoint.OnEndOfInput);
+
+    /// <inheritdoc/>
+    protected override void OnClosed()
+    {
+        host.Run(endpoint.OnClosed);
+        Ended?.Invoke();
+    }
+
+    /// <inheritdoc/>
+    protected override void OnDrained()
+    {
+        if (!_wantsDrained)
+        {
+            return;
+        }
+
+        _wantsDrained = false;
+        host.Run(endpoint.OnDrained);
+    }
+}

@@ -1,0 +1,50 @@
+using AkkaKv.Protocol;
+using AkkaKv.Router.Requests;
+
+namespace AkkaKv.Router.Masters;
+
+/// <summary>
+/// A request sent to a master that has not replied yet. It is either a client's request, or the router's own request with a callback for the reply.
+/// </summary>
+internal readonly record struct AwaitedReply(RoutedRequest? Request, Action<RespValue>? OnReply, int Frames);
+
+/// <summary>The requests on a connection that the master has not answered, in order.</summary>
+internal sealed class AwaitedReplies
+{
+    private readonly Queue<AwaitedReply> _sent = new();
+
+    /// <summary>
+    /// The individual requests of a pipelined group that was split while it was the oldest unanswered request. The master's replies to them arrive before all
+    /// other replies.
+    /// </summary>
+    private readonly Queue<AwaitedReply> _members = new();
+
+    public int Count => _members.Count + _sent.Count;
+
+    private Queue<AwaitedReply> Front => _members.Count > 0 ? _members : _sent;
+
+    public void Enqueue(AwaitedReply awaited) => _sent.Enqueue(awaited);
+
+    public bool TryPeek(out AwaitedReply next) => Front.TryPeek(out next);
+
+    public AwaitedReply Dequeue() => Front.Dequeue();
+
+    /// <summary>
+    /// If the oldest unanswered request is a <see cref="PipelinedRequestGroup"/>, splits it into its individual requests, so that their replies are handled one
+    /// by one.
+    /// </summary>
+    public void SplitFirst()
+    {
+        if (!TryPeek(out var first) || first.Request is not { Count: > 1 and var count } member)
+        {
+            return;
+        }
+
+        _sent.Dequeue();
+        member.ShardRoute!.Client.Queue.Split(member);
+        for (; count > 0; count--, member = member.Next!)
+        {
+            _members.Enqueue(new AwaitedReply(member, null, 0));
+        }
+    }
+}

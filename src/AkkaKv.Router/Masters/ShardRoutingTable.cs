@@ -1,0 +1,146 @@
+using AkkaKv.Router.Requests;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Router.Masters;
+
+/// <summary>The shards and their slots. A cluster without shards is one shard that has every key.</summary>
+internal sealed class ShardRoutingTable(RouterLoop loop, bool hasSlots)
+{
+    /// <summary>The longest time, in milliseconds, that a moved slot's new owner is assumed to lag behind the router in learning of the move.</summary>
+    private const long MoveGraceMs = 500;
+
+    private readonly List<RoutedShard> _shards = [];
+
+    /// <summary>
+    /// For each hash slot, the time until which the slot's new owner may not yet know that the slot has moved to it. Null until a slot moves.
+    /// </summary>
+    private long[]? _moveGraceUntilMs;
+    private long _anyMoveGraceUntilMs = long.MinValue;
+
+    /// <summary>Whether the cluster is sharded, so that keys belong to hash slots.</summary>
+    public bool HasSlots => hasSlots;
+
+    /// <summary>The slot map; null in a cluster without slots, and until a map is known.</summary>
+    public SlotMap? Map { get; private set; }
+
+    /// <summary>A counter that changes whenever a slot gets another owner, or a slot move begins or ends.</summary>
+    public long Version { get; private set; }
+
+    public bool AreSlotsMoving => Map is { Moves.Count: > 0 };
+
+    /// <summary>The shards, by their index in the slot map. Empty until a master or a map is known.</summary>
+    public IReadOnlyList<RoutedShard> All => _shards;
+
+    public bool IsAnyReachable => _shards.Exists(shard => shard is { HasSlots: true, IsUp: true, Control.IsUsable: true });
+
+    /// <summary>Whether all masters that own hash slots allow access without authentication, according to their latest reports.</summary>
+    public bool AllowsUnauthenticated => _shards.Exists(shard => shard.HasSlots) && _shards.TrueForAll(shard => !shard.HasSlots || shard.ServingState.IsOpen);
+
+    /// <summary>The owner of a slot. An unassigned slot goes to the first shard, which replies with the error.</summary>
+    public RoutedShard OwnerOf(int slot) => _shards[Map is { } map ? Math.Max(0, map.IndexOfOwner(slot)) : 0];
+
+    /// <summary>
+    /// Whether a slot has moved so recently that its new owner may not know of the move yet. For a request with several slots, whether any slot has.
+    /// </summary>
+    public bool HasJustMoved(int slot) =>
+        loop.NowMs < _anyMoveGraceUntilMs && (slot == RoutedRequest.SeveralSlots || (slot >= 0 && loop.NowMs < _moveGraceUntilMs![slot]));
+
+    public RoutedShard? Find(string name) => hasSlots ? _shards.Find(shard => shard.Name == name) : _shards.FirstOrDefault();
+
+    /// <summary>One of the shards that have slots and are up; null if there is none.</summary>
+    /// <param name="choice">A number that determines which of the available shards is picked; consecutive numbers spread evenly over the shards.</param>
+    public RoutedShard? PickLive(long choice)
+    {
+        var count = 0;
+        foreach (var shard in _shards)
+        {
+            count += shard is { HasSlots: true, IsUp: true } ? 1 : 0;
+        }
+
+        var left = count == 0 ? 0 : choice % count;
+        foreach (var shard in _shards)
+        {
+            if (shard is { HasSlots: true, IsUp: true } && left-- == 0)
+            {
+                return shard;
+            }
+        }
+
+        return null;
+    }
+
+    public void SetMaster(MasterAddress master) => At(0).Update(master, isReportedDown: false, hasSlots: true, isInUse: true);
+
+    public void SetView(ClusterView view)
+    {
+        if (view.Map is not { } map)
+        {
+            return;
+        }
+
+        if (Map is { } former && former.Version != map.Version)
+        {
+            RecordMovedSlots(former, map);
+        }
+
+        Version += map.Version == Map?.Version ? 0 : 1;
+        Map = map;
+        for (var index = 0; index < Math.Max(_shards.Count, map.Shards.Count); index++)
+        {
+            var (shard, isMapped) = (At(index), index < map.Shards.Count);
+            shard.Name = isMapped ? map.Shards[index] : "";
+            var known = view.Find(shard.Name);
+            var master = known is null ? null : new MasterAddress(known.Master.Host, known.Master.Port, known.Epoch);
+            var isInUse = isMapped && map.IsInUse(index);
+            shard.Update(isInUse ? master : null, known?.Master.IsDown ?? true, isMapped && map.HasSlots(index), isInUse);
+        }
+    }
+
+    public void AskForSettings() => _shards.ForEach(shard => shard.Control?.Report());
+
+    public bool Tick()
+    {
+        var isNeeded = false;
+        foreach (var shard in _shards)
+        {
+            isNeeded |= shard.Tick();
+            isNeeded |= shard.Pacer.Tick();
+        }
+
+        return isNeeded;
+    }
+
+    public bool Cron(bool hasClients)
+    {
+        var isNeeded = false;
+        foreach (var shard in _shards)
+        {
+            isNeeded |= shard.Cron(hasClients);
+        }
+
+        return isNeeded;
+    }
+
+    public void Close() => _shards.ForEach(shard => shard.Close());
+
+    private void RecordMovedSlots(SlotMap former, SlotMap map)
+    {
+        for (var slot = 0; slot < KeySlot.Count; slot++)
+        {
+            if (former.IndexOfOwner(slot) is >= 0 and var owner && owner != map.IndexOfOwner(slot))
+            {
+                (_moveGraceUntilMs ??= new long[KeySlot.Count])[slot] = _anyMoveGraceUntilMs = loop.NowMs + MoveGraceMs;
+            }
+        }
+    }
+
+    private RoutedShard At(int index)
+    {
+        if (index == _shards.Count)
+        {
+            _shards.Add(new RoutedShard(loop, index));
+        }
+
+        return _shards[index];
+    }
+}

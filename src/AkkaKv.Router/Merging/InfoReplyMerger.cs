@@ -1,0 +1,116 @@
+using System.Collections.Frozen;
+using System.Globalization;
+using System.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Router.Merging;
+
+/// <summary>
+/// Merges the INFO replies of several masters: the first reply, with additive fields summed over all. Clients of the router read it as a single server's INFO,
+/// mostly for totals.
+/// </summary>
+internal static class InfoReplyMerger
+{
+    /// <summary>The suffix of a field that shows another field's size in human-readable form.</summary>
+    private const string Human = "_human";
+
+    /// <summary>The field name of the INFO lines that list modules. Masters append a number to this name, which the router removes for its clients.</summary>
+    private const string Module = "module";
+
+    private static readonly FrozenSet<string> Summed = (
+        "used_memory used_memory_rss used_memory_dataset used_memory_overhead total_commands_processed instantaneous_ops_per_sec total_net_input_bytes "
+            + "total_net_output_bytes "
+        + "instantaneous_input_kbps instantaneous_output_kbps expired_keys evicted_keys keyspace_hits keyspace_misses total_error_replies "
+        + "rdb_changes_since_last_save maxmemory "
+        + "used_memory_peak connected_clients blocked_clients clients_in_timeout_table total_watched_keys total_blocking_keys total_blocking_keys_on_nokey "
+        + "expired_subkeys expired_fields "
+        + "search_used_memory_indexes search_used_memory_vector_index search_global_total_user search_errors_indexing_failures "
+        + "acl_access_denied_auth acl_access_denied_cmd acl_access_denied_key acl_access_denied_channel acl_access_denied_db acl_access_denied_tls_cert")
+            .Split(' ').ToFrozenSet(StringComparer.Ordinal);
+
+    public static string Of(IReadOnlyList<string> texts)
+    {
+        if (texts[0].Length == 0)
+        {
+            return "";
+        }
+
+        var fields = texts.Select(Fields).ToArray();
+        var text = new StringBuilder();
+        foreach (var line in texts[0].TrimEnd().Split("\r\n"))
+        {
+            var name = line[..Math.Max(0, line.IndexOf(':'))];
+            if (IsDatabase(name))
+            {
+                continue;
+            }
+
+            if (IsNumbered(name, Module))
+            {
+                text.Append(Module).Append(line.AsSpan(name.Length)).Append("\r\n");
+            }
+            else
+            {
+                text.Append(SumOf(name, fields) is { } sum ? $"{name}:{sum}" : line).Append("\r\n");
+            }
+
+            if (line == "# Keyspace")
+            {
+                WriteDatabases(fields, text);
+            }
+        }
+
+        return text.ToString();
+    }
+
+    private static Dictionary<string, string> Fields(string text) =>
+        text.Split("\r\n").Where(line => line.Contains(':')).DistinctBy(line => line[..line.IndexOf(':')])
+        .ToDictionary(line => line[..line.IndexOf(':')], line => line[(line.IndexOf(':') + 1)..], StringComparer.Ordinal);
+
+    private static bool IsDatabase(string name) => IsNumbered(name, "db");
+
+    private static bool IsNumbered(string name, string prefix) =>
+        name.StartsWith(prefix, StringComparison.Ordinal) && name.Length > prefix.Length && !name.AsSpan(prefix.Length).ContainsAnyExceptInRange('0', '9');
+
+    /// <summary>The sum of an INFO field over all masters; null if the field is not additive.</summary>
+    private static string? SumOf(string name, Dictionary<string, string>[] fields)
+    {
+        var isHuman = name.EndsWith(Human, StringComparison.Ordinal);
+        var number = isHuman ? name[..^Human.Length] : name;
+        if (!Summed.Contains(number))
+        {
+            return null;
+        }
+
+        var sum = fields.Sum(one => decimal.TryParse(one.GetValueOrDefault(number), CultureInfo.InvariantCulture, out var value) ? value : 0);
+        return isHuman ? ByteSizeFormatter.Format(long.CreateSaturating(sum)) : sum.ToString(CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>Merges lines like <c>db0:keys=3,expires=1,avg_ttl=70</c>. Counts are summed, and <c>avg_ttl</c> is the mean over all expiring keys.</summary>
+    private static void WriteDatabases(IReadOnlyList<Dictionary<string, string>> fields, StringBuilder text)
+    {
+        foreach (var database in fields.SelectMany(one => one.Keys).Where(IsDatabase).Distinct()
+            .OrderBy(name => int.Parse(name.AsSpan(2), CultureInfo.InvariantCulture)))
+        {
+            var sums = new Dictionary<string, long>(StringComparer.Ordinal);
+            foreach (var facts in fields.Where(one => one.ContainsKey(database)).Select(one => ParseCounters(one[database])))
+            {
+                foreach (var (name, value) in facts)
+                {
+                    sums[name] = sums.GetValueOrDefault(name) + (name == "avg_ttl" ? value * facts.GetValueOrDefault("expires") : value);
+                }
+            }
+
+            if (sums.ContainsKey("avg_ttl"))
+            {
+                sums["avg_ttl"] /= Math.Max(1, sums.GetValueOrDefault("expires"));
+            }
+
+            text.Append(database).Append(':').AppendJoin(',', sums.Select(sum => string.Create(CultureInfo.InvariantCulture, $"{sum.Key}={sum.Value}")))
+                .Append("\r\n");
+        }
+    }
+
+    private static Dictionary<string, long> ParseCounters(string text) => text.Split(',').Select(fact => fact.Split('=', 2)).Where(fact => fact.Length == 2)
+        .ToDictionary(fact => fact[0], fact => long.TryParse(fact[1], CultureInfo.InvariantCulture, out var value) ? value : 0, StringComparer.Ordinal);
+}

@@ -1,0 +1,64 @@
+using AkkaKv.Protocol;
+using AkkaKv.Router.Clients;
+
+namespace AkkaKv.Router.Requests;
+
+/// <summary>
+/// A group of simple requests at the start of a client's pipeline, which the router of an unsharded cluster routes as one <see cref="RoutedRequest"/>.
+/// <see cref="RequestQueue.Split"/> splits the group into single requests unless its client may share connections and all its replies arrive together,
+/// without an error, while it is at the head of the client's queue.
+/// </summary>
+/// <param name="Count">The number of requests in the group.</param>
+/// <param name="Length">The total size of the group's requests in bytes.</param>
+/// <param name="Command">The command by which the group is routed: a write command, if the group has one.</param>
+/// <param name="Last">The command of the group's last request.</param>
+internal readonly record struct PipelinedRequestGroup(int Count, int Length, RoutedCommand Command, RoutedCommand Last)
+{
+    /// <summary>
+    /// The maximum number of pipelined requests that the router forwards as one group. It must not exceed the number of requests that any client is always
+    /// allowed to have in flight on a shared connection.
+    /// </summary>
+    public const int CountMax = ClientLimits.WindowMin;
+
+    /// <summary>
+    /// The maximum size in bytes of a group of pipelined requests. It is far below any configurable limit on request size, so those limits need no check for a
+    /// group.
+    /// </summary>
+    public const int BytesMax = 4 * 1024;
+
+    /// <summary>
+    /// Finds the pipelined requests at the start of a client's input that can be forwarded as one group. Returns false if there are fewer than two.
+    /// </summary>
+    public static bool TryFind(ReadOnlySpan<byte> input, out PipelinedRequestGroup group)
+    {
+        input = input[..Math.Min(input.Length, BytesMax)];
+        var (count, length, leading, last) = (0, 0, RoutedCommand.Unknown, RoutedCommand.Unknown);
+        ReadOnlySpan<byte> lastName = default;
+        while (count < CountMax
+            && ShortFrameScanner.FindRequestEnd(input, length, out var name, out var argumentCount) is var end and not ShortFrameScanner.Unknown)
+        {
+            // A single request cannot form a group. Stop here, so that its command is not looked up both here and when it is routed alone.
+            if (count == 0 && end == input.Length)
+            {
+                break;
+            }
+
+            var command = name.SequenceEqual(lastName) ? last : RoutedCommand.OfName(name);
+            if (!command.MayJoinGroup || !command.Row!.AcceptsCount(argumentCount))
+            {
+                break;
+            }
+
+            if (count == 0 || command.MayWrite)
+            {
+                leading = command;
+            }
+
+            (count, length, last) = (count + 1, end, command);
+            lastName = name;
+        }
+
+        group = new PipelinedRequestGroup(count, length, leading, last);
+        return count > 1;
+    }
+}

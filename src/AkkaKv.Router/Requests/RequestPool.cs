@@ -1,0 +1,119 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Router.Requests;
+
+/// <summary>
+/// A router loop's pool of request objects, which avoids allocations. It also parses a stored request's arguments again when they are needed.
+/// </summary>
+internal sealed class RequestPool
+{
+    private const int KeptMax = 16 * 1024;
+    private const int GroupsKeptMax = 2 * 1024;
+
+    /// <summary>The position of the id in <c>FT.CURSOR READ index id</c>.</summary>
+    private const int CursorIdAt = 3;
+
+    private readonly Stack<RoutedRequest> _free = new();
+    private readonly Stack<RoutedRequest> _freeGroups = new();
+    private readonly RequestParser _parser = new() { BulkLengthMax = int.MaxValue };
+    private readonly RequestBatch _batch = new();
+    private readonly List<(int Position, KeySpec Spec)> _keys = [];
+
+    public RoutedRequest TakeEmpty()
+    {
+        var request = _free.TryPop(out var free) ? free : new RoutedRequest();
+        (request.Command, request.Slot) = (RoutedCommand.Unknown, RoutedRequest.NoSlot);
+        return request;
+    }
+
+    /// <summary>Copies a group of pipelined requests from the start of the client's input into one pooled request object.</summary>
+    public RoutedRequest Take(in PipelinedRequestGroup group, ReadOnlySpan<byte> input)
+    {
+        var request = _freeGroups.TryPop(out var free) ? free : new RoutedRequest(isForGroups: true);
+        (request.Command, request.Slot, request.Count) = (group.Command, RoutedRequest.NoSlot, group.Count);
+        request.Bytes.Write(input[..group.Length]);
+        return request;
+    }
+
+    /// <summary>Copies a client's request into a pooled object, and looks up its command and, in a sharded cluster, its hash slot.</summary>
+    public RoutedRequest Take(in RequestArguments arguments, bool hasSlots)
+    {
+        var request = TakeEmpty();
+        if (arguments.Raw.IsEmpty)
+        {
+            RequestWriter.Write(request.Bytes, arguments);
+        }
+        else
+        {
+            request.Bytes.Write(arguments.Raw);
+        }
+
+        request.Command = RoutedCommand.Of(arguments);
+        if (hasSlots && request.Command is { Row: { Keys.Count: > 0 } row, Action: not RouterAction.Subscription })
+        {
+            request.Slot = row.SingleKeyPosition > 0 ? KeySlot.Of(arguments[row.SingleKeyPosition]) : SlotOfKeys(row, arguments);
+        }
+        else if (hasSlots && request.Command.Rule.To == RoutingTarget.QueryCursor)
+        {
+            request.Slot = SlotOfCursor(arguments);
+        }
+
+        return request;
+    }
+
+    public void Return(RoutedRequest request)
+    {
+        request.Clear();
+        var (free, keptMax) = request.IsForGroups ? (_freeGroups, GroupsKeptMax) : (_free, KeptMax);
+        if (free.Count < keptMax)
+        {
+            free.Push(request);
+        }
+    }
+
+    /// <summary>Parses a stored request's arguments, which are valid until the next call.</summary>
+    public RequestArguments Parse(RoutedRequest request) => ParseAll(request)[0];
+
+    /// <summary>Parses the one or more pipelined requests stored in a request object. The result is valid until the next call.</summary>
+    public RequestBatch ParseAll(RoutedRequest request)
+    {
+        _batch.Clear();
+        _parser.Parse(request.Bytes.Array, 0, request.Bytes.Length, _batch, out _);
+        return _batch;
+    }
+
+    /// <summary>The argument positions of a request's keys. The list is valid until the next call.</summary>
+    public List<(int Position, KeySpec Spec)> FindKeys(CommandRow row, in RequestArguments arguments)
+    {
+        _keys.Clear();
+        if (!CommandKeyExtractor.TryFind(row, arguments, _keys, withChannels: true))
+        {
+            _keys.Clear();
+        }
+
+        return _keys;
+    }
+
+    /// <summary>The slot that an FT.CURSOR id belongs to. A non-numeric id gets no slot, because any master can produce the error.</summary>
+    private static int SlotOfCursor(in RequestArguments arguments) =>
+        arguments.Count > CursorIdAt && DecimalNumber.TryParse(arguments[CursorIdAt], out long id) ? (int)(id & (KeySlot.Count - 1)) : RoutedRequest.NoSlot;
+
+    private int SlotOfKeys(CommandRow row, in RequestArguments arguments)
+    {
+        var slot = RoutedRequest.NoSlot;
+        foreach (var (position, _) in FindKeys(row, arguments))
+        {
+            var next = KeySlot.Of(arguments[position]);
+            if (slot != RoutedRequest.NoSlot && next != slot)
+            {
+                return RoutedRequest.SeveralSlots;
+            }
+
+            slot = next;
+        }
+
+        return slot;
+    }
+}

@@ -1,0 +1,79 @@
+using System.Text;
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Router.Requests;
+
+/// <summary>The routing properties of a command, derived once from its row in the command table.</summary>
+internal sealed class RoutedCommand
+{
+    private static readonly RoutedCommand[] ById = [.. CommandTable.Default.RowsAndSubcommands.OrderBy(row => row.Id).Select(row => new RoutedCommand(row))];
+
+    private RoutedCommand(CommandRow row)
+    {
+        Row = row;
+        Name = row.FullName;
+        Rule = row.Routing ?? throw new InvalidOperationException($"The row of {row.FullName} has no routing rule.");
+        Action = Rule.Action;
+        MayBlock = row.Has(CommandFlags.Blocking) || Rule.To == RoutingTarget.WrittenShards;
+        var reportsOnly = Rule.To == RoutingTarget.Router || (Rule.To == RoutingTarget.AllShards && !Rule.Changes) || Rule.Merge == ReplyMergeMode.Clients
+            || Name == "config|get";
+        MayWrite = Rule.Changes || row.Has(CommandFlags.Write | CommandFlags.MayReplicate) || (row.Has(CommandFlags.Admin) && !reportsOnly);
+
+        // MIGRATE and scripts never use a connection that clients share. MIGRATE waits for another server, and a long script would delay the BUSY errors that
+        // other clients should get.
+        IsPlain = Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys
+            ? !MayBlock && !row.Has(CommandFlags.RunsScript | CommandFlags.Admin) && Name != "migrate"
+            : Name is "ping" or "echo" or "time" or "publish";
+        MayJoinGroup = IsPlain && Action == RouterAction.None && Rule.To is RoutingTarget.Keys or RoutingTarget.SplitKeys;
+        IsAllowedWhenSubscribed = row.Has(CommandFlags.SubscribedContext);
+        Repeat = RetrySafeWrites.Rules.GetValueOrDefault(Name);
+    }
+
+    private RoutedCommand() => (Name, Rule, MayWrite, IsAllowedWhenSubscribed) = ("", new RoutingRule(RoutingTarget.AnyShard), true, true);
+
+    /// <summary>
+    /// A command that is not in the table, or has the wrong number of arguments. Any master can produce the error, and a master with modules or renamed
+    /// commands may know the command.
+    /// </summary>
+    public static RoutedCommand Unknown { get; } = new();
+
+    /// <summary>The command's row in the command table; null for <see cref="Unknown"/>.</summary>
+    public CommandRow? Row { get; }
+
+    /// <summary>The command's full name in lower case, such as <c>client|id</c>.</summary>
+    public string Name { get; }
+
+    public RoutingRule Rule { get; }
+
+    public RouterAction Action { get; }
+
+    /// <summary>Whether the command may change data, publish or administer. If not, it can be retried.</summary>
+    public bool MayWrite { get; }
+
+    public bool MayBlock { get; }
+
+    /// <summary>Whether the command may use a shared connection: it never blocks, and depends only on the user, the protocol and the database.</summary>
+    public bool IsPlain { get; }
+
+    /// <summary>Whether the command may be part of a <see cref="PipelinedRequestGroup"/>.</summary>
+    public bool MayJoinGroup { get; }
+
+    public bool IsAllowedWhenSubscribed { get; }
+
+    public WriteRetrySafetyRule Repeat { get; }
+
+    /// <summary>Whether the command, once accepted, changes the client state that the router keeps.</summary>
+    public bool ChangesState => Action is RouterAction.Login or RouterAction.Remember or RouterAction.Subscription or RouterAction.Reset;
+
+    /// <summary>Looks a command up by name. Returns <see cref="Unknown"/> also for a command with subcommands.</summary>
+    public static RoutedCommand OfName(ReadOnlySpan<byte> name) =>
+        CommandTable.Default.Find(name) is { IsServed: true, Subcommands.Count: 0 } row ? ById[row.Id] : Unknown;
+
+    public static RoutedCommand Of(in RequestArguments request)
+    {
+        // EXEC is recognized even with the wrong number of arguments, because a refused EXEC still ends its transaction.
+        var row = CommandTable.Default.FindForCall(request);
+        return row is not null && (row.AcceptsCount(request.Count) || Ascii.EqualsIgnoreCase(request[0], "exec"u8)) ? ById[row.Id] : Unknown;
+    }
+}

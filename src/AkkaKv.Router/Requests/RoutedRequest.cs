@@ -1,0 +1,181 @@
+using AkkaKv.Commands.Table;
+using AkkaKv.Protocol;
+using AkkaKv.Router.Clients;
+using AkkaKv.Router.Forwarding;
+using AkkaKv.Router.Masters;
+using AkkaKv.Router.Merging;
+using AkkaKv.Router.Searching;
+
+namespace AkkaKv.Router.Requests;
+
+/// <summary>
+/// The states of a client's request in the router.
+/// <code>
+/// Unsent ──► Sent ──► Answered
+///   ▲         │ │        ▲
+///   │         │ └─► Syncing          the other shards have yet to learn the client's new state
+///   └─── Refused, Lost ──┘           <see cref="RequestRetryHandler"/> decides
+/// </code>
+/// </summary>
+internal enum RequestState
+{
+    Unsent,
+    Sent,
+    Syncing,
+
+    /// <summary>The node refused the request without executing it; another master may accept it.</summary>
+    Refused,
+
+    /// <summary>The connection to the master ended before the request's reply arrived.</summary>
+    Lost,
+    Answered,
+}
+
+/// <summary>
+/// A client's request while the router handles it, from its arrival until its reply is sent, or one shard's part of such a request. Instances are reused.
+/// </summary>
+/// <param name="isForGroups">Whether the request object keeps a buffer large enough for a <see cref="PipelinedRequestGroup"/>.</param>
+internal sealed class RoutedRequest(bool isForGroups = false)
+{
+    public const int NoSlot = -1;
+    public const int SeveralSlots = -2;
+
+    /// <summary>The estimated memory of a request object in bytes, without its buffers' contents.</summary>
+    public const int Overhead = 256;
+
+    /// <summary>Incremented each time the pooled request object is reused.</summary>
+    public int Generation { get; private set; }
+
+    public RoutedRequest? Next { get; set; }
+
+    /// <summary>The request's bytes, encoded in RESP.</summary>
+    public ByteBuffer Bytes { get; } = new(isForGroups ? PipelinedRequestGroup.BytesMax : ByteBuffer.UsualKeptMax);
+
+    /// <summary>The number of client requests that this object represents: one, or the size of a <see cref="PipelinedRequestGroup"/>.</summary>
+    public int Count { get; set; } = 1;
+
+    public bool IsForGroups => isForGroups;
+
+    /// <summary>
+    /// The bytes of memory accounted to the request, excluding its reply. For a group of pipelined requests the whole buffer counts, because it may be much
+    /// larger than its content.
+    /// </summary>
+    public int HeldBytes => (isForGroups ? Bytes.Array.Length : Bytes.Length) + (Count * Overhead);
+
+    /// <summary>The request's buffered reply; empty if the reply went straight to the client.</summary>
+    public ByteBuffer Reply { get; } = new();
+
+    public RoutedCommand Command { get; set; } = RoutedCommand.Unknown;
+
+    public RequestState State { get; set; }
+
+    /// <summary>The hash slot of the request's keys, <see cref="NoSlot"/> or <see cref="SeveralSlots"/>.</summary>
+    public int Slot { get; set; }
+
+    public long ArrivedAtNanoseconds { get; set; }
+
+    /// <summary>The client's route to the shard to which the request was last sent.</summary>
+    public ClientShardRoute? ShardRoute { get; set; }
+
+    /// <summary>Whether <see cref="RequestPlanner"/> has processed the request. Stays set on a retry.</summary>
+    public bool IsPlanned { get; set; }
+
+    /// <summary>Whether the client has turned off this request's reply with CLIENT REPLY.</summary>
+    public bool IsMuted { get; set; }
+
+    /// <summary>Whether CLIENT CACHING was given for this request.</summary>
+    public bool HasCaching { get; set; }
+
+    /// <summary>Whether the request is a blocking command, which may wait at the master until the command's timeout.</summary>
+    public bool Blocks { get; set; }
+
+    /// <summary>Whether a master has declined this read, because its reply would have delayed other clients' reads.</summary>
+    public bool WasDeclined { get; set; }
+
+    /// <summary>Whether the request's reply is expected to wait for the master's quorum.</summary>
+    public bool MayBeHeld => Command.MayWrite || WasDeclined;
+
+    /// <summary>Whether part of the request's reply has already been sent to the client.</summary>
+    public bool IsStreaming { get; set; }
+
+    /// <summary>How many RESP values of the request's reply are still to come.</summary>
+    public int FramesLeft { get; set; }
+
+    /// <summary>The transaction that the request belongs to, from MULTI to EXEC.</summary>
+    public RoutedTransaction? Transaction { get; set; }
+
+    /// <summary>The request's byte offset in its transaction.</summary>
+    public int TransactionOffset { get; set; }
+
+    /// <summary>The request's rarely needed state; null until one of its properties is set.</summary>
+    public RarelyUsedRequestFields? Details { get; private set; }
+
+    /// <summary>If this is a per-shard sub-request, the client request that it was split from; otherwise this request itself.</summary>
+    public RoutedRequest Root => Details?.Whole ?? this;
+
+    /// <summary>Whether the request is queued in a transaction until EXEC.</summary>
+    public bool IsQueued => Transaction is not null && Command.Action != RouterAction.Exec;
+
+    public RarelyUsedRequestFields EnsureDetails() => Details ??= new RarelyUsedRequestFields();
+
+    public void Clear()
+    {
+        Bytes.Clear();
+        Reply.Clear();
+        Generation++;
+        Count = 1;
+        (Next, ShardRoute, Transaction, Details, State) = (null, null, null, null, RequestState.Unsent);
+        IsPlanned = IsMuted = HasCaching = Blocks = IsStreaming = WasDeclined = false;
+    }
+}
+
+/// <summary>The rarely needed state of a <see cref="RoutedRequest"/>, such as that of a request that blocks or is split over several shards.</summary>
+internal sealed class RarelyUsedRequestFields
+{
+    /// <summary>Push messages that are buffered until this request's reply has been sent to the client.</summary>
+    public ByteBuffer? Pushes { get; set; }
+
+    /// <summary>For a fan-out request: its part for each shard.</summary>
+    public List<RoutedRequest>? Parts { get; set; }
+
+    /// <summary>For one shard's part of a fan-out request: the client's whole request.</summary>
+    public RoutedRequest? Whole { get; set; }
+
+    /// <summary>For one shard's part of a fan-out request: the indexes of the part's keys in the whole request.</summary>
+    public List<int>? KeyIndexes { get; set; }
+
+    /// <summary>
+    /// The <see cref="ShardRoutingTable.Version"/> of the routing table that was used to split the request into per-shard sub-requests.
+    /// </summary>
+    public long PartsVersion { get; set; }
+
+    public CrossShardScanCursor? Cursor { get; set; }
+
+    /// <summary>The progress of a request that needs several round trips to the shards.</summary>
+    public MultiRoundRequest? Rounds { get; set; }
+
+    /// <summary>For a sub-request sent to one shard: its size in bytes, as counted in the client's memory usage.</summary>
+    public int CountedBytes { get; set; }
+
+    /// <summary>Whether a master has already checked the user's ACL rights for the request.</summary>
+    public bool IsChecked { get; set; }
+
+    public long? FirstRefusedAtMs { get; set; }
+
+    /// <summary>When a blocking request was last sent.</summary>
+    public long? SentAtMs { get; set; }
+
+    public int TimesLost { get; set; }
+
+    /// <summary>For an EXEC whose reply was lost: the run id of the master that it was sent to.</summary>
+    public string? LostAtRunId { get; set; }
+
+    /// <summary>The deadline of a blocking request; null until it is sent.</summary>
+    public long? WaitsUntilMs { get; set; }
+
+    /// <summary>
+    /// A copy of the XREAD request in which each <c>$</c> is replaced by the stream id that it stood for when the request was first sent; null if those ids are
+    /// not known.
+    /// </summary>
+    public OwnedRequestArguments? Resolved { get; set; }
+}

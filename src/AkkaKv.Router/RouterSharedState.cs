@@ -1,0 +1,52 @@
+using AkkaKv.Commands.Host;
+using AkkaKv.Platform;
+using AkkaKv.Router.Clients;
+using AkkaKv.Router.Forwarding;
+using AkkaKv.Router.Searching;
+
+namespace AkkaKv.Router;
+
+/// <summary>The state that all event loops of one router share. Thread-safe.</summary>
+/// <param name="limits">The router's timeouts and memory limits.</param>
+/// <param name="secret">The cluster's secret; empty if the router has none.</param>
+public sealed class RouterSharedState(RouterLimits limits, RotatingSecret secret)
+{
+    private long _heldBytes;
+    private int _resubscribing;
+    private int _pacersBehind;
+
+    /// <summary>
+    /// Supplies the status with which <see cref="StatusInfoResponder"/> answers status requests. If null, those requests are forwarded to a master like any
+    /// other INFO.
+    /// </summary>
+    public IClusterStatusSource? Status { get; init; }
+
+    internal RouterLimits Limits => limits;
+
+    internal CurrentAndPreviousSecret Secret => secret.Value;
+
+    internal RouterScriptCache Scripts { get; } = new();
+
+    internal IndexDefinitionChangeQueue Changes { get; } = new();
+
+    /// <summary>The total buffer memory, in bytes, of those router clients whose buffers are large; see <see cref="ClientLimits"/>.</summary>
+    internal long HeldBytes => Volatile.Read(ref _heldBytes);
+
+    /// <summary>Whether the router is still restoring any client's subscriptions at a master.</summary>
+    internal bool IsResubscribing => Volatile.Read(ref _resubscribing) > 0;
+
+    /// <summary>Whether idle clients are waiting for their turn to connect to a master, which therefore does not list them yet.</summary>
+    internal bool HasUnlistedClients => Volatile.Read(ref _pacersBehind) > 0;
+
+    /// <summary>
+    /// The time until which the router assumes that ACL users may have key restrictions. It is set when a client changes the configuration, because the masters
+    /// take a moment to report the new ACL rules.
+    /// </summary>
+    internal long UsersChangeUntilMs { get; set; } = long.MinValue;
+
+    internal void Hold(long bytes) => Interlocked.Add(ref _heldBytes, bytes);
+
+    internal void CountPacers(int change) => Interlocked.Add(ref _pacersBehind, change);
+
+    internal void CountResubscribing(int change) => Interlocked.Add(ref _resubscribing, change);
+}

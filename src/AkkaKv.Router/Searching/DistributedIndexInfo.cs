@@ -1,0 +1,26 @@
+using AkkaKv.Router.Clients;
+using AkkaKv.Router.Merging;
+using AkkaKv.Router.Requests;
+
+namespace AkkaKv.Router.Searching;
+
+/// <summary>Runs FT.INFO over all shards. Like a query, it fails if the shards keep reporting different index definitions.</summary>
+internal sealed class DistributedIndexInfo(RoutedClient client, RoutedRequest request) : MultiRoundRequest(client, request)
+{
+    public override void OnAnswered(List<RoutedRequest> parts)
+    {
+        var other = parts.Exists(part => RouterErrors.IsError(part.Reply.Span))
+            ? -1
+            : parts.FindIndex(part => !IndexInfoMerge.HaveSameDefinition(parts[0].Reply, part.Reply));
+        if (other < 0)
+        {
+            Client.Forwarder.FanOut.Merge(Request);
+        }
+        else if (!TryAgain(DisagreementMs))
+        {
+            Client.Replies.Fail(Request, SearchErrors.DefinitionsDiffer(Asked[0].Name, Asked[other].Name));
+        }
+    }
+
+    protected override void AddParts() => ListOwners().ForEach(shard => AddPart(shard).Write(Request.Bytes.Span));
+}

@@ -1,0 +1,143 @@
+using System.Globalization;
+using AkkaKv.Slots;
+
+namespace AkkaKv.Sentinel.Assignments;
+
+/// <summary>Decides when the moves that <see cref="RebalancePlanner"/> plans are started: rarely, and not for a short-lived imbalance.</summary>
+/// <param name="isEmptied">Whether a shard is being drained at a given time, because its nodes are stopping.</param>
+/// <param name="isWatched">Whether this sentinel monitors the named shard's master.</param>
+/// <param name="canServe">Whether a shard has enough nodes to serve slots at a given time.</param>
+public sealed class RebalanceScheduler(Func<string, long, bool> isEmptied, Func<string, bool> isWatched, Func<Shard, long, bool> canServe)
+{
+    /// <summary>A shard's load report is ignored for rebalancing once it is older than this.</summary>
+    private const long LoadAgeMaxMs = 15_000;
+
+    /// <summary>The pause in rebalancing after a move, and after a shard is added.</summary>
+    private const long CooldownMs = 5_000;
+
+    /// <summary>How long an imbalance must last before slots move, so that a bulk load does not trigger a move.</summary>
+    private const long UnevenMs = 60_000;
+
+    /// <summary>
+    /// While the shards are balanced, the rebalancing planner runs only about this many times per round of load reports (one report from each shard). The limit
+    /// is needed because each run examines all shards.
+    /// </summary>
+    private const int PlansPerRound = 8;
+
+    private readonly Dictionary<string, (ShardLoad Load, long At)> _loads = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _withoutShare = new(StringComparer.Ordinal);
+    private long _mapVersion;
+    private int _unplannedReports;
+    private long _cooldownUntil;
+    private long? _unevenSince;
+
+    /// <summary>Whether automatic rebalancing is on. Leaving shards are drained regardless.</summary>
+    public bool IsOn { get; set; } = true;
+
+    /// <summary>The shards that rebalancing neither takes slots from nor gives slots to. Leaving shards are drained regardless.</summary>
+    public IReadOnlyCollection<string> Except { get; set; } = [];
+
+    /// <summary>Records a master's load report. Returns the rebalancing move to start now, or null.</summary>
+    public RebalanceMove? OnLoadReport(ShardLoad load, ClusterView view, long now)
+    {
+        _loads[load.ShardName] = (load, now);
+        if (view is not { IsComplete: true, Map: { } map })
+        {
+            return null;
+        }
+
+        if (map.Version != _mapVersion)
+        {
+            (_mapVersion, _cooldownUntil) = (map.Version, now + CooldownMs);
+        }
+
+        var isRoutine = _unevenSince is null && _withoutShare.Count == 0 && !load.Leaves && map.IndexOf(load.ShardName) >= 0;
+        if (isRoutine && ++_unplannedReports < _loads.Count / PlansPerRound)
+        {
+            return null;
+        }
+
+        _unplannedReports = 0;
+        var known = KnownLoads(view, now);
+
+        // Treat a shard that is not listed in the slot map as newly added: it has yet to get its share of the slots.
+        _withoutShare.UnionWith(known.Select(one => one.ShardName).Where(name => map.IndexOf(name) < 0));
+        _withoutShare.RemoveWhere(name => RebalancePlanner.HasItsShare(map, name, known.Count));
+        if (FindShare(map, view, known, now) is not { } share)
+        {
+            // If the planner proposes no move, stop treating shards that own some slots as new: their few slots already carry enough load.
+            if (map.Moves.Count == 0 && KnowsAll(view, known))
+            {
+                _withoutShare.ExceptWith(known.Select(one => one.ShardName).Where(name => map.RangesOf(name).Count > 0 && !Except.Contains(name)));
+            }
+
+            _unevenSince = null;
+            return null;
+        }
+
+        // If a shard is leaving the cluster, its slots are moved without delay; only ordinary rebalancing has to wait.
+        _unevenSince ??= now;
+        if (!IsLeaving(share, known) && (!IsOn || now < _cooldownUntil || (_withoutShare.Count == 0 && now - _unevenSince < UnevenMs)))
+        {
+            return null;
+        }
+
+        _cooldownUntil = now + CooldownMs;
+        return share;
+    }
+
+    /// <summary>Describes the running and planned moves for an operator.</summary>
+    public IEnumerable<string> Explain(ClusterView view, long now)
+    {
+        if (view is not { IsComplete: true, Map: { } map })
+        {
+            yield return "This sentinel does not know yet which shard has which slots";
+            yield break;
+        }
+
+        foreach (var move in map.Moves)
+        {
+            yield return $"{move.Slots.Sum(range => range.Count)} slots are on their way from {move.From} to {move.To}";
+        }
+
+        var known = KnownLoads(view, now);
+        foreach (var load in known.Where(one => one.IsIndivisible))
+        {
+            yield return $"{load.ShardName} keeps more than its share: a single slot has nearly all of its load";
+        }
+
+        if (map.Moves.Count > 0 || FindShare(map, view, known, now) is not { } share)
+        {
+            yield break;
+        }
+
+        var when = IsLeaving(share, known) ? "now"
+            : !IsOn ? "when the balance is resumed"
+            : _withoutShare.Count > 0 ? "in a few seconds"
+            : $"if nothing changes within {Math.Max(1, (UnevenMs - (now - (_unevenSince ?? now))) / 1000)} s";
+        yield return string.Create(CultureInfo.InvariantCulture,
+            $"{share.From} gives {share.Fraction * 100:0} % of its {(share.Weights is null ? "slots" : "load")} to {share.To}: {when}");
+    }
+
+    private static bool IsLeaving(RebalanceMove share, List<ShardLoad> known) => known.Exists(one => one.Leaves && one.ShardName == share.From);
+
+    private List<ShardLoad> KnownLoads(ClusterView view, long now) =>
+    [
+        .. _loads.Values.Where(told => now - told.At < LoadAgeMaxMs && view.Find(told.Load.ShardName) is { Master.IsDown: false })
+            .Select(told => told.Load with { Leaves = told.Load.Leaves || isEmptied(told.Load.ShardName, now) }),
+    ];
+
+    /// <summary>Whether the load of every monitored shard is known. Rebalancing needs them all to compute a meaningful average load.</summary>
+    private bool KnowsAll(ClusterView view, List<ShardLoad> known) =>
+        !view.Shards.Select(shard => shard.Name).Except(known.Select(one => one.ShardName)).Any(isWatched);
+
+    private RebalanceMove? FindShare(SlotMap map, ClusterView view, List<ShardLoad> known, long now) =>
+        !KnowsAll(view, known)
+            ? null
+            : RebalancePlanner.Plan(
+                map, [.. known.Where(one => one.Leaves || (!Except.Contains(one.ShardName) && CanOwnSlots(map, view.Find(one.ShardName)!, now)))],
+                _withoutShare);
+
+    /// <summary>Whether a shard is able to serve slots: it either owns some already, or has enough nodes to take some.</summary>
+    private bool CanOwnSlots(SlotMap map, Shard shard, long now) => map.RangesOf(shard.Name).Count > 0 || canServe(shard, now);
+}

@@ -1,0 +1,48 @@
+using AkkaKv.Cluster;
+using AkkaKv.Node.Operations;
+using AkkaKv.Protocol;
+using AkkaKv.Settings;
+
+namespace AkkaKv.Sentinel.Host;
+
+/// <summary>
+/// Builds the part of a sentinel's status that is not about masters: its identity, the voters and the spare nodes. It is only shown to operators.
+/// </summary>
+internal sealed class SentinelViewBuilder(
+    NodeSettings settings, SentinelIdentityAndSettings profile, SentinelShardCoordinator? shards, SentinelFeatureLevel level)
+{
+    private readonly Dictionary<string, NodeAnnouncement> _voters = new(StringComparer.Ordinal);
+
+    /// <summary>Remembers each voting sentinel's announcement, so that its zone can still be shown when it is down.</summary>
+    public void OnAnnouncement(NodeAnnouncement node)
+    {
+        if (profile.Voters?.Includes(node.Id) == true)
+        {
+            _voters[node.Id] = node;
+        }
+    }
+
+    public SentinelOutlook Describe() => new([], [])
+    {
+        Self = new ProcessOutlook(profile.MyId, settings.Name, profile.Identity.Address.ToString(), settings.Zone),
+        Voters = profile.Voters is null ? [] : [.. settings.Sentinel.Voters.Select(DescribeVoter)],
+        Spares = [.. (shards?.Spares ?? []).Select(spare => new ProcessOutlook("", "", spare.Node.Address.ToString(), spare.Zone))],
+        HasShards = settings.HasShards,
+        NodesPerShard = settings.AutoShards?.NodesPerShard ?? 0,
+        IsBalancePaused = profile.Options.Balance == false,
+        FeatureLevel = settings.Cluster.Enabled ? profile.FeatureLevel : 0,
+        FeatureLevelObstacle = level.Obstacle,
+    };
+
+    /// <summary>
+    /// Describes a voting sentinel for operators. If its process is also a data node, the address is left empty, because that process announces its data port
+    /// and not its sentinel port.
+    /// </summary>
+    private ProcessOutlook DescribeVoter(string name)
+    {
+        var id = name == settings.Name ? profile.MyId : SentinelIds.Is(name) ? name : SentinelIds.Of(settings.Cluster.Name, name);
+        var heard = _voters.GetValueOrDefault(id);
+        return new ProcessOutlook(
+            id, name, heard is null || heard.Roles.Contains(RoleNames.Data) ? "" : new HostPort(heard.Host, heard.Port).ToString(), heard?.Zone ?? "");
+    }
+}
