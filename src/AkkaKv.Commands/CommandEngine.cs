@@ -3,16 +3,19 @@ using AkkaKv.Commands.Channels;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Execution.Eviction;
+using AkkaKv.Commands.Handlers;
 using AkkaKv.Commands.Handlers.Information;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Migrations;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Scripts;
 using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Statistics;
-using AkkaKv.Commands.Table;
 using AkkaKv.Commands.Tracking;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
@@ -26,6 +29,7 @@ namespace AkkaKv.Commands;
 public sealed class CommandEngine : IDisposable
 {
     private static readonly KeySlotGrouping SlotGrouping = new(KeySlot.Count, KeySlot.Of);
+    private static readonly CommandHandlerTable AllHandlers = new([.. DataTypeHandlers.All, .. ServerHandlers.All, .. ModuleHandlers.All]);
 
     private readonly RequestDispatcher _dispatcher;
     private readonly CommandRunner _runner;
@@ -90,6 +94,9 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>The commands under their Redis names. <see cref="ServerSettings.Commands"/> has the names after rename-command.</summary>
     public CommandTable Table { get; } = CommandTable.Default;
+
+    /// <summary>The handlers of the rows of <see cref="Table"/>.</summary>
+    internal CommandHandlerTable Handlers { get; } = AllHandlers;
 
     /// <summary>The store that holds all databases.</summary>
     public KeyValueStore Store { get; }

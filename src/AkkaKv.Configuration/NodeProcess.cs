@@ -1,6 +1,6 @@
 using AkkaKv.Actors.Composition;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration.State;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;

@@ -1,10 +1,10 @@
 using AkkaKv.Commands;
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.Moves;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;

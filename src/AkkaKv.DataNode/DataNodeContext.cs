@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Host;
+using AkkaKv.Definitions;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 using AkkaKv.Settings;

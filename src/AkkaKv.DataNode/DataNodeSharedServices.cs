@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.Gateway;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Network.Tls;
 
 namespace AkkaKv.DataNode;

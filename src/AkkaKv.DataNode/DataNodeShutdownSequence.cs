@@ -1,9 +1,8 @@
 using AkkaKv.Commands;
-using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
 

@@ -1,7 +1,7 @@
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Settings;
 

@@ -1,7 +1,7 @@
 using AkkaKv.Cluster;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.ReplicaLinks;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Node.Peers;
 
 namespace AkkaKv.DataNode;

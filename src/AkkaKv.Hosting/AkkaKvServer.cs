@@ -1,5 +1,5 @@
 using System.Net;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Node.Operations;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Expiry;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;

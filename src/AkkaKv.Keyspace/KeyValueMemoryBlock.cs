@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Values;
 
@@ -25,7 +26,7 @@ namespace AkkaKv.Keyspace;
 internal readonly unsafe struct KeyValueMemoryBlock
 {
     /// <summary>Longest key and longest value, in bytes: Redis's 512 MB.</summary>
-    public const int MaxLength = 512 * 1024 * 1024;
+    public const int MaxLength = ServerSettings.StringLengthMax;
 
     private const int FixedHeadSize = 8;
     private const int ExpirySize = 12;

@@ -1,7 +1,7 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;
-using AkkaKv.Keyspace.Values;
 
 namespace AkkaKv.Keyspace;
 

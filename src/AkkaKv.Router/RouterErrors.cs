@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions;
 using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Router;
@@ -107,7 +107,7 @@ internal static class RouterErrors
     /// <summary>Whether a refusal, which may be that of an EXEC, comes from a master without a lease.</summary>
     public static bool IsFenced(ReadOnlySpan<byte> error) => error.IndexOf("READONLY This master "u8) > 0;
 
-    public static bool IsDeclined(ReadOnlySpan<byte> reply) => reply.SequenceEqual(RouterConnectionState.Declined);
+    public static bool IsDeclined(ReadOnlySpan<byte> reply) => reply.SequenceEqual(CommonErrorReplies.DeclinedReadReply);
 
     /// <summary>Whether an error is a MOVED redirection to another shard.</summary>
     public static bool IsRedirection(ReadOnlySpan<byte> error) => error.StartsWith("-MOVED "u8);

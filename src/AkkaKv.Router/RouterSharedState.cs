@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Host;
+using AkkaKv.Definitions;
 using AkkaKv.Platform;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Forwarding;

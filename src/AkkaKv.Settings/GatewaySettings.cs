@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Parameters;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Network;
 using AkkaKv.Platform;
 

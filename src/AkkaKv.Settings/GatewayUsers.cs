@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Settings;

@@ -1,5 +1,4 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 
 namespace AkkaKv.Settings;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using AkkaKv.Cluster;
-using AkkaKv.Commands.Sessions;
 using AkkaKv.DataNode.Fencing;
+using AkkaKv.Definitions.Access;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 using AkkaKv.Sentinel.Failover;

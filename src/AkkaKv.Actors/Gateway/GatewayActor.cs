@@ -1,8 +1,8 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.Gateway;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.LifeCycle;

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Commands.Host;
+using AkkaKv.Definitions;
 using AkkaKv.Node.Health;
 using AkkaKv.Node.Operations;
 using AkkaKv.Platform;

@@ -1,8 +1,8 @@
 using System.Text;
 using AkkaKv.Backup.Restoring;
 using AkkaKv.Backup.Targets;
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 

@@ -1,6 +1,6 @@
 using AkkaKv.Commands.Handlers.Json;
 using AkkaKv.Commands.Search;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Replay;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Slots;
 
 namespace AkkaKv.Backup.Replay;

@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Backup.Targets;
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Backup.Restoring;

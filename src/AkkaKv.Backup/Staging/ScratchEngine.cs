@@ -1,8 +1,8 @@
 using AkkaKv.Commands;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;

@@ -2,7 +2,7 @@ using System.Text;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

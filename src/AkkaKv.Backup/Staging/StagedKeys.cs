@@ -3,7 +3,7 @@ using AkkaKv.Backup.Replay;
 using AkkaKv.Backup.Targets;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Search;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Persistence.Rdb;

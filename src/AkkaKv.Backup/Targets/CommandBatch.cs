@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using AkkaKv.Backup.Replay;
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

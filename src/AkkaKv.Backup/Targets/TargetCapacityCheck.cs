@@ -1,6 +1,6 @@
 using System.Globalization;
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

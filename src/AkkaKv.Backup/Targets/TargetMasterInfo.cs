@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaKv.Backup.Servers;
 using AkkaKv.Client;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Backup.Targets;
 

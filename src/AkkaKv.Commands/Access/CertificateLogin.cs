@@ -1,5 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Access;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;
@@ -23,21 +24,15 @@ public static class CertificateLogin
             return;
         }
 
-        if (FindUser(engine.Access, names) is { } user)
+        if (CertifiedUsers.Find(engine.Access, names) is { } user)
         {
             (session.Account, session.IsAuthenticated) = (user, true);
         }
         else
         {
-            engine.LogDenial(session, Refusal(names), nowMs);
+            engine.LogDenial(session, CertifiedUsers.Refusal(names), nowMs);
         }
     }
-
-    internal static AclUser? FindUser(AccessControl access, IReadOnlyList<string> names) =>
-        names.Select(name => access.Find(AclFile.AsBytes(name))).FirstOrDefault(user => user is { IsEnabled: true });
-
-    internal static AclLogEntry Refusal(IReadOnlyList<string> names) =>
-        new(AclDenialReason.Certificate, AclRequestOrigin.TopLevel, "", AclFile.AsBytes(names[^1]));
 
     /// <summary>
     /// Whether the request is CLIENT ROUTED, the first command on every router connection. Such a connection must not be logged in as the user of the router's

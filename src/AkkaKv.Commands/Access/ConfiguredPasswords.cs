@@ -1,5 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Access;

@@ -1,7 +1,8 @@
 using AkkaKv.Commands.Channels;
 using AkkaKv.Commands.Handlers.Connection;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Access;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Commands.Channels;
 

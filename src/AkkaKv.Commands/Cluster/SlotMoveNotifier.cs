@@ -1,6 +1,6 @@
 using System.Globalization;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

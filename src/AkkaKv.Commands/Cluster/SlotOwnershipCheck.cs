@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Scripting.Runtime;
 using AkkaKv.Slots;

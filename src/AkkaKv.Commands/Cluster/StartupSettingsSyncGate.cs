@@ -1,9 +1,9 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Cluster;

@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Protocol;
@@ -17,7 +18,7 @@ internal static class CommandExceptionRecovery
         long usedBefore = engine.Store.UsedMemory;
         try
         {
-            row.Handler!(context);
+            engine.Handlers[row](context);
         }
         catch (OutOfMemoryException)
         {

@@ -4,9 +4,11 @@ using System.Text;
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;

@@ -1,10 +1,11 @@
 using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Statistics;
-using AkkaKv.Commands.Table;
 using AkkaKv.Commands.Tracking;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 
@@ -276,7 +277,7 @@ internal sealed class CommandRunner
         _engine.PubSub.BeginReply(_context.Session);
         try
         {
-            blocked.Row.Handler!(_context);
+            _engine.Handlers[blocked.Row](_context);
             return true;
         }
         finally

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Search;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Platform;
 

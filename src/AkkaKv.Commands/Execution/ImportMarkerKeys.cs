@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

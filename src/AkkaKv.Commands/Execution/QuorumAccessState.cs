@@ -1,3 +1,5 @@
+using AkkaKv.Definitions;
+
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>

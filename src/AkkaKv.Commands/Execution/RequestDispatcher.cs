@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
@@ -17,12 +18,12 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
     /// <summary>Executes one request of <paramref name="session"/>.</summary>
     public ExecutionResult Dispatch(ClientSession session, in RequestArguments request, long nowMs)
     {
-        CommandRow? row = session.Commands.Find(request[0]) ?? NodeHandshakeCommands.Find(session, request);
+        CommandRow? row = session.Commands.Find(request[0]) ?? NodeHandshakeCommands.Find(session.Commands, request);
         if (row is { HasSubcommands: true } && request.Count > 1)
         {
             CommandRow container = row;
             row = container.FindSubcommand(request[1]);
-            if (row is null && container.IsServed)
+            if (row is null)
             {
                 session.LastCommand = null;
                 return _rejections.UnknownSubcommand(session, request);
@@ -30,7 +31,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
         }
 
         session.LastCommand = row;
-        if (row is null || !row.IsServed)
+        if (row is null)
         {
             bool isStreamedSearch = session.Kind == SessionKind.Master && ReplicatedSearchCommands.IsCommand(request[0]);
             return isStreamedSearch ? _streamedSearch.Dispatch(this, session, request, nowMs) : _rejections.Unknown(session, request);
@@ -103,7 +104,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
 
         if (session.Router is { DeclinesHeldReads: true } && _engine.Unconfirmed?.WouldHold(row, request, session.DatabaseIndex) == true)
         {
-            session.Output.Write(RouterConnectionState.Declined);
+            session.Output.Write(CommonErrorReplies.DeclinedReadReply);
             return ExecutionResult.Continue;
         }
 
@@ -135,11 +136,11 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
     public ExecutionResult DispatchWhileBusy(ClientSession session, in RequestArguments request, bool isEval)
     {
         // Look up the command first, so that an unknown command gets its usual error rather than BUSY while a script is running.
-        CommandRow? row = session.Commands.FindForCall(request) ?? NodeHandshakeCommands.FindForCall(session, request);
+        CommandRow? row = session.Commands.FindForCall(request) ?? NodeHandshakeCommands.FindForCall(session.Commands, request);
         session.LastCommand = row;
         if (row is null)
         {
-            return session.Commands.Find(request[0]) is { IsServed: true }
+            return session.Commands.Find(request[0]) is not null
                 ? _rejections.UnknownSubcommand(session, request)
                 : _rejections.Unknown(session, request);
         }

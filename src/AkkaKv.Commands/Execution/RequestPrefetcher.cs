@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 

@@ -1,7 +1,8 @@
 using System.Text;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Commands.Execution;
 

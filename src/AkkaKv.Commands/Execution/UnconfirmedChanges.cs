@@ -1,5 +1,5 @@
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Protocol;
 

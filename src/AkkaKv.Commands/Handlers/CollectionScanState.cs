@@ -1,7 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Keys;
-using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Commands.Handlers;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Commands.Host;
 
@@ -355,14 +355,3 @@ public readonly record struct SaveResult(string? Error, bool IsScheduled)
 /// <param name="Flushes">Whether the loaded data replaces the current data; otherwise it is added.</param>
 /// <param name="Merges">Whether the file's value overwrites an existing key; otherwise a duplicate is an error.</param>
 public readonly record struct DebugReloadOptions(bool Saves, bool Flushes, bool Merges);
-
-/// <summary>The options of SHUTDOWN.</summary>
-/// <param name="Save">Whether to save a snapshot before shutting down; null means only if saving is configured.</param>
-/// <param name="Now">Whether to shut down without waiting for lagging replicas.</param>
-/// <param name="Force">Shut down even if saving fails.</param>
-/// <param name="Abort">Cancel a pending shutdown.</param>
-public sealed record ShutdownOptions(bool? Save, bool Now, bool Force, bool Abort)
-{
-    /// <summary>Whether the shutdown kills a running script, whose partial writes no client may see.</summary>
-    public bool KillsScript { get; init; }
-}

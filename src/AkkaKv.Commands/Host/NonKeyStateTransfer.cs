@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Search;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Commands.Host;
 

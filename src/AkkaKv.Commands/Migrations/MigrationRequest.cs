@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Migrations;
@@ -106,30 +106,6 @@ internal readonly ref struct MigrationRequest
             Target = new MigrationTarget(Encoding.UTF8.GetString(args[1]), ReadPort(args[2]), timeoutMs <= 0 ? TimeoutDefaultMs : timeoutMs),
         };
         return true;
-    }
-
-    /// <summary>Finds the keys of a possibly malformed request, for COMMAND GETKEYS and ACL checks. False if there are none.</summary>
-    public static bool TryFindKeys(in RequestArguments request, out int first, out int count)
-    {
-        (first, count) = (KeyPosition, 1);
-        for (int i = FirstOption; i < request.Count; i++)
-        {
-            ReadOnlySpan<byte> word = request[i];
-            if (Ascii.EqualsIgnoreCase(word, "KEYS"u8))
-            {
-                if (!request[KeyPosition].IsEmpty)
-                {
-                    return false;
-                }
-
-                (first, count) = (i + 1, request.Count - i - 1);
-                return true;
-            }
-
-            i += Ascii.EqualsIgnoreCase(word, "AUTH"u8) ? 1 : Ascii.EqualsIgnoreCase(word, "AUTH2"u8) ? 2 : 0;
-        }
-
-        return request.Count > KeyPosition;
     }
 
     /// <summary>Parses MIGRATE's port argument. An invalid port becomes 0, so that connecting to the target server fails.</summary>

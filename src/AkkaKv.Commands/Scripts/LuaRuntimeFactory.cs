@@ -1,3 +1,4 @@
+using AkkaKv.Definitions;
 using AkkaKv.Scripting.Runtime;
 
 namespace AkkaKv.Commands.Scripts;

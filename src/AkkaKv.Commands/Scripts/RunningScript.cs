@@ -4,7 +4,9 @@ using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Scripting.Runtime;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Scripting.Native;
 using AkkaKv.Scripting.Runtime;
 

@@ -1,6 +1,6 @@
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Scripting.Runtime;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Search;
 using AkkaKv.Search.Execution;
@@ -52,7 +53,7 @@ internal sealed class RunningQuery(SearchIndexCatalogEntry? entry, QuerySteps st
         }
         catch (OutOfMemoryException)
         {
-            Fail(System.Text.Encoding.Latin1.GetString(Execution.CommonErrorReplies.NoMemory));
+            Fail(System.Text.Encoding.Latin1.GetString(CommonErrorReplies.NoMemory));
         }
         catch
         {

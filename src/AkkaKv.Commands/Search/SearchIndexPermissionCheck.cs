@@ -1,8 +1,8 @@
 using System.Text;
-using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
-using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Search;
 using AkkaKv.Search.Schema;
 

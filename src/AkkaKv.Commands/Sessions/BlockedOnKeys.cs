@@ -1,5 +1,5 @@
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Sessions;

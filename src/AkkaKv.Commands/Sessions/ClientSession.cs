@@ -1,7 +1,7 @@
-using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Sessions;

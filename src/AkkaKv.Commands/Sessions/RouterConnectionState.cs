@@ -18,9 +18,6 @@ public enum RouterConnectionRole
 /// <param name="localAddress">The router's address that the client connected to.</param>
 public sealed class RouterConnectionState(string address, string localAddress)
 {
-    /// <summary>The reply to a read that was not executed because of <see cref="DeclinesHeldReads"/>. It is not counted as an error.</summary>
-    public static ReadOnlySpan<byte> Declined => "-WOULDWAIT\r\n"u8;
-
     /// <summary>The address of the router's client.</summary>
     public string Address => address;
 

@@ -1,5 +1,3 @@
-using AkkaKv.Commands.Execution;
-
 namespace AkkaKv.Commands.Sessions;
 
 /// <summary>

@@ -1,6 +1,6 @@
 using System.Collections;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Tracking;

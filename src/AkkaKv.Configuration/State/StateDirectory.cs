@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Platform;
 using AkkaKv.Settings;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Table;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Table;
 
 namespace AkkaKv.DataNode.Gateway;
 

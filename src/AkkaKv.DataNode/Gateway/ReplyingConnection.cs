@@ -2,6 +2,7 @@ using System.Text;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Network;
 using AkkaKv.Protocol;
 

@@ -1,5 +1,5 @@
 using AkkaKv.Client;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;

@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Search;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Persistence.Rdb;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.Durability;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Replication;
 
 namespace AkkaKv.DataNode.ReplicaLinks;

@@ -1,8 +1,8 @@
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.ReplicaLinks;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;

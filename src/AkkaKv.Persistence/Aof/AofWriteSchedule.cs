@@ -1,3 +1,5 @@
+using AkkaKv.Definitions.Parameters;
+
 namespace AkkaKv.Persistence.Aof;
 
 /// <summary>What the writer of the append-only file does next: write, fsync or wait.</summary>

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Keyspace.Values.Types;

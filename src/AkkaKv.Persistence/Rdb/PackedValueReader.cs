@@ -1,4 +1,3 @@
-using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Persistence.Rdb.Packed;

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Requests;

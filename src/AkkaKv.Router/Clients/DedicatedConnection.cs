@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Forwarding;

@@ -1,5 +1,4 @@
-using AkkaKv.Commands.Handlers.Strings;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Router.Forwarding;

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Node.Operations;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
@@ -169,7 +169,7 @@ internal sealed class ShardRequestFanOut(RoutedClient client)
             return;
         }
 
-        if (keyIndexes is null && request.Command.Rule.FindMalformedKey?.Invoke(arguments) is int malformed and >= 0)
+        if (keyIndexes is null && request.Command.Rule.HasJsonTriplets && JsonMsetArguments.FindMalformed(arguments) is int malformed and >= 0)
         {
             keyIndexes = [malformed];
         }

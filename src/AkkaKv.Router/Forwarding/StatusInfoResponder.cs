@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Host;
+using AkkaKv.Definitions;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Requests;
 

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using AkkaKv.Cluster;
-using AkkaKv.Commands.Host;
+using AkkaKv.Definitions;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Node.LifeCycle;

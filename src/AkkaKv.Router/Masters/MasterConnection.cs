@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Access;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Requests;

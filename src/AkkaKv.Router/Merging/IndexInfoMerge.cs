@@ -1,8 +1,8 @@
 using System.Buffers.Text;
 using System.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Requests;
-using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Router.Merging;
 
@@ -65,7 +65,7 @@ internal static class IndexInfoMerge
         {
             WriteItems(values, isMap: Nested.Contains(name), output);
         }
-        else if (IndexInfoReply.AdditiveFields.Contains(name))
+        else if (ShardQueryProtocol.AdditiveInfoFields.Contains(name))
         {
             WriteNumber(values[0].Span[0], values.Sum(NumberOf), output);
         }

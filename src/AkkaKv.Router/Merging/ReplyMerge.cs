@@ -1,6 +1,6 @@
 using System.Buffers.Text;
 using System.Text;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Requests;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Router.Requests;
@@ -68,7 +68,7 @@ internal sealed class RoutedCommand
 
     /// <summary>Looks a command up by name. Returns <see cref="Unknown"/> also for a command with subcommands.</summary>
     public static RoutedCommand OfName(ReadOnlySpan<byte> name) =>
-        CommandTable.Default.Find(name) is { IsServed: true, Subcommands.Count: 0 } row ? ById[row.Id] : Unknown;
+        CommandTable.Default.Find(name) is { Subcommands.Count: 0 } row ? ById[row.Id] : Unknown;
 
     public static RoutedCommand Of(in RequestArguments request)
     {

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Search.Shards;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Router.Clients;
 using AkkaKv.Router.Masters;

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Search.Shards;
+using AkkaKv.Definitions;
 using AkkaKv.Router.Merging;
 using AkkaKv.Router.Requests;
 using AkkaKv.Slots;

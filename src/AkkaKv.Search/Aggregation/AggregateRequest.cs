@@ -1,10 +1,10 @@
 using System.Buffers;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Aggregation.Planning;
 using AkkaKv.Search.Aggregation.Running;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Indexes;
-using AkkaKv.Search.Matching;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Schema;
@@ -14,14 +15,8 @@ namespace AkkaKv.Search.Aggregation;
 /// <param name="randomSeed">The seed for cursor ids, which must differ between nodes and between starts.</param>
 public sealed class CursorTable(ulong randomSeed)
 {
-    /// <summary>The maximum number of open cursors on a server.</summary>
-    public const int CountMax = 4096;
-
     /// <summary>The maximum bytes of rows in all open cursors.</summary>
     public const long BytesMax = 512 * 1024 * 1024;
-
-    /// <summary>The default of <see cref="QuerySettings.CursorIdleMaxMs"/>, as in Redis.</summary>
-    public const int IdleDefaultMs = 300_000;
 
     private const int SlotBits = 14;
     private const uint SerialMax = int.MaxValue >> SlotBits;
@@ -127,9 +122,10 @@ public sealed class CursorTable(ulong randomSeed)
 
     private long Add(AggregateResult result, CursorOptions options, int position, int slot)
     {
-        if (_open.Count >= CountMax || BytesHeld + result.Bytes > BytesLimit)
+        if (_open.Count >= QuerySettings.CursorsMax || BytesHeld + result.Bytes > BytesLimit)
         {
-            throw new SearchException($"Too many cursors: a server keeps {CountMax} with {BytesLimit} bytes. Read them to the end, or use FT.CURSOR DEL");
+            throw new SearchException(
+                $"Too many cursors: a server keeps {QuerySettings.CursorsMax} with {BytesLimit} bytes. Read them to the end, or use FT.CURSOR DEL");
         }
 
         if (_open.Count >= options.IndexCursorsMax && CountOf(options.IndexName) >= options.IndexCursorsMax)

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search.Documents;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Indexes;

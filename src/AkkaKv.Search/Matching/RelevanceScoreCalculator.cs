@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search.Indexes;
 
 namespace AkkaKv.Search.Matching;

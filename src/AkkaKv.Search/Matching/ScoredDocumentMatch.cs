@@ -1,3 +1,5 @@
+using AkkaKv.Definitions.Parameters;
+
 namespace AkkaKv.Search.Matching;
 
 /// <summary>A document that matches a query.</summary>

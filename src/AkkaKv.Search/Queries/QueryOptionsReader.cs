@@ -1,5 +1,5 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
-using AkkaKv.Search.Matching;
 using AkkaKv.Search.Schema;
 
 namespace AkkaKv.Search.Queries;

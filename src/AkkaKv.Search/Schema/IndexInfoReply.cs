@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Text;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Indexes;
@@ -19,16 +18,6 @@ public readonly record struct IndexQueryStatistics(long Queries, int Cursors, in
 /// </remarks>
 public static class IndexInfoReply
 {
-    /// <summary>
-    /// The names of the FT.INFO fields, at any nesting level, whose cluster-wide value is the sum over all shards. An indexed word is therefore counted once
-    /// for each shard that has it.
-    /// </summary>
-    public static readonly FrozenSet<string> AdditiveFields =
-    [
-        "num_docs", "max_doc_id", "num_terms", "num_records", "inverted_sz_mb", "vector_index_sz_mb", "doc_table_size_mb",
-        "total_index_memory_sz_mb", "hash_indexing_failures", "indexing failures", "global_idle", "global_total", "index_capacity", "index_total",
-    ];
-
     private const double Megabyte = 1024 * 1024;
 
     private static readonly string[] GcStatsFields =

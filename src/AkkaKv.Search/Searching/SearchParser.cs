@@ -1,7 +1,7 @@
 using System.Text;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Documents;
-using AkkaKv.Search.Execution;
 using AkkaKv.Search.Matching;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;

@@ -1,8 +1,8 @@
 using System.Buffers;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Indexes;
-using AkkaKv.Search.Matching;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;
 

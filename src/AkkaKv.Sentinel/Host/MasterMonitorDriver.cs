@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Cluster;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Messages;

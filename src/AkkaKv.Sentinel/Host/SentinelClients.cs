@@ -1,6 +1,6 @@
 using AkkaKv.Cluster;
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Host;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Access;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Messages;

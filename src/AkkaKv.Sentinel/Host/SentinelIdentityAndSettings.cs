@@ -1,7 +1,7 @@
 using AkkaKv.Cluster;
 using AkkaKv.Cluster.Consensus;
-using AkkaKv.Commands;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Requests;
 using AkkaKv.Sentinel.State;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel.Requests;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using AkkaKv.Commands.Access;
+using AkkaKv.Definitions.Access;
 
 namespace AkkaKv.Sentinel.Requests;
 

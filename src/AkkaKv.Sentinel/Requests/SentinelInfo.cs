@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands;
+using AkkaKv.Definitions;
 using AkkaKv.Sentinel.Messages;
 using AkkaKv.Slots;
 

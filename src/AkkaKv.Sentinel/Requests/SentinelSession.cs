@@ -1,8 +1,8 @@
 using System.Text;
 using AkkaKv.Cluster;
-using AkkaKv.Commands;
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Sentinel.Requests;

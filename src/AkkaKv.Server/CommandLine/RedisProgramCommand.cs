@@ -1,5 +1,5 @@
-using AkkaKv.Commands;
 using AkkaKv.Configuration;
+using AkkaKv.Definitions;
 using AkkaKv.Platform;
 using AkkaKv.Server.RedisConf;
 using AkkaKv.Settings;

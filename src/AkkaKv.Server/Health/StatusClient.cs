@@ -1,6 +1,6 @@
 using AkkaKv.Actors.Remoting;
 using AkkaKv.Client;
-using AkkaKv.Commands.Host;
+using AkkaKv.Definitions;
 using AkkaKv.Network;
 using AkkaKv.Network.Tls;
 using AkkaKv.Protocol;

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using System.Text;
 using AkkaKv.Actors.Operations;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Node.Health;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Node.Operations;

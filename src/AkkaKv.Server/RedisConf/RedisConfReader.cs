@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Server.RedisConf;

@@ -1,3 +1,4 @@
+using AkkaKv.Definitions;
 using AkkaKv.Settings;
 
 namespace AkkaKv.Server.RedisConf;
@@ -26,7 +27,7 @@ internal sealed class RedisConfException(string location, int line, string text,
     public void Write(TextWriter error)
     {
         error.WriteLine();
-        error.WriteLine($"*** FATAL CONFIG FILE ERROR (Redis {Commands.ReportedRedisVersions.Version}) ***");
+        error.WriteLine($"*** FATAL CONFIG FILE ERROR (Redis {ReportedRedisVersions.Version}) ***");
         error.WriteLine($"Reading the configuration file, at line {line}");
         error.WriteLine($">>> '{Masked(text)}'");
         error.WriteLine(reason);

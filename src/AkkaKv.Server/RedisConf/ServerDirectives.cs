@@ -1,7 +1,7 @@
 using System.Text;
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Parameters;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Settings;
 using AkkaKv.Settings.RedisConf;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Settings.RedisConf;

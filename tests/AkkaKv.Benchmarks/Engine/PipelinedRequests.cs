@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Benchmarks.Engine;

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Differential;
 
 namespace AkkaKv.EndToEnd.Tests.CommandLine;

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
 using AkkaKv.Settings.RedisConf;

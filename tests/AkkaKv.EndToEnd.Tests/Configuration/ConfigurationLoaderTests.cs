@@ -1,7 +1,7 @@
 using System.Collections;
 using AkkaKv.Actors.Composition;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;

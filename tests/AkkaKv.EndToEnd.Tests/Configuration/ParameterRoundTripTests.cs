@@ -1,7 +1,7 @@
 using System.Collections;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
 using AkkaKv.DataNode;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Platform;
 using AkkaKv.Settings;

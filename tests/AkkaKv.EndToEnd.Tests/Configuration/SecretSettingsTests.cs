@@ -1,8 +1,8 @@
 using System.Collections;
 using System.IO.Pipes;
 using System.Text;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Platform;
 using AkkaKv.Settings;

@@ -1,6 +1,6 @@
 using System.Collections;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Platform;
 using AkkaKv.Settings;

@@ -1,7 +1,7 @@
 using System.Collections;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
 using AkkaKv.Configuration.State;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Parameters;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
@@ -68,7 +68,7 @@ public sealed class AccessDifferentialTests
         using ReferenceRedisServer redis = new();
         using RawConnection connection = redis.Connect();
         using EngineUnderTest engine = new();
-        HashSet<string> served = [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.IsServed).Select(row => row.FullName)];
+        HashSet<string> served = [.. CommandTable.Default.RowsAndSubcommands.Select(row => row.FullName)];
         foreach ((_, string category) in AclCategoryNames.All.Where(pair => !AclCategoryNames.IsOfModule(pair.Category)))
         {
             DifferentialTestCommand request = DifferentialTestCommand.Of("ACL", "CAT", category);

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;

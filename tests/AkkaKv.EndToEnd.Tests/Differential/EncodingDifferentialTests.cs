@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands;
+using AkkaKv.Definitions;
 using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;

@@ -1,7 +1,8 @@
 using AkkaKv.Commands;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Tests.Commands;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;

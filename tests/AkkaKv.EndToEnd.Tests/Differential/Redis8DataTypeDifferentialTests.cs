@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Table;
 using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Differential;

@@ -1,5 +1,5 @@
 using System.Net.Sockets;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.EndToEnd.Tests.Differential.Sessions;
 using AkkaKv.EndToEnd.Tests.Harness;
 using Xunit.Abstractions;
@@ -69,7 +69,7 @@ public sealed class SessionDifferentialTests(ITestOutputHelper output)
         HashSet<string> listed = [.. NotDrawn.SelectMany(group => group.Rows)];
 
         Assert.Equal("", string.Join(' ', CommandTable.Default.RowsAndSubcommands
-            .Where(row => row.Handler is not null
+            .Where(row => row.IsRunnable
                 && drawn.Contains(row) == (listed.Contains(row.FullName) || row.Parent?.Name == "cluster" || row.Module is not null))
             .Select(row => row.FullName)));
     }

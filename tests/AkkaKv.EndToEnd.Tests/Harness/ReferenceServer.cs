@@ -1,4 +1,4 @@
-using AkkaKv.Commands;
+using AkkaKv.Definitions;
 
 namespace AkkaKv.EndToEnd.Tests.Harness;
 

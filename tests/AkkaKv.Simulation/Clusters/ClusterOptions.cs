@@ -1,4 +1,4 @@
-using AkkaKv.Commands;
+using AkkaKv.Definitions;
 using AkkaKv.Simulation.Engine;
 using AkkaKv.Simulation.Links;
 using AkkaKv.Simulation.Workloads;

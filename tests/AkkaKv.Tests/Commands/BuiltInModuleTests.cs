@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 
@@ -58,7 +58,7 @@ public sealed class BuiltInModuleTests : IDisposable
     {
         Assert.Contains($"\"{category}\"", _node.Line("ACL CAT"));
         Assert.Equal(
-            CommandTable.Default.RowsAndSubcommands.Where(row => row.Handler is not null && row.FullName.Split('.')[0] == family).Select(row => row.FullName),
+            CommandTable.Default.RowsAndSubcommands.Where(row => row.IsRunnable && row.FullName.Split('.')[0] == family).Select(row => row.FullName),
             _node.Do("ACL", "CAT", category).Items.Select(name => name.Text));
     }
 

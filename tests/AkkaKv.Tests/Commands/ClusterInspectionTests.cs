@@ -1,7 +1,7 @@
-using AkkaKv.Commands;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

@@ -1,6 +1,6 @@
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

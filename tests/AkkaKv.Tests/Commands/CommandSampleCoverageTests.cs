@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 
@@ -8,7 +8,7 @@ public sealed class CommandSampleCoverageTests
 {
     /// <summary>The commands and subcommands that have a handler.</summary>
     private static readonly string[] ServedRows =
-        [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.Handler is not null).Select(row => row.FullName)];
+        [.. CommandTable.Default.RowsAndSubcommands.Where(row => row.IsRunnable).Select(row => row.FullName)];
 
     public static TheoryData<string, int> Samples()
     {

@@ -1,5 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Table;
+using AkkaKv.Commands;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Tests.Commands.Harness;
 using AkkaKv.Tests.Support;
 
@@ -132,20 +133,21 @@ public sealed class CommandTableTests
     }
 
     [Fact]
-    public void A_row_without_handler_answers_like_an_unknown_command()
+    public void Handlers_are_refused_unless_each_runnable_row_has_exactly_one()
     {
-        using var node = new TestNode();
-        foreach (CommandRow row in Table.Rows.Where(row => !row.IsServed))
-        {
-            Assert.Equal($"(error) ERR unknown command '{row.Name}', with args beginning with: 'a' 'b' ", node.Ask(row.Name, "a", "b"));
-        }
+        (string, CommandHandler)[] all = [.. Table.RowsAndSubcommands.Where(row => row.IsRunnable).Select(row => (row.FullName, (CommandHandler)(_ => { })))];
+
+        Assert.NotNull(new CommandHandlerTable(all)[Table.Find("get"u8)!]);
+        Assert.Throws<ArgumentException>(() => new CommandHandlerTable(all[1..]));
+        Assert.Throws<ArgumentException>(() => new CommandHandlerTable([.. all, all[0]]));
+        Assert.Throws<ArgumentException>(() => new CommandHandlerTable([.. all, ("config", all[0].Item2)]));
     }
 
     [Fact]
     public void Every_served_command_checks_its_number_of_arguments()
     {
         using var node = new TestNode();
-        foreach (CommandRow row in Table.RowsAndSubcommands.Where(row => row.Handler is not null && Math.Abs(row.Arity) > row.FullName.Split('|').Length))
+        foreach (CommandRow row in Table.RowsAndSubcommands.Where(row => row.IsRunnable && Math.Abs(row.Arity) > row.FullName.Split('|').Length))
         {
             string reply = node.Ask(row.FullName.Split('|'));
             Assert.Equal($"(error) ERR wrong number of arguments for '{row.FullName}' command", reply);

@@ -1,6 +1,4 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 

@@ -1,5 +1,5 @@
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Commands;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands;

@@ -16,6 +16,7 @@ public sealed class ProjectDiagramTests
     private static readonly string[][] Layers =
     [
         ["Platform", "Protocol", "Network", "Client", "Hocon", "Slots"],
+        ["Definitions"],
         ["Keyspace", "Persistence", "Scripting", "Replication", "Search"],
         ["Commands"],
         ["Cluster", "Settings", "Node"],
@@ -56,6 +57,12 @@ public sealed class ProjectDiagramTests
     [InlineData("Backup")]
     public void A_role_or_the_backup_tool_depends_on_no_other_role(string project) =>
         Assert.DoesNotContain(["DataNode", "Sentinel", "Router"], role => Reaches(project, role));
+
+    [Theory]
+    [InlineData("Sentinel")]
+    [InlineData("Router")]
+    [InlineData("Settings")]
+    public void A_project_that_holds_no_keys_does_not_depend_on_the_handlers(string project) => Assert.False(Reaches(project, "Commands"));
 
     private static bool Reaches(string source, string target) => References[source].Any(next => next == target || Reaches(next, target));
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Platform;
 

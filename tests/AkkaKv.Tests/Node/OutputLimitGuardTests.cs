@@ -1,5 +1,4 @@
-using AkkaKv.Commands.Parameters;
-using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Tests.Node;
 

@@ -1,6 +1,6 @@
 using System.Buffers;
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Lists;
 using AkkaKv.Persistence;

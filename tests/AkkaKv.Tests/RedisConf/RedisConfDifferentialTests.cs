@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Settings.RedisConf;
 using AkkaKv.Tests.Support;

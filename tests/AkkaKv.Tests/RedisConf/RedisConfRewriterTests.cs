@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Text;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Settings.RedisConf;
 
 namespace AkkaKv.Tests.RedisConf;

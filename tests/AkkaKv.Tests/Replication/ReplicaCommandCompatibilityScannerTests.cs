@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Table;
 using AkkaKv.DataNode.ReplicaLinks;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Persistence.Rdb;
 
 namespace AkkaKv.Tests.Replication;

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 
 namespace AkkaKv.Tests.Router;
 

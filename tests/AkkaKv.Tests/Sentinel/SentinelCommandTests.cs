@@ -1,5 +1,5 @@
 using AkkaKv.Cluster.Consensus;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel;
 using AkkaKv.Sentinel.Requests;

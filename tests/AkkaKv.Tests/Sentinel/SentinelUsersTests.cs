@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
 using AkkaKv.Sentinel.Requests;
@@ -93,7 +93,7 @@ public class SentinelUsersTests
     public void Every_subcommand_that_a_sentinel_serves_can_be_named_in_rules()
     {
         Assert.All(SentinelSubcommand.All, row => Assert.Equal("+OK\r\n", Type(Session(), $"acl setuser x +sentinel|{row.Name}")));
-        Assert.All(SentinelPortCommandTable.Value.Served, row => Assert.Equal("+OK\r\n", Type(Session(), $"acl setuser x +{row.Name}")));
+        Assert.All(SentinelPortCommandTable.Value.Rows, row => Assert.Equal("+OK\r\n", Type(Session(), $"acl setuser x +{row.Name}")));
     }
 
     private SentinelSession Session() => new(7, "127.0.0.1:5", "127.0.0.1:26379", 0, _access, _output);

@@ -1,6 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Handlers.Strings;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Bitmaps;

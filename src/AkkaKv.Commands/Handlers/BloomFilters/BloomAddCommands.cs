@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Filters;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.BloomFilters;
 using AkkaKv.Keyspace.Values.Filters;

@@ -1,7 +1,6 @@
 using AkkaKv.Commands.Handlers.Filters;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Values.BloomFilters;
-using AkkaKv.Keyspace.Values.Filters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.BloomFilters;

@@ -1,5 +1,5 @@
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
 
 namespace AkkaKv.Commands.Handlers.Channels;
 

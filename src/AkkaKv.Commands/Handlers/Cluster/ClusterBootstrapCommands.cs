@@ -2,7 +2,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Execution;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;

@@ -1,7 +1,7 @@
 using System.Text;
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

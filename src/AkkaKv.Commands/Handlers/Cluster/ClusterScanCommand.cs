@@ -1,7 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Slots;

@@ -1,8 +1,8 @@
 using System.Text;
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

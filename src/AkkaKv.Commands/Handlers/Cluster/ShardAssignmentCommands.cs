@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Execution;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 

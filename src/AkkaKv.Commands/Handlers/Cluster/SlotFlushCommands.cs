@@ -1,6 +1,7 @@
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Slots;
 

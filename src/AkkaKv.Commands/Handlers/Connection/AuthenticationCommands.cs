@@ -1,10 +1,10 @@
 using System.Text;
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Server;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;

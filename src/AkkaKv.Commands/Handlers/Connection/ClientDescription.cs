@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Connection;

@@ -1,5 +1,4 @@
 using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Cluster;
 using AkkaKv.Commands.Handlers.Keys;
 using AkkaKv.Commands.Sessions;

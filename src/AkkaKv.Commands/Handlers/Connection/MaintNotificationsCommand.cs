@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Execution;
+using AkkaKv.Definitions;
 
 namespace AkkaKv.Commands.Handlers.Connection;
 

@@ -1,12 +1,13 @@
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Streams;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Scripts;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Protocol;
@@ -143,7 +144,7 @@ internal static class TrustedRouterCommands
     {
         RequestArguments whole = context.Args;
         RequestArguments request = whole.From(FirstArgument);
-        if (CommandTable.Default.FindForCall(request) is not { MayRevealData: false, Handler: { } handler } row || !row.AcceptsCount(request.Count))
+        if (CommandTable.Default.FindForCall(request) is not { MayRevealData: false, IsRunnable: true } row || !row.AcceptsCount(request.Count))
         {
             context.Reply.Error(CommonErrorReplies.Syntax);
             return;
@@ -152,7 +153,7 @@ internal static class TrustedRouterCommands
         (context.Args, link.IsReplaying) = (request, true);
         try
         {
-            handler(context);
+            context.Engine.Handlers[row](context);
         }
         finally
         {

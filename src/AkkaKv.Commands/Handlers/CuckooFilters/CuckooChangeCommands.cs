@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Filters;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.CuckooFilters;
 using AkkaKv.Keyspace.Values.Filters;

@@ -1,10 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using AkkaKv.Commands.Handlers.Filters;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.CuckooFilters;
-using AkkaKv.Keyspace.Values.Filters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.CuckooFilters;

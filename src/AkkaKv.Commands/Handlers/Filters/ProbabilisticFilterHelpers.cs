@@ -1,5 +1,5 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
-using AkkaKv.Keyspace.Values.Filters;
 
 namespace AkkaKv.Commands.Handlers.Filters;
 

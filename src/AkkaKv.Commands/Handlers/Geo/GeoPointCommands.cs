@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.SortedSets;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Geo;
 using AkkaKv.Keyspace.Values.SortedSets;

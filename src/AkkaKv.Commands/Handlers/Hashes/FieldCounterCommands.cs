@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Strings;
 using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;

@@ -1,5 +1,5 @@
 using AkkaKv.Commands.Handlers.Strings;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.HyperLogLogs;

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Host;
+using AkkaKv.Definitions;
 
 namespace AkkaKv.Commands.Handlers.Information;
 

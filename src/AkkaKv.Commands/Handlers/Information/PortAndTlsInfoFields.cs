@@ -1,6 +1,6 @@
 using System.Globalization;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Commands.Handlers.Information;
 

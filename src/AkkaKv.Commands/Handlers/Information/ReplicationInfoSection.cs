@@ -1,6 +1,6 @@
 using System.Globalization;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Information;

@@ -1,10 +1,11 @@
 using System.Globalization;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Statistics;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Information;

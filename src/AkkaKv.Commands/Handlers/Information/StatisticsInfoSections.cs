@@ -1,8 +1,8 @@
 using System.Globalization;
-using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Statistics;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Table;
 
 namespace AkkaKv.Commands.Handlers.Information;
 

@@ -1,7 +1,6 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Json;
 using AkkaKv.Keyspace.Values.Json.Paths;
-using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Json;
 
@@ -51,23 +50,6 @@ internal static class JsonMsetCommand
         }
 
         context.Reply.Ok();
-    }
-
-    /// <summary>The index of JSON.MSET's first key-path-value triplet whose path or value cannot be parsed; -1 if there is none.</summary>
-    public static int FindMalformed(in RequestArguments request)
-    {
-        JsonCommandBuffers workspace = JsonCommandBuffers.ForCurrentThread;
-        for (int triplet = 0; KeyOf(triplet) + 2 < request.Count; triplet++)
-        {
-            bool isWellFormed = workspace.Path.TryParse(request[KeyOf(triplet) + 1]) && workspace.Parser.TryParse(request[KeyOf(triplet) + 2], out _, out _);
-            workspace.Reset();
-            if (!isWellFormed)
-            {
-                return triplet;
-            }
-        }
-
-        return -1;
     }
 
     private static int KeyOf(int triplet) => 1 + (triplet * Width);

@@ -1,8 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Handlers.Strings;
-using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Protocol;

@@ -1,7 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Handlers.Strings;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Keys;

@@ -1,4 +1,3 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Lists;

@@ -1,7 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Scripts;
-using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Scripting.Runtime;
 

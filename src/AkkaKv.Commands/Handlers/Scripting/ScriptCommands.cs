@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Scripts;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Handlers.Scripting;

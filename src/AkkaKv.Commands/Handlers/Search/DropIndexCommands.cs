@@ -1,6 +1,6 @@
-using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Search;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Matching;

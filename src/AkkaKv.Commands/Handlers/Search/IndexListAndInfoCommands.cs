@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Search;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search.Aggregation;
 using AkkaKv.Search.Schema;
 
@@ -32,7 +32,7 @@ internal static class IndexListAndInfoCommands
         SearchIndexCatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
         context.Engine.Indexes.Updates.Apply(context.NowMs);
         CursorTable cursors = context.Engine.Indexes.Cursors;
-        int capacity = (int)Math.Min(CursorTable.CountMax, context.Settings.Get(Setting.SearchIndexCursorsMax));
+        int capacity = (int)Math.Min(QuerySettings.CursorsMax, context.Settings.Get(Setting.SearchIndexCursorsMax));
         var usage = new IndexQueryStatistics(entry.Queries, cursors.CountOf(entry.Definition.Name), capacity, cursors.Count);
         IndexInfoReply.Write(context.Reply, entry.Definition, entry.Index.Statistics, entry.BuildProgress, usage);
     }

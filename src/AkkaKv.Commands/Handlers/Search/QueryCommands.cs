@@ -1,7 +1,7 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Search.Shards;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Aggregation;
 using AkkaKv.Search.Execution;

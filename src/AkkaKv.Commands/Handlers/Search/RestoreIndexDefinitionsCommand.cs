@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Search;
+using AkkaKv.Definitions.Access;
 using AkkaKv.Persistence.Rdb.Indexes;
 using AkkaKv.Search;
 using AkkaKv.Search.Schema;

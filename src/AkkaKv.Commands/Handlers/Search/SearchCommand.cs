@@ -1,7 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Search;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Access;
 using AkkaKv.Search;
 
 namespace AkkaKv.Commands.Handlers.Search;

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Access;
+using AkkaKv.Definitions.Access;
 
 namespace AkkaKv.Commands.Handlers.Server;
 

@@ -1,16 +1,12 @@
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Definitions.Access;
 
 namespace AkkaKv.Commands.Handlers.Server;
 
 /// <summary>ACL LOAD and ACL SAVE, which read and write the ACL file that defines the users.</summary>
 internal static class AclFileCommands
 {
-    /// <summary>The error when no ACL file is configured.</summary>
-    public const string NoFile =
-        "ERR This Redis instance is not configured to use an ACL file. You may want to specify users via the ACL SETUSER command and then issue a CONFIG "
-            + "REWRITE (assuming you have a Redis configuration file set) in order to store users in the Redis configuration.";
-
     /// <summary>ACL LOAD: replaces the users with those in the file. Changes nothing if the file is invalid.</summary>
     public static void Load(CommandContext context)
     {
@@ -67,7 +63,7 @@ internal static class AclFileCommands
             return true;
         }
 
-        context.Reply.Error(NoFile);
+        context.Reply.Error(AclReplies.NoFile);
         return false;
     }
 }

@@ -1,9 +1,9 @@
 using System.Text;
 using AkkaKv.Commands.Access;
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Statistics;
-using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;

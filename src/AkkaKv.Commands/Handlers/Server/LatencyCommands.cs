@@ -1,6 +1,6 @@
 using System.Text;
 using AkkaKv.Commands.Statistics;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;

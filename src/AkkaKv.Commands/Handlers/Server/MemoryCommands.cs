@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands.Execution;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Server;

@@ -1,7 +1,8 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Server;

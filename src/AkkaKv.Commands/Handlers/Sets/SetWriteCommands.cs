@@ -1,4 +1,5 @@
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Sets;
 
@@ -95,7 +96,7 @@ internal static class SetWriteCommands
 
         if (source.Type != DataType.Set || (target.Exists && target.Type != DataType.Set))
         {
-            context.Reply.Error(Execution.CommonErrorReplies.WrongType);
+            context.Reply.Error(CommonErrorReplies.WrongType);
             return;
         }
 

@@ -1,5 +1,5 @@
 using System.Buffers;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.SortedSets;
 using AkkaKv.Platform;

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Execution;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.SortedSets;

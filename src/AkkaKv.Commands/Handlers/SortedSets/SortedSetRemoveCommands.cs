@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.SortedSets;
 

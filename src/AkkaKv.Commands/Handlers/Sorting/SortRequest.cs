@@ -1,5 +1,5 @@
 using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Execution;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 
@@ -128,31 +128,5 @@ internal sealed class SortRequest
         long first = Math.Clamp(Offset, 0, length);
         long count = Count < 0 ? length : Count;
         return ((int)first, (int)Math.Min(count, length - first));
-    }
-
-    /// <summary>
-    /// Returns the argument index of the STORE destination key in a SORT request, which may be invalid; 0 if there is none. If STORE occurs more than once, the
-    /// last one is used.
-    /// </summary>
-    public static int FindTarget(in RequestArguments request)
-    {
-        int target = 0;
-        for (int i = 2; i < request.Count; i++)
-        {
-            if (System.Text.Ascii.EqualsIgnoreCase(request[i], "LIMIT"u8))
-            {
-                i += 2;
-            }
-            else if (System.Text.Ascii.EqualsIgnoreCase(request[i], "GET"u8) || System.Text.Ascii.EqualsIgnoreCase(request[i], "BY"u8))
-            {
-                i++;
-            }
-            else if (i + 1 < request.Count && System.Text.Ascii.EqualsIgnoreCase(request[i], "STORE"u8))
-            {
-                target = i + 1;
-            }
-        }
-
-        return target;
     }
 }

@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Streams;
 
@@ -51,7 +52,7 @@ internal static class StreamLookup
 
         consumer = stream.Groups.CreateConsumer(group, name, context.NowMs);
         context.SignalChanged();
-        context.NotifyKeyspaceEvent(Parameters.KeyspaceEvents.Stream, "xgroup-createconsumer"u8, key);
+        context.NotifyKeyspaceEvent(KeyspaceEvents.Stream, "xgroup-createconsumer"u8, key);
         return consumer;
     }
 

@@ -1,4 +1,5 @@
 using AkkaKv.Commands.Execution;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Streams;
 

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Execution;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Protocol;
 

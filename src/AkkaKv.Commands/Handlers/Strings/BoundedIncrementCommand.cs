@@ -1,8 +1,9 @@
 using System.Buffers.Text;
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Keys;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 

@@ -1,4 +1,5 @@
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Handlers.Strings;
@@ -47,7 +48,7 @@ internal static class CompareAndDeleteCommands
         }
 
         KeyValueEntry entry = context.LookupRead(key);
-        SetAndGetExFlags condition = StringComparisonCondition.Of(context.Args[2]);
+        SetAndGetExFlags condition = SetAndGetExOptions.ComparisonOf(context.Args[2]);
         if (!entry.Exists)
         {
             context.Reply.Integer(0);

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 

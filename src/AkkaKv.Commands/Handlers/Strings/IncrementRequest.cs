@@ -1,5 +1,6 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Handlers.Strings;

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 

@@ -1,5 +1,6 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 

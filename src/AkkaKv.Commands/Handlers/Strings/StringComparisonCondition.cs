@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.IO.Hashing;
 using System.Text;
+using AkkaKv.Definitions.Table;
 
 namespace AkkaKv.Commands.Handlers.Strings;
 
@@ -10,14 +11,6 @@ internal static class StringComparisonCondition
 {
     /// <summary>The length of a digest: the 64 bits of XXH3 in hexadecimal.</summary>
     public const int DigestLength = 16;
-
-    /// <summary>Parses IFEQ, IFNE, IFDEQ or IFDNE; <see cref="SetAndGetExFlags.None"/> for any other word.</summary>
-    public static SetAndGetExFlags Of(ReadOnlySpan<byte> word) =>
-        Ascii.EqualsIgnoreCase(word, "IFEQ"u8) ? SetAndGetExFlags.IfEqual
-        : Ascii.EqualsIgnoreCase(word, "IFNE"u8) ? SetAndGetExFlags.IfNotEqual
-        : Ascii.EqualsIgnoreCase(word, "IFDEQ"u8) ? SetAndGetExFlags.IfDigestEqual
-        : Ascii.EqualsIgnoreCase(word, "IFDNE"u8) ? SetAndGetExFlags.IfDigestNotEqual
-        : SetAndGetExFlags.None;
 
     /// <summary>Writes a value's hexadecimal digest into <paramref name="digest"/>, which has <see cref="DigestLength"/> bytes.</summary>
     public static void WriteDigest(ReadOnlySpan<byte> value, Span<byte> digest) =>

@@ -1,6 +1,7 @@
-using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Keys;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 

@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions;
 
 namespace AkkaKv.Commands.Handlers.Transactions;
 

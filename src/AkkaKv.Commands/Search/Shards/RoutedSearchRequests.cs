@@ -1,5 +1,4 @@
 using AkkaKv.Commands.Handlers.Search;
-using AkkaKv.Commands.Table;
 using AkkaKv.Search;
 
 namespace AkkaKv.Commands.Search.Shards;

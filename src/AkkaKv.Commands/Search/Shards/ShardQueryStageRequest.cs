@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using AkkaKv.Commands.Handlers.Search;
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Search;
 using AkkaKv.Search.Schema;

@@ -1,6 +1,5 @@
 using AkkaKv.Commands.Handlers.Search;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
 using AkkaKv.Search;
 using AkkaKv.Search.Schema;
 

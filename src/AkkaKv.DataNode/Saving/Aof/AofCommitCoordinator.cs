@@ -1,4 +1,5 @@
 using AkkaKv.DataNode.Durability;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.DataNode.Saving.Aof;

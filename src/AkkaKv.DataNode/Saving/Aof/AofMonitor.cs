@@ -1,5 +1,5 @@
 using AkkaKv.Commands;
-using AkkaKv.Persistence.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Platform;
 
 namespace AkkaKv.DataNode.Saving.Aof;

@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Network;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;

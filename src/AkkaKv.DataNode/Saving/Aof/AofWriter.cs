@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Network;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;

@@ -1,6 +1,6 @@
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.Durability;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;
 

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using AkkaKv.Keyspace.Values.Filters;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Keyspace.Values.BloomFilters;
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Values.Filters;
 using AkkaKv.Keyspace.Values.Types;
 

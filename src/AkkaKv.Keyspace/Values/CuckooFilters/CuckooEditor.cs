@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Values.Filters;
 
 namespace AkkaKv.Keyspace.Values.CuckooFilters;

@@ -1,6 +1,6 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
-using AkkaKv.Keyspace.Values.Filters;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Keyspace.Values.CuckooFilters;
 
@@ -10,9 +10,6 @@ public struct CuckooScanDumpHeader
 {
     /// <summary>Size of the header in bytes.</summary>
     public const int Length = 38;
-
-    /// <summary>The most fingerprints in a cuckoo filter's bucket, as in Redis.</summary>
-    public const int BucketSizeMax = byte.MaxValue;
 
     /// <summary>The number of items that were added to the cuckoo filter and not deleted.</summary>
     public ulong Items;
@@ -49,7 +46,7 @@ public struct CuckooScanDumpHeader
     /// <remarks>A fingerprint's alternate bucket can be computed from either of its two buckets only if every layer's bucket count is a power of two.</remarks>
     public readonly long Measure()
     {
-        if (BucketSize is 0 or > BucketSizeMax || IterationsMax == 0 || LayerCount == 0
+        if (BucketSize is 0 or > BloomAndCuckooLimits.BucketSizeMax || IterationsMax == 0 || LayerCount == 0
             || !BitOperations.IsPow2(Buckets) || Buckets > BloomAndCuckooLimits.LayerBytesMax || (Expansion != 0 && !BitOperations.IsPow2(Expansion)))
         {
             return -1;

@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Snapshots;
 using AkkaKv.Keyspace.Table;

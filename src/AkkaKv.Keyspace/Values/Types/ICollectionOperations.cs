@@ -1,3 +1,5 @@
+using AkkaKv.Definitions.Parameters;
+
 namespace AkkaKv.Keyspace.Values.Types;
 
 /// <summary>The operations that the RDB reader needs to build a value of one of Redis's own collection types, from any encoding.</summary>

@@ -1,3 +1,5 @@
+using AkkaKv.Definitions.Parameters;
+
 namespace AkkaKv.Keyspace.Values.Types;
 
 /// <summary>The output to which a value is saved, in the primitives of the RDB format.</summary>

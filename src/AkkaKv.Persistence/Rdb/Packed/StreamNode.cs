@@ -1,4 +1,3 @@
-using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Packed;
 
 namespace AkkaKv.Persistence.Rdb.Packed;

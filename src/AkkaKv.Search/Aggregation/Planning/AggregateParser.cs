@@ -1,6 +1,6 @@
 using System.Text;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
-using AkkaKv.Search.Execution;
 using AkkaKv.Search.Expressions;
 using AkkaKv.Search.Queries;
 using AkkaKv.Search.Schema;

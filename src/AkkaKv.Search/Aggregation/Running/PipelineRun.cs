@@ -1,4 +1,5 @@
 using System.Buffers;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search.Aggregation.Planning;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Expressions;

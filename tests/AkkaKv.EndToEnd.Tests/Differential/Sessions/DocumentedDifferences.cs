@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
 
@@ -76,7 +76,7 @@ internal sealed class DocumentedDifferences(SessionComparisonOptions options)
 
     /// <summary>The request's row in the command table; null if the command is unknown or has a wrong number of arguments.</summary>
     public static CommandRow? RowOf(DifferentialTestCommand request) =>
-        CommandTable.Default.FindForCall(new OwnedRequestArguments(request.Arguments).View) is { Handler: not null } row
+        CommandTable.Default.FindForCall(new OwnedRequestArguments(request.Arguments).View) is { IsRunnable: true } row
             && row.AcceptsCount(request.Arguments.Length) ? row : null;
 
     public static List<int> KeyPositions(DifferentialTestCommand request)

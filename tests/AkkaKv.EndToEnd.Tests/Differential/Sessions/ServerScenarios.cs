@@ -1,4 +1,4 @@
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Table;
 using static AkkaKv.EndToEnd.Tests.Differential.Sessions.SessionStep;
 
 namespace AkkaKv.EndToEnd.Tests.Differential.Sessions;

@@ -10,7 +10,7 @@ internal sealed class CoverageInstrumentedBuild : IDisposable
     private static readonly string[] Instrumented =
         ["AkkaKv.Protocol", "AkkaKv.Persistence", "AkkaKv.Replication", "AkkaKv.Sentinel", "AkkaKv.Commands", "AkkaKv.Scripting", "AkkaKv.Network",
             "AkkaKv.Hocon", "AkkaKv.Node", "AkkaKv.Actors", "AkkaKv.Backup", "AkkaKv.Search", "AkkaKv.Client", "AkkaKv.Cluster", "AkkaKv.DataNode",
-            "AkkaKv.Router"];
+            "AkkaKv.Router", "AkkaKv.Definitions"];
 
     private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("akkakv-fuzz-");
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Platform;

@@ -1,8 +1,8 @@
 using System.Text;
 using AkkaKv.Commands;
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Simulation.Engine;

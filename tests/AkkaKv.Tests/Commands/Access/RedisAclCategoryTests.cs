@@ -1,6 +1,6 @@
 using AkkaKv.Backup.Copying;
 using AkkaKv.Backup.Targets;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Access;

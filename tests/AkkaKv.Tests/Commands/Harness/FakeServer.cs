@@ -1,7 +1,7 @@
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Migrations;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Tests.Commands.Harness;
 

@@ -1,5 +1,5 @@
-using AkkaKv.Commands;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Streams;

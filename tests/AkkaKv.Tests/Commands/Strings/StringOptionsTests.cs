@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Handlers.Strings;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Tests.Commands.Strings;

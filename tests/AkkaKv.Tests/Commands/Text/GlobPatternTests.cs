@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
 
 namespace AkkaKv.Tests.Commands.Text;
 

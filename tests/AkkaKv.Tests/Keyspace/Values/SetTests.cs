@@ -1,6 +1,5 @@
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Snapshots;
-using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Sets;
 using static AkkaKv.Tests.Keyspace.TestKeyHelpers;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
 using AkkaKv.Keyspace;
 using AkkaKv.Network;

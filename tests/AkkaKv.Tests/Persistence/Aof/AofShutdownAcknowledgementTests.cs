@@ -1,8 +1,8 @@
 using AkkaKv.Commands;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.Saving;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;

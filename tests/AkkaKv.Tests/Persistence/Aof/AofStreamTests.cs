@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Network;
 using AkkaKv.Persistence.Aof;
 

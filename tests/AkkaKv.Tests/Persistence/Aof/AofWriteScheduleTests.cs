@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Persistence.Aof;
 
 namespace AkkaKv.Tests.Persistence.Aof;

@@ -1,5 +1,5 @@
 using AkkaKv.DataNode.Saving.Aof;
-using AkkaKv.Persistence.Aof;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 

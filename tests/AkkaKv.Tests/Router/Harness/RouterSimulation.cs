@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Host;
+using AkkaKv.Definitions;
 using AkkaKv.Platform;
 using AkkaKv.Router;
 using AkkaKv.Slots;

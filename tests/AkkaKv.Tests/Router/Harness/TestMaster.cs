@@ -1,5 +1,5 @@
 using AkkaKv.Commands.Cluster;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;
 

@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Search;
 using AkkaKv.Search.Aggregation;
@@ -105,7 +106,7 @@ public sealed class CursorTableTests : IDisposable
     public void The_number_and_the_bytes_of_cursors_are_limited()
     {
         AggregateRequest request = _index.Parse("* LIMIT 0 2 WITHCURSOR COUNT 1");
-        while (Cursors.Count < CursorTable.CountMax)
+        while (Cursors.Count < QuerySettings.CursorsMax)
         {
             _ = request.Answer(_index.Index, _index.ScopeOf()).Count();
         }

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;

@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Search.Indexes;

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Memory;
 using AkkaKv.Keyspace.Values.Hashes;

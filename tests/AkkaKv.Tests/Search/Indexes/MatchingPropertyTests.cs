@@ -1,4 +1,5 @@
 using System.Buffers;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Matching;
 using AkkaKv.Search.Queries;

@@ -1,3 +1,4 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search;
 using AkkaKv.Search.Execution;
 using AkkaKv.Search.Matching;

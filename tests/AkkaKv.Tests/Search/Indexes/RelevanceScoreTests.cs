@@ -1,6 +1,6 @@
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search;
 using AkkaKv.Search.Execution;
-using AkkaKv.Search.Matching;
 using AkkaKv.Search.Queries;
 using static AkkaKv.Tests.Search.Indexes.IndexedStoreFixture;
 

@@ -1,3 +1,4 @@
+using AkkaKv.Definitions;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Indexes;
 using AkkaKv.Search.Schema;
@@ -55,7 +56,7 @@ public sealed class IndexInfoReplyTests
 
     [Fact]
     public void Every_additive_figure_is_in_the_reply() =>
-        Assert.All(IndexInfoReply.AdditiveFields, name => Assert.Contains($"{name} ", Print(Info(respVersion: 2, builtShare: 1))));
+        Assert.All(ShardQueryProtocol.AdditiveInfoFields, name => Assert.Contains($"{name} ", Print(Info(respVersion: 2, builtShare: 1))));
 
     private static RespValue Info(int respVersion, double builtShare)
     {

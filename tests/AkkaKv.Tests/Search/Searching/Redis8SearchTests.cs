@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 using AkkaKv.Search.Text;
 using AkkaKv.Tests.Commands.Harness;

@@ -1,5 +1,5 @@
 using System.Text;
-using AkkaKv.Commands.Execution;
+using AkkaKv.Definitions;
 
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
 

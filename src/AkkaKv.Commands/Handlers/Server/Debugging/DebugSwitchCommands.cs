@@ -1,6 +1,5 @@
 using System.Buffers.Text;
-using AkkaKv.Commands.Parameters;
-using AkkaKv.Keyspace.Values;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Commands.Handlers.Server.Debugging;
 

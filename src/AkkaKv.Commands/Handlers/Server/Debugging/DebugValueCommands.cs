@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Handlers.Keys;
-using AkkaKv.Commands.Text;
+using AkkaKv.Definitions;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values;
 using AkkaKv.Keyspace.Values.Hashes;

@@ -1,0 +1,134 @@
+using System.Text;
+using AkkaKv.Definitions.Table;
+
+namespace AkkaKv.Definitions.Access;
+
+/// <summary>
+/// Formats a selector as equivalent ACL rules. Command rules are computed as in Redis 7.0: start from all or no commands, apply the best-fitting categories,
+/// then correct single commands.
+/// </summary>
+internal static class AclSelectorFormatter
+{
+    private static readonly Version FirstVersionAfter70 = new(7, 1);
+
+    /// <summary>Formats all ACL rules of a selector.</summary>
+    public static string Of(AclSelector selector, AclRuleFormat form)
+    {
+        string keys = selector.AllKeys ? "~*" : Keys(selector);
+        string channels = selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel).Prepend("resetchannels"));
+        string databases = selector.Databases is { } allowed ? AclDatabaseRules.Describe(allowed) + " " : "";
+        return (keys.Length == 0 ? "" : keys + " ") + channels + " " + databases + Commands(selector, form);
+    }
+
+    /// <summary>Formats a selector's key patterns as ACL rules.</summary>
+    public static string Keys(AclSelector selector) => selector.AllKeys ? "~*" : string.Join(' ', selector.Keys.Select(keys => keys.Rule));
+
+    /// <summary>Formats a selector's channel patterns as ACL rules.</summary>
+    public static string Channels(AclSelector selector) => selector.AllChannels ? "&*" : string.Join(' ', selector.Channels.Select(Channel));
+
+    /// <summary>
+    /// Formats an ACL selector's command rules. Rules that name unimplemented commands are output as the user gave them, because they cannot be recomputed and
+    /// their order matters to a server that has those commands. The same goes for rules that name module commands, for which Redis 7.0 has no categories.
+    /// </summary>
+    public static string Commands(AclSelector selector, AclRuleFormat form)
+    {
+        if (form != AclRuleFormat.Given && !selector.CommandRules.NamesNonCoreCommands)
+        {
+            string computed = Compute(selector, out bool namesLater);
+            if (form == AclRuleFormat.Computed || !namesLater)
+            {
+                return computed;
+            }
+        }
+
+        return string.Join(' ', selector.CommandRules.All.Prepend(selector.Commands.IncludesFuture ? "+@all" : "-@all"));
+    }
+
+    private static string Compute(AclSelector selector, out bool namesLater)
+    {
+        namesLater = false;
+        AllowedCommands wanted = selector.Commands;
+        bool additive = !wanted.IncludesFuture;
+        char sign = additive ? '+' : '-';
+        StringBuilder rules = new(additive ? "-@all" : "+@all");
+        AllowedCommands reached = new(selector.Table);
+        reached.SetAll(!additive);
+        AllowedCommands left = wanted.Clone();
+        HashSet<AclCategories> used = [];
+        bool hasExceptions = selector.Table.RowsAndSubcommands.Any(row => wanted.Contains(row) == additive);
+        while (hasExceptions && TryFindBest(selector.Table, left, additive, used, out (AclCategories Category, string Name) best))
+        {
+            used.Add(best.Category);
+            rules.Append(' ').Append(sign).Append('@').Append(best.Name);
+            reached.SetCategory(best.Category, additive);
+            left.SetCategory(best.Category, !additive);
+        }
+
+        foreach (CommandRow row in selector.Table.RowsAndSubcommands)
+        {
+            // Write command names in lower case, as in stored ACL rules. Rules computed from a user's permissions are stored when they are parsed again, and
+            // must then print as the same text.
+            string name = row.FullName.ToLowerInvariant();
+            bool isAllowed = wanted.Contains(row);
+            if (isAllowed != reached.Contains(row))
+            {
+                rules.Append(' ').Append(isAllowed ? '+' : '-').Append(name);
+                reached.Set(row, isAllowed);
+                namesLater |= IsNewerThanRedis70(row);
+            }
+
+            foreach (string argument in isAllowed ? [] : wanted.FirstArguments(row))
+            {
+                rules.Append(" +").Append(name).Append('|').Append(argument);
+            }
+        }
+
+        return rules.ToString();
+    }
+
+    /// <summary>
+    /// Whether a command is unknown to Redis 7.0, and so is ignored when choosing the ACL categories that describe a user. Module commands always count as
+    /// unknown, because their version numbers are not Redis versions.
+    /// </summary>
+    private static bool IsNewerThanRedis70(CommandRow row) => row.Module is not null || Version.Parse(row.Since) >= FirstVersionAfter70;
+
+    private static string Channel(byte[] pattern) => "&" + AclByteStringConverter.Of(pattern);
+
+    /// <summary>
+    /// Finds the ACL category that best matches the commands that still need a rule. The best category contains the fewest other commands; on a tie, it is the
+    /// one that covers the most of the needed commands.
+    /// </summary>
+    private static bool TryFindBest(
+        CommandTable table, AllowedCommands left, bool additive, HashSet<AclCategories> used, out (AclCategories Category, string Name) best)
+    {
+        best = default;
+        int fewest = int.MaxValue;
+        int most = 0;
+        foreach ((AclCategories category, string name) in AclCategoryNames.All)
+        {
+            if (used.Contains(category))
+            {
+                continue;
+            }
+
+            int same = 0;
+            int different = 0;
+            foreach (CommandRow row in table.RowsAndSubcommands)
+            {
+                if ((row.AllCategories & category) != 0 && !IsNewerThanRedis70(row))
+                {
+                    _ = left.Contains(row) == additive ? same++ : different++;
+                }
+            }
+
+            if (same > different && (different < fewest || (different == fewest && same > most)))
+            {
+                best = (category, name);
+                fewest = different;
+                most = same;
+            }
+        }
+
+        return best.Category != AclCategories.None;
+    }
+}

@@ -1,0 +1,93 @@
+using System.Collections;
+using AkkaKv.Definitions.Table;
+
+namespace AkkaKv.Definitions.Access;
+
+/// <summary>The commands that a selector allows: one bit per row of the command table. Some commands are allowed only with certain first arguments.</summary>
+internal sealed class AllowedCommands
+{
+    private readonly CommandTable _table;
+    private readonly BitArray _bits;
+    private readonly SortedDictionary<int, List<string>> _firstArguments = [];
+
+    public AllowedCommands(CommandTable table)
+    {
+        _table = table;
+        _bits = new BitArray(table.IdCount);
+    }
+
+    private AllowedCommands(AllowedCommands other)
+    {
+        _table = other._table;
+        _bits = new BitArray(other._bits);
+        IsAll = other.IsAll;
+        IncludesFuture = other.IncludesFuture;
+        foreach ((int id, List<string> arguments) in other._firstArguments)
+        {
+            _firstArguments.Add(id, [.. arguments]);
+        }
+    }
+
+    /// <summary>Whether every command is allowed, so that the check can be skipped.</summary>
+    public bool IsAll { get; private set; }
+
+    /// <summary>Whether the ACL rules began with +@all, so that commands added in later versions are allowed too.</summary>
+    public bool IncludesFuture { get; private set; }
+
+    public AllowedCommands Clone() => new(this);
+
+    public bool Contains(CommandRow row) => _bits[row.Id];
+
+    /// <summary>The values of a command's first argument for which the ACL rules allow the command, even if it is otherwise forbidden.</summary>
+    public IReadOnlyList<string> FirstArguments(CommandRow row) => _firstArguments.TryGetValue(row.Id, out List<string>? arguments) ? arguments : [];
+
+    public void SetAll(bool allowed)
+    {
+        _bits.SetAll(allowed);
+        _firstArguments.Clear();
+        IsAll = IncludesFuture = allowed;
+    }
+
+    /// <summary>Allows or forbids a command with its subcommands.</summary>
+    public void Set(CommandRow row, bool allowed)
+    {
+        SetBit(row, allowed);
+        _firstArguments.Remove(row.Id);
+        foreach (CommandRow subcommand in row.Subcommands)
+        {
+            SetBit(subcommand, allowed);
+        }
+    }
+
+    /// <summary>Allows or forbids all commands of a category.</summary>
+    public void SetCategory(AclCategories category, bool allowed)
+    {
+        foreach (CommandRow row in _table.RowsAndSubcommands)
+        {
+            if ((_table.CategoriesOf(row) & category) != 0)
+            {
+                Set(row, allowed);
+            }
+        }
+    }
+
+    /// <summary>Allows a command only when it is called with the given first argument.</summary>
+    public void AddFirstArgument(CommandRow row, string argument)
+    {
+        if (!_firstArguments.TryGetValue(row.Id, out List<string>? arguments))
+        {
+            _firstArguments.Add(row.Id, arguments = []);
+        }
+
+        if (!arguments.Contains(argument, StringComparer.OrdinalIgnoreCase))
+        {
+            arguments.Add(argument);
+        }
+    }
+
+    private void SetBit(CommandRow row, bool allowed)
+    {
+        _bits[row.Id] = allowed;
+        IsAll &= allowed;
+    }
+}

@@ -1,0 +1,241 @@
+using System.Text;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Definitions.Table;
+
+/// <summary>Writes the description of a command for COMMAND INFO and COMMAND DOCS.</summary>
+internal static class CommandDescription
+{
+    public static void WriteInfo(ReplyWriter reply, CommandTable table, CommandRow row, RedisVersion version)
+    {
+        reply.Array(10);
+        reply.Bulk(row.FullName);
+        reply.Integer(row.Arity);
+        CommandFlags shown = row.FlagsAt(version) | (row.Module is null ? CommandFlags.None : CommandFlags.Module);
+        var flags = CommandFlagNames.All.Where(pair => (shown & pair.Flag) != 0).ToArray();
+        reply.Set(flags.Length);
+        foreach ((_, string name) in flags)
+        {
+            reply.SimpleString(System.Text.Encoding.ASCII.GetBytes(name));
+        }
+
+        (int first, int last, int step) = LegacyKeyRange(row);
+        reply.Integer(first);
+        reply.Integer(last);
+        reply.Integer(step);
+        var categories = AclCategoryNames.All.Where(pair => (table.CategoriesOf(row, version) & pair.Category) != 0).ToArray();
+        reply.Set(categories.Length);
+        foreach ((_, string name) in categories)
+        {
+            reply.SimpleString(System.Text.Encoding.ASCII.GetBytes("@" + name));
+        }
+
+        string[] tips = row.TipsAt(version).Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        reply.Set(tips.Length);
+        foreach (string tip in tips)
+        {
+            reply.Bulk(tip);
+        }
+
+        reply.Set(row.Keys.Count);
+        foreach (KeySpec spec in row.Keys)
+        {
+            WriteKeySpec(reply, spec);
+        }
+
+        IReadOnlyList<CommandRow> subcommands = row.Subcommands;
+        reply.Set(subcommands.Count);
+        foreach (CommandRow subcommand in subcommands)
+        {
+            WriteInfo(reply, table, subcommand, version);
+        }
+    }
+
+    public static void WriteDocs(ReplyWriter reply, CommandRow row)
+    {
+        IReadOnlyList<CommandRow> subcommands = row.Subcommands;
+        int docFlags = (row.Deprecated is null ? 0 : 1) + (row.IsInternal ? 1 : 0);
+        reply.Map(
+            3 + (row.Complexity.Length > 0 ? 1 : 0) + (docFlags > 0 ? 1 : 0) + (row.Deprecated is null ? 0 : 2)
+                + (row.Module is null ? 0 : 1) + (row.Syntax.Length > 0 ? 1 : 0) + (subcommands.Count > 0 ? 1 : 0));
+        Pair(reply, "summary", row.Summary);
+        Pair(reply, "since", row.Since);
+        Pair(reply, "group", GroupName(row.Group));
+        if (row.Complexity.Length > 0)
+        {
+            Pair(reply, "complexity", row.Complexity);
+        }
+
+        if (row.Module is { } module)
+        {
+            Pair(reply, "module", module.Name);
+        }
+
+        if (docFlags > 0)
+        {
+            reply.Bulk("doc_flags"u8);
+            reply.Set(docFlags);
+            if (row.Deprecated is not null)
+            {
+                reply.SimpleString("deprecated"u8);
+            }
+
+            if (row.IsInternal)
+            {
+                reply.SimpleString("syscmd"u8);
+            }
+        }
+
+        if (row.Deprecated is { } deprecated)
+        {
+            Pair(reply, "deprecated_since", deprecated.Since);
+            Pair(reply, "replaced_by", deprecated.ReplacedBy);
+        }
+
+        if (row.Syntax.Length > 0)
+        {
+            reply.Bulk("arguments"u8);
+            ArgumentDescription.Write(reply, row.Arguments);
+        }
+
+        if (subcommands.Count > 0)
+        {
+            reply.Bulk("subcommands"u8);
+            reply.Map(subcommands.Count);
+            foreach (CommandRow subcommand in subcommands)
+            {
+                reply.Bulk(subcommand.FullName);
+                WriteDocs(reply, subcommand);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns the argument positions of a command's first and last key and the step between keys, as COMMAND INFO reports them for clients that predate key
+    /// specifications. All are 0 if the keys do not form a simple range.
+    /// </summary>
+    public static (int First, int Last, int Step) LegacyKeyRange(CommandRow row)
+    {
+        KeySpec? spec = row.Keys.FirstOrDefault(spec => spec is { Begin: KeyStartAtPosition, Find: KeyArgumentRange });
+        if (spec is not { Begin: KeyStartAtPosition begin, Find: KeyArgumentRange range } || !ReferenceEquals(spec, row.Keys[0]))
+        {
+            return (0, 0, 0);
+        }
+
+        return (begin.Position, LastKeyPosition(row, begin.Position, range.Last), range.Step);
+    }
+
+    public static string GroupName(CommandGroup group) => group switch
+    {
+        CommandGroup.SortedSet => "sorted-set",
+        _ => group.ToString().ToLowerInvariant(),
+    };
+
+    /// <summary>
+    /// Returns the argument position of a command's last key; a negative position counts from the end. Adjacent key specifications, as in RENAME and BITOP, are
+    /// treated as one range.
+    /// </summary>
+    private static int LastKeyPosition(CommandRow row, int begin, int lastFromBegin)
+    {
+        int last = lastFromBegin < 0 ? lastFromBegin : begin + lastFromBegin;
+        foreach (KeySpec spec in row.Keys.Skip(1))
+        {
+            if (last >= 0 && spec is { Begin: KeyStartAtPosition next, Find: KeyArgumentRange range } && next.Position == last + 1)
+            {
+                last = range.Last < 0 ? range.Last : next.Position + range.Last;
+            }
+        }
+
+        return last;
+    }
+
+    private static void WriteKeySpec(ReplyWriter reply, KeySpec spec)
+    {
+        reply.Map(spec.Notes.Length > 0 ? 4 : 3);
+        if (spec.Notes.Length > 0)
+        {
+            Pair(reply, "notes", spec.Notes);
+        }
+
+        string[] flags = spec.Flags.Split(' ');
+        reply.Bulk("flags"u8);
+        reply.Set(flags.Length);
+        foreach (string flag in flags)
+        {
+            reply.SimpleString(System.Text.Encoding.ASCII.GetBytes(flag));
+        }
+
+        reply.Bulk("begin_search"u8);
+        switch (spec.Begin)
+        {
+            case KeyStartAtPosition index:
+                TypeAndSpec(reply, "index", 1);
+                Pair(reply, "index", index.Position);
+                break;
+            case KeyStartAfterKeyword keyword:
+                TypeAndSpec(reply, "keyword", 2);
+                Pair(reply, "keyword", keyword.Keyword);
+                Pair(reply, "startfrom", keyword.StartFrom);
+                break;
+            default:
+                TypeAndSpec(reply, "unknown", 0);
+                break;
+        }
+
+        reply.Bulk("find_keys"u8);
+        switch (spec.Find)
+        {
+            case KeyArgumentRange range:
+                TypeAndSpec(reply, "range", 3);
+                Pair(reply, "lastkey", range.Last);
+                Pair(reply, "keystep", range.Step);
+                Pair(reply, "limit", range.Limit);
+                break;
+            case NumKeysKeyFinder count:
+                TypeAndSpec(reply, "keynum", 3);
+                Pair(reply, "keynumidx", count.NumberIndex);
+                Pair(reply, "firstkey", count.FirstKey);
+                Pair(reply, "keystep", count.Step);
+                break;
+            default:
+                TypeAndSpec(reply, "unknown", 0);
+                break;
+        }
+    }
+
+    private static void TypeAndSpec(ReplyWriter reply, string type, int pairs)
+    {
+        reply.Map(2);
+        Pair(reply, "type", type);
+        reply.Bulk("spec"u8);
+        reply.Map(pairs);
+    }
+
+    private static void Pair(ReplyWriter reply, string name, string value)
+    {
+        reply.Bulk(name);
+        reply.Bulk(value);
+    }
+
+    private static void Pair(ReplyWriter reply, string name, long value)
+    {
+        reply.Bulk(name);
+        reply.Integer(value);
+    }
+
+    /// <summary>Writes the HELP reply that lists a container command's subcommands.</summary>
+    /// <param name="container">The container command whose subcommands are listed.</param>
+    /// <param name="name">The command's name on this server.</param>
+    /// <param name="reply">The writer that receives the help text.</param>
+    public static void WriteHelp(CommandRow container, string name, ReplyWriter reply)
+    {
+        reply.Array(1 + (2 * container.Subcommands.Count));
+        reply.SimpleString(Encoding.ASCII.GetBytes($"{name} <subcommand> [<argument> ...], where the subcommand is one of these:"));
+        foreach (CommandRow row in container.Subcommands)
+        {
+            IEnumerable<string> usage = row.Arguments.Select(argument => argument.Usage).Prepend(row.Name.ToUpperInvariant());
+            reply.SimpleString(Encoding.ASCII.GetBytes(string.Join(' ', usage)));
+            reply.SimpleString(Encoding.ASCII.GetBytes($"    {row.Summary}"));
+        }
+    }
+}
