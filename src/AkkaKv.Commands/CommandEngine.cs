@@ -3,12 +3,9 @@ using AkkaKv.Commands.Channels;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Execution.Eviction;
-using AkkaKv.Commands.Handlers;
-using AkkaKv.Commands.Handlers.Information;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Migrations;
 using AkkaKv.Commands.Scripts;
-using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Statistics;
 using AkkaKv.Commands.Tracking;
@@ -29,7 +26,6 @@ namespace AkkaKv.Commands;
 public sealed class CommandEngine : IDisposable
 {
     private static readonly KeySlotGrouping SlotGrouping = new(KeySlot.Count, KeySlot.Of);
-    private static readonly CommandHandlerTable AllHandlers = new([.. DataTypeHandlers.All, .. ServerHandlers.All, .. ModuleHandlers.All]);
 
     private readonly RequestDispatcher _dispatcher;
     private readonly CommandRunner _runner;
@@ -38,8 +34,10 @@ public sealed class CommandEngine : IDisposable
 
     /// <summary>Creates a command engine that works on <paramref name="store"/>.</summary>
     public CommandEngine(
-        KeyValueStore store, ServerSettings settings, IServerControl server, IReplicationControl replication, IReplicationStream stream, ulong randomSeed)
+        CommandHandlerTable handlers, KeyValueStore store, ServerSettings settings, IServerControl server, IReplicationControl replication,
+        IReplicationStream stream, ulong randomSeed)
     {
+        Handlers = handlers;
         Store = store;
         Settings = settings;
         PubSub = new PubSubHub(IsForeign);
@@ -47,8 +45,6 @@ public sealed class CommandEngine : IDisposable
         Closing = new ClientSessionCloser(this);
         Housekeeping = new EngineBackgroundTasks(this);
         KeyChanges = new KeyChangeNotifier(this);
-        Indexes = new IndexCatalog(this, randomSeed);
-        Queries = new QueryScheduler(this);
         Events = new EngineHostEventHandler(this);
         Definitions = new NonKeyStateTransfer(this);
         LostWrites = new LostWriteList(this);
@@ -69,7 +65,7 @@ public sealed class CommandEngine : IDisposable
         WatchedKeys = new WatchedKeys(store.DatabaseCount);
         AwaitedKeys = new BlockingKeyWaitQueues(store.DatabaseCount);
         MigratingKeys = new MigratingKeys(this);
-        Tracking = new TrackingTable(Sessions);
+        Tracking = new TrackingTable(this);
         LazyFree = new LazyFree(server, store);
         Expiry = new ExpiredKeyRemover(this);
         BackgroundWork = new BackgroundWork(this);
@@ -90,13 +86,33 @@ public sealed class CommandEngine : IDisposable
         MoveMarks = new SlotMoveWriteTagger(this);
         Slots = new SlotOwnership(this);
         _lookAhead = new RequestPrefetcher(this);
+        KeyChanges.Register(Slots.Imports);
+        KeyChanges.Register(Tracking);
     }
 
     /// <summary>The commands under their Redis names. <see cref="ServerSettings.Commands"/> has the names after rename-command.</summary>
     public CommandTable Table { get; } = CommandTable.Default;
 
     /// <summary>The handlers of the rows of <see cref="Table"/>.</summary>
-    internal CommandHandlerTable Handlers { get; } = AllHandlers;
+    internal CommandHandlerTable Handlers { get; }
+
+    /// <summary>The modules, in the order in which they were registered.</summary>
+    internal EngineModule[] Modules { get; private set; } = [];
+
+    /// <summary>The modules' memory outside the store, in bytes.</summary>
+    internal long ModuleBytes
+    {
+        get
+        {
+            long bytes = 0;
+            foreach (EngineModule module in Modules)
+            {
+                bytes += module.ManagedBytes;
+            }
+
+            return bytes;
+        }
+    }
 
     /// <summary>The store that holds all databases.</summary>
     public KeyValueStore Store { get; }
@@ -169,6 +185,7 @@ public sealed class CommandEngine : IDisposable
         {
             field = value;
             Store.Grouping = value is null ? null : SlotGrouping;
+            KeyChanges.Refresh();
         }
     }
 
@@ -222,17 +239,11 @@ public sealed class CommandEngine : IDisposable
     /// <summary>The engine's periodic and background work between requests.</summary>
     public EngineBackgroundTasks Housekeeping { get; }
 
-    /// <summary>Reports changed keys to WATCH, blocked clients, client-side caches and indexes.</summary>
+    /// <summary>Reports changed keys to WATCH, blocked clients and the key observers.</summary>
     public KeyChangeNotifier KeyChanges { get; }
 
     /// <summary>The changes that a majority does not have yet; null without a quorum.</summary>
     public UnconfirmedChanges? Unconfirmed { get; set; }
-
-    /// <summary>The search indexes.</summary>
-    public IndexCatalog Indexes { get; }
-
-    /// <summary>Runs long search queries in short time slices between other requests.</summary>
-    internal QueryScheduler Queries { get; }
 
     /// <summary>Handles events that the hosting server reports to the engine about replication, the disk and other servers.</summary>
     public EngineHostEventHandler Events { get; }
@@ -271,12 +282,23 @@ public sealed class CommandEngine : IDisposable
 
     internal CommandRow PingRow { get; }
 
-    /// <summary>Closes the Lua states and frees the search indexes. Does not dispose of the key store, which the engine's creator owns.</summary>
+    /// <summary>Closes the Lua states and disposes of the modules. Does not dispose of the key store, which the engine's creator owns.</summary>
     public void Dispose()
     {
         Scripts.Dispose();
-        Indexes.Dispose();
+        Array.ForEach(Modules, module => module.Dispose());
     }
+
+    /// <summary>Adds a module, before the first request.</summary>
+    internal void Register(EngineModule module)
+    {
+        Modules = [.. Modules, module];
+        BackgroundWork.AddJobs(module.BackgroundJobs);
+    }
+
+    /// <summary>The registered module of a type.</summary>
+    internal T Module<T>()
+        where T : EngineModule => (T)Array.Find(Modules, static module => module is T)!;
 
     /// <summary>Registers a connection. The host sends <see cref="ClientSession.Output"/> and calls <see cref="Disconnect"/> at its end.</summary>
     public ClientSession Connect(ISessionHost host, string address, string localAddress, long nowMs)
@@ -451,9 +473,6 @@ public sealed class CommandEngine : IDisposable
             LatencyMonitor.Add(name, nanoseconds / 1_000_000, nowMs);
         }
     }
-
-    /// <summary>Returns the text of INFO EVERYTHING, for callers that are not executing a command.</summary>
-    public string Describe(long nowMs) => InfoCommand.Everything(new CommandContext(this) { NowMs = nowMs });
 
     /// <summary>
     /// Blocks the session until the wait described by <paramref name="state"/> ends; the command's handler writes no reply. Not allowed inside a transaction.

@@ -40,7 +40,8 @@ internal sealed class DataNodeCompositionRoot : ISaveAndLoadHost, IReplicationLi
         Streams = new WritePropagationTargets(Replication, Aof);
         var server = new DataNodeServerControl(context, Persistence, Aof, Replication, setup.Desk, setup.Tls, this);
 
-        Engine = new CommandEngine(store, setup.InForce, server, Replication, Streams, machine.Random.NextUInt64()) { Status = context.Status };
+        Engine = BuiltInCommands.CreateEngine(store, setup.InForce, server, Replication, Streams, machine.Random.NextUInt64());
+        Engine.Status = context.Status;
         Engine.Unconfirmed = Replication.Quorum.IsOn ? new UnconfirmedChanges(Engine) : null;
         if (settings.HasShards)
         {

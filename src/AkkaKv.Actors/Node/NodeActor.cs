@@ -64,7 +64,8 @@ public sealed class NodeActor : LightweightReceiveActor, IWithTimers
             ? null
             : new ClusterSettingsExchange(local.Keyspace, _announcer, _members, _messenger, rejoin, _workScheduler, machine);
         _topology = new TopologyUpdater(
-            self, local, _memory, rejoin, _settings is null ? null : _settings.Fetch, machine.Network, new ForgottenFailoverDetector(CountSentinels, machine.Clock));
+            self, local, _memory, rejoin, _settings is null ? null : _settings.Fetch, machine.Network,
+            new ForgottenFailoverDetector(CountSentinels, machine.Clock));
         _addresses = new FailoverDnsPrefetcher(self, local, _members, rejoin, machine);
 
         // Akka's Identify serves as the acknowledgement request, because every actor answers it, also on nodes of earlier versions.

@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.DataNode;
 using AkkaKv.Node.Operations;
 

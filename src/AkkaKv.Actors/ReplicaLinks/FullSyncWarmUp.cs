@@ -63,7 +63,7 @@ internal sealed class FullSyncWarmUp : LightweightReceiveActor, IWithTimers
     private void OnBegin()
     {
         var host = new AofReplayEngineHost(_machine.Clock);
-        var engine = _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
+        var engine = _engine = BuiltInCommands.CreateEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
         var turn = new KeyspaceWorkContext(engine, new ReplyDurabilityGate(_machine.Clock, quorum: null), fence: null, _machine);
         turn.Begin();
         FillStore(turn);

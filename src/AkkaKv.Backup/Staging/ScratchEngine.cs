@@ -24,7 +24,7 @@ internal sealed class ScratchEngine : IDisposable
         var host = new AofReplayEngineHost(loop.Machine.Clock);
         (_sourceName, _nowMs) = (sourceName, loop.Machine.Clock.UnixMs());
         Store = new KeyValueStore(options.Databases, loop.Machine.Random.NextUInt64());
-        _engine = new CommandEngine(Store, new ServerSettings { Databases = options.Databases }, host, host, host, randomSeed: 1);
+        _engine = BuiltInCommands.CreateEngine(Store, new ServerSettings { Databases = options.Databases }, host, host, host, randomSeed: 1);
         foreach (var (setting, value) in options.EncodingLimits)
         {
             _engine.Settings.Set(setting, value);

@@ -1,9 +1,10 @@
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Cluster;
 
 /// <summary>Handles slot moves on the shard that receives the slots: starts, completes and ends the imports of their keys, one import at a time.</summary>
-internal sealed class SlotImportCoordinator(CommandEngine engine)
+internal sealed class SlotImportCoordinator(CommandEngine engine) : IKeyObserver
 {
     /// <summary>The most recent slot import that failed for exceeding maxmemory, and the value of maxmemory at that time.</summary>
     private (SlotImport Import, long MaxMemory)? _tooLarge;
@@ -123,11 +124,23 @@ internal sealed class SlotImportCoordinator(CommandEngine engine)
         return true;
     }
 
+    /// <inheritdoc/>
+    public bool IsWatching => engine.Cluster is not null;
+
+    /// <inheritdoc/>
+    public void KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
+    {
+        if (by is not null && engine.Replication.IsReplica)
+        {
+            engine.ForeignKeys.ChangedByMaster(database, key);
+        }
+    }
+
     /// <summary>
     /// Marks the running slot import, if any, as broken. Called when a command such as FLUSHALL has removed a database's keys wholesale, which may include
     /// imported ones.
     /// </summary>
-    public void KeysRemoved()
+    public void AllKeysChanged(Database database)
     {
         if (engine.Cluster?.Import is { } import)
         {

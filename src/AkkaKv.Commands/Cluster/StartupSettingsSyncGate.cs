@@ -1,5 +1,4 @@
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Handlers.Server;
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Parameters;
@@ -112,7 +111,7 @@ public sealed class StartupSettingsSyncGate : ISessionHost
         }
 
         // A new node has missed every earlier CONFIG REWRITE. Without this one, it would lack users and settings that the others keep over a full restart.
-        if (IsNewNode && !IsSpare && (takesSaved || takesChanged) && ConfigCommands.Save(engine) is { } error)
+        if (IsNewNode && !IsSpare && (takesSaved || takesChanged) && engine.ShardSettings.Save() is { } error)
         {
             engine.Server.Log(WarningLevel, $"The cluster's users and settings could not be saved; run CONFIG REWRITE before this node restarts. {error}");
         }

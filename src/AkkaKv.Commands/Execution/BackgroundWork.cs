@@ -1,12 +1,12 @@
-using AkkaKv.Commands.Handlers.Streams;
 using AkkaKv.Commands.Statistics;
 using AkkaKv.Keyspace;
+using AkkaKv.Keyspace.Values.Streams;
 using AkkaKv.Platform;
 
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>
-/// Background work that must keep pace with commands: expiry, freeing large removed values, trimming the tracking table, long queries and index builds. It runs
+/// Background work that must keep pace with commands: expiry, freeing large removed values, trimming the tracking table, and the jobs of the modules. It runs
 /// in slices of half a millisecond between requests. Its budget is a share of the time, not a number of keys, so it scales with the load; an idle server gives
 /// it all the time. Behind slow commands the slices are longer; see <see cref="BackgroundShare"/>.
 /// </summary>
@@ -25,8 +25,10 @@ internal sealed class BackgroundWork(CommandEngine engine)
     private const int ShareForLatenessMax = 25;
     private const int ShareMax = 90;
 
-    private static readonly int JobCount = Enum.GetValues<BackgroundJobKind>().Length;
+    private static readonly int OwnJobCount = Enum.GetValues<BackgroundJobKind>().Length;
 
+    // The modules' jobs take their turns after the engine's own, and are numbered after them.
+    private readonly List<Func<long, bool>> _moduleJobs = [];
     private long _restsUntil;
     private long? _waitsSince;
     private int _nextJob;
@@ -41,12 +43,12 @@ internal sealed class BackgroundWork(CommandEngine engine)
         RemoveForeignKeys,
         SurveySlots,
         MeasureSlots,
-        RunQueries,
-        MaintainIndexes,
     }
 
-    /// <summary>The sessions that wait for pending stream entries to become idle.</summary>
-    public BlockedClaimReaders ClaimWaits { get; } = new(engine);
+    private int JobCount => OwnJobCount + _moduleJobs.Count;
+
+    /// <inheritdoc cref="EngineModule.BackgroundJobs"/>
+    public void AddJobs(IEnumerable<Func<long, bool>> jobs) => _moduleJobs.AddRange(jobs);
 
     /// <summary>Records that a client's request is being executed.</summary>
     public void NoteRequest() => _hadClientRequests = true;
@@ -57,10 +59,16 @@ internal sealed class BackgroundWork(CommandEngine engine)
     /// <summary>Runs the time-driven background jobs and one slice of background work. Called several times a second.</summary>
     public void Cron(long nowMs)
     {
-        engine.Indexes.Cron(nowMs);
-        engine.Queries.Cron(nowMs);
+        foreach (EngineModule module in engine.Modules)
+        {
+            module.BeginCron(nowMs);
+        }
+
         DoSlice(nowMs);
-        ClaimWaits.SignalIdle(nowMs);
+        foreach (EngineModule module in engine.Modules)
+        {
+            module.EndCron(nowMs);
+        }
     }
 
     /// <summary>Runs about half a millisecond of background work after a batch of requests, unless background work has used up its share of the time.</summary>
@@ -128,9 +136,9 @@ internal sealed class BackgroundWork(CommandEngine engine)
             engine.Housekeeping.RequestTurn();
         }
 
-        if (engine.Queries.TakeHasFinished())
+        foreach (EngineModule module in engine.Modules)
         {
-            engine.Waiting.ResumeReady(nowMs);
+            module.EndSlice(nowMs);
         }
     }
 
@@ -145,7 +153,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
     {
         while (DoSome(job, nowMs))
         {
-            engine.Indexes.Updates.Apply(nowMs);
+            engine.KeyChanges.CatchUp(nowMs);
             now = engine.Server.TimestampNanoseconds;
             if (now >= until)
             {
@@ -165,7 +173,7 @@ internal sealed class BackgroundWork(CommandEngine engine)
         switch (job)
         {
             case BackgroundJobKind.Expire:
-                bool hasRemovedIds = IdempotencyCommands.ExpireSome(store, nowMs);
+                bool hasRemovedIds = ExpireIdempotentIds(store, nowMs);
                 return engine.Expiry.RemoveSome(nowMs) || hasRemovedIds;
             case BackgroundJobKind.Reclaim when store.ReclaimCount > 0:
                 store.ReclaimSome(ElementsPerRound);
@@ -179,14 +187,22 @@ internal sealed class BackgroundWork(CommandEngine engine)
                 return survey.MeasureSome();
             case BackgroundJobKind.MeasureSlots:
                 return engine.Slots.Memory.MeasureSome(nowMs);
-            case BackgroundJobKind.RunQueries:
-                // Apply pending search index updates before running queries, so that a query never sees a deleted key's document.
-                engine.Indexes.Updates.Apply(nowMs);
-                return engine.Queries.RunSome(nowMs);
-            case BackgroundJobKind.MaintainIndexes:
-                return engine.Indexes.Updates.WorkSome(nowMs);
             default:
-                return false;
+                return (int)job >= OwnJobCount && _moduleJobs[(int)job - OwnJobCount](nowMs);
         }
+    }
+
+    /// <summary>
+    /// Removes some of the expired ids that streams keep to deduplicate XADD retries, in each database. Returns false if there was nothing to do.
+    /// </summary>
+    private static bool ExpireIdempotentIds(KeyValueStore store, long nowMs)
+    {
+        bool hasWorked = false;
+        for (int i = 0; i < store.DatabaseCount; i++)
+        {
+            hasWorked |= store[i].ExpireIdempotentIds(nowMs);
+        }
+
+        return hasWorked;
     }
 }

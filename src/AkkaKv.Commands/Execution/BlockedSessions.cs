@@ -1,6 +1,5 @@
 using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Migrations;
-using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
 
@@ -81,9 +80,9 @@ internal sealed class BlockedSessions(CommandEngine engine)
         {
             late.Request.GiveUp();
         }
-        else if (blocked is BlockedByQuery query)
+        else if (blocked is BlockedOnBackgroundJob job)
         {
-            engine.Queries.Forget(query);
+            job.Forget();
         }
 
         engine.Sessions.Recount(session);

@@ -69,8 +69,8 @@ internal static class CommandExceptionRecovery
                 context.Database.Remove(context.Args[position]);
             }
 
-            // Schedule the key for reindexing, because the failed command may have stored some fields without signalling the change.
-            context.Engine.Indexes.Updates.RecordKeyChange(context.Args[position]);
+            // The failed command may have stored some fields without signalling the change.
+            context.Engine.KeyChanges.KeyMayHaveChanged(context.Args[position]);
         }
     }
 }

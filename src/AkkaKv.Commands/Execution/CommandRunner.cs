@@ -1,5 +1,4 @@
 using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Statistics;
 using AkkaKv.Commands.Tracking;
@@ -22,7 +21,7 @@ internal sealed class CommandRunner
     private readonly WriteCommandPropagator _propagation;
     private readonly ServerStatistics _statistics;
     private readonly CommandCallRecorder _calls;
-    private readonly SearchIndexUpdater _indexUpdates;
+    private readonly KeyChangeNotifier _keyChanges;
     private readonly CommandContext _context;
     private int _errorsSeen;
     private long _endedAt;
@@ -37,7 +36,7 @@ internal sealed class CommandRunner
         _propagation = engine.Propagation;
         _statistics = engine.Statistics;
         _calls = engine.Calls;
-        _indexUpdates = engine.Indexes.Updates;
+        _keyChanges = engine.KeyChanges;
         _context = new CommandContext(engine);
     }
 
@@ -335,11 +334,7 @@ internal sealed class CommandRunner
         long started = _beginsAtLastEnd ? _endedAt : _engine.Server.TimestampNanoseconds;
         _beginsAtLastEnd = false;
         CommandExceptionRecovery.Run(_engine, context, row);
-        if (_indexUpdates.HasChanges)
-        {
-            _indexUpdates.Apply(context.NowMs);
-        }
-
+        _keyChanges.CatchUp(context.NowMs);
         if (isWatched && !row.Has(CommandFlags.RunsScript))
         {
             _engine.Monitors.Show(session, row, request, _engine.Server.UnixTimeMicroseconds);
@@ -383,9 +378,9 @@ internal sealed class CommandRunner
             return;
         }
 
-        if (session.Blocked is BlockedByQuery query)
+        if (session.Blocked is BlockedOnBackgroundJob job)
         {
-            query.Nanoseconds = nanoseconds;
+            job.Nanoseconds = nanoseconds;
             return;
         }
 

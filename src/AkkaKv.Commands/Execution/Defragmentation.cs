@@ -1,4 +1,3 @@
-using AkkaKv.Commands.Search;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Platform;
@@ -6,8 +5,8 @@ using AkkaKv.Platform;
 namespace AkkaKv.Commands.Execution;
 
 /// <summary>
-/// Compacts keys and indexes after scattered removals (<c>activedefrag</c>). Runs in slices of half a millisecond between commands. The number of slices
-/// grows with the waste, and is zero while the waste is small.
+/// Compacts keys and the modules' data after scattered removals (<c>activedefrag</c>). Runs in slices of half a millisecond between commands. The number of
+/// slices grows with the waste, and is zero while the waste is small.
 /// </summary>
 /// <remarks>
 /// For example, if 200,000 small keys are deleted at random until a tenth remain, the memory pages in use are 8.6 times the data's size without
@@ -22,7 +21,7 @@ internal sealed class Defragmentation(CommandEngine engine)
     private const long UrgentWasteMin = 4 * 1024 * 1024;
     private const int RestAfterFruitlessPassSeconds = 60;
 
-    private readonly Queue<SearchIndexCatalogEntry> _indexes = new();
+    private readonly Queue<Func<bool>> _compactions = new();
     private long _nanosecondsLeft;
     private long _sliceEndedAt;
     private long _cronAt;
@@ -103,26 +102,26 @@ internal sealed class Defragmentation(CommandEngine engine)
         }
     }
 
-    /// <summary>Compacts a few blocks. Returns true when all databases and then all indexes have been passed.</summary>
+    /// <summary>Compacts a few blocks. Returns true when all databases and then all modules have been passed.</summary>
     private bool Step()
     {
         int budget = BlocksPerStep;
-        if (_indexes.TryPeek(out SearchIndexCatalogEntry? entry))
+        if (_compactions.TryPeek(out Func<bool>? compactSome))
         {
-            if (entry.IsDropped || entry.Index.CompactSome())
+            if (compactSome())
             {
-                _indexes.Dequeue();
+                _compactions.Dequeue();
             }
         }
         else if (engine.Store[_database].Compact(ref budget) && ++_database == engine.Store.DatabaseCount)
         {
-            foreach (SearchIndexCatalogEntry index in engine.Indexes.All)
+            foreach (Func<bool> compaction in engine.Modules.SelectMany(module => module.Compactions))
             {
-                _indexes.Enqueue(index);
+                _compactions.Enqueue(compaction);
             }
         }
 
-        return _database == engine.Store.DatabaseCount && _indexes.Count == 0;
+        return _database == engine.Store.DatabaseCount && _compactions.Count == 0;
     }
 
     /// <summary>Leaves it to the next periodic call to begin another pass. Waste that cannot be removed must not keep the node busy.</summary>

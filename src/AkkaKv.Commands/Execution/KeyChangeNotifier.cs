@@ -1,48 +1,70 @@
+using System.Runtime.CompilerServices;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Execution;
 
-/// <summary>
-/// Reports changed keys to everything that depends on them: WATCH, blocked clients, client-side caches, search indexes, MIGRATE and slot imports.
-/// </summary>
+/// <summary>Reports changed keys to the requests that depend on them (WATCH, blocked clients, MIGRATE) and to each <see cref="IKeyObserver"/>.</summary>
 public sealed class KeyChangeNotifier(CommandEngine engine)
 {
+    private IKeyObserver[] _observers = [];
+    private IKeyObserver[] _watching = [];
+    private bool _needsCatchUp;
+
     /// <summary>
     /// Whether the keyspace events of <see cref="AnnounceOverwrite"/> are enabled. If so, a command that replaces a key must first find out what the key held.
     /// </summary>
     internal bool AnnouncesOverwrites => (engine.Settings.NotifyKeyspaceEvents & (KeyspaceEvents.Overwritten | KeyspaceEvents.TypeChanged)) != 0;
 
-    /// <summary>Notifies watchers, blocked clients and caches that a key was changed or removed. The session is null for expiry and eviction.</summary>
+    /// <summary>Adds an observer. Observers are notified in the order in which they were added.</summary>
+    internal void Register(IKeyObserver observer)
+    {
+        _observers = [.. _observers, observer];
+        Refresh();
+    }
+
+    /// <summary>Reads <see cref="IKeyObserver.IsWatching"/> of all observers again.</summary>
+    internal void Refresh() => _watching = Array.FindAll(_observers, static observer => observer.IsWatching);
+
+    /// <summary>Records that an observer has work for the next <see cref="CatchUp"/>.</summary>
+    internal void RequestCatchUp() => _needsCatchUp = true;
+
+    /// <summary>Lets the observers read the changed keys. Must not be called while a command is in the middle of modifying a value.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal void CatchUp(long nowMs)
+    {
+        if (_needsCatchUp)
+        {
+            CatchUpAll(nowMs);
+        }
+    }
+
+    /// <summary>Notifies watchers, blocked clients and observers that a key was changed or removed. The session is null for expiry and eviction.</summary>
     internal void KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
     {
         engine.Unconfirmed?.KeyChanged(database.Index, key);
         engine.WatchedKeys.Touch(database, key);
         engine.MigratingKeys.Touch(database, key);
         engine.AwaitedKeys.Signal(database, key);
-        if (engine.Indexes.Updates.IsWatching && database.Index == 0)
-        {
-            engine.Indexes.Updates.RecordKeyChange(key);
-        }
-
         if (by is not null && engine.Replication.IsReplica)
         {
             engine.Expiry.WritableReplicaExpiry.KeyChanged(by, database, key);
-            if (engine.Cluster is not null)
-            {
-                engine.ForeignKeys.ChangedByMaster(database, key);
-            }
         }
 
-        // Clients cannot see a key that is still being imported from another shard, so no client-side cache needs invalidating.
-        if (engine.Tracking.ClientCount > 0 && engine.IsForeign(key))
+        foreach (IKeyObserver observer in _watching)
         {
-            return;
+            observer.KeyChanged(by, database, key);
         }
+    }
 
-        // For client-side caching, a change made by a script counts as made by the client that called the script.
-        engine.Tracking.Invalidate(by is null ? null : engine.Scripts.Running.Caller ?? by, key);
+    /// <inheritdoc cref="IKeyObserver.KeyMayHaveChanged"/>
+    internal void KeyMayHaveChanged(ReadOnlySpan<byte> key)
+    {
+        foreach (IKeyObserver observer in _observers)
+        {
+            observer.KeyMayHaveChanged(key);
+        }
     }
 
     /// <summary>Reports that all keys of a database are about to be removed, or exchanged for those of <paramref name="replacement"/>.</summary>
@@ -51,8 +73,10 @@ public sealed class KeyChangeNotifier(CommandEngine engine)
         engine.Unconfirmed?.AllKeysChanged();
         engine.WatchedKeys.TouchAll(database, replacement, nowMs);
         engine.MigratingKeys.TouchAll(database);
-        engine.Slots.Imports.KeysRemoved();
-        engine.Indexes.AllKeysChanged(database);
+        foreach (IKeyObserver observer in _observers)
+        {
+            observer.AllKeysChanged(database);
+        }
     }
 
     /// <summary>Applies notify-keyspace-events: turns on or off the events for new keys and for keys replaced by a STORE command.</summary>
@@ -88,6 +112,16 @@ public sealed class KeyChangeNotifier(CommandEngine engine)
         {
             engine.PubSub.PublishKeyspaceEvent(wanted, "type_changed"u8, key, database.Index);
         }
+    }
+
+    private void CatchUpAll(long nowMs)
+    {
+        foreach (IKeyObserver observer in _observers)
+        {
+            observer.CatchUp(nowMs);
+        }
+
+        _needsCatchUp = false;
     }
 
     private void AnnounceNewKey(Database database, ReadOnlySpan<byte> key) =>

@@ -1,4 +1,3 @@
-using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions;
 using AkkaKv.Definitions.Table;
@@ -13,7 +12,6 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
     private readonly CommandRunner _runner = runner;
     private readonly RequestRejections _rejections = new(engine);
     private readonly CommandPreconditions _gates = new(engine);
-    private readonly ReplicatedSearchCommands _streamedSearch = new(engine);
 
     /// <summary>Executes one request of <paramref name="session"/>.</summary>
     public ExecutionResult Dispatch(ClientSession session, in RequestArguments request, long nowMs)
@@ -33,8 +31,7 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
         session.LastCommand = row;
         if (row is null)
         {
-            bool isStreamedSearch = session.Kind == SessionKind.Master && ReplicatedSearchCommands.IsCommand(request[0]);
-            return isStreamedSearch ? _streamedSearch.Dispatch(this, session, request, nowMs) : _rejections.Unknown(session, request);
+            return DispatchUnknown(session, request, nowMs);
         }
 
         if (!row.AcceptsCount(request.Count))
@@ -188,5 +185,18 @@ internal sealed class RequestDispatcher(CommandEngine engine, CommandRunner runn
         }
 
         return false;
+    }
+
+    private ExecutionResult DispatchUnknown(ClientSession session, in RequestArguments request, long nowMs)
+    {
+        foreach (EngineModule module in _engine.Modules)
+        {
+            if (module.DispatchUnknown(this, session, request, nowMs) is { } result)
+            {
+                return result;
+            }
+        }
+
+        return _rejections.Unknown(session, request);
     }
 }

@@ -127,6 +127,18 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
         }
     }
 
+    /// <summary>Saves the changed settings and users. Returns an error text, or null.</summary>
+    public string? Save()
+    {
+        // Do not save an import-mode that was set for the whole shard. A restore or copy turns it on, and later turns it off without CONFIG REWRITE, so a saved
+        // value would disable expiry and eviction after the next restart.
+        bool imports = engine.Settings.ImportMode;
+        engine.Settings.ImportMode &= !Sets(Setting.ImportMode);
+        string? error = engine.Server.RewriteConfiguration();
+        engine.Settings.ImportMode = imports;
+        return error;
+    }
+
     /// <summary>Forwards a routed CONFIG REWRITE or ACL SAVE to the replicas, so that they save their settings too.</summary>
     public void ForwardSave(ClientSession by, CommandRow row)
     {

@@ -1,12 +1,11 @@
 using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Search;
 using AkkaKv.Definitions.Access;
 using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Commands.Host;
 
 /// <summary>
-/// Exports and imports the state other than keys (users, functions, scripts, search indexes and settings) for files, replicas and other shards.
+/// Exports and imports the state other than keys (users, functions, scripts and settings) for files, replicas and other shards.
 /// </summary>
 public sealed class NonKeyStateTransfer(CommandEngine engine)
 {
@@ -43,14 +42,4 @@ public sealed class NonKeyStateTransfer(CommandEngine engine)
     /// <param name="replaces">Whether a library replaces an existing one of the same name.</param>
     public string? LoadFunctionLibraries(IReadOnlyList<byte[]> libraries, bool keepsOthers, bool replaces) =>
         engine.Scripts.Functions.LoadAll(libraries, keepsOthers, replaces, out _);
-
-    /// <summary>Replaces the search indexes with those of loaded data, outside of any command, and logs any that could not be loaded.</summary>
-    /// <returns>What was left out of the indexes and of the snapshot that they came with.</returns>
-    public IReadOnlyList<string> ReplaceIndexes(IndexDefinitionSet indexes)
-    {
-        List<string> losses =
-            [.. indexes.SkipErrors, .. engine.Indexes.ReplaceDefinitions(indexes.Requests).Select(problem => $"A search index is left out: {problem}")];
-        losses.ForEach(loss => engine.Server.Log(3, loss));
-        return losses;
-    }
 }

@@ -103,6 +103,16 @@ public sealed class IndexCatalog : IDisposable
         }
     }
 
+    /// <summary>Replaces the search indexes with those of loaded data, outside of any command, and logs any that could not be loaded.</summary>
+    /// <returns>What was left out of the indexes and of the snapshot that they came with.</returns>
+    public IReadOnlyList<string> Replace(IndexDefinitionSet indexes)
+    {
+        List<string> losses =
+            [.. indexes.SkipErrors, .. ReplaceDefinitions(indexes.Requests).Select(problem => $"A search index is left out: {problem}")];
+        losses.ForEach(loss => _engine.Server.Log(3, loss));
+        return losses;
+    }
+
     /// <summary>Frees all search indexes.</summary>
     public void Dispose() => DropAll();
 

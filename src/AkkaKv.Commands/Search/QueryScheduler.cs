@@ -41,7 +41,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
     /// <param name="steps">The query's steps. They must not use <paramref name="context"/>, which may belong to another command by the time they run.</param>
     public void Run(CommandContext context, SearchIndexCatalogEntry? entry, long? timeoutMs, QuerySteps steps)
     {
-        engine.Indexes.Updates.Apply(context.NowMs);
+        engine.Indexes.Updates.CatchUp(context.NowMs);
         long maxMemory = engine.Settings.MaxMemory;
         Memory.BytesMax = engine.Indexes.Cursors.BytesLimit = maxMemory == 0 ? MemoryBytesMax : Math.Clamp(maxMemory / 4, MemoryBytesMin, MemoryBytesMax);
         long now = engine.Server.TimestampNanoseconds;
@@ -71,7 +71,7 @@ internal sealed class QueryScheduler(CommandEngine engine)
             query.Reset();
         }
 
-        engine.Block(context.Session, new BlockedByQuery(query, context.Row, new OwnedRequestArguments(context.Args))
+        engine.Block(context.Session, new BlockedByQuery(this, query, context.Row, new OwnedRequestArguments(context.Args))
         {
             DeadlineMs = long.MaxValue,
             SchedulerNode = (isFull ? _queued : _running).AddLast(context.Session),

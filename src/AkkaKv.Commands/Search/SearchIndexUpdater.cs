@@ -1,10 +1,12 @@
 using System.Text;
 using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Keyspace;
 
 namespace AkkaKv.Commands.Search;
 
 /// <summary>Keeps the search indexes up to date: reindexes changed keys in the indexes that cover them, and runs the indexes' background work.</summary>
-internal sealed class SearchIndexUpdater(CommandEngine engine)
+internal sealed class SearchIndexUpdater(CommandEngine engine) : IKeyObserver
 {
     private readonly Dictionary<byte[], List<SearchIndexCatalogEntry>> _byPrefix = new(ByteKeyComparer.Instance);
 
@@ -12,9 +14,7 @@ internal sealed class SearchIndexUpdater(CommandEngine engine)
     private readonly SortedList<int, int> _prefixLengths = [];
     private readonly KeyNameQueue _changed = new();
     private readonly Queue<SearchIndexCatalogEntry> _indexesWithWork = new();
-
-    /// <summary>Whether keys have changed since the last <see cref="Apply"/>.</summary>
-    public bool HasChanges { get; private set; }
+    private bool _hasChanges;
 
     /// <summary>Whether any search index must be notified of key changes.</summary>
     public bool IsWatching { get; private set; }
@@ -29,6 +29,7 @@ internal sealed class SearchIndexUpdater(CommandEngine engine)
         }
 
         IsWatching = true;
+        engine.KeyChanges.Refresh();
     }
 
     public void Unwatch(SearchIndexCatalogEntry entry)
@@ -52,19 +53,33 @@ internal sealed class SearchIndexUpdater(CommandEngine engine)
         }
 
         IsWatching = _byPrefix.Count > 0;
+        engine.KeyChanges.Refresh();
     }
 
-    /// <summary>Records that a key of database 0 has changed. A handler may call this before it has finished the value, so the key is read later.</summary>
-    public void RecordKeyChange(ReadOnlySpan<byte> key)
+    /// <inheritdoc/>
+    public void KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
+    {
+        if (database.Index == 0)
+        {
+            KeyMayHaveChanged(key);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void AllKeysChanged(Database database) => engine.Indexes.AllKeysChanged(database);
+
+    /// <summary>Queues a key of database 0 for reindexing. A handler may call this before it has finished the value, so the key is read later.</summary>
+    public void KeyMayHaveChanged(ReadOnlySpan<byte> key)
     {
         _changed.Add(key);
-        HasChanges = true;
+        _hasChanges = true;
+        engine.KeyChanges.RequestCatchUp();
     }
 
     /// <summary>Updates the search indexes for the keys that have changed. Must not be called while a command is in the middle of modifying a value.</summary>
-    public void Apply(long nowMs)
+    public void CatchUp(long nowMs)
     {
-        if (!HasChanges)
+        if (!_hasChanges)
         {
             return;
         }
@@ -85,7 +100,7 @@ internal sealed class SearchIndexUpdater(CommandEngine engine)
             }
         }
 
-        HasChanges = false;
+        _hasChanges = false;
     }
 
     /// <summary>Queues a search index for background work, unless it is already queued.</summary>

@@ -69,3 +69,19 @@ public sealed record BlockedForReplicas(int Replicas, long Offset) : BlockedStat
 /// <param name="FileOffset">The position up to which the local append-only file must be fsynced.</param>
 /// <param name="Offset">The replication offset up to which the replicas must have fsynced.</param>
 public sealed record BlockedForFsync(bool Local, int Replicas, long FileOffset, long Offset) : BlockedState;
+
+/// <summary>The state of a session whose command goes on as a background job of an <see cref="EngineModule"/>, which also records the completed call.</summary>
+internal abstract record BlockedOnBackgroundJob : BlockedState
+{
+    /// <inheritdoc/>
+    public override bool CanBeUnblocked => false;
+
+    /// <summary>The total run time of the command over all its time slices.</summary>
+    public long Nanoseconds { get; set; }
+
+    /// <summary>Called when the client has closed its sending side of the connection.</summary>
+    public abstract void HandleHalfClose();
+
+    /// <summary>Called when the session no longer waits, whether or not it was answered.</summary>
+    public abstract void Forget();
+}

@@ -11,9 +11,9 @@ public sealed class ClientSessionCloser(CommandEngine engine)
     /// </summary>
     public void HandleHalfClose(ClientSession session)
     {
-        if (session.Blocked is Search.BlockedByQuery query)
+        if (session.Blocked is BlockedOnBackgroundJob job)
         {
-            engine.Queries.HandleHalfClose(query);
+            job.HandleHalfClose();
         }
         else if (session.Blocked is not (null or BlockedOnDisk))
         {

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Definitions.Table;
+using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Tracking;
@@ -10,7 +11,7 @@ namespace AkkaKv.Commands.Tracking;
 /// Server-assisted client-side caching: tracks which connections may have cached which keys, and sends invalidations. As in Redis (tracking.c), keys are
 /// tracked by name, regardless of database.
 /// </summary>
-public sealed class TrackingTable
+public sealed class TrackingTable : IKeyObserver
 {
     // The most tracked keys that are invalidated in one pass when there are more than tracking-table-max-keys. Each pass scans the tracking table from its
     // start.
@@ -20,6 +21,7 @@ public sealed class TrackingTable
     private const int KeyBytes = 160;
     private const int ReaderBytes = 24;
 
+    private readonly CommandEngine _engine;
     private readonly SessionRegistry _sessions;
     private readonly Dictionary<byte[], HashSet<long>> _readers = new(ByteKeyComparer.Instance);
     private readonly BroadcastPrefixes _broadcasts = new();
@@ -28,7 +30,9 @@ public sealed class TrackingTable
     private readonly List<(int Position, KeySpec Spec)> _keys = [];
     private long _nameBytes;
 
-    internal TrackingTable(SessionRegistry sessions) => _sessions = sessions;
+    internal TrackingTable(CommandEngine engine) => (_engine, _sessions) = (engine, engine.Sessions);
+
+    bool IKeyObserver.IsWatching => ClientCount > 0 || _readers.Count > 0;
 
     /// <summary>The number of connections with CLIENT TRACKING on.</summary>
     public int ClientCount { get; private set; }
@@ -62,6 +66,7 @@ public sealed class TrackingTable
         else
         {
             ClientCount++;
+            _engine.KeyChanges.Refresh();
         }
 
         session.Tracking = tracking;
@@ -87,6 +92,7 @@ public sealed class TrackingTable
 
         session.Tracking = null;
         ClientCount--;
+        _engine.KeyChanges.Refresh();
     }
 
     /// <summary>Tracks the request's keys, which the connection has read and may cache.</summary>
@@ -113,6 +119,18 @@ public sealed class TrackingTable
         {
             ItemCount++;
         }
+    }
+
+    void IKeyObserver.KeyChanged(ClientSession? by, Database database, ReadOnlySpan<byte> key)
+    {
+        // Clients cannot see a key that is still being imported from another shard, so no client-side cache needs invalidating.
+        if (ClientCount > 0 && _engine.IsForeign(key))
+        {
+            return;
+        }
+
+        // For client-side caching, a change made by a script counts as made by the client that called the script.
+        Invalidate(by is null ? null : _engine.Scripts.Running.Caller ?? by, key);
     }
 
     /// <summary>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using AkkaKv.Commands;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Search;
 using AkkaKv.Persistence.Files;

@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.Network;
 using AkkaKv.Platform;
@@ -284,7 +285,7 @@ internal sealed class FollowedMaster
 
         _context.Engine.KeyChanges.DataReplaced(nowMs);
         var old = _context.Engine.Store.AdoptDetached(load.Store);
-        LostWrites.Reset(_context.Engine.Definitions.ReplaceIndexes(load.Indexes));
+        LostWrites.Reset(_context.Engine.Indexes.Replace(load.Indexes));
         Change(WithIdentity);
         _replicas.DropAll();
         _history.AdoptFullSync(load.Id, load.Offset);

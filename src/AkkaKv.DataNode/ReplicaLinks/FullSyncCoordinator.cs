@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.Keyspace.Values.Packed;
 using AkkaKv.Persistence.Files;
 using AkkaKv.Persistence.Rdb;

@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.Keyspace;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Replication;

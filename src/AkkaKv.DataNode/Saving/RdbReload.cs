@@ -28,7 +28,7 @@ internal static class RdbReload
 
         engine.KeyChanges.DataReplaced(engine.Server.UnixTimeMicroseconds / 1000);
         engine.Store.AdoptDetached(load.Store).Dispose();
-        engine.Definitions.ReplaceIndexes(options.Flushes ? load.Indexes : load.Indexes.Union(IndexDefinitionSet.Of(engine.Indexes.GetDefinitionRequests())));
+        engine.Indexes.Replace(options.Flushes ? load.Indexes : load.Indexes.Union(IndexDefinitionSet.Of(engine.Indexes.GetDefinitionRequests())));
         return null;
     }
 

@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.Commands.Host;
 using AkkaKv.DataNode.Durability;
 using AkkaKv.DataNode.ReplicaLinks;
@@ -119,7 +120,7 @@ internal sealed class StartupDataLoader(
 
         context.Engine.KeyChanges.DataReplaced(context.UnixMs);
         context.Engine.Store.AdoptDetached(load.Store).Dispose();
-        context.Engine.Definitions.ReplaceIndexes(load.Indexes);
+        context.Engine.Indexes.Replace(load.Indexes);
         return null;
     }
 
@@ -188,7 +189,7 @@ internal sealed class StartupDataLoader(
 
         persistence.Loaded = (load.KeyCount, load.ExpiredCount);
         context.Engine.Store.AdoptDetached(load.Store).Dispose();
-        replication.RestoreLostWrites(context.Engine.Definitions.ReplaceIndexes(load.Indexes), hasPosition: position is not null);
+        replication.RestoreLostWrites(context.Engine.Indexes.Replace(load.Indexes), hasPosition: position is not null);
         if (load is AofStartupLoader file)
         {
             aof.Continue(file.TakeIncrement());

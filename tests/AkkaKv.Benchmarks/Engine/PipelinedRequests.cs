@@ -37,7 +37,7 @@ internal sealed class PipelinedRequests
     {
         _data = data;
         var server = new StubEngineHost();
-        _engine = new CommandEngine(data.Store, new ServerSettings { Databases = 1 }, server, server, server, randomSeed: 1);
+        _engine = BuiltInCommands.CreateEngine(data.Store, new ServerSettings { Databases = 1 }, server, server, server, randomSeed: 1);
         _session = _engine.Connect(server, "127.0.0.1:1", "127.0.0.1:2", NowMs);
         var requests = new ArrayBufferWriter<byte>();
         for (var i = 0; i < Pipeline; i++)

@@ -25,7 +25,7 @@ internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDispo
     {
         ServerSettings settings = new() { RedisVersion = version };
         _store = new KeyValueStore(settings.Databases, hashSeed: 0x5EED);
-        _engine = new CommandEngine(_store, settings, new FakeServer(), new FakeReplication(), this, randomSeed: 1);
+        _engine = BuiltInCommands.CreateEngine(_store, settings, new FakeServer(), new FakeReplication(), this, randomSeed: 1);
         _session = _engine.Connect(this, "127.0.0.1:50001", "127.0.0.1:7001", NowMs);
     }
 

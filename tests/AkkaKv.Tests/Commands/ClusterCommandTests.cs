@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Host;
 using AkkaKv.Slots;

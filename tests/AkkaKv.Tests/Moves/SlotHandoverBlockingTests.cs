@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Slots;
 using AkkaKv.Tests.Commands.Harness;

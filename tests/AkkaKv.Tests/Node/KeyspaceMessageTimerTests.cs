@@ -19,7 +19,7 @@ public sealed class KeyspaceMessageTimerTests
     {
         using var store = new KeyValueStore(databaseCount: 1, hashSeed: 0x5EED);
         var host = new AofReplayEngineHost(SystemClock.Instance);
-        using var engine = new CommandEngine(store, new ServerSettings { LatencyMonitorThresholdMs = thresholdMs }, host, host, host, randomSeed: 1);
+        using var engine = BuiltInCommands.CreateEngine(store, new ServerSettings { LatencyMonitorThresholdMs = thresholdMs }, host, host, host, randomSeed: 1);
         var clock = new KeyspaceMessageTimer(engine, SystemClock.Instance, SystemProcess.Instance);
         clock.Begin();
         for (var start = Stopwatch.GetTimestamp(); Stopwatch.GetElapsedTime(start) < Work;)

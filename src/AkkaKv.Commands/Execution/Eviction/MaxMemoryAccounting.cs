@@ -19,7 +19,7 @@ internal static class MaxMemoryAccounting
 
     /// <summary>Memory that belongs to no connection: tracked keys, the texts of scripts and libraries, search cursors and the fixed part of indexes.</summary>
     public static long SharedOverhead(CommandEngine engine) =>
-        engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.Indexes.ManagedBytes;
+        engine.Tracking.Bytes + engine.Scripts.Cache.Bytes + engine.Scripts.Functions.Bytes + engine.ModuleBytes;
 
     /// <summary>
     /// The bytes of the replication buffer that count as backlog, at most the configured backlog size. Any excess is kept for a connected or just disconnected

@@ -130,7 +130,7 @@ internal sealed class MaxMemoryEnforcer
         // Clients can no longer see expired keys or keys left over from slot moves, so remove those before evicting any key that clients can still read.
         for (long before = UsedByData; freed < toFree && !isLate && (_engine.Expiry.RemoveSome(nowMs) || _engine.ForeignKeys.RemoveSome(nowMs));)
         {
-            _engine.Indexes.Updates.Apply(nowMs);
+            _engine.KeyChanges.CatchUp(nowMs);
             freed = before - UsedByData;
             isLate = _engine.Server.TimestampNanoseconds - started > limit;
         }
@@ -169,7 +169,7 @@ internal sealed class MaxMemoryEnforcer
         _engine.LazyFree.Remove(database, victim.Key, inBackground);
         _engine.Statistics.EvictedKeys++;
         _engine.KeyChanges.KeyChanged(by: null, database, victim.Key);
-        _engine.Indexes.Updates.Apply(nowMs);
+        _engine.KeyChanges.CatchUp(nowMs);
         long freed = before - UsedByData;
         if ((_engine.Settings.NotifyKeyspaceEvents & KeyspaceEvents.Evicted) != 0)
         {

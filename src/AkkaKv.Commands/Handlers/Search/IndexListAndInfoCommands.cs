@@ -30,7 +30,7 @@ internal static class IndexListAndInfoCommands
     public static void Info(CommandContext context)
     {
         SearchIndexCatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
-        context.Engine.Indexes.Updates.Apply(context.NowMs);
+        context.Engine.Indexes.Updates.CatchUp(context.NowMs);
         CursorTable cursors = context.Engine.Indexes.Cursors;
         int capacity = (int)Math.Min(QuerySettings.CursorsMax, context.Settings.Get(Setting.SearchIndexCursorsMax));
         var usage = new IndexQueryStatistics(entry.Queries, cursors.CountOf(entry.Definition.Name), capacity, cursors.Count);

@@ -81,21 +81,9 @@ internal static class ConfigCommands
         context.Reply.Ok();
     }
 
-    /// <summary>Saves the changed settings and users. Returns an error text, or null.</summary>
-    public static string? Save(CommandEngine engine)
-    {
-        // Do not save an import-mode that was set for the whole shard. A restore or copy turns it on, and later turns it off without CONFIG REWRITE, so a saved
-        // value would disable expiry and eviction after the next restart.
-        bool imports = engine.Settings.ImportMode;
-        engine.Settings.ImportMode &= !engine.ShardSettings.Sets(Setting.ImportMode);
-        string? error = engine.Server.RewriteConfiguration();
-        engine.Settings.ImportMode = imports;
-        return error;
-    }
-
     public static void Rewrite(CommandContext context)
     {
-        if (Save(context.Engine) is { } error)
+        if (context.Engine.ShardSettings.Save() is { } error)
         {
             context.Reply.Error(error);
             return;

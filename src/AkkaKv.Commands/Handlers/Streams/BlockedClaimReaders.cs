@@ -9,7 +9,7 @@ namespace AkkaKv.Commands.Handlers.Streams;
 /// The sessions blocked in XREADGROUP CLAIM. A pending entry becomes claimable just by being idle long enough, without any command, so these sessions' consumer
 /// groups are polled.
 /// </summary>
-internal sealed class BlockedClaimReaders(CommandEngine engine)
+internal sealed class BlockedClaimReaders(CommandEngine engine) : EngineModule
 {
     private readonly List<(ClientSession Session, StreamReadRequest Request, BlockingCommandHandler Wait)> _waits = [];
 
@@ -17,7 +17,7 @@ internal sealed class BlockedClaimReaders(CommandEngine engine)
     public void Add(ClientSession session, in StreamReadRequest request, BlockingCommandHandler wait) => _waits.Add((session, request, wait));
 
     /// <summary>Marks a stream key as ready if a session blocked on it can claim an idle pending entry.</summary>
-    public void SignalIdle(long nowMs)
+    public override void EndCron(long nowMs)
     {
         _waits.RemoveAll(static waiting => (waiting.Session.Blocked as BlockedOnKeys)?.Wait != waiting.Wait);
 

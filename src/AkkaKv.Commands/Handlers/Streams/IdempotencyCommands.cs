@@ -130,20 +130,6 @@ internal static class IdempotencyCommands
         context.PropagateId(entryId);
     }
 
-    /// <summary>
-    /// Removes some of the expired ids that streams keep to deduplicate XADD retries, in each database. Returns false if there was nothing to do.
-    /// </summary>
-    public static bool ExpireSome(KeyValueStore store, long nowMs)
-    {
-        bool hasWorked = false;
-        for (int i = 0; i < store.DatabaseCount; i++)
-        {
-            hasWorked |= store[i].ExpireIdempotentIds(nowMs);
-        }
-
-        return hasWorked;
-    }
-
     private static void PropagateLimits(CommandContext context, in IdempotencyState state)
     {
         context.PropagateInstead(6);

@@ -37,7 +37,7 @@ internal sealed class AofReplay : IDisposable
         // Disable maxmemory while the append-only file is replayed: the limit was enforced when the commands were first executed.
         settings.MaxMemory = 0;
         (_clock, _host) = (clock, new AofReplayEngineHost(clock, log));
-        _engine = new CommandEngine(store, settings, _host, _host, _host, randomSeed: 1);
+        _engine = BuiltInCommands.CreateEngine(store, settings, _host, _host, _host, randomSeed: 1);
         _engine.Indexes.KeepsOnlyDefinitions = true;
     }
 
@@ -60,7 +60,7 @@ internal sealed class AofReplay : IDisposable
     public IndexDefinitionSet Indexes => IndexDefinitionSet.Of(_engine.Indexes.GetDefinitionRequests());
 
     /// <summary>Loads the search indexes from an RDB.</summary>
-    public void LoadIndexes(IndexDefinitionSet indexes) => _engine.Definitions.ReplaceIndexes(indexes);
+    public void LoadIndexes(IndexDefinitionSet indexes) => _engine.Indexes.Replace(indexes);
 
     /// <summary>Loads the function libraries from an RDB. Returns the error, or null.</summary>
     public string? LoadFunctions(IReadOnlyList<byte[]> libraries) => _engine.Definitions.ReplaceFunctionLibraries(libraries);

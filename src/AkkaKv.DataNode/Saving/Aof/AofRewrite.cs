@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.Definitions.Parameters;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Files;

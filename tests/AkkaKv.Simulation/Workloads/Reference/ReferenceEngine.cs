@@ -23,7 +23,7 @@ internal sealed class ReferenceEngine : IDisposable
     {
         var host = new ReferenceEngineHost();
         _nowMs = unixTimeMs;
-        _engine = new CommandEngine(_store, new ServerSettings { RedisVersion = version }, host, host, host, randomSeed: 1);
+        _engine = BuiltInCommands.CreateEngine(_store, new ServerSettings { RedisVersion = version }, host, host, host, randomSeed: 1);
         _session = _engine.Connect(host, "reference:1", "reference:2", _nowMs);
     }
 

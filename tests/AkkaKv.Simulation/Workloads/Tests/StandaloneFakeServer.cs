@@ -49,7 +49,7 @@ internal sealed class StandaloneFakeServer : IClientNetwork, IDisposable
     public StandaloneFakeServer(EventQueue queue, SimulationRandom random, InjectedServerBug mistake)
     {
         (_queue, _random, _mistake) = (queue, random, mistake);
-        _engine = new CommandEngine(_store, new ServerSettings(), _host, _host, _host, randomSeed: 2);
+        _engine = BuiltInCommands.CreateEngine(_store, new ServerSettings(), _host, _host, _host, randomSeed: 2);
         _own = _engine.Connect(_host, "server:1", "server:2", NowMs);
         Cron();
     }

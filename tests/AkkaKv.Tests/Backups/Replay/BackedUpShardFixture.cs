@@ -1,6 +1,7 @@
 using System.Buffers;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Archives;
+using AkkaKv.Commands;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;

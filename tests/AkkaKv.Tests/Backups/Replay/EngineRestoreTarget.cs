@@ -1,6 +1,7 @@
 using System.Text;
 using AkkaKv.Backup;
 using AkkaKv.Backup.Targets;
+using AkkaKv.Commands;
 using AkkaKv.Commands.Search;
 using AkkaKv.Protocol;
 using AkkaKv.Slots;
@@ -71,7 +72,7 @@ internal sealed class EngineRestoreTarget : IReplayTarget
         // Clearing all slots also drops the search indexes, because a real restore target does it with a flush.
         if (slots.IsAll && database is null or 0)
         {
-            Node.Engine.Definitions.ReplaceIndexes(IndexDefinitionSet.Empty);
+            Node.Engine.Indexes.Replace(IndexDefinitionSet.Empty);
         }
 
         foreach (var (index, key,

@@ -1,3 +1,5 @@
+using AkkaKv.Commands;
+
 namespace AkkaKv.Tests.Backups.Replay;
 
 public sealed class IndexReplayTests : BackupReplayTestBase

@@ -19,7 +19,7 @@ internal sealed class TestNode : IDisposable
     {
         Settings = settings ?? new ServerSettings();
         Store = store ?? new KeyValueStore(Settings.Databases, hashSeed: 0x5EED);
-        Engine = new CommandEngine(Store, Settings, Server, Replication, Replication, randomSeed: 42);
+        Engine = BuiltInCommands.CreateEngine(Store, Settings, Server, Replication, Replication, randomSeed: 42);
         Server.MeasureConnections = MeasureConnections;
     }
 

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands;
 using AkkaKv.Keyspace;
 using AkkaKv.Tests.Commands.Harness;
 

@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.Tests.Commands.Harness;
 
 namespace AkkaKv.Tests.Commands.Search;

@@ -1,3 +1,4 @@
+using AkkaKv.Commands;
 using AkkaKv.Commands.Execution;
 using AkkaKv.Commands.Search;
 using AkkaKv.Protocol;

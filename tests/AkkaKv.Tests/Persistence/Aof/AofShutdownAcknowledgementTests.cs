@@ -21,7 +21,7 @@ public sealed class AofShutdownAcknowledgementTests
         var machine = new ManualClockAndWorkers();
         var host = new AofReplayEngineHost(machine);
         using var store = new KeyValueStore(databaseCount: 1, hashSeed: 1);
-        using var engine = new CommandEngine(store, new ServerSettings(), host, host, host, randomSeed: 1);
+        using var engine = BuiltInCommands.CreateEngine(store, new ServerSettings(), host, host, host, randomSeed: 1);
         var node = new StubSavingHost(engine);
         var commits = new ReplyDurabilityGate(machine, quorum: null);
         var feed = new AofCommitCoordinator(

@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands;
 using AkkaKv.Commands.Cluster;
 using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;

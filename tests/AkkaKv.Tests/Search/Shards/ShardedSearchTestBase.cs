@@ -1,4 +1,5 @@
 using System.Text;
+using AkkaKv.Commands;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Router.Harness;

@@ -1,0 +1,47 @@
+using AkkaKv.Commands.Execution;
+using AkkaKv.Commands.Sessions;
+using AkkaKv.Protocol;
+
+namespace AkkaKv.Commands.Search;
+
+/// <summary>Connects the search indexes and the running queries to an engine.</summary>
+internal sealed class SearchModule(CommandEngine engine, ulong randomSeed) : EngineModule
+{
+    private readonly ReplicatedSearchCommands _replicated = new(engine);
+
+    public IndexCatalog Indexes { get; } = new(engine, randomSeed);
+
+    public QueryScheduler Queries { get; } = new(engine);
+
+    public override long ManagedBytes => Indexes.ManagedBytes;
+
+    public override IEnumerable<Func<long, bool>> BackgroundJobs => [RunQueries, Indexes.Updates.WorkSome];
+
+    public override IEnumerable<Func<bool>> Compactions => Indexes.All.Select(entry => (Func<bool>)(() => entry.IsDropped || entry.Index.CompactSome()));
+
+    public override void BeginCron(long nowMs)
+    {
+        Indexes.Cron(nowMs);
+        Queries.Cron(nowMs);
+    }
+
+    public override void EndSlice(long nowMs)
+    {
+        if (Queries.TakeHasFinished())
+        {
+            engine.Waiting.ResumeReady(nowMs);
+        }
+    }
+
+    public override ExecutionResult? DispatchUnknown(RequestDispatcher dispatcher, ClientSession session, in RequestArguments request, long nowMs) =>
+        session.Kind == SessionKind.Master && ReplicatedSearchCommands.IsCommand(request[0]) ? _replicated.Dispatch(dispatcher, session, request, nowMs) : null;
+
+    public override void Dispose() => Indexes.Dispose();
+
+    private bool RunQueries(long nowMs)
+    {
+        // Apply pending search index updates before running queries, so that a query never sees a deleted key's document.
+        Indexes.Updates.CatchUp(nowMs);
+        return Queries.RunSome(nowMs);
+    }
+}
