@@ -1,4 +1,5 @@
-using AkkaKv.Node.DataNode;
+using AkkaKv.Commands;
+using AkkaKv.DataNode;
 using AkkaKv.Node.Operations;
 
 namespace AkkaKv.Actors.Operations;

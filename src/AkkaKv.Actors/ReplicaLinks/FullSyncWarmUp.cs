@@ -3,13 +3,14 @@ using Akka.Event;
 using AkkaKv.Actors.Composition;
 using AkkaKv.Actors.Dispatch;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.DataNode;
+using AkkaKv.DataNode.ReplicaLinks;
+using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
-using AkkaKv.Node;
-using AkkaKv.Node.DataNode;
-using AkkaKv.Node.ReplicaLinks;
-using AkkaKv.Node.Saving.Aof;
+using AkkaKv.Network;
 using AkkaKv.Protocol;
 using AkkaKv.Replication;
 
@@ -62,7 +63,7 @@ internal sealed class FullSyncWarmUp : LightweightReceiveActor, IWithTimers
     private void OnBegin()
     {
         var host = new AofReplayEngineHost(_machine.Clock);
-        var engine = _engine = new CommandEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
+        var engine = _engine = BuiltInCommands.CreateEngine(_store, new ServerSettings(), host, host, host, randomSeed: 1);
         var turn = new KeyspaceWorkContext(engine, new ReplyDurabilityGate(_machine.Clock, quorum: null), fence: null, _machine);
         turn.Begin();
         FillStore(turn);

@@ -1,9 +1,9 @@
 using AkkaKv.Commands;
 using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Host;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
-using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Rdb;
 using AkkaKv.Platform;
 using AkkaKv.Protocol;
@@ -24,7 +24,7 @@ internal sealed class ScratchEngine : IDisposable
         var host = new AofReplayEngineHost(loop.Machine.Clock);
         (_sourceName, _nowMs) = (sourceName, loop.Machine.Clock.UnixMs());
         Store = new KeyValueStore(options.Databases, loop.Machine.Random.NextUInt64());
-        _engine = new CommandEngine(Store, new ServerSettings { Databases = options.Databases }, host, host, host, randomSeed: 1);
+        _engine = BuiltInCommands.CreateEngine(Store, new ServerSettings { Databases = options.Databases }, host, host, host, randomSeed: 1);
         foreach (var (setting, value) in options.EncodingLimits)
         {
             _engine.Settings.Set(setting, value);

@@ -1,7 +1,7 @@
 using System.Globalization;
 using AkkaKv.Backup.Servers;
-using AkkaKv.Commands.Parameters;
-using AkkaKv.Node.Operations;
+using AkkaKv.Client;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Backup.Targets;
 

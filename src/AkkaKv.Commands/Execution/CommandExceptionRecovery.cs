@@ -1,5 +1,6 @@
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Types;
 using AkkaKv.Protocol;
@@ -17,7 +18,7 @@ internal static class CommandExceptionRecovery
         long usedBefore = engine.Store.UsedMemory;
         try
         {
-            row.Handler!(context);
+            engine.Handlers[row](context);
         }
         catch (OutOfMemoryException)
         {
@@ -68,8 +69,8 @@ internal static class CommandExceptionRecovery
                 context.Database.Remove(context.Args[position]);
             }
 
-            // Schedule the key for reindexing, because the failed command may have stored some fields without signalling the change.
-            context.Engine.Indexes.Updates.RecordKeyChange(context.Args[position]);
+            // The failed command may have stored some fields without signalling the change.
+            context.Engine.KeyChanges.KeyMayHaveChanged(context.Args[position]);
         }
     }
 }

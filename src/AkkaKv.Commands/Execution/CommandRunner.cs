@@ -1,10 +1,10 @@
 using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Parameters;
-using AkkaKv.Commands.Search;
 using AkkaKv.Commands.Sessions;
 using AkkaKv.Commands.Statistics;
-using AkkaKv.Commands.Table;
 using AkkaKv.Commands.Tracking;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 
@@ -21,7 +21,7 @@ internal sealed class CommandRunner
     private readonly WriteCommandPropagator _propagation;
     private readonly ServerStatistics _statistics;
     private readonly CommandCallRecorder _calls;
-    private readonly SearchIndexUpdater _indexUpdates;
+    private readonly KeyChangeNotifier _keyChanges;
     private readonly CommandContext _context;
     private int _errorsSeen;
     private long _endedAt;
@@ -36,7 +36,7 @@ internal sealed class CommandRunner
         _propagation = engine.Propagation;
         _statistics = engine.Statistics;
         _calls = engine.Calls;
-        _indexUpdates = engine.Indexes.Updates;
+        _keyChanges = engine.KeyChanges;
         _context = new CommandContext(engine);
     }
 
@@ -276,7 +276,7 @@ internal sealed class CommandRunner
         _engine.PubSub.BeginReply(_context.Session);
         try
         {
-            blocked.Row.Handler!(_context);
+            _engine.Handlers[blocked.Row](_context);
             return true;
         }
         finally
@@ -334,11 +334,7 @@ internal sealed class CommandRunner
         long started = _beginsAtLastEnd ? _endedAt : _engine.Server.TimestampNanoseconds;
         _beginsAtLastEnd = false;
         CommandExceptionRecovery.Run(_engine, context, row);
-        if (_indexUpdates.HasChanges)
-        {
-            _indexUpdates.Apply(context.NowMs);
-        }
-
+        _keyChanges.CatchUp(context.NowMs);
         if (isWatched && !row.Has(CommandFlags.RunsScript))
         {
             _engine.Monitors.Show(session, row, request, _engine.Server.UnixTimeMicroseconds);
@@ -382,9 +378,9 @@ internal sealed class CommandRunner
             return;
         }
 
-        if (session.Blocked is BlockedByQuery query)
+        if (session.Blocked is BlockedOnBackgroundJob job)
         {
-            query.Nanoseconds = nanoseconds;
+            job.Nanoseconds = nanoseconds;
             return;
         }
 

@@ -1,8 +1,9 @@
 using System.Text;
 using AkkaKv.Commands.Access;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
-using AkkaKv.Commands.Table;
+using AkkaKv.Definitions.Access;
+using AkkaKv.Definitions.Parameters;
+using AkkaKv.Definitions.Table;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Commands.Execution;
@@ -124,6 +125,18 @@ internal sealed class ShardWideUsersAndConfig(CommandEngine engine)
         {
             Send(Encode(["ACL", "DELUSER", user.Name], AclByteStringConverter.Bytes));
         }
+    }
+
+    /// <summary>Saves the changed settings and users. Returns an error text, or null.</summary>
+    public string? Save()
+    {
+        // Do not save an import-mode that was set for the whole shard. A restore or copy turns it on, and later turns it off without CONFIG REWRITE, so a saved
+        // value would disable expiry and eviction after the next restart.
+        bool imports = engine.Settings.ImportMode;
+        engine.Settings.ImportMode &= !Sets(Setting.ImportMode);
+        string? error = engine.Server.RewriteConfiguration();
+        engine.Settings.ImportMode = imports;
+        return error;
     }
 
     /// <summary>Forwards a routed CONFIG REWRITE or ACL SAVE to the replicas, so that they save their settings too.</summary>

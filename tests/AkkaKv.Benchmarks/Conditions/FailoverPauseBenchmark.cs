@@ -59,7 +59,8 @@ internal sealed class FailoverPauseBenchmark(ConditionBenchmarkOptions options)
         try
         {
             // A master whose disk stalls goes on serving for ten seconds before it is replaced.
-            return MeasurePause(afterMs: 15_000, isDisk ? () => disk.Stall($"data-{cluster.MasterPort(0)}") : () => ChildProcesses.Freeze(master, isFrozen: true));
+            return MeasurePause(
+                afterMs: 15_000, isDisk ? () => disk.Stall($"data-{cluster.MasterPort(0)}") : () => ChildProcesses.Freeze(master, isFrozen: true));
         }
         finally
         {

@@ -1,8 +1,8 @@
 using System.Buffers;
 using System.Text;
 using AkkaKv.Commands;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Protocol;
 
 namespace AkkaKv.Benchmarks.Engine;
@@ -37,7 +37,7 @@ internal sealed class PipelinedRequests
     {
         _data = data;
         var server = new StubEngineHost();
-        _engine = new CommandEngine(data.Store, new ServerSettings { Databases = 1 }, server, server, server, randomSeed: 1);
+        _engine = BuiltInCommands.CreateEngine(data.Store, new ServerSettings { Databases = 1 }, server, server, server, randomSeed: 1);
         _session = _engine.Connect(server, "127.0.0.1:1", "127.0.0.1:2", NowMs);
         var requests = new ArrayBufferWriter<byte>();
         for (var i = 0; i < Pipeline; i++)

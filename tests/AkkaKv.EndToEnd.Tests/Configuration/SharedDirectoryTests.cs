@@ -1,9 +1,9 @@
 using System.Collections;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Configuration;
 using AkkaKv.Configuration.State;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.EndToEnd.Tests.Harness;
-using AkkaKv.Node;
+using AkkaKv.Network;
 using AkkaKv.Node.LifeCycle;
 using AkkaKv.Platform;
 using AkkaKv.Settings;

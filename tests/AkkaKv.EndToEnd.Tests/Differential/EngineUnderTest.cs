@@ -1,7 +1,8 @@
 using AkkaKv.Commands;
 using AkkaKv.Commands.Host;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Sessions;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Protocol;
 using AkkaKv.Tests.Commands.Harness;
@@ -24,7 +25,7 @@ internal sealed class EngineUnderTest : ISessionHost, IReplicationStream, IDispo
     {
         ServerSettings settings = new() { RedisVersion = version };
         _store = new KeyValueStore(settings.Databases, hashSeed: 0x5EED);
-        _engine = new CommandEngine(_store, settings, new FakeServer(), new FakeReplication(), this, randomSeed: 1);
+        _engine = BuiltInCommands.CreateEngine(_store, settings, new FakeServer(), new FakeReplication(), this, randomSeed: 1);
         _session = _engine.Connect(this, "127.0.0.1:50001", "127.0.0.1:7001", NowMs);
     }
 

@@ -1,6 +1,6 @@
 using System.Text;
-using AkkaKv.Commands.Parameters;
 using AkkaKv.Commands.Search;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Search.Aggregation;
 using AkkaKv.Search.Schema;
 
@@ -30,9 +30,9 @@ internal static class IndexListAndInfoCommands
     public static void Info(CommandContext context)
     {
         SearchIndexCatalogEntry entry = context.FindIndex(1, SearchCommand.UnknownIndex);
-        context.Engine.Indexes.Updates.Apply(context.NowMs);
+        context.Engine.Indexes.Updates.CatchUp(context.NowMs);
         CursorTable cursors = context.Engine.Indexes.Cursors;
-        int capacity = (int)Math.Min(CursorTable.CountMax, context.Settings.Get(Setting.SearchIndexCursorsMax));
+        int capacity = (int)Math.Min(QuerySettings.CursorsMax, context.Settings.Get(Setting.SearchIndexCursorsMax));
         var usage = new IndexQueryStatistics(entry.Queries, cursors.CountOf(entry.Definition.Name), capacity, cursors.Count);
         IndexInfoReply.Write(context.Reply, entry.Definition, entry.Index.Statistics, entry.BuildProgress, usage);
     }

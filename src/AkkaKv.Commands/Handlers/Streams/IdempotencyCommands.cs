@@ -1,5 +1,5 @@
-using AkkaKv.Commands.Execution;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Definitions;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
 using AkkaKv.Keyspace.Values.Streams;
 
@@ -128,20 +128,6 @@ internal static class IdempotencyCommands
         context.PropagateArgument(producer);
         context.PropagateArgument(name);
         context.PropagateId(entryId);
-    }
-
-    /// <summary>
-    /// Removes some of the expired ids that streams keep to deduplicate XADD retries, in each database. Returns false if there was nothing to do.
-    /// </summary>
-    public static bool ExpireSome(KeyValueStore store, long nowMs)
-    {
-        bool hasWorked = false;
-        for (int i = 0; i < store.DatabaseCount; i++)
-        {
-            hasWorked |= store[i].ExpireIdempotentIds(nowMs);
-        }
-
-        return hasWorked;
     }
 
     private static void PropagateLimits(CommandContext context, in IdempotencyState state)

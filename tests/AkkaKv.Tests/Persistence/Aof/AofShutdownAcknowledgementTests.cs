@@ -1,11 +1,12 @@
 using AkkaKv.Commands;
-using AkkaKv.Commands.Parameters;
+using AkkaKv.Commands.Host;
+using AkkaKv.DataNode.Saving;
+using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 using AkkaKv.Keyspace;
-using AkkaKv.Node;
-using AkkaKv.Node.Saving;
-using AkkaKv.Node.Saving.Aof;
 using AkkaKv.Persistence.Aof;
 using AkkaKv.Persistence.Rdb;
+using AkkaKv.Platform;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
@@ -20,7 +21,7 @@ public sealed class AofShutdownAcknowledgementTests
         var machine = new ManualClockAndWorkers();
         var host = new AofReplayEngineHost(machine);
         using var store = new KeyValueStore(databaseCount: 1, hashSeed: 1);
-        using var engine = new CommandEngine(store, new ServerSettings(), host, host, host, randomSeed: 1);
+        using var engine = BuiltInCommands.CreateEngine(store, new ServerSettings(), host, host, host, randomSeed: 1);
         var node = new StubSavingHost(engine);
         var commits = new ReplyDurabilityGate(machine, quorum: null);
         var feed = new AofCommitCoordinator(

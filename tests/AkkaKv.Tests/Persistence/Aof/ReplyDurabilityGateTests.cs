@@ -1,5 +1,5 @@
-using AkkaKv.Node.Saving.Aof;
-using AkkaKv.Persistence.Aof;
+using AkkaKv.DataNode.Saving.Aof;
+using AkkaKv.Definitions.Parameters;
 
 namespace AkkaKv.Tests.Persistence.Aof;
 
