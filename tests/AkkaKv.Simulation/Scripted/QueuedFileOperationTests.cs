@@ -35,19 +35,18 @@ public sealed class QueuedFileOperationTests(ITestOutputHelper output) : Stalled
         World.Run(1_000);
         var (master, member) = (Master, isMaster ? Master : Replicas[0]);
         Kill(Replicas[1]);
-        member.Disk.Changed += StallAtRecord;
-        Send(member, "CONFIG SET appendonly no");
-        member.Disk.Changed -= StallAtRecord;
-        Assert.Equal("0", Info(member, "persistence", "aof_enabled"));
+
+        // The command itself needs the disk. A slow one leaves time to stall it between the reply and the write of quorum.json.
+        member.Hardware.BackgroundDelayMaxUs = 200_000;
+        Connect(member).Call(["CONFIG", "SET", "appendonly", "no"], PatienceMs, _ => member.Hardware.IsDiskStalled = true);
+        Await("the reply", () => member.Hardware.IsDiskStalled);
+        member.Hardware.BackgroundDelayMaxUs = World.Options.BackgroundDelayMaxUs;
 
         var answers = Send(master, "SET key value");
         World.Run(1_000);
         Assert.Empty(answers);
         Repair(member);
         Assert.Equal(["OK"], answers);
-
-        // The command itself needs the disk, so that stalls only when the next version of the file has been begun.
-        void StallAtRecord() => member.Hardware.IsDiskStalled |= member.Disk.Files.Any(file => file.Path.Contains("quorum.json.", StringComparison.Ordinal));
     }
 
     [Fact]
