@@ -36,12 +36,16 @@ public sealed class StateFile(IDisk disk, string directory, string name)
     /// <summary>Deletes the state file and fsyncs its directory. This works even on a full disk.</summary>
     public void Delete()
     {
-        if (!disk.DirectoryExists(directory))
+        // Do not ask first whether the directory exists: a failed disk answers no, and the caller would take the file for deleted.
+        try
+        {
+            disk.Delete(FilePath);
+        }
+        catch (DirectoryNotFoundException)
         {
             return;
         }
 
-        disk.Delete(FilePath);
         disk.SyncDirectory(directory);
     }
 
