@@ -46,13 +46,13 @@ public sealed class CommandRow
     public CommandFlags Flags => _flags;
 
     /// <summary>Whether the reply may reveal data. On a shard with a quorum, such a reply waits until a majority has that data.</summary>
-    public bool MayRevealData { get; }
+    public bool MayRevealData { get; private set; }
 
     /// <summary>
     /// Whether the command's reply may reveal stored data. Unlike <see cref="MayRevealData"/>, this is false for EXEC, because a transaction might consist
     /// solely of administrative commands.
     /// </summary>
-    internal bool IsDataCommand { get; }
+    internal bool IsDataCommand { get; private set; }
 
     /// <summary>Whether running the command has no effect, so that a client that gets no result may simply repeat it.</summary>
     public bool IsPlainRead { get; private set; }
@@ -204,7 +204,11 @@ public sealed class CommandRow
         FullName = Module is { HasUpperCaseNames: true } ? FullName.ToUpperInvariant() : FullName;
         _flagsOfRedis8 = Redis8CommandMetadataOverrides.Flags(FullName, _flags);
         Id = nextId++;
-        IsPlainRead = (Has(CommandFlags.ReadOnly) && parent?.Name != "ft.cursor") || FullName is "ping" or "echo" or "time" or "info";
+
+        // Function libraries are replicated like keys, but Redis does not flag the commands that show them as reads.
+        bool showsFunctions = FullName is "function|list" or "function|dump";
+        (IsDataCommand, MayRevealData) = (IsDataCommand || showsFunctions, MayRevealData || showsFunctions);
+        IsPlainRead = (Has(CommandFlags.ReadOnly) && parent?.Name != "ft.cursor") || showsFunctions || FullName is "ping" or "echo" or "time" or "info";
         ReadsOnlyItsKeys = IsPlainRead && !Has(CommandFlags.RunsScript) && Keys.Count > 0 && Keys.All(spec => spec.Begin is not KeyStartUnknown);
         SingleKeyPosition = Keys is [{ Begin: KeyStartAtPosition first, Find: KeyArgumentRange { Last: 0 } }] && (Arity >= 0 ? Arity : -Arity) > first.Position
             ? first.Position

@@ -44,6 +44,8 @@ public sealed class UnconfirmedChangesTests : IDisposable
     [InlineData("DEL a", "MULTI;GET a;GET b;EXEC", true)]
     [InlineData("DEL a", "DBSIZE", true)]
     [InlineData("DEL a", "SCAN 0", true)]
+    [InlineData("FUNCTION FLUSH", "FUNCTION LIST", true)]
+    [InlineData("FUNCTION FLUSH", "FUNCTION DUMP", true)]
     [InlineData("DEL a", "SORT_RO list GET *", true)]
     [InlineData("DEL a", "EVAL_RO return(1) 1 b", true)]
     [InlineData("DEL a", "FT.SEARCH b *", true)]
