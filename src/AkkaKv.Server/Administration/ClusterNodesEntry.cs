@@ -26,8 +26,21 @@ internal sealed record ClusterNodesEntry(string Id, HostPort Address, string[] F
     public int SlotCount => Slots.Sum(range => range.Count);
 
     /// <summary>Asks a node for its list of all nodes.</summary>
-    public static async Task<List<ClusterNodesEntry>> AskAsync(AdminSession session, HostPort node) =>
-        [.. (await session.CallAsync(node, "CLUSTER", "NODES").ConfigureAwait(false)).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
+    /// <exception cref="AdminException">The node cannot be asked, or its reply is no such list.</exception>
+    public static async Task<List<ClusterNodesEntry>> AskAsync(AdminSession session, HostPort node)
+    {
+        string text = (await session.CallAsync(node, "CLUSTER", "NODES").ConfigureAwait(false)).Text;
+        var unexpected = new AdminException($"{node}: its reply to CLUSTER NODES is not a list of nodes. Check the address");
+        try
+        {
+            List<ClusterNodesEntry> nodes = [.. text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(Parse)];
+            return nodes.Count > 0 ? nodes : throw unexpected;
+        }
+        catch (Exception e) when (e is IndexOutOfRangeException or ArgumentException or FormatException or OverflowException)
+        {
+            throw unexpected;
+        }
+    }
 
     /// <summary>Asks a node for its own line of CLUSTER NODES.</summary>
     public static async Task<ClusterNodesEntry> AskItselfAsync(AdminSession session, HostPort node) =>
