@@ -70,6 +70,30 @@ public sealed class PreparedRequestTests(ITestOutputHelper output) : StalledDisk
     }
 
     [Fact]
+    public void The_file_is_turned_off_if_the_write_that_it_waits_for_fails()
+    {
+        var server = StartServer("always");
+        server.Hardware.IsDiskStalled = true;
+        var (write, change) = (Send(server, "SET key waited"), Send(server, "CONFIG SET appendonly no"));
+        server.Disk.FailWrites = int.MaxValue;
+        Repair(server);
+        World.Run(500);
+
+        Assert.Equal(["OK"], change);
+        Assert.NotEqual("OK", Assert.Single(write));
+    }
+
+    [Fact]
+    public void A_replica_that_cannot_begin_its_file_says_so()
+    {
+        Start(new() { AppendFsync = null });
+        var replica = Replicas[0];
+        replica.Disk.FailFsyncs = int.MaxValue;
+        Assert.Equal(["OK"], Send(Router, "CONFIG SET appendonly yes"));
+        Assert.Equal(("1", "err"), (Info(replica, "replication", "slave_cannot_write"), Info(replica, "persistence", "aof_last_bgrewrite_status")));
+    }
+
+    [Fact]
     public void A_load_does_not_bring_back_a_user_whose_deletion_was_saved_meanwhile()
     {
         var server = StartServer();

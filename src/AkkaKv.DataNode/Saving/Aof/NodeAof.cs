@@ -28,6 +28,9 @@ internal sealed class NodeAof
     /// <summary>Identifies the attempt whose first increment is being created; null if there is none.</summary>
     private object? _opening;
 
+    /// <summary>The callbacks of <see cref="PrepareTurnOff"/> whose flush has neither ended nor failed.</summary>
+    private readonly List<Action> _awaitsFlush = [];
+
     public NodeAof(SaveAndLoadServices context, SettingValues settings, string directory, ReplyDurabilityGate commits)
     {
         (_context, _log, Commits, _suspendsFsync) = (context, context.Log, commits, settings.Get(Setting.NoFsyncOnRewrite));
@@ -58,8 +61,8 @@ internal sealed class NodeAof
     /// <summary>Whether the append-only files contain all of the node's data, so that appending a command to them makes it durable.</summary>
     public bool IsComplete => _state == AofState.On;
 
-    /// <summary>Whether the disk would now make a client's write fail or wait.</summary>
-    public bool IsFailingOrStalled => Commits.AreWritesRefused || _feed.Stream is { IsStalled: true };
+    /// <summary>Whether the disk would now make a client's write fail or wait, or has kept the file from being begun.</summary>
+    public bool IsFailingOrStalled => Commits.AreWritesRefused || _feed.Stream is { IsStalled: true } || HasFailedToBegin;
 
     /// <summary>Whether the files can be loaded: they are complete and in use, or BGREWRITEAOF wrote them while <c>appendonly</c> is off.</summary>
     public bool IsLoadable => IsComplete || (_state == AofState.Off && !_directory.Manifest.IsEmpty);
@@ -132,9 +135,10 @@ internal sealed class NodeAof
     /// </summary>
     public void PrepareTurnOff(Action done)
     {
-        if (!IsComplete || !TryBeginFlush(done))
+        _awaitsFlush.Add(done);
+        if (!IsComplete || !TryBeginFlush(() => EndFlush(done)))
         {
-            done();
+            EndFlush(done);
         }
     }
 
@@ -173,6 +177,11 @@ internal sealed class NodeAof
     public void Cron(long nowMs)
     {
         _feed.Cron(nowMs, isFsyncSuspended: _suspendsFsync && (IsRewriting || IsSaving));
+        while (_awaitsFlush is [var done, ..] && Stream is not { Writer.Error: null })
+        {
+            EndFlush(done);
+        }
+
         if (!IsRewriting && !IsSaving && _schedule.IsDue(MonotonicMs, _state == AofState.On ? CurrentSize : 0, _baseSize))
         {
             if (!_schedule.IsScheduled)
@@ -255,7 +264,7 @@ internal sealed class NodeAof
         RewriteScheduled = _schedule.IsScheduled,
         LastRewriteSeconds = _rewrite.LastSeconds,
         CurrentRewriteSeconds = _rewrite.CurrentSeconds,
-        LastRewriteOk = _rewrite.LastOk,
+        LastRewriteOk = _rewrite.LastOk && !HasFailedToBegin,
         Rewrites = _rewrite.Count,
         ConsecutiveFailures = _schedule.ConsecutiveFailures,
         LastWriteOk = Stream?.Writer.Error is null,
@@ -276,9 +285,19 @@ internal sealed class NodeAof
 
     private bool IsRewriting => _rewrite.IsRunning || _opening is not null;
 
+    private bool HasFailedToBegin => _state == AofState.AwaitsBase && _schedule.ConsecutiveFailures > 0;
+
     private bool IsSaving => _context.Running.Rdb is not null;
 
     private long MonotonicMs => _context.Machine.Clock.MonotonicMs;
+
+    private void EndFlush(Action done)
+    {
+        if (_awaitsFlush.Remove(done))
+        {
+            done();
+        }
+    }
 
     private void TurnOn()
     {
