@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text;
 using AkkaKv.EndToEnd.Tests.Harness;
 
 namespace AkkaKv.EndToEnd.Tests.Shards;
@@ -58,6 +61,27 @@ public sealed class ClusterAdministrationTests
         using TestProcess command = TestProcess.AkkaKv(new Dictionary<string, string> { ["REDISCLI_AUTH"] = "open sesame" }, "cluster", "drain", At(node.Port));
         Assert.Equal(1, await command.EndAsync());
         Assert.Equal($"{At(node.Port)}: ERR This instance has cluster support disabled", command.Output);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("OK")]
+    [InlineData("hello from another program")]
+    [InlineData("id 127.0.0.1:port@0 myself,master - 0 0 1 connected")]
+    [InlineData("id 127.0.0.1:7000@0 myself,master - 0 0 1 connected 99999999999")]
+    public async Task A_reply_that_is_no_list_of_nodes_is_reported(string reply)
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        string address = At(((IPEndPoint)listener.LocalEndpoint).Port);
+        using TestProcess command = TestProcess.AkkaKv("cluster", "move", address, "1");
+        using var deadline = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        using Socket peer = await listener.AcceptSocketAsync(deadline.Token);
+        await peer.ReceiveAsync(new byte[256], deadline.Token);
+        await peer.SendAsync(Encoding.ASCII.GetBytes($"${reply.Length}\r\n{reply}\r\n"), deadline.Token);
+
+        Assert.Equal(1, await command.EndAsync());
+        Assert.Equal($"{address}: its reply to CLUSTER NODES is not a list of nodes. Check the address", command.Output);
     }
 
     private static string At(int port) => $"127.0.0.1:{port}";
