@@ -102,7 +102,7 @@ internal static partial class ConfigurationLoader
         IReadOnlyList<string> overruled = [];
         if (problems.Count == 0)
         {
-            settings = settings with { StateFolder = StateDirectoryChoice.Of(disk, settings).Folder, Identity = settings.Identity };
+            settings = WithStateFolder(disk, settings, problems);
         }
 
         if (problems.Count == 0 && settings.Has(RoleSet.Data))
@@ -124,10 +124,9 @@ internal static partial class ConfigurationLoader
             {
                 settings = WithShardAssignment(disk, settings, problems);
             }
-            else if (awaited is not null && StateFiles.Data(disk, settings.DataHome, settings) is { Count: > 0 } data)
+            else if (awaited is not null)
             {
-                problems.Add($"{Path.GetFullPath(settings.DataHome)} has data ({string.Join(", ", data)}) of a server without a cluster, "
-                    + $"which would not be served: start it without one and copy its keys with redis-cli --cluster import, or move the files away");
+                RefuseDataWithoutCluster(disk, settings, problems);
             }
         }
         return new LoadedConfiguration
@@ -138,6 +137,45 @@ internal static partial class ConfigurationLoader
             Effective = effective,
             Overruled = overruled,
         };
+    }
+
+    private static NodeSettings WithStateFolder(IDisk disk, NodeSettings settings, List<string> problems)
+    {
+        try
+        {
+            settings = settings with { StateFolder = StateDirectoryChoice.Of(disk, settings).Folder, Identity = settings.Identity };
+            if (settings.Has(RoleSet.Data))
+            {
+                // The saved settings are read next. If their directory is closed to this user, name its owner instead of that file.
+                _ = disk.FileExists(new ConfigRewriteFile(disk, settings.StateDirectory).FilePath);
+            }
+        }
+        catch (UnauthorizedAccessException)
+        {
+            problems.Add(StateDirectory.DescribeDenial(disk, settings));
+        }
+        catch (IOException e)
+        {
+            problems.Add($"akkakv.data-dir: {settings.DataDir} cannot be read: {e.Message}");
+        }
+
+        return settings;
+    }
+
+    private static void RefuseDataWithoutCluster(IDisk disk, NodeSettings settings, List<string> problems)
+    {
+        try
+        {
+            if (StateFiles.Data(disk, settings.DataHome, settings) is { Count: > 0 } data)
+            {
+                problems.Add($"{Path.GetFullPath(settings.DataHome)} has data ({string.Join(", ", data)}) of a server without a cluster, "
+                    + $"which would not be served: start it without one and copy its keys with redis-cli --cluster import, or move the files away");
+            }
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            problems.Add($"akkakv.data-dir: {settings.DataHome} cannot be read: {e.Message}");
+        }
     }
 
     private static NodeSettings WithMembership(NodeSettings settings, ManualClusterMembership? member, PendingManualClusterMembership? awaited) =>

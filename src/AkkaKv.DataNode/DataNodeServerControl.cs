@@ -231,7 +231,8 @@ internal sealed class DataNodeServerControl(DataNodeContext context, NodePersist
                 break;
             case FilePreparationKind.FindDirectory:
                 var exists = false;
-                parts.DiskQueue.Add(() => exists = disk.DirectoryExists(step.Path), _ => done(new(exists ? null : "No such file or directory")));
+                parts.DiskQueue.Add(() => exists = disk.DirectoryExists(step.Path),
+                    error => done(new(error is not null ? DurableFiles.Reason(error) : exists ? null : "No such file or directory")));
                 break;
             case FilePreparationKind.ProbeAof:
                 aof.PrepareTurnOn(error => done(new(error)));

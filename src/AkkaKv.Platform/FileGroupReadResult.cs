@@ -48,14 +48,14 @@ public sealed class FileGroupReadResult
 
     private static (byte[] Bytes, string? Problem) ReadFile(IDisk disk, string path)
     {
-        // Check that the file exists before opening it, so that a missing optional file does not cause an exception at every poll.
-        if (!disk.FileExists(path))
-        {
-            return ([], disk.DirectoryExists(path) ? "it is a directory" : Missing);
-        }
-
         try
         {
+            // Check that the file exists before opening it, so that a missing optional file does not cause an exception at every poll.
+            if (!disk.FileExists(path))
+            {
+                return ([], disk.DirectoryExists(path) ? "it is a directory" : Missing);
+            }
+
             using var file = disk.Open(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             using var bytes = new MemoryStream();
             Span<byte> chunk = stackalloc byte[4096];

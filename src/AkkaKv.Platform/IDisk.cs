@@ -3,6 +3,8 @@ namespace AkkaKv.Platform;
 /// <summary>A machine's file system, at the level of system calls. Safe from any thread.</summary>
 /// <remarks>
 /// The calls throw what <see cref="File"/> and <see cref="Directory"/> throw: an <see cref="IOException"/> or an <see cref="UnauthorizedAccessException"/>.
+/// Unlike there, a path counts as absent only if the system says so (ENOENT, ENOTDIR): <see cref="FileExists"/>, <see cref="DirectoryExists"/> and
+/// <see cref="GetStatus"/> throw on any other error, because callers conclude from a missing file that there are no data, votes or claims.
 /// A file's bytes survive a loss of power after <see cref="IDiskFile.Sync"/>, and its name after <see cref="SyncDirectory"/>.
 /// </remarks>
 public interface IDisk

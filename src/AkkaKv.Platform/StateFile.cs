@@ -36,16 +36,12 @@ public sealed class StateFile(IDisk disk, string directory, string name)
     /// <summary>Deletes the state file and fsyncs its directory. This works even on a full disk.</summary>
     public void Delete()
     {
-        // Do not ask first whether the directory exists: a failed disk answers no, and the caller would take the file for deleted.
-        try
-        {
-            disk.Delete(FilePath);
-        }
-        catch (DirectoryNotFoundException)
+        if (!disk.DirectoryExists(directory))
         {
             return;
         }
 
+        disk.Delete(FilePath);
         disk.SyncDirectory(directory);
     }
 

@@ -8,6 +8,9 @@ public sealed class SystemDisk : IDisk
     private const string BootIdPath = "/proc/sys/kernel/random/boot_id";
     private const int FileTooLargeErrno = 27;
 
+    /// <summary>What <see cref="FileSystemInfo.Attributes"/> returns for ENOENT and ENOTDIR. It throws on other errors, which <c>Exists</c> hides.</summary>
+    private const FileAttributes Absent = (FileAttributes)(-1);
+
     private SystemDisk()
     {
     }
@@ -53,14 +56,24 @@ public sealed class SystemDisk : IDisk
     }
 
     /// <inheritdoc/>
-    public bool FileExists(string path) => File.Exists(path);
+    public bool FileExists(string path) => FindFile(path) is not null;
 
     /// <inheritdoc/>
-    public bool DirectoryExists(string path) => Directory.Exists(path);
+    public bool DirectoryExists(string path)
+    {
+        if (Find(path) is not { } entry)
+        {
+            return false;
+        }
+
+        // .NET takes a link for a dangling one if its target cannot be examined, so ask the target, which may be on a volume that has failed.
+        return IsDirectory(entry) || (entry.Attributes.HasFlag(FileAttributes.ReparsePoint)
+            && Find(ResolveLinks(Path.TrimEndingDirectorySeparator(entry.FullName))) is { } target && IsDirectory(target));
+    }
 
     /// <inheritdoc/>
     public FileStatus? GetStatus(string path) =>
-        new FileInfo(path) is { Exists: true } file
+        FindFile(path) is { } file
             ? new FileStatus(file.Length, file.LastWriteTimeUtc, OperatingSystem.IsWindows() ? null : file.UnixFileMode)
             : null;
 
@@ -112,6 +125,13 @@ public sealed class SystemDisk : IDisk
             UnixFiles.SyncDirectory(path);
         }
     }
+
+    private static FileInfo? Find(string path) =>
+        path.Length > 0 && !path.Contains('\0', StringComparison.Ordinal) && new FileInfo(path) is { Attributes: not Absent } entry ? entry : null;
+
+    private static FileInfo? FindFile(string path) => Find(path) is { } entry && !IsDirectory(entry) && !Path.EndsInDirectorySeparator(path) ? entry : null;
+
+    private static bool IsDirectory(FileInfo entry) => entry.Attributes.HasFlag(FileAttributes.Directory);
 
     /// <summary>.NET reports EFBIG as a wrong argument. For callers it is a disk error like a full disk.</summary>
     private static IOException FileTooLarge() => new("File too large", FileTooLargeErrno);

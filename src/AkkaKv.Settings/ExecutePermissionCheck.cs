@@ -8,6 +8,16 @@ internal static class ExecutePermissionCheck
     private const UnixFileMode AnyExecuteBit = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
     /// <summary>Whether the file exists and has an execute permission bit set. On Windows, every existing file counts as executable.</summary>
-    public static bool Has(IDisk disk, string path) =>
-        disk.GetStatus(path) is { } file && (file.Permissions is not { } permissions || (permissions & AnyExecuteBit) != 0);
+    public static bool Has(IDisk disk, string path)
+    {
+        try
+        {
+            return disk.GetStatus(path) is { } file && (file.Permissions is not { } permissions || (permissions & AnyExecuteBit) != 0);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A file that cannot be reached cannot be run either.
+            return false;
+        }
+    }
 }

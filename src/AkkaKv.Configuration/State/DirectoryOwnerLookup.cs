@@ -13,7 +13,7 @@ internal static class DirectoryOwnerLookup
     public static string ExplainDenial(IDisk disk, string directory)
     {
         string? found = Path.GetFullPath(directory);
-        while (found is not null && !disk.DirectoryExists(found))
+        while (found is not null && !IsVisible(disk, found))
         {
             found = Path.GetDirectoryName(found);
         }
@@ -27,6 +27,19 @@ internal static class DirectoryOwnerLookup
             ? $"; the service in the compose file needs user: \"{user}:{group}\""
             : "";
         return $"{(found == Path.GetFullPath(directory) ? "it" : found)} belongs to {user}:{group}{remedy}";
+    }
+
+    private static bool IsVisible(IDisk disk, string directory)
+    {
+        try
+        {
+            return disk.DirectoryExists(directory);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // An ancestor denies the access, and is the one to name.
+            return false;
+        }
     }
 
     /// <summary>The user and group ids of a directory's owner; null if the system does not report them.</summary>

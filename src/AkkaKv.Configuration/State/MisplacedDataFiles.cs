@@ -18,7 +18,7 @@ internal static class MisplacedDataFiles
     /// Looks for data files outside the node's own directory, and either copies them into it or logs them. Call it before the node loads its data, while the
     /// node's directory is locked.
     /// </summary>
-    /// <exception cref="NodeStartException">The misplaced data files are meant for this node, but cannot be copied.</exception>
+    /// <exception cref="NodeStartException">A directory cannot be read, or files that are meant for this node cannot be copied.</exception>
     public static void AdoptOrReport(IDisk disk, NodeSettings settings, ILogger log)
     {
         if (!settings.Has(RoleSet.Data))
@@ -26,6 +26,18 @@ internal static class MisplacedDataFiles
             return;
         }
 
+        try
+        {
+            Search(disk, settings, log);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new NodeStartException($"akkakv.data-dir: cannot look for data files: {e.Message}", e);
+        }
+    }
+
+    private static void Search(IDisk disk, NodeSettings settings, ILogger log)
+    {
         // If CONFIG SET dir and CONFIG REWRITE have chosen another data directory, it must exist. Otherwise a node whose disk is not mounted would start as if
         // it had no data.
         if (settings.Parameters.FirstOrDefault(parameter => parameter.Name == "dir").Value is { } elsewhere)

@@ -23,17 +23,31 @@ internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
     public string? Port => Address is null ? null : PortOf(Address);
 
     /// <summary>All directories below <paramref name="dataDir"/> that contain files of a process.</summary>
+    /// <exception cref="IOException">The disk has failed, so a directory with data might be overlooked.</exception>
     public static IReadOnlyList<NodeDirectoryInfo> All(IDisk disk, string dataDir, Func<string, bool> hasFiles)
     {
         try
         {
-            return [.. disk.ListDirectories(dataDir).Where(hasFiles).Select(directory => Of(disk, directory))
-                .OrderBy(home => home.Folder, StringComparer.Ordinal)];
+            var directories = disk.DirectoryExists(dataDir) ? disk.ListDirectories(dataDir) : [];
+            return [.. directories.Where(HasVisibleFiles).Select(directory => Of(disk, directory)).OrderBy(home => home.Folder, StringComparer.Ordinal)];
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (UnauthorizedAccessException)
         {
-            // The data directory does not exist yet. Any other problem is reported when the directory is first written.
+            // The denial is reported when the directory is first written.
             return [];
+        }
+
+        bool HasVisibleFiles(string directory)
+        {
+            try
+            {
+                return hasFiles(directory);
+            }
+            catch (Exception e) when (e is UnauthorizedAccessException or DirectoryNotFoundException)
+            {
+                // The directory belongs to another user, as lost+found does, or its process has just moved its files.
+                return false;
+            }
         }
     }
 
@@ -55,6 +69,7 @@ internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
     /// Reads the address of the process that owns a node directory. If the directory has no address file, its name is taken as the address if it looks like
     /// one, and otherwise as the process's name.
     /// </summary>
+    /// <exception cref="IOException">The address file may exist, but cannot be read.</exception>
     public static NodeDirectoryInfo Of(IDisk disk, string directory)
     {
         var folder = Path.GetFileName(directory);
@@ -63,7 +78,8 @@ internal sealed partial record NodeDirectoryInfo(string Folder, string? Address)
             using var note = JsonDocument.Parse(disk.ReadAllBytes(Path.Combine(directory, FileName)));
             return new NodeDirectoryInfo(folder, note.RootElement.GetProperty("address").GetString());
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or KeyNotFoundException or InvalidOperationException)
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException or JsonException
+            or KeyNotFoundException or InvalidOperationException)
         {
             return new NodeDirectoryInfo(folder, IsAddress(folder) ? folder : null);
         }

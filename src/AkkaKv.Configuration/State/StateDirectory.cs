@@ -78,6 +78,10 @@ internal sealed class StateDirectory : IDisposable
         }
     }
 
+    /// <summary>The error message for a state directory that this user may not use.</summary>
+    public static string DescribeDenial(IDisk disk, NodeSettings settings) =>
+        $"akkakv.data-dir: {settings.StateDirectory} cannot be written: {DirectoryOwnerLookup.ExplainDenial(disk, settings.StateDirectory)}";
+
     private static StateDirectory? OpenAlone(MachineServices machine, NodeSettings settings)
     {
         try
@@ -110,8 +114,7 @@ internal sealed class StateDirectory : IDisposable
         }
         catch (UnauthorizedAccessException)
         {
-            throw new NodeStartException(
-                $"akkakv.data-dir: {settings.StateDirectory} cannot be written: {DirectoryOwnerLookup.ExplainDenial(machine.Disk, settings.StateDirectory)}");
+            throw new NodeStartException(DescribeDenial(machine.Disk, settings));
         }
         catch (IOException e) when (IsHeld(e))
         {

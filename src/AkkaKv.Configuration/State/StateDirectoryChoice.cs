@@ -20,6 +20,7 @@ internal sealed record StateDirectoryChoice(string Folder, string? Before = null
     public bool HasOtherPort(NodeSettings settings) => Before is not null && NodeDirectoryInfo.PortOf(Before) != NodeDirectoryInfo.PortOf(settings.Name);
 
     /// <summary>Chooses the directory for a process, without changing anything on the disk.</summary>
+    /// <exception cref="IOException">The disk has failed.</exception>
     public static StateDirectoryChoice Of(IDisk disk, NodeSettings settings)
     {
         if (settings.OwnsDataDir)

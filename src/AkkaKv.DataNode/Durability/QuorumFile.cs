@@ -17,8 +17,10 @@ internal sealed class QuorumFile(IDisk disk, string directory)
     public bool Exists => _file.Exists;
 
     /// <summary>
-    /// Reads quorum.json. Returns null if it is missing or unusable; the node then does not count towards a majority until a master readmits it.
+    /// Reads quorum.json. Returns null if it is missing or damaged; the node then does not count towards a majority until a master readmits it.
     /// </summary>
+    /// <exception cref="IOException">The file quorum.json may exist, but cannot be read.</exception>
+    /// <exception cref="UnauthorizedAccessException">Permission to read the file is denied.</exception>
     public QuorumFileContent? Read()
     {
         try
@@ -26,7 +28,7 @@ internal sealed class QuorumFile(IDisk disk, string directory)
             var memory = _file.Read() is { } bytes ? JsonSerializer.Deserialize(bytes, QuorumFileJsonContext.Default.QuorumFileContent) : null;
             return memory is { Format: QuorumFileContent.CurrentFormat, Members: not null, History: not null, Boot: not null } ? memory : null;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        catch (JsonException)
         {
             return null;
         }

@@ -296,7 +296,7 @@ internal sealed class QuorumMemberStateJournal(
             // Deleting a quorum.json that cannot be rewritten is safe, because a missing file guarantees nothing. But a node with an append-only file keeps it
             // and waits: disks often fill up together, and if all nodes of a shard deleted the file, none would count towards a majority after a restart.
             var isStillTrue = change == QuorumFileChangeKind.Strengthens && !_written.IsBlocked;
-            var isBlocked = !isStillTrue && !((memory.KeptBy == DurabilityLevel.Memory || !file.Exists) && TryRemove());
+            var isBlocked = !isStillTrue && !TryRemove(mayExist: memory.KeptBy == DurabilityLevel.Memory);
             return (DurableFiles.Reason(e), isBlocked);
         }
     }
@@ -321,10 +321,15 @@ internal sealed class QuorumMemberStateJournal(
         (_problem, _isBlocked) = (reason, isBlocked);
     }
 
-    private bool TryRemove()
+    private bool TryRemove(bool mayExist)
     {
         try
         {
+            if (!mayExist && file.Exists)
+            {
+                return false;
+            }
+
             file.Remove();
             return true;
         }

@@ -64,12 +64,24 @@ internal sealed class ShardQuorum : IWriteQuorumState
         _confirmation = new MemberConfirmation(history, host, log);
         ReplyTimeout = _settings.ReplyTimeout;
         MemberState = new QuorumMemberState(new HostPort(settings.Gateway.ReachableHost, settings.Gateway.ReachablePort).ToString());
-        if (IsOn)
+        if (!IsOn)
+        {
+            return;
+        }
+
+        try
         {
             var cache = PageCacheId.Read(machine.Disk, settings.DataHome, settings.Get(Setting.AppendDirName));
             _journal = new QuorumMemberStateJournal(MemberState, history, _file, cache, _logMessages, log, host.DiskQueue, host.QuorumFileOutdated);
         }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            StartProblem = $"{_file.FilePath} cannot be checked: {e.Message}";
+        }
     }
+
+    /// <summary>The disk error that kept the node from reading or deleting quorum.json, so that it must not start; null if there was none.</summary>
+    public string? StartProblem { get; private set; }
 
     /// <summary>This node's state as a member of the quorum.</summary>
     public QuorumMemberState MemberState { get; }
@@ -198,13 +210,17 @@ internal sealed class ShardQuorum : IWriteQuorumState
     /// </summary>
     public void Start()
     {
-        if (_journal is { } journal)
+        _journal?.Begin();
+        try
         {
-            journal.Begin();
+            if (!IsOn && _file.Exists)
+            {
+                _file.Remove();
+            }
         }
-        else if (_file.Exists)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            _file.Remove();
+            StartProblem = $"{_file.FilePath} may be left from a quorum, and cannot be deleted: {e.Message}";
         }
     }
 

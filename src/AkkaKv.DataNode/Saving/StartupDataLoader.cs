@@ -47,8 +47,15 @@ internal sealed class StartupDataLoader(
     /// <param name="dropExpired">Whether expired keys are skipped. They are loaded anyway if the file has a replication history.</param>
     public void Begin(bool dropExpired)
     {
+        var hasRdb = false;
+        if ((replication.Quorum.StartProblem ?? FindRdb(out hasRdb)) is { } problem)
+        {
+            Fail(problem);
+            return;
+        }
+
         var isAofWanted = settings.Get(Setting.AppendOnly);
-        if (!isAofWanted && !_disk.FileExists(persistence.File.FilePath))
+        if (!isAofWanted && !hasRdb)
         {
             replication.RestoreLostWrites([], hasPosition: false);
             End(failure: null);
@@ -56,7 +63,7 @@ internal sealed class StartupDataLoader(
         }
 
         var store = persistence.NewStore();
-        var rdb = _disk.FileExists(persistence.File.FilePath)
+        var rdb = hasRdb
             ? new RdbFileLoad(context.Machine, persistence.File, store, persistence.AccessClocks, persistence.VerifiesChecksum, dropExpired)
             : null;
         _load = isAofWanted ? LoadOfAof(store, rdb, isLive: false) : rdb!;
@@ -149,6 +156,21 @@ internal sealed class StartupDataLoader(
         new(replication.ClusterId, settings.Replication.MasterName,
             replication.Upstream is { } master ? new HostPort(master.Host, master.Port).ToString() : null);
 
+    /// <summary>Finds out whether there is an RDB file. Returns the disk's error, or null.</summary>
+    private string? FindRdb(out bool exists)
+    {
+        try
+        {
+            exists = _disk.FileExists(persistence.File.FilePath);
+            return null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            exists = false;
+            return $"{persistence.File.FilePath}: {DurableFiles.Reason(e)}";
+        }
+    }
+
     private string? LoadUnlessAbandoned(IStartupDataLoader load)
     {
         try
@@ -182,8 +204,7 @@ internal sealed class StartupDataLoader(
         error ??= context.Engine.Definitions.ReplaceFunctionLibraries(load.FunctionLibraries) ?? replication.Quorum.Examine(files, out keepsHistory);
         if (error is not null)
         {
-            _log.Error("Cannot load the data: {0}", error);
-            End(new NodeStartException($"cannot load the data: {error}"));
+            Fail(error);
             return;
         }
 
@@ -231,6 +252,12 @@ internal sealed class StartupDataLoader(
         new(context.Machine, aof.Directory, store, persistence.AccessClocks, PersistenceNow, EngineConfiguration.Of(settings), rdb,
             _log)
         { IsLive = isLive, IsSameCache = replication.Quorum.IsSameCache };
+
+    private void Fail(string error)
+    {
+        _log.Error("Cannot load the data: {0}", error);
+        End(new NodeStartException($"cannot load the data: {error}"));
+    }
 
     private void End(Exception? failure)
     {

@@ -196,7 +196,15 @@ public sealed class AofDirectory(IDisk disk, string nodeDirectory, string direct
     {
         var manifest = Manifest;
         var last = manifest.Increments.Count > 0 ? manifest.Increments[^1] : null;
-        return manifest.FilesToLoad.Where(file => file != last).Sum(file => disk.GetStatus(PathOf(file.Name))?.Length ?? 0);
+        try
+        {
+            return manifest.FilesToLoad.Where(file => file != last).Sum(file => disk.GetStatus(PathOf(file.Name))?.Length ?? 0);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The size only schedules rewrites and appears in INFO. It must not fail a change of the manifest that is already durable.
+            return SizeWithoutLast;
+        }
     }
 
     private AofFile AddIncrement()

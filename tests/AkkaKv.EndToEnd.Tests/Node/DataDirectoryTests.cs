@@ -140,6 +140,42 @@ public sealed class DataDirectoryTests : IDisposable
             + $"\"{owner}\"", output);
     }
 
+    [RequiresProgram("setpriv", "chmod")]
+    public async Task A_closed_directory_stops_the_start_only_if_it_is_the_nodes_own()
+    {
+        var port = FreePorts.One();
+        await WriteAndStopAsync("first", await DataNode.StartAtAsync(port, DataDir, "akkakv.gateway.announce-host=10.1.0.7"));
+        var closed = Directory.CreateDirectory(Path.Combine(_directory.FullName, "lost+found")).FullName;
+        await TestProcess.RunAsync("chmod", "000", closed);
+        string[] node = [TestProcess.Program, "node", "--set", $"akkakv.gateway.port={port}", "--set"];
+        node = Environment.UserName == "root" ? ["setpriv", "--bounding-set=-dac_override,-dac_read_search", .. node] : node;
+        try
+        {
+            var (code, output) = await TestProcess.RunAsync(node[0], [.. node[1..], $"akkakv.data-dir={closed}"]);
+            Assert.Equal((2, $"akkakv.data-dir: {closed}/127.0.0.1-{port} cannot be written: access is denied"), (code, output));
+
+            using var process = TestProcess.Start(node[0], [.. node[1..], DataDir]);
+            await Eventually.TrueAsync("the node's data", async () => (await RespConnection.OnceAsync(port, "GET", "key")).Text == "first");
+        }
+        finally
+        {
+            await TestProcess.RunAsync("chmod", "700", closed);
+        }
+    }
+
+    [Fact]
+    public async Task A_node_does_not_start_empty_beside_a_directory_that_the_disk_cannot_examine()
+    {
+        // A link to itself causes an error that is neither absence nor a denial.
+        var former = Directory.CreateDirectory(Path.Combine(_directory.FullName, "10.1.0.7-6379")).FullName;
+        File.CreateSymbolicLink(Path.Combine(former, "appendonlydir"), "appendonlydir");
+
+        using var node = TestProcess.AkkaKv("node", "--set", $"akkakv.gateway.port={FreePorts.One()}", "--set", DataDir);
+
+        Assert.Equal(2, await node.EndAsync());
+        Assert.StartsWith($"akkakv.data-dir: {_directory.FullName} cannot be read: Too many levels of symbolic links", node.Output);
+    }
+
     private static async Task StopAsync(DataNode node)
     {
         node.Process.Signal("TERM");

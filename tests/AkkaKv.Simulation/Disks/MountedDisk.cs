@@ -57,11 +57,11 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
         return file;
     }
 
-    public bool FileExists(string path) => Find(path) is FileInode;
+    public bool FileExists(string path) => LookUp(path) is FileInode;
 
-    public bool DirectoryExists(string path) => Find(path) is DirectoryInode;
+    public bool DirectoryExists(string path) => LookUp(path) is DirectoryInode;
 
-    public FileStatus? GetStatus(string path) => Find(path) is FileInode file ? new FileStatus(file.Length, file.LastWriteUtc, file.Permissions) : null;
+    public FileStatus? GetStatus(string path) => LookUp(path) is FileInode file ? new FileStatus(file.Length, file.LastWriteUtc, file.Permissions) : null;
 
     public string ResolveLinks(string path) => Tree.Find(path) is null ? throw DiskErrors.NoFile(path) : path;
 
@@ -89,7 +89,7 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
 
     public bool TryLink(string source, string target)
     {
-        if (Find(source) is not FileInode file || Find(target) is not null || !DirectoryExists(Path.GetDirectoryName(Path.GetFullPath(target))!))
+        if (Find(source) is not FileInode file || Find(target) is not null || Find(Path.GetDirectoryName(Path.GetFullPath(target))!) is not DirectoryInode)
         {
             return false;
         }
@@ -189,6 +189,8 @@ internal sealed class MountedDisk(SimulatedDisk disk, FileTree tree, int process
     public void Close(OpenFile file) => _openFiles.Remove(file);
 
     private Inode? Find(string path) => HasEnded ? null : tree.Find(path);
+
+    private Inode? LookUp(string path) => disk.FailLookups?.Invoke(path) == true ? throw DiskErrors.Broken(path) : Tree.Find(path);
 
     private DirectoryInode GetDirectory(string path) => Tree.Find(path) as DirectoryInode ?? throw DiskErrors.NoDirectory(path);
 

@@ -98,7 +98,7 @@ internal sealed class OpenFile(SimulatedDisk disk, MountedDisk mount, FileInode 
 
         _isClosed = true;
         mount.Close(this);
-        if (options.HasFlag(FileOptions.DeleteOnClose) && mount.FileExists(path))
+        if (options.HasFlag(FileOptions.DeleteOnClose) && !mount.HasEnded && mount.FileExists(path))
         {
             mount.Delete(path);
         }

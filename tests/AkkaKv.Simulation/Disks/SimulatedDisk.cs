@@ -50,6 +50,9 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     /// <summary>The probability that a rename fails and changes nothing.</summary>
     public double FailRenames { get; set; }
 
+    /// <summary>Decides for each question about a path (whether it exists, or its length) whether it fails with an I/O error; null if none does.</summary>
+    public Func<string, bool>? FailLookups { get; set; }
+
     /// <summary>The paths and lengths of all files on the disk, in sorted order.</summary>
     public IReadOnlyList<(string Path, long Length)> Files => [.. _tree.WalkFiles().Select(found => (found.Path, (long)found.File.Length))];
 
@@ -65,8 +68,8 @@ internal sealed class SimulatedDisk(SimulationRandom random, Func<DateTimeOffset
     }
 
     /// <summary>
-    /// Simulates kill -9 of every process that has mounted the disk: files are closed, locks are released, and the page cache survives. The old mounts then
-    /// report that no path exists, and all their other calls throw an <see cref="IOException"/>.
+    /// Simulates kill -9 of every process that has mounted the disk: files are closed, locks are released, and the page cache survives. All calls of the old
+    /// mounts then throw an <see cref="IOException"/>.
     /// </summary>
     public void Unmount()
     {

@@ -94,6 +94,25 @@ public sealed class QuorumMemberStateTests(ITestOutputHelper output) : ScriptedT
         WriteFile(node, PathOf(node, "dump.rdb"), backup);
     }
 
+    [Fact]
+    public void Nodes_whose_disks_cannot_even_find_quorum_json_acknowledge_nothing_until_they_can()
+    {
+        Start(new() { AppendFsync = "always" });
+        var (master, replicas) = (Master, Replicas);
+        foreach (var replica in replicas)
+        {
+            AwaitClaim(replica, "Disk");
+            replica.Disk.FailLookups = _ => true;
+            Assert.Equal("OK", Ask(replica, "CONFIG", "SET", "appendfsync", "everysec"));
+            AwaitLog(replica, "quorum.json cannot be written: Input/output error. Until it can, this node confirms no writes");
+        }
+
+        Assert.Matches("^(UNKNOWNOUTCOME|NOREPLICAS)", Ask(master, "INCR", "counter"));
+        Array.ForEach(replicas, replica => replica.Disk.FailLookups = null);
+        AwaitReply("OK", Router, "SET", "key", "value");
+        AwaitOrder();
+    }
+
     private void AwaitClaim(SimulatedHost node, string keptBy) =>
         Await($"the claim {keptBy}", () => ReadFile(node, PathOf(node, "quorum.json")).Contains($"\"kept-by\": \"{keptBy}\"", StringComparison.Ordinal));
 

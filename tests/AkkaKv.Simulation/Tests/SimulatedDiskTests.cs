@@ -24,6 +24,7 @@ public sealed class SimulatedDiskTests
         Assert.Throws<IOException>(() => file.Write("two"u8, 0));
         Assert.Throws<IOException>(file.Sync);
         Assert.Throws<IOException>(() => killed.Delete("/d/a"));
+        Assert.Throws<IOException>(() => killed.FileExists("/d/a"));
         Assert.Throws<IOException>(() => killed.ReadAllText("/d/a"));
         Assert.Equal("one", _disk.Mount().ReadAllText("/d/a"));
         Assert.Equal(killed.BootId, _disk.Mount().BootId);
